@@ -125,12 +125,12 @@ class GroupForecast:
     node: str  #: the node whose loss is assumed
     promoted: bool  #: the nodes are those of the promoted instance
     would_run_on: Optional[str]
-    at_risk: bool  #: it would run nowhere, and is not marked as SingleNode
+    at_risk: bool  #: it would run with old data, or nowhere although it is not marked as SingleNode
     single_node: bool
     summary: str
     would_stop: tuple[str, ...]  #: groups on other nodes that the same loss would stop
     reasons: tuple[Obstacle, ...]
-    outcome: Optional[str] = None  #: "moves", "continues", "unknown", "stays-down" or "down": see clusport-check(1)
+    outcome: Optional[str] = None  #: "moves", "continues", "unknown", "old-data", "stays-down" or "down": see clusport-check(1)
 
 
 @dataclass(frozen=True)

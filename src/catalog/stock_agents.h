@@ -23,6 +23,18 @@ enum late_decision {
     LATE_DISK_STATE,     /* a low promotion score means that the local data is not up to date */
 };
 
+/* Says what in the CIB shows whether a standby follows its primary. The adapter's risk/standby.c reads it. */
+enum replication_sign {
+    REPLICATION_UNKNOWN,
+    REPLICATION_NONE,   /* the agent keeps no data */
+    REPLICATION_HIDDEN, /* a standby looks healthy without a connection */
+    REPLICATION_DRBD,   /* the promotion score, which is one of four values */
+    REPLICATION_PGSQL,  /* the attribute ID-data-status */
+    REPLICATION_PAF,    /* the promotion score, which the primary makes negative */
+    REPLICATION_MYSQL,  /* the attribute that the parameter reader_attribute names */
+    REPLICATION_HANA,   /* the sync state of the standby's site */
+};
+
 struct stock_agent {
     const char *name; /* "heartbeat:nginx"; a fence agent has no provider */
     /* Its monitor looks for the daemon's process, so a start without one can be ended early: dead_start.h. */
@@ -40,6 +52,7 @@ struct stock_agent {
     } files[2];
     const char *provides; /* parameter with a path that its start mounts or creates, or NULL */
     enum late_decision late_decision;
+    enum replication_sign replication;
     enum fence_method fence_method;
     const char *hosts_parameter; /* parameter with the nodes that a fence device lists, or NULL */
 };

@@ -111,6 +111,8 @@ static char *describe_unasked_actions(const json_t *actions)
         char *one =
             formatted_text("%s '%s' of group '%s'", json_text_field(action, "action"),
                            json_text_field(action, "resource"), json_text_field(action, "group"));
+        if (*json_text_field(action, "old_data"))
+            append_piece(&one, " ", "with old data");
         append_piece(&all, ", ", one);
         free(one);
     }
@@ -133,7 +135,9 @@ static int print_actions(struct cli *cli, json_t *actions)
     json_array_foreach(actions, i, action)
     {
         json_object_set_new(action, "note",
-                            json_string(is_action_unasked(action) ? "NOT ASKED FOR" : ""));
+                            json_string(*json_text_field(action, "old_data") ? "OLD DATA"
+                                        : is_action_unasked(action)          ? "NOT ASKED FOR"
+                                                                             : ""));
     }
     return print_list(cli, "actions", json_incref(actions),
                       (struct column[]){{"WOULD", "action"},
@@ -168,6 +172,22 @@ static int print_preview(struct cli *cli, json_t *preview)
     return exit_code == EXIT_DONE ? flush_output() : exit_code;
 }
 
+/* The user of --safe or --dry-run also learns what the preview could not check. */
+static void note_replication(struct cli *cli, const json_t *actions)
+{
+    for (size_t i = 0; !cli->json && i < json_array_size(actions); i++) {
+        const json_t *action = json_array_get(actions, i);
+        const char *name = json_text_field(action, "resource"),
+                   *old = json_text_field(action, "old_data"),
+                   *unchecked = json_text_field(action, "unchecked");
+        fflush(stdout);
+        if (*old)
+            cli_note(cli, "the data of '%s' is not up to date: %s", name, old);
+        else if (*unchecked && (cli->request.is_safe || cli->request.is_dry_run))
+            cli_note(cli, "replication is not checked for '%s': %s", name, unchecked);
+    }
+}
+
 static int report_missing_preview(struct cli *cli, const struct cli_object *o, DWORD error)
 {
     const char *outcome = cli->request.is_dry_run ? "" : "; nothing was changed";
@@ -191,6 +211,7 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
         return given->is_dry_run || given->is_safe ? report_missing_preview(cli, o, error)
                                                    : REQUEST_GOES_ON;
     int exit_code = given->is_dry_run ? print_preview(cli, preview) : REQUEST_GOES_ON;
+    note_replication(cli, actions);
     char *unasked = describe_unasked_actions(actions);
     if (*unasked && given->is_safe)
         exit_code = cli_fail(cli, ERROR_SUCCESS,

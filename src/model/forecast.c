@@ -34,7 +34,8 @@ static bool is_single_node(const struct group *g)
 
 static bool is_entry_at_risk(const struct group *g, const json_t *entry)
 {
-    return g && !*forecast_text(entry, "would_run_on") && !is_single_node(g);
+    return g && !*forecast_text(entry, "would_run_on") &&
+           (!is_single_node(g) || strcmp(forecast_text(entry, "outcome"), "old-data") == 0);
 }
 
 /* ---- recording ---- */

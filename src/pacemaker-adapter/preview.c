@@ -9,6 +9,7 @@
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
+#include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
@@ -183,6 +184,13 @@ static bool changes_nothing(const struct plan *p)
            json_array_size(p->tools) == 0 && !p->awaits_stop && !p->is_part;
 }
 
+static void assume_loss_of_drained_node(const struct preview *v, const struct cluster_state *s)
+{
+    for (const struct cib_node *n = s->nodes; v->copy && n < s->nodes + s->node_count; n++)
+        if (g_strcmp0(n->name, v->intent.drained) == 0)
+            agents_assume_worst(s, n, v->copy);
+}
+
 static void plan_first_part(struct preview *v)
 {
     const struct cluster_snapshot *real = v->runner->snapshot;
@@ -204,6 +212,7 @@ static void plan_first_part(struct preview *v)
         simulate_copy(v, PREVIEW_MOVING);
     } else {
         v->copy = cib_copy_document(real->tree);
+        assume_loss_of_drained_node(v, real->state);
         carry_out_on_copy(v);
     }
 }

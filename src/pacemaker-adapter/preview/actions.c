@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/risk/standby.h"
 
 /* ---- what a request asks for ---- */
 
@@ -27,6 +28,7 @@ void request_intent_init(struct request_intent *intent, const struct cluster_sna
     const json_t *id;
     size_t i;
     *intent = (struct request_intent){
+        .snapshot = snapshot,
         .resources = json_must(json_object()),
         .groups = json_must(json_object()),
         .stops = strcmp(command, "offline") == 0 || strcmp(command, "delete") == 0 ||
@@ -114,6 +116,22 @@ static void compare_active_resource(const struct placement_comparison *c,
         add_preview_action(c, "restart", was, now, false);
 }
 
+/* No request asks for old data, not even one that names the instance. */
+static void add_promotion(const struct placement_comparison *c, const struct placed_resource *r)
+{
+    const struct cluster_state *s = c->intent->snapshot->state;
+    const struct standby standby = standby_judge(s, r->clone_id, r->node);
+    const struct placed_resource *anyway = placement_find(c->baseline, r->name);
+    add_preview_action(c, "promote", NULL, r, false);
+    if (r->is_fence_device || standby.data == STANDBY_CURRENT ||
+        !standby_find_primary(s, r->clone_id))
+        return;
+    json_t *entry = json_array_get(c->actions, json_array_size(c->actions) - 1);
+    json_set_text(entry, standby_is_old(standby) ? "old_data" : "unchecked", standby.why);
+    json_set_value(entry, "unasked",
+                   json_boolean(standby_is_old(standby) && !(anyway && anyway->is_promoted)));
+}
+
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
                              const struct placement *after, const struct placement *baseline)
 {
@@ -129,7 +147,7 @@ json_t *preview_list_actions(const struct request_intent *intent, const struct p
         if (!was)
             add_preview_action(&c, "start", NULL, now, false);
         if (now->is_promoted && !(was && was->is_promoted))
-            add_preview_action(&c, "promote", NULL, now, false);
+            add_promotion(&c, now);
     }
     return c.actions;
 }

@@ -9,6 +9,7 @@
 /* Compares two placements, and judges which of the differences a request has asked for. */
 
 struct request_intent {
+    const struct cluster_snapshot *snapshot; /* the real cluster */
     json_t *resources, *groups; /* the keys of these objects are what the request names */
     bool stops;                 /* the request asks to stop them */
     char *drained;              /* name of the node that it drains, or NULL */

@@ -3,25 +3,14 @@
 
 #include <string.h>
 
-#include "catalog/stock_agents.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/risk/standby.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
-
-/* These are the positions in DRBD's parameter adjust_master_score. */
-enum drbd_data { DRBD_CONSISTENT, DRBD_ONLY_ON_PEER, DRBD_UP_TO_DATE };
 
 static enum late_decision find_late_decision(const struct cib_resource *r)
 {
     const bool runs = r->xml && r->node_count > 0 && r->role != CIB_STOPPED;
-    return runs && g_str_has_prefix(r->type, "ocf:")
-               ? stock_agent_find(r->type + strlen("ocf:"))->late_decision
-               : LATE_NONE;
-}
-
-static const char *read_promotion_score(const struct cib_resource *r)
-{
-    g_autofree char *name = g_strconcat("master-", r->id, NULL);
-    return cib_node_attribute(r->nodes[0], name);
+    return runs ? standby_find_agent(r)->late_decision : LATE_NONE;
 }
 
 static void set_promotion_score(xmlDoc *copy, const struct cib_resource *r, const char *score)
@@ -30,27 +19,11 @@ static void set_promotion_score(xmlDoc *copy, const struct cib_resource *r, cons
     simulated_cib_set_attribute(copy, r->nodes[0], name, score);
 }
 
-static bool has_drbd_data(const struct cib_resource *r, enum drbd_data at_least)
+/* Returns whether an instance has a promotion score, although its own disk is not up to date. */
+static bool has_stale_disk(const struct cib_resource *r)
 {
-    const char *given = cib_parameter(r, r->nodes[0], "adjust_master_score");
-    char *rest = (char *)(given ? given : "5 10 1000 10000");
-    int64_t needed = 0;
-    for (unsigned i = 0; i <= at_least; i++)
-        needed = g_ascii_strtoll(rest, &rest, 10);
-    return cib_number(read_promotion_score(r), -1) >= needed;
-}
-
-bool agents_has_stale_data(const struct cib_resource *r)
-{
-    return r->role == CIB_UNPROMOTED && find_late_decision(r) == LATE_DISK_STATE &&
-           has_drbd_data(r, DRBD_CONSISTENT) && !has_drbd_data(r, DRBD_UP_TO_DATE);
-}
-
-void agents_assume_worst(const struct cluster_state *s, xmlDoc *copy)
-{
-    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
-        if (agents_has_stale_data(r))
-            set_promotion_score(copy, r, "-INFINITY");
+    return find_late_decision(r) == LATE_DISK_STATE && standby_has_drbd_data(r, DRBD_CONSISTENT) &&
+           !standby_has_drbd_data(r, DRBD_UP_TO_DATE);
 }
 
 static bool keeps_current_peer(const struct cib_resource *r, const struct cib_node *lost)
@@ -59,9 +32,30 @@ static bool keeps_current_peer(const struct cib_resource *r, const struct cib_no
     for (const struct cib_resource *peer = s->resources; peer < s->resources + s->resource_count;
          peer++)
         if (peer->xml == r->xml && peer->node_count > 0 && peer->owner != lost &&
-            has_drbd_data(peer, DRBD_UP_TO_DATE))
+            standby_has_drbd_data(peer, DRBD_UP_TO_DATE))
             return true;
     return false;
+}
+
+bool agents_loses_its_data(const struct cib_resource *r, const struct cib_node *lost)
+{
+    return r->role == CIB_PROMOTED && has_stale_disk(r) && keeps_current_peer(r, NULL) &&
+           !keeps_current_peer(r, lost);
+}
+
+static bool refuses_promotion(const struct cib_resource *r)
+{
+    return r->role == CIB_UNPROMOTED && r->xml && r->owner &&
+           (has_stale_disk(r) ||
+            standby_judge(r->state, cib_attribute(r->xml, "id"), r->owner->name).data ==
+                STANDBY_UNUSABLE);
+}
+
+void agents_assume_worst(const struct cluster_state *s, const struct cib_node *lost, xmlDoc *copy)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (refuses_promotion(r) || agents_loses_its_data(r, lost))
+            set_promotion_score(copy, r, "-INFINITY");
 }
 
 static bool is_streaming_standby(const struct cib_resource *r)
@@ -76,12 +70,12 @@ static bool may_be_elected(const struct cib_resource *r, const struct cib_node *
 {
     switch (find_late_decision(r)) {
     case LATE_ELECTION:
-        return !read_promotion_score(r);
+        return !standby_read_score(r);
     case LATE_ASYNC_ELECTION:
-        return cib_number(read_promotion_score(r), -1) < 0 && is_streaming_standby(r);
+        return cib_number(standby_read_score(r), -1) < 0 && is_streaming_standby(r);
     case LATE_DISK_STATE:
-        return agents_has_stale_data(r) &&
-               (!has_drbd_data(r, DRBD_ONLY_ON_PEER) || keeps_current_peer(r, lost));
+        return has_stale_disk(r) &&
+               (!standby_has_drbd_data(r, DRBD_ONLY_ON_PEER) || keeps_current_peer(r, lost));
     case LATE_ATTRIBUTE:
     case LATE_NONE:
         break;

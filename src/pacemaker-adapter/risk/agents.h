@@ -7,11 +7,11 @@
 /* Some agents change node attributes after a loss (enum late_decision). The loss is simulated with the worst that they may decide,
  * and then with the best. If the results differ for a group, the forecast cannot tell. */
 
-/* Returns whether an instance has a promotion score, although its own data is not up to date. */
-bool agents_has_stale_data(const struct cib_resource *r);
+/* Returns whether `r` is a primary whose only up-to-date disk is that of the lost node. */
+bool agents_loses_its_data(const struct cib_resource *r, const struct cib_node *lost);
 
-/* Records the worst decisions in a copy of the CIB of `s`. */
-void agents_assume_worst(const struct cluster_state *s, xmlDoc *copy);
+/* Records the worst decisions in a copy of the CIB of `s`. A node that is drained counts as lost. */
+void agents_assume_worst(const struct cluster_state *s, const struct cib_node *lost, xmlDoc *copy);
 
 /* Records the best decisions in a copy of the CIB of `after`, and appends a reason for each. */
 void agents_assume_best(const struct cluster_state *before, const struct cluster_state *after,

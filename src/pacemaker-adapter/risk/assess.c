@@ -26,7 +26,8 @@ enum fate {
     FATE_CONTINUES, /* other instances remain */
     FATE_MOVES,
     FATE_UNKNOWN,
-    FATE_STOPS, /* with the loss of a node on which it does not run */
+    FATE_STOPS,    /* with the loss of a node on which it does not run */
+    FATE_OLD_DATA, /* it would run, but without its latest writes */
     FATE_STAYS_DOWN,
     FATE_DOWN, /* without any loss */
 };
@@ -119,7 +120,7 @@ static bool follow_transitions(const struct assessment *a, struct risk_view *vie
 static bool simulate_loss(const struct assessment *a, const xmlNode *base, struct outcome *o)
 {
     o->view = begin_simulation(a, base);
-    agents_assume_worst(a->view.state, o->view.cib->doc);
+    agents_assume_worst(a->view.state, o->lost, o->view.cib->doc);
     simulated_cib_lose_node(o->view.cib->doc, a->view.state, o->lost, !o->no_quorum);
     if (!follow_transitions(a, &o->view, o->lost))
         return false;
@@ -240,10 +241,13 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
 static void keep_worse_entry(const struct assessment *a, const struct risk_group *g, enum fate fate,
                              json_t *json)
 {
-    static const char *const outcomes[] = {
-        [FATE_CONTINUES] = "continues",   [FATE_MOVES] = "moves",
-        [FATE_UNKNOWN] = "unknown",       [FATE_STOPS] = "stays-down",
-        [FATE_STAYS_DOWN] = "stays-down", [FATE_DOWN] = "down"};
+    static const char *const outcomes[] = {[FATE_CONTINUES] = "continues",
+                                           [FATE_MOVES] = "moves",
+                                           [FATE_UNKNOWN] = "unknown",
+                                           [FATE_STOPS] = "stays-down",
+                                           [FATE_STAYS_DOWN] = "stays-down",
+                                           [FATE_OLD_DATA] = "old-data",
+                                           [FATE_DOWN] = "down"};
     const struct cluster_snapshot *snapshot = a->q->snapshot;
     struct forecast_entry *entry = &a->entries[g - a->groups];
     json_set_text(json, "id", objects_group_id(snapshot->objects, snapshot->state, g->group));
@@ -259,10 +263,18 @@ static void judge_group(const struct assessment *a, const struct outcome *o,
     const struct risk_view *after = choose_simulation(o, g);
     json_auto_t *reasons = json_must(json_array());
     g_autofree char *summary = explain_stay(a, o, g, reasons);
+    const struct risk_loss loss = {&a->view, after, &a->q->snapshot->external, o->lost};
+    enum fate fate = risk_group_is_on(g, o->lost) ? FATE_STAYS_DOWN : FATE_STOPS;
+    if (!summary) {
+        summary = explain_old_data(&loss, g, reasons);
+        fate = FATE_OLD_DATA;
+    }
+    /* Old data has no next node either: released services and commands take that for the sign of a risk. */
     const struct cib_node *next =
         summary ? NULL : risk_find_successor(after->state, o->lost, g->members->pdata[0]);
-    enum fate fate = risk_group_is_on(g, o->lost) ? FATE_STAYS_DOWN : FATE_STOPS;
     if (next && after == &o->best) {
+        if (json_array_extend(reasons, o->doubts) < 0)
+            abort();
         fate = FATE_UNKNOWN;
         summary = g_strdup("an agent decides after the loss");
     } else if (next && g->is_spread) {
@@ -273,12 +285,13 @@ static void judge_group(const struct assessment *a, const struct outcome *o,
         fate = FATE_MOVES;
         summary = g_strdup_printf(g->is_promoted ? "is promoted on %s" : "moves to %s", next->name);
     }
+    if (next && g->is_promoted)
+        explain_standbys(&loss, g, reasons, a->warnings);
     keep_worse_entry(
         a, g, fate,
         json_must(json_pack("{s:s, s:b, s:s?, s:s, s:O, s:O}", "node", o->lost->name, "promoted",
                             g->is_promoted, "would_run_on", next ? next->name : NULL, "summary",
-                            summary, "would_stop", o->displaced, "reasons",
-                            fate == FATE_UNKNOWN ? o->doubts : reasons)));
+                            summary, "would_stop", o->displaced, "reasons", reasons)));
 }
 
 static bool stops_elsewhere(const struct outcome *o, const struct risk_group *g)

@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/agents.h"
+#include "pacemaker-adapter/risk/standby.h"
 
 /* Returns the <primitive> of a resource in the copy. */
 static const xmlNode *find_simulated_primitive(const struct risk_view *after,
@@ -66,19 +68,49 @@ static void explain_one_node(const struct risk_view *after, const GArray *needs,
     }
 }
 
+static void add_old_data(json_t *reasons, const char *primitive, const struct cib_node *n,
+                         const char *why)
+{
+    reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n},
+               "the data of %s is not up to date there: %s", primitive, why);
+}
+
+/* Returns whether the reasons from `first` on had a command. */
+static bool withhold_remedies(json_t *reasons, size_t first)
+{
+    bool had_one = false;
+    for (size_t i = first; i < json_array_size(reasons); i++) {
+        had_one = had_one || *json_field_text(json_array_get(reasons, i), "remedy");
+        json_set_value(json_array_get(reasons, i), "remedy", json_null());
+    }
+    return had_one;
+}
+
+/* The node's obstacles, which are the reasons from `first` on, may be all that keeps old data from being promoted. They keep their
+ * commands only while a primary runs from which the node can catch up. */
 static void explain_stale_data(const struct risk_loss *loss, const GArray *needs,
-                               const struct cib_node *n, json_t *reasons)
+                               const struct cib_node *n, json_t *reasons, size_t first)
 {
     const struct cluster_state *s = loss->before->state;
-    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
-        if (!agents_has_stale_data(r) || strcmp(r->nodes[0]->name, n->name) != 0)
+    NEEDS_FOREACH(need, needs)
+    {
+        if (!obstacle_is_replica(loss->after->state, loss->after->cib, &need->resource))
             continue;
-        NEEDS_FOREACH(need, needs)
-        {
-            if (need->is_promoted && strcmp(need->resource.id, r->id) == 0)
-                reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
-                           "the data of %s is not up to date there; the resync has to finish",
-                           r->id);
+        const char *id = cib_attribute(need->resource.xml, "id");
+        const struct cib_resource *primary = standby_find_primary(s, id);
+        const struct standby standby = standby_judge(s, id, n->name);
+        if (!primary || !primary->owner->online || primary->condition == CIB_FAILED) {
+            if (withhold_remedies(reasons, first))
+                reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n},
+                           "no primary of %s runs; let it be promoted there only if that node has "
+                           "all data",
+                           id);
+        } else if (standby_is_old(standby) && standby_find_instance(s, id, n->name)) {
+            withhold_remedies(reasons, first);
+            add_old_data(reasons, id, n, standby.why);
+        } else if (strcmp(primary->owner->name, n->name) == 0 &&
+                   agents_loses_its_data(primary, loss->node)) {
+            add_old_data(reasons, id, n, "it reads from its peer's disk");
         }
     }
 }
@@ -109,18 +141,76 @@ static void explain_lost_guests(const struct risk_loss *loss, const GPtrArray *m
     }
 }
 
+/* Returns the members, and all that they need after the loss. */
+static GArray *list_group_needs(const struct risk_loss *loss, const GPtrArray *members,
+                                bool is_promoted)
+{
+    const struct risk_view *after = loss->after;
+    GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    for (guint i = 0; i < members->len; i++)
+        obstacle_add_need(after->state, after->cib,
+                          find_simulated_primitive(after, members->pdata[i]), is_promoted, needs);
+    explain_lost_guests(loss, members, needs);
+    obstacle_add_partners(after->state, after->cib, needs);
+    return needs;
+}
+
+static bool is_among_needs(const GArray *needs, const struct cib_resource *r)
+{
+    NEEDS_FOREACH(need, needs)
+    {
+        if (need->resource.xml == r->xml)
+            return true;
+    }
+    return false;
+}
+
+char *explain_old_data(const struct risk_loss *loss, const struct risk_group *g, json_t *reasons)
+{
+    const struct cluster_state *s = loss->after->state;
+    g_autoptr(GArray) needs = NULL;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        if (r->role != CIB_PROMOTED || !r->xml || !r->owner)
+            continue;
+        const char *id = cib_attribute(r->xml, "id");
+        const struct standby standby = standby_judge(loss->before->state, id, r->owner->name);
+        if (standby.data != STANDBY_BEHIND)
+            continue;
+        needs = needs ? needs : list_group_needs(loss, g->members, g->is_promoted);
+        if (is_among_needs(needs, r)) {
+            add_old_data(reasons, id, r->owner, standby.why);
+            return g_strdup_printf("%s would be promoted with old data on %s", id, r->owner->name);
+        }
+    }
+    return NULL;
+}
+
+void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, json_t *notes,
+                      json_t *warnings)
+{
+    const struct cluster_state *before = loss->before->state, *s = loss->after->state;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        if ((r->role != CIB_PROMOTED && r->role != CIB_UNPROMOTED) || !r->xml || !r->owner ||
+            strcmp(r->group, g->group->id) != 0)
+            continue;
+        const char *id = cib_attribute(r->xml, "id");
+        const struct standby standby = standby_judge(before, id, r->owner->name);
+        const bool is_spare = g->is_complete && !standby_find_instance(before, id, r->owner->name);
+        if (r->role == CIB_PROMOTED && standby.data == STANDBY_UNCHECKED)
+            reason_add(notes, (struct risk_reason){.kind = "replication-unchecked"},
+                       "replication is not checked for %s: %s", id, standby.why);
+        else if (r->role == CIB_UNPROMOTED && standby_is_old(standby) && !is_spare)
+            add_old_data(warnings, id, r->owner, standby.why);
+    }
+}
+
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons)
 {
     const struct risk_view *after = loss->after;
     const struct cluster_state *s = after->state;
-    g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    g_autoptr(GArray) needs = list_group_needs(loss, members, is_promoted);
     bool has_other_node = false;
-    for (guint i = 0; i < members->len; i++)
-        obstacle_add_need(s, after->cib, find_simulated_primitive(after, members->pdata[i]),
-                          is_promoted, needs);
-    explain_lost_guests(loss, members, needs);
-    obstacle_add_partners(s, after->cib, needs);
     if (s->stops_all)
         reason_add(
             reasons,
@@ -142,8 +232,9 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
         if (!is_other_node(loss, n))
             continue;
         has_other_node = true;
+        const size_t first = json_array_size(reasons);
         explain_one_node(after, needs, n, reasons);
-        explain_stale_data(loss, needs, n, reasons);
+        explain_stale_data(loss, needs, n, reasons, first);
     }
     if (!has_other_node)
         reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");

@@ -3,9 +3,9 @@
 #define PACEMAKER_ADAPTER_RISK_EXPLAIN_H
 
 #include "pacemaker-adapter/report/external.h"
-#include "pacemaker-adapter/risk/reason.h"
+#include "pacemaker-adapter/risk/groups.h"
 
-/* Says for each other node why it would not take over a group. */
+/* Says for each other node why it would not take over a group, or only with old data. */
 
 struct risk_loss {
     const struct risk_view *before, *after;
@@ -16,5 +16,12 @@ struct risk_loss {
 /* `members` are the resources of the group that should run. */
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons);
+
+/* If the group would run with a promoted standby that is behind, appends why and returns a summary. Otherwise returns NULL. */
+char *explain_old_data(const struct risk_loss *loss, const struct risk_group *g, json_t *reasons);
+/* For a promoted group that survives, appends a note if its next primary is unchecked, and a warning for each other standby that is
+ * behind. */
+void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, json_t *notes,
+                      json_t *warnings);
 
 #endif

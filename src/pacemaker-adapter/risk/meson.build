@@ -9,5 +9,6 @@ risk_sources = files(
   'groups.c',
   'patches.c',
   'reason.c',
+  'standby.c',
   'votes.c')
 risk_io_sources = files('../corosync_votes.c', '../risk_watch.c', '../risk_worker.c')

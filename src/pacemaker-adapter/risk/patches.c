@@ -26,7 +26,8 @@ static bool reads_attribute(const xmlNode *parent, const char *name)
             if (read && (strcmp(read, name) == 0 || strchr(read, '%')))
                 return true;
         }
-        if (reads_attribute(n, name))
+        if ((cib_has(n, "name", "reader_attribute") && cib_has(n, "value", name)) ||
+            reads_attribute(n, name))
             return true;
     }
     return false;
@@ -41,7 +42,9 @@ static bool is_deciding_attribute(const xmlNode *cib, const char *name)
     for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
         if (g_str_has_prefix(name, prefixes[i]))
             return true;
-    return reads_attribute(cib_first(cib, "configuration"), name);
+    /* standby.c reads these two, and what the parameter reader_attribute names. */
+    return strcmp(name, "readable") == 0 || g_str_has_suffix(name, "_sync_state") ||
+           reads_attribute(cib_first(cib, "configuration"), name);
 }
 
 static bool is_deciding_change(const xmlNode *change, const xmlNode *cib)

@@ -103,6 +103,29 @@ static void a_drain_needs_another_instance_to_promote(void **state)
         "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
 }
 
+static void no_request_asks_for_old_data(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(
+        c,
+        "<clone id='all'>" OPTION(
+            "promotable",
+            "true") "<primitive id='db' class='ocf' provider='linbit' type='drbd'/></clone>",
+        BANNED("all", "node1"));
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 10");
+    expect_preview(c, DRAIN_2, "demote all/db@node2 node2>!, stop all/db@node2 node2>");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    expect_preview(
+        c, DRAIN_2,
+        "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3!");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 9999");
+    expect_preview(
+        c, DRAIN_2,
+        "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
+}
+
 static void users_see_their_names_and_no_anchor(void **state)
 {
     struct cluster *c = *state;
@@ -205,6 +228,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLUSTER_TEST(previews_list_the_net_actions),
         CLUSTER_TEST(a_drain_needs_another_instance_to_promote),
+        CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
         CLUSTER_TEST(a_start_follows_its_cleanups),

@@ -46,6 +46,19 @@ def device(name="power", meta="", agent="fence_power", **parameters):
     return f"resources(primitive({name} agent=stonith:{agent} {meta} parameters({pairs}))) "
 
 
+def database(agent, parameters="", more=""):
+    """The primary runs on node1 with its address, and standbys on the other nodes."""
+    sketch = (DATABASE.replace(STATEFUL, f"{STATEFUL} parameters({parameters}) {more}") + "ip@1(runs) transient(1 master-db=10000) "
+              f"db@1(probe=7 start=0 promote=0 {STATEFUL}) db@2,3(probe=7 start=0 {STATEFUL}) ")
+    return sketch.replace("pacemaker:Stateful", agent)
+
+
+def pair(agent, score, parameters="", level=0):
+    monitors = ("operations(op(m1 name=monitor interval=9s role=Promoted) "
+                f"op(m2 name=monitor interval=10s instance_attributes(deep OCF_CHECK_LEVEL={level})))")
+    return database(agent, parameters, monitors) + f"transient(2 master-db={score}) " + TWO
+
+
 def levels(*each):
     return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
 
@@ -347,10 +360,6 @@ class Risks(unittest.TestCase):
                         {"app": "moves", "pin": "stays-down", "late": "stays-down"})])
 
     def test_agents_that_decide_after_the_loss(self):
-        def database(agent, parameters=""):
-            sketch = (DATABASE.replace(STATEFUL, f"{STATEFUL} parameters({parameters})") + "ip@1(runs) transient(1 master-db=10000) "
-                      f"db@1(probe=7 start=0 promote=0 {STATEFUL}) db@2,3(probe=7 start=0 {STATEFUL}) ")
-            return sketch.replace("pacemaker:Stateful", agent)
         streaming = 'transient(2,3 master-db=-INFINITY) permanent(2 db-data-status="STREAMING|ASYNC")'
         self.outcomes([(sketch, {"all": outcome, "ip": outcome}) for sketch, outcome in (
             (database("heartbeat:mariadb"), "unknown"),
@@ -361,10 +370,57 @@ class Risks(unittest.TestCase):
             (database("heartbeat:pgsql", "rep_mode=async") + "permanent(2,3 db-data-status=DISCONNECT)", "stays-down"),
             (database("linbit:drbd") + "transient(2 master-db=10000)", "moves"),
             (database("linbit:drbd") + "transient(2 master-db=10)", "stays-down"),
-            (database("linbit:drbd") + "transient(2 master-db=5)", "unknown"))])
+            (database("linbit:drbd") + "transient(2 master-db=5)", "old-data"))])
         self.outcomes([(APP + "resources(primitive(flag agent=ocf:pacemaker:attribute parameters(name=ready))) transient(1 ready=1) "
                         "flag@1(runs agent=ocf:pacemaker:attribute) constraints(ruled(needs app expression(ready ne 1)))",
                         {"app": "unknown", "flag": "moves"})])
+
+    def test_standbys_that_do_not_follow_their_primary(self):
+        drbd, pgsql, paf, mysql = "linbit:drbd", "heartbeat:pgsql", "heartbeat:pgsqlms", "heartbeat:mysql"
+        own = 'adjust_master_score="1 2 30 40"'
+        hana = pair("suse:SAPHana", 100, "SID=PRD") + "permanent(1 hana_prd_site=A) permanent(2 hana_prd_site=B) "
+        for sketch, outcome in (
+                (pair(drbd, 10000), "moves"), (pair(drbd, 9999), "moves"), (pair(drbd, 1000), "old-data"), (pair(drbd, 10), "stays-down"),
+                (pair(drbd, 40, own), "moves"), (pair(drbd, 30, own), "old-data"), (pair(drbd, 1000, "adjust_master_score=7"), "old-data"),
+                (pair(drbd, 9, 'adjust_master_score="0 1 9 9"'), "unchecked"),
+                (pair(drbd, 1000).replace("promotable=true", "promotable=true clone-max=3"), "unchecked"),
+                (database(drbd) + "transient(2,3 master-db=10000)", "unchecked"),
+                (pair(drbd, 10000) + "transient(1 master-db=10)", "stays-down"),
+                (pair(pgsql, 100) + 'permanent(2 db-data-status="STREAMING|SYNC")', "moves"),
+                (pair(pgsql, 100) + "permanent(2 db-data-status=DISCONNECT)", "old-data"),
+                (pair(paf, 1000), "moves"), (pair(paf, -1000), "stays-down"),
+                (pair(paf, -1000) + "constraints(location(l all node2 score=2000 role=Promoted))", "old-data"),
+                (pair(paf, 1000) + f"db@2(probe=7 agent=ocf:{paf})", "old-data"),
+                (pair(mysql, 1) + "transient(2 readable=0)", "unchecked"),
+                (pair(mysql, 1, level=10) + "transient(2 readable=0)", "old-data"),
+                (pair(mysql, 1, "reader_attribute=ok", 10) + "transient(2 ok=1)", "moves"),
+                (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srHook_C=SFAIL)", "moves"),
+                (hana + "options(hana_prd_site_srHook_B=SFAIL) transient(2 hana_prd_sync_state=SOK)", "stays-down"),
+                (hana + "options(hana_prd_site_srHook_B=SWAIT) transient(2 hana_prd_sync_state=SOK)", "moves"),
+                (hana + "options(hana_prd_glob_srHook=SFAIL)", "stays-down"),
+                (pair("heartbeat:redis", 1), "unchecked"), (pair("site:own", 1), "unchecked"), (pair("pacemaker:Stateful", 1), "moves"),
+                (pair("heartbeat:redis", 1) + "db@2(probe=7 start=p agent=ocf:heartbeat:redis)", "old-data")):
+            with self.subTest(sketch):
+                groups = forecast(sketch)
+                kinds = {each["kind"] for each in groups["all"]["reasons"]} - {"promotion"}
+                self.assertEqual(kinds, {"moves": set(), "unchecked": {"replication-unchecked"}}.get(outcome, {"replication"}))
+                expected = ("moves", True) if outcome in ("moves", "unchecked") else (outcome, False)
+                self.assertEqual([(each["outcome"], bool(each["would_run_on"])) for each in groups.values()], [expected] * 2)
+
+    def test_a_second_standby_that_is_behind_is_a_warning(self):
+        answer = assess(database("heartbeat:pgsqlms") + "transient(2 master-db=-1000) transient(3 master-db=1000)")
+        self.assertEqual([each["would_run_on"] for each in answer["groups"]], ["node3"] * 2)
+        self.assertEqual([each["node"] for each in answer["warnings"] if each["kind"] == "replication"], ["node2"])
+
+    def test_no_command_opens_a_node_to_old_data(self):
+        ban, paused = "constraints(location(cli-ban-all all node2 role=Promoted))", "db@2() permanent(2 standby=on) "
+        for sketch, *remedies in ((pair("linbit:drbd", 10000) + ban, "pcs constraint delete cli-ban-all"),
+                                  (pair("linbit:drbd", 1000) + ban,),
+                                  (pair("heartbeat:redis", 1) + paused, "clusport node resume node2"),
+                                  (pair("heartbeat:redis", 1) + paused + "db,ip@1() node(1 off)",)):
+            for group in forecast(sketch).values():
+                with self.subTest(sketch, group=group["name"]):
+                    self.assertEqual([each["remedy"] for each in group["reasons"] if each["remedy"]], remedies)
 
 
 if __name__ == "__main__":

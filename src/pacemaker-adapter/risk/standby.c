@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/standby.h"
+
+#include <string.h>
+
+#include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/obstacle/survey.h"
+
+static const struct standby current = {STANDBY_CURRENT, NULL},
+                            not_reported = {STANDBY_UNCHECKED, "its agent does not report that"},
+                            not_monitored = {STANDBY_UNCHECKED,
+                                             "it lacks the monitor that reports that"};
+
+const struct stock_agent *standby_find_agent(const struct cib_resource *r)
+{
+    return stock_agent_find(r->type && g_str_has_prefix(r->type, "ocf:") ? r->type + strlen("ocf:")
+                                                                         : "");
+}
+
+/* An agent in a bundle may keep its attributes on the host. */
+static const char *read_agent_attribute(const struct cib_resource *r, const char *name)
+{
+    const char *value = cib_node_attribute(r->nodes[0], name);
+    return value ? value : cib_node_attribute(r->owner, name);
+}
+
+/* Old versions of Pacemaker append the number of the instance to the name. */
+const char *standby_read_score(const struct cib_resource *r)
+{
+    g_autofree char *name = g_strconcat("master-", r->id, NULL);
+    const char *score = read_agent_attribute(r, name);
+    for (size_t i = 0; !score && i < r->state->node_count; i++) {
+        g_autofree char *numbered = g_strdup_printf("%s:%zu", name, i);
+        score = read_agent_attribute(r, numbered);
+    }
+    return score;
+}
+
+static bool is_running_instance(const struct cib_resource *r, const char *primitive)
+{
+    return r->is_instance && r->role != CIB_STOPPED && r->owner && cib_has(r->xml, "id", primitive);
+}
+
+/* Returns the deepest OCF_CHECK_LEVEL of the recurring monitors for the instance's role, or -1 if there is no such monitor. */
+static int64_t find_monitor_level(const struct cib_resource *r)
+{
+    const struct cib_subject about = {.now = r->state->now};
+    const xmlNode *const owners[] = {r->xml, r->template_};
+    int64_t deepest = -1;
+    for (size_t i = 0; i < ARRAY_SIZE(owners); i++) {
+        CIB_FOREACH (op, cib_resolve(cib_first(owners[i], "operations"), NULL), "op") {
+            if (!cib_has(op, "name", "monitor") || !cib_true(cib_attribute(op, "enabled"), true) ||
+                cib_duration_ms(cib_attribute(op, "interval")) == 0 ||
+                cib_has_promoted_role(op) != (r->role == CIB_PROMOTED))
+                continue;
+            const char *level =
+                cib_option(op, "instance_attributes", "OCF_CHECK_LEVEL", NULL, &about);
+            deepest = MAX(deepest, cib_number(level, 0));
+        }
+    }
+    return deepest;
+}
+
+/* Without the monitor of `reporter`, good news in the CIB can have any age. */
+static struct standby current_if_monitored(const struct cib_resource *reporter)
+{
+    return find_monitor_level(reporter) < 0 ? not_monitored : current;
+}
+
+/* ---- the agents ---- */
+
+/* As in the agent, anything but four numbers that do not decrease gives the defaults. */
+static int64_t find_drbd_score(const struct cib_resource *r, enum drbd_data data)
+{
+    static const int64_t defaults[] = {0, 10, 1000, 10000};
+    int64_t scores[ARRAY_SIZE(defaults)];
+    const char *text = cib_parameter(r, r->nodes[0], "adjust_master_score");
+    for (size_t i = 0; text && i < ARRAY_SIZE(scores); i++) {
+        char *end;
+        scores[i] = g_ascii_strtoll(text, &end, 10);
+        text = end == text || scores[i] < (i ? scores[i - 1] : 0) ? NULL : end;
+    }
+    return text && !text[strspn(text, " ")] ? scores[data] : defaults[data];
+}
+
+bool standby_has_drbd_data(const struct cib_resource *r, enum drbd_data at_least)
+{
+    return cib_number(standby_read_score(r), -1) >= find_drbd_score(r, at_least);
+}
+
+static bool lacks_drbd_peer(const struct cib_resource *r)
+{
+    const struct cluster_state *s = r->state;
+    int64_t absent =
+        cib_number(obstacle_read_meta(s, xmlDocGetRootElement(r->xml->doc), r, "clone-max"), 2);
+    for (const struct cib_resource *peer = s->resources; peer < s->resources + s->resource_count;
+         peer++)
+        absent -=
+            peer->xml == r->xml && peer->role != CIB_STOPPED && peer->owner && peer->owner->online;
+    return absent > 0;
+}
+
+/* A secondary with good data has the third score if any of its peers is out of reach, and otherwise the fourth. */
+static struct standby judge_drbd(const struct cib_resource *r)
+{
+    static const struct standby disconnected = {
+        STANDBY_BEHIND, "DRBD is disconnected or in split brain; see 'drbdadm status'"};
+    const int64_t alone = find_drbd_score(r, DRBD_UP_TO_DATE),
+                  score = cib_number(standby_read_score(r), -1);
+    if (score < 0 &&
+        cib_true(cib_parameter(r, r->nodes[0], "remove_master_score_if_peer_primary"), false))
+        return not_reported;
+    if (score < 0)
+        return (struct standby){STANDBY_UNUSABLE,
+                                "its disk is outdated or inconsistent; see 'drbdadm status'"};
+    if (!standby_has_drbd_data(r, DRBD_ONLY_ON_PEER))
+        return disconnected;
+    if (score < alone)
+        return (struct standby){STANDBY_UNUSABLE, "the resync has to finish"};
+    if (score > alone)
+        return current_if_monitored(r);
+    if (standby_has_drbd_data(r, DRBD_CONNECTED))
+        return (struct standby){STANDBY_UNCHECKED, "its adjust_master_score hides a disconnection"};
+    if (lacks_drbd_peer(r))
+        return (struct standby){STANDBY_UNCHECKED, "the CIB cannot show it while a peer is down"};
+    return disconnected;
+}
+
+static struct standby judge_pgsql(const struct cib_resource *r, const struct cib_resource *primary)
+{
+    g_autofree char *name = g_strconcat(r->id, "-data-status", NULL);
+    const char *status = read_agent_attribute(r, name);
+    if (!status)
+        return not_monitored;
+    if (g_str_has_prefix(status, "STREAMING|"))
+        return current_if_monitored(primary);
+    return (struct standby){STANDBY_BEHIND,
+                            "it is not streaming; see pg_stat_replication on the primary"};
+}
+
+static struct standby judge_paf(const struct cib_resource *r, const struct cib_resource *primary)
+{
+    if (cib_number(standby_read_score(r), -1) >= 0)
+        return current_if_monitored(primary);
+    return (struct standby){STANDBY_BEHIND,
+                            "it is disconnected or lags; see pg_stat_replication on the primary"};
+}
+
+/* A start sets the attribute to 0, and only a deep monitor changes it. */
+static struct standby judge_mysql(const struct cib_resource *r)
+{
+    const char *name = cib_parameter(r, r->nodes[0], "reader_attribute");
+    if (find_monitor_level(r) <= 0 ||
+        g_strcmp0(cib_parameter(r, r->nodes[0], "test_table"), "") == 0)
+        return (struct standby){STANDBY_UNCHECKED, "it lacks a monitor with OCF_CHECK_LEVEL=10"};
+    if (cib_number(read_agent_attribute(r, name ? name : "readable"), 0) > 0)
+        return current;
+    return (struct standby){STANDBY_BEHIND,
+                            "its replication has stopped or lags; see SHOW SLAVE STATUS"};
+}
+
+/* Returns the node attribute or cluster property hana_SID_NAME, or NULL if it is missing or waits for another source. */
+static const char *read_hana_value(const struct cib_resource *r, const char *name, const char *site)
+{
+    const char *given = cib_parameter(r, r->nodes[0], "SID");
+    g_autofree char *sid = g_ascii_strdown(given ? given : "", -1);
+    g_autofree char *whole = g_strconcat("hana_", sid, "_", name, site, NULL);
+    const char *value = read_agent_attribute(r, whole);
+    value = value ? value : obstacle_cluster_option(r->state, whole);
+    return value && *value && strcmp(value, "SWAIT") != 0 ? value : NULL;
+}
+
+/* The database's hook reports a failure at once, and a later monitor lowers the score. The generations of the agents differ in the
+ * names, but each prefers the hook to its own polling. The nodes of one site share their data. */
+static struct standby judge_hana(const struct cib_resource *r, const struct cib_resource *primary)
+{
+    static const char *const sources[] = {"site_srHook_", "glob_srHook", "site_srPoll_",
+                                          "sync_state", "glob_sync_state"};
+    const char *site = read_hana_value(r, "site", NULL), *state = NULL;
+    if (site && g_strcmp0(site, read_hana_value(primary, "site", NULL)) == 0)
+        return current;
+    for (size_t i = 0; !state && i < ARRAY_SIZE(sources); i++)
+        state = read_hana_value(r, sources[i], g_str_has_suffix(sources[i], "_") ? site : NULL);
+    if (!state)
+        return not_reported;
+    if (strcmp(state, "SOK") == 0)
+        return current;
+    return (struct standby){STANDBY_UNUSABLE,
+                            "system replication is not in sync; see SAPHanaSR-showAttr"};
+}
+
+/* ---- any agent ---- */
+
+const struct cib_resource *standby_find_primary(const struct cluster_state *s,
+                                                const char *primitive)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (r->role == CIB_PROMOTED && is_running_instance(r, primitive))
+            return r;
+    return NULL;
+}
+
+const struct cib_resource *standby_find_instance(const struct cluster_state *s,
+                                                 const char *primitive, const char *node)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (is_running_instance(r, primitive) && strcmp(r->owner->name, node) == 0)
+            return r;
+    return NULL;
+}
+
+struct standby standby_judge(const struct cluster_state *s, const char *primitive, const char *node)
+{
+    const struct cib_resource *primary = standby_find_primary(s, primitive),
+                              *r = standby_find_instance(s, primitive, node);
+    if (!primary)
+        return (struct standby){STANDBY_UNCHECKED, "no primary runs"};
+    const enum replication_sign sign = standby_find_agent(primary)->replication;
+    if (sign == REPLICATION_NONE)
+        return current;
+    if (sign == REPLICATION_UNKNOWN)
+        return (struct standby){STANDBY_UNCHECKED, "ClusPort does not know its agent"};
+    /* A promotion score can outlast an instance, or be set before the start has copied the data. */
+    if (!r || g_strcmp0(r->pending_operation, "start") == 0)
+        return (struct standby){STANDBY_BEHIND, "it has yet to start and catch up"};
+    if (r->role == CIB_PROMOTED)
+        return not_reported;
+    if (r->condition == CIB_FAILED)
+        return (struct standby){STANDBY_BEHIND, "it has failed"};
+    switch (sign) {
+    case REPLICATION_DRBD:
+        return judge_drbd(r);
+    case REPLICATION_PGSQL:
+        return judge_pgsql(r, primary);
+    case REPLICATION_PAF:
+        return judge_paf(r, primary);
+    case REPLICATION_MYSQL:
+        return judge_mysql(r);
+    case REPLICATION_HANA:
+        return judge_hana(r, primary);
+    default:
+        return not_reported;
+    }
+}
