@@ -105,6 +105,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@CLUSPORT_ROUNDS=20 tests/cluster/test_once.py $(abspath $(BUILD)) Faults
 	@tests/cluster/test_check.py $(abspath $(BUILD))
 	@tests/cluster/test_preview.py $(abspath $(BUILD))
+	@tests/cluster/test_replicas.py $(abspath $(BUILD))
 	@tests/cluster/test_why.py $(abspath $(BUILD))
 	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
 	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/check.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,7 @@
 #include "cli/commands/check_failure.h"
 #include "cli/commands/check_wait.h"
 #include "cli/connection.h"
+#include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/from.h"
 #include "cli/object.h"
@@ -28,9 +30,11 @@
 
 #define DEFAULT_TIMEOUT_MS 10000
 #define TIMEOUT_NOT_GIVEN (INFINITE - 1)
-#define MAX_NAMED 8    /* JSON has the names of the other resources */
-#define MAX_INDENT 24  /* with longer names the reasons begin further left than their column */
-#define LINE_WIDTH 100 /* longest line with a remedy, also if the output is not a terminal */
+#define CHECK_AGAIN (-1)
+#define CHECK_AGAIN_MS 2000 /* no event announces the end of a warning */
+#define MAX_NAMED 8         /* JSON has the names of the other resources */
+#define MAX_INDENT 24       /* with longer names the reasons begin further left than their column */
+#define LINE_WIDTH 100      /* longest line with a remedy, also if the output is not a terminal */
 
 static bool has_true_field(const json_t *object, const char *key)
 {
@@ -45,9 +49,8 @@ static bool fails_check(const json_t *group)
 
 /* ---- reasons and their remedies ---- */
 
-static bool has_reason_of_kind(const json_t *group, const char *kind)
+static bool has_reason_of_kind(const json_t *reasons, const char *kind)
 {
-    const json_t *reasons = json_object_get(group, "reasons");
     for (size_t i = 0; i < json_array_size(reasons); i++)
         if (strcmp(json_text_field(json_array_get(reasons, i), "kind"), kind) == 0)
             return true;
@@ -117,6 +120,8 @@ static char *describe_group_fate(const json_t *group)
     const bool is_promoted = has_true_field(group, "promoted");
     if (forecast_has_outcome(group, "down"))
         return join_two("IS DOWN ALREADY", ": ", json_text_field(group, "summary"));
+    if (forecast_has_outcome(group, "old-data"))
+        return join_two("LOSES DATA", ": ", json_text_field(group, "summary"));
     if (forecast_has_outcome(group, "unknown"))
         return join_two("cannot tell", ": ", json_text_field(group, "summary"));
     if (forecast_has_outcome(group, "continues"))
@@ -145,7 +150,7 @@ static void print_group_forecast(const struct cli *cli, const json_t *group, int
     free(fate);
 
     /* The reason on a single machine only repeats the summary. */
-    if (!has_reason_of_kind(group, "no-other-node") &&
+    if (!has_reason_of_kind(json_object_get(group, "reasons"), "no-other-node") &&
         (is_at_risk || !has_true_field(group, "single_node")))
         print_risk_reasons(json_object_get(group, "reasons"), indent, "");
 }
@@ -177,7 +182,7 @@ static struct check_counts count_outcomes(const json_t *groups, const json_t *fa
         const json_t *group = json_array_get(groups, i);
         if (forecast_has_outcome(group, "down"))
             counts.down++;
-        else if (has_true_field(group, "single_node") ||
+        else if ((has_true_field(group, "single_node") && !fails_check(group)) ||
                  json_object_get(failed, json_text_field(group, "name")))
             continue;
         else if (has_true_field(group, "at_risk"))
@@ -317,13 +322,15 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
 
 struct check_options {
     DWORD timeout_ms;
-    bool is_strict;
+    bool is_strict, waits;
+    struct deadline deadline; /* end of --wait */
 };
 
-static int check_groups(struct cli *cli, const char *only, const struct check_options *o)
+/* Returns the exit code, or CHECK_AGAIN without any output. */
+static int check_groups_once(struct cli *cli, const char *only, const struct check_options *o)
 {
     DWORD error = ERROR_SUCCESS;
-    const bool is_patient = o->timeout_ms == TIMEOUT_NOT_GIVEN;
+    const bool is_patient = o->waits || o->timeout_ms == TIMEOUT_NOT_GIVEN;
     json_t *forecast =
         complete_check(cli->cluster,
                        await_forecast(cli->cluster, is_patient ? DEFAULT_TIMEOUT_MS : o->timeout_ms,
@@ -344,6 +351,13 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
                           json_array_size(json_object_get(forecast, "warnings")) +
                           json_object_size(json_object_get(forecast, "other_stops"));
     int exit_code = failures > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
+    const bool is_awaited =
+        o->waits && (exit_code != EXIT_DONE || !is_current ||
+                     has_reason_of_kind(json_object_get(forecast, "warnings"), "replication"));
+    if (is_awaited && deadline_left(&o->deadline) > 0) {
+        json_decref(forecast);
+        return CHECK_AGAIN;
+    }
     if (cli->json) {
         print_object(cli, json_incref(forecast));
     } else if (is_current) {
@@ -359,6 +373,18 @@ static int check_groups(struct cli *cli, const char *only, const struct check_op
         free(doubt);
     }
     json_decref(forecast);
+    return is_awaited ? EXIT_TIMED_OUT : exit_code;
+}
+
+static int check_groups(struct cli *cli, const char *only, const struct check_options *o)
+{
+    int exit_code = check_groups_once(cli, only, o);
+    if (exit_code == CHECK_AGAIN)
+        cli_note(NULL, "waiting until the check passes; `clusport check` shows what is missing");
+    while (exit_code == CHECK_AGAIN) {
+        poll(NULL, 0, (int)MIN(deadline_left(&o->deadline), (DWORD)CHECK_AGAIN_MS));
+        exit_code = check_groups_once(cli, only, o);
+    }
     return exit_code;
 }
 
@@ -366,6 +392,7 @@ static int verb_check(struct cli *cli, int argc, char **argv)
 {
     struct check_options given = {.timeout_ms = TIMEOUT_NOT_GIVEN};
     const struct option options[] = {{.name = "--strict", .is_given = &given.is_strict},
+                                     {.name = "--wait", .is_given = &given.waits},
                                      {.name = "--timeout", .duration_ms = &given.timeout_ms},
                                      {0}};
     int exit_code = cli_take_options(cli, &argc, argv, options, 0);
@@ -378,6 +405,10 @@ static int verb_check(struct cli *cli, int argc, char **argv)
         return exit_code;
     if (*json_text_field(reconstruction(), "scheduler"))
         return cli_fail(cli, ERROR_SUCCESS, "%s", json_text_field(reconstruction(), "scheduler"));
+    if (given.waits && reconstruction())
+        return cli_usage(cli, "--wait needs a running cluster, and does not work with --from");
+    given.deadline =
+        deadline_after(given.timeout_ms == TIMEOUT_NOT_GIVEN ? INFINITE : given.timeout_ms);
     print_reconstruction(cli, false);
     if (argc < 2)
         return check_groups(cli, NULL, &given);
@@ -393,7 +424,7 @@ static int verb_check(struct cli *cli, int argc, char **argv)
 
 const struct command command_check = {
     .name = "check",
-    .arguments = "[GROUP] [--strict] [--timeout DURATION] " FROM_USAGE,
+    .arguments = "[GROUP] [--strict] [--wait] [--timeout DURATION] " FROM_USAGE,
     .summary = "check whether each group would survive the loss of its node",
     .help = "Shows where each running group would run after the loss of a node. If it could\n"
             "run nowhere or is down already, lists the obstacles, some with a command that\n"
@@ -403,7 +434,9 @@ const struct command command_check = {
             "`clusport group set GROUP SingleNode=1`.\n"
             "\n"
             "--strict   also exit with 3 for a warning, or if the answer is \"cannot tell\"\n"
-            "--timeout  how long to wait for a forecast (default: 10s without progress)\n"
+            "--wait     wait until the check passes and all replicas have caught up\n"
+            "--timeout  how long to wait for a forecast (default: 10s without progress), or\n"
+            "           the limit of --wait (default: none), after which the exit code is 124\n"
             "--from     check the last state in Pacemaker's files: a CIB, scheduler inputs, a\n"
             "           directory, a support report, or - for standard input",
     .reads_files = true,

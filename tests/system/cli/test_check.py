@@ -65,6 +65,21 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
             self.assertIn("\n  group 'db' is down: no instance of pg is promoted;", self.done("status"))
 
+    def test_old_data_fails_even_with_single_node(self):
+        self.do("group set db SingleNode=1")
+        self.forecast(groups=[fate("db", "node2", None, outcome="old-data", summary="pg would be promoted with old data on node3")])
+        code, text, _ = outcome("check")
+        self.assertEqual(code, 3)
+        self.assertIn("LOSES DATA: pg would be promoted with old data on node3\n", text)
+
+    def test_wait_ends_when_the_replicas_have_caught_up(self):
+        self.forecast(groups=[], warnings=[{**WARNING, "kind": "replication"}])
+        self.assertEqual((outcome("check")[0], outcome("check", "--wait", "--timeout", "0")[0]), (0, 124))
+        waiting = self.spawn("check", "--wait", stderr=subprocess.PIPE)
+        self.assertIn("waiting until the check passes", waiting.stderr.readline())
+        self.forecast(groups=[], warnings=[WARNING])
+        self.assertEqual(waiting.wait(), 0)
+
     def test_a_stop_by_design_is_no_problem(self):
         self.report(groups=[group("idle", "Offline")], resources=[resource("off", "idle", "Offline", detail="needs a ticket")])
         for state, ids, is_problem in ("current", [], True), ("current", [group("idle")["id"]], False), ("outdated", [group("idle")["id"]], True):
