@@ -262,7 +262,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * "time" and "remedy" of a reason may be null. On a "single_machine" no group has another node, and the event group.at-risk
  * does not occur. With Pacemaker and a leader newer than 1.0, a group also has an "outcome": "moves", "continues" (other
  * instances remain), "stays-down", "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down"
- * (it should run and does not, or has no promoted instance; "node" is ""). "stopped_by_design" has the ids of groups
+ * (it should run and does not, or has no promoted instance; "node" is ""). After 1.1 there is also "old-data": a standby that is
+ * behind would be promoted. Then "would_run_on" is null, and the group is at risk even with SingleNode. A reason of the kind
+ * "replication-unchecked" is only a note. "stopped_by_design" has the ids of groups
  * whose stopped resources are all kept stopped by a ticket, a time rule, a disabled dependency or maintenance. "health" has the
  * "name", "id" and "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
  * clusport-status(1) describes. A service of release 1.0 does not report it.
@@ -286,7 +288,8 @@ typedef enum CLUSPORT_REQUEST {
 /* Returns what a request would do now, and changes nothing. It needs the same access as the request.
  *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1", "to": "node2", "unasked": false}]}
  * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
- * it leaves something stopped, or without a promoted instance, that the request did not ask to stop.
+ * it leaves something stopped, or without a promoted instance, that the request did not ask to stop. So is the promotion of a
+ * standby that is behind, whose "old_data" says why. A promotion has the text "unchecked" if that is unknown.
  *   hObject    the group, resource or node
  *   dwRequest  CLUSPORT_REQUEST
  *   hNode      the destination of the groups, or NULL
