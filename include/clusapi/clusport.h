@@ -488,7 +488,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
  * do, or "" if it can. A node's "state" is "voter", "catching up", "absent" or "other history". "behind" is the number
  * of entries that it lacks, and is missing for an absent node. A cluster of one node has no "nodes".
  * "lacks_only_leader" is true if ClusPort has no leader although Corosync has not reported a loss of quorum. "warning"
- * says why the objects may not be those of Pacemaker. Both are missing otherwise.
+ * says why the objects may not be those of Pacemaker. "follows_crash" is true if this node has no majority, and its
+ * previous boot ended without a shutdown. All three are missing otherwise.
  *   lpszStatus  UTF-8 with a NUL; may be NULL
  *   lpcbStatus  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
  * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a

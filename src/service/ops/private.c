@@ -229,12 +229,14 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
     int result = mismatch_describe(request_model(r), NULL, &mismatch);
     const char *warning = mismatch ? mismatch : forgotten_engine_warning(r->service->options);
     const bool lacks_only_leader = pipeline_lacks_only_leader(r->service->pipeline);
-    if (result < 0 || (!warning && !lacks_only_leader))
+    const bool follows_crash = pipeline_waits_after_crash(r->service->pipeline);
+    if (result < 0 || (!warning && !lacks_only_leader && !follows_crash))
         return result;
     result = json_text_parse((const char *)json->data, json->size, NULL, &status);
     if (result < 0)
         return result == -ENOMEM ? result : 0;
     if ((warning && json_object_set_new(status, "warning", json_string(warning)) < 0) ||
+        (follows_crash && json_object_set_new(status, "follows_crash", json_true()) < 0) ||
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
         return -1;
     buffer_clear(json);
