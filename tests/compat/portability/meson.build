@@ -18,4 +18,5 @@ test('portability-kernel', executable('linux-5-14', 'linux_5_14.c'),
   args: [files('test_service.py'), meson.project_build_root()],
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
 
+test('portability-apt', files('test_apt.py'), args: meson.project_build_root(), suite: 'plain')
 test('portability-parts', files('test_parts.py'), args: meson.project_build_root(), suite: 'plain', timeout: 120)
