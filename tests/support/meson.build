@@ -26,7 +26,7 @@ wrappers_lib = static_library('wrappers', 'checked_locks.c', 'frozen_clock.c', '
   include_directories: include_dir, dependencies: [cmocka_dep, systemd_dep])
 
 no_memory_args = []
-foreach function : ['malloc', 'calloc', 'realloc', 'reallocarray', 'strdup', 'strndup', 'vasprintf']
+foreach function : ['malloc', 'calloc', 'realloc', 'reallocarray', 'strdup', 'strndup', 'vasprintf', '__vasprintf_chk']
   no_memory_args += '-Wl,--wrap=' + function
 endforeach
 no_memory_dep = declare_dependency(link_with: wrappers_lib, link_args: no_memory_args)

@@ -52,4 +52,7 @@ WRAP_ALLOCATOR(void *, NULL, reallocarray, (void *p, size_t count, size_t size),
 WRAP_ALLOCATOR(char *, NULL, strdup, (const char *s), (s))
 WRAP_ALLOCATOR(char *, NULL, strndup, (const char *s, size_t size), (s, size))
 WRAP_ALLOCATOR(int, -1, vasprintf, (char **ret, const char *format, va_list arguments), (ret, format, arguments))
+#ifdef __GLIBC__ /* _FORTIFY_SOURCE calls this in place of vasprintf(). */
+WRAP_ALLOCATOR(int, -1, __vasprintf_chk, (char **ret, int flag, const char *format, va_list arguments), (ret, flag, format, arguments))
+#endif
 /* clang-format on */

@@ -17,4 +17,7 @@
 
 #include <cmocka.h>
 
+/* This macro of cmocka 2 would replace each call of a function or method of that name. */
+#undef stop
+
 #endif

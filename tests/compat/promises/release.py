@@ -160,5 +160,7 @@ def copy(folder, *names):
 def unpack(path):
     folder = tempfile.mkdtemp(prefix="clusport-promise-")
     with tarfile.open(path) as archive:
+        # A stored state has an absolute link, which Python refuses by default since 3.14.
+        archive.extraction_filter = getattr(tarfile, "tar_filter", None)
         archive.extractall(folder)
     return folder
