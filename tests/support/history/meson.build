@@ -3,7 +3,8 @@
 recorder = shared_module('recorder', 'recorder.c', 'record_calls.c', 'record_service.c',
   include_directories: [clusapi_include, tests_include],
   dependencies: [sqlite_dep.partial_dependency(includes: true, compile_args: true)],
-  override_options: ['b_sanitize=none', 'b_coverage=false'], link_args: ['-ldl'])
+  override_options: ['b_sanitize=none', 'b_coverage=false'],
+  link_args: ['-ldl', '-Wl,-z,lazy']) # Most programs lack SQLite, and hardening flags would bind its functions at the start.
 
 add_test_setup('recorded', is_default: true, env: python_path,
   exe_wrapper: [find_program('run'), recorder.full_path()])
