@@ -165,6 +165,7 @@ if builds['clusportd']
 else
   meson.add_install_script('packaging/after-install', skip_if_destdir: true)
 endif
+subdir('packaging/libraries')
 subdir('packaging/monitoring')
 if has_tests
   subdir('tests')

@@ -344,6 +344,7 @@ fi
 %license LICENSE
 %{_libdir}/libclusapi*.so.*
 %{_libdir}/libresutils*.so.*
+%{_libdir}/lib*.dll.so
 
 %files -n %{library}-kerberos
 %dir %{_libdir}/clusport
@@ -352,8 +353,11 @@ fi
 %files -n libclusapi-devel
 %{_includedir}/clusapi/
 %{_libdir}/libclusapi*.a
-%{_libdir}/libclusapi*.so
-%{_libdir}/libresutils*.so
+%{_libdir}/libclusapi.so
+%{_libdir}/libresutils.so
+%{_libdir}/lib*-w16.so
+%dir %{_libdir}/cmake
+%{_libdir}/cmake/clusapi/
 %{_libdir}/pkgconfig/*.pc
 %{_mandir}/man7/clusapi.7*
 

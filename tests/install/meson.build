@@ -3,6 +3,9 @@ test('install-prefixes', files('test_prefixes.py'), args: meson.project_build_ro
   priority: 2) # This test takes long and mostly uses the CPU, so it starts early.
 test('install-subproject', files('test_subproject.py'), args: meson.project_build_root(), env: {'VERSION': meson.project_version()},
   suite: 'plain', timeout: 120)
+test('install-libraries', files('test_libraries.py'), args: meson.project_build_root(),
+  env: {'VERSION': meson.project_version(), 'CC': ' '.join(example_cc)},
+  depends: [resutils_lib, resutils_w16_lib, wmain_lib, wmain_w16_lib], suite: 'plain', timeout: 120)
 test('install-pip', files('test_pip.py'), args: meson.project_build_root(), env: {'VERSION': meson.project_version()},
   depends: clusapi_lib, suite: 'plain', timeout: 120)
 
