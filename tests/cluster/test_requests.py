@@ -170,6 +170,17 @@ class Replicas(Nodes):
         self.clusport("node1", "group", "move", "web", "--node", target, "--wait", limit=300)
         self.assertEqual((self.owner("node1", "web"), self.primary("disk")), (target, target))
 
+    def test_move_home_overtakes_a_delayed_move(self):
+        self.create(primitive("idle", "ocf:pacemaker:Dummy"), "primitive")
+        home = self.ends_up("idle")
+        self.set_option("node1", "transition-delay", "20s")
+        move = self.spawn(["node1"], CLUSPORT, "group", "move", "idle", "--wait", stderr=subprocess.STDOUT)
+        until(lambda: "clusapi-move" in self.inside("node1", "cibadmin", "--query", "--scope", "constraints"))
+        self.clusport("node2", "group", "move", "idle", "--node", home, "--wait")
+        self.assertIn("overtaken", move.communicate(timeout=LIMIT)[0])
+        self.settle()
+        self.assertEqual(self.ends_up("idle"), home)
+
     def test_online_promotes_only_the_last_primary(self):
         primary, replica = self.database("db")
         broken = self.hook("db.start", "exit 1")

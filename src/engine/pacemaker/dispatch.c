@@ -61,6 +61,11 @@ static uint32_t send_to_adapter(struct pacemaker *p, uint64_t number,
                         : ERR_SUCCESS;
     if (!code)
         code = request_encode(p->options->model, number, in, &line, NULL);
+    /* A move to the owner overtakes one that a slow Pacemaker has not begun yet. */
+    const struct group *g =
+        in->kind == COMMAND_MOVE_GROUP ? model_group(p->options->model, in->object_id) : NULL;
+    if (!code && line.size == 0 && g && pending_moves_group(p, g))
+        code = request_encode_move(g, g->owner, 0, number, &line);
     if (!code && line.size > 0)
         code = pending_send(p, number, in, &line);
     return code;

@@ -61,6 +61,7 @@ uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
 
 int pending_init(struct pacemaker *p);
 void pending_fini(struct pacemaker *p);
+bool pending_moves_group(const struct pacemaker *p, const struct group *g);
 bool pending_must_queue(const struct pacemaker *p, enum command_kind kind);
 /* These three return ENGINE_ANSWERS_LATER, or a Win32 code if nothing has changed. */
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in);

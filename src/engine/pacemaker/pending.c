@@ -287,6 +287,17 @@ static void execute_queued_requests(struct pacemaker *p)
 
 /* ---- requests that the adapter has ---- */
 
+bool pending_moves_group(const struct pacemaker *p, const struct group *g)
+{
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state == PENDING_SENT && q->in.kind == COMMAND_MOVE_GROUP &&
+            strcmp(q->in.object_id, g->o.id) == 0)
+            return true;
+    }
+    return false;
+}
+
 uint32_t pending_send(struct pacemaker *p, uint64_t number, const struct model_command *in,
                       const struct buffer *line)
 {

@@ -136,8 +136,8 @@ static uint32_t encode_restart_resource(const struct model *m, uint64_t number,
                       &(struct pointer_list){0});
 }
 
-static uint32_t encode_move_group(const struct group *g, const struct node *n, uint64_t token,
-                                  uint64_t number, struct buffer *line)
+uint32_t request_encode_move(const struct group *g, const struct node *n, uint64_t token,
+                             uint64_t number, struct buffer *line)
 {
     return put_line(line, number,
                     json_pack("{s:s, s:s, s:s, s:o*}", "command", "move", "group", g->o.id, "node",
@@ -188,12 +188,12 @@ static uint32_t encode_group_command(const struct model *m, uint64_t number,
     if (in->kind == COMMAND_MOVE_GROUP)
         return destination && destination == g->owner && g->o.state != GROUP_PENDING
                    ? ERR_SUCCESS
-                   : encode_move_group(g, destination, in->revision, number, line);
+                   : request_encode_move(g, destination, in->revision, number, line);
     if (!destination && in->kind == COMMAND_ONLINE_GROUP && !may_start(g))
         return ERR_SHARING_PAUSED;
     if (!destination || destination == g->owner)
         return encode_switch_group(m, g, number, in, line);
-    code = next ? encode_move_group(g, destination, in->revision, number, line)
+    code = next ? request_encode_move(g, destination, in->revision, number, line)
                 : ERR_INVALID_PARAMETER;
     return code ? code : encode_switch_group(m, g, number, in, next);
 }
