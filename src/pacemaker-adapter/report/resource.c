@@ -82,9 +82,11 @@ static json_t *show_lost_failure(const struct reported_object *e, const struct c
 {
     json_t *j = json_must(json_copy(e->monitor_failure));
     g_autofree char *detail = g_strdup_printf(
-        "%s; Pacemaker has lost this result, and 'crm_resource --refresh --resource %s' makes it "
-        "look again",
-        json_field_text(j, "failure"), shell_escaped(r->id));
+        "%s; Pacemaker has lost this result, and 'crm_resource --refresh --resource %s --node %s' "
+        "makes it "
+        "look again%s",
+        json_field_text(j, "failure"), shell_escaped(r->id), shell_escaped(r->owner->name),
+        r->awaits_promotion ? "; " OBSTACLE_REPLICA_CAUTION : "");
     json_set_text(j, "detail", detail);
     json_set_value(j, "restarts", json_false());
     return j;
@@ -221,7 +223,8 @@ static bool may_restart(struct report_builder *b, struct reported_object *e,
         return false;
     }
     if (e->given_up_at == 0)
-        e->given_up_at = b->now_ms + NEXT_OPERATION_MS;
+        e->given_up_at = b->now_ms + NEXT_OPERATION_MS +
+                         cib_duration_ms(obstacle_cluster_option(b->state, "transition-delay"));
     if (e->given_up_at <= b->now_ms)
         return false;
     b->until = MIN(b->until, e->given_up_at);
