@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/signals.h"
 
-#include <signal.h>
+#include <stdbool.h>
 #include <strings.h>
 
 #include "base/macro.h"
@@ -32,4 +32,25 @@ int signal_from_name(const char *name)
 const char *signal_to_name(int number)
 {
     return number > 0 && (size_t)number < ARRAY_SIZE(signal_names) ? signal_names[number] : NULL;
+}
+
+static bool may_stay_ignored(int number)
+{
+    return number == SIGHUP || number == SIGINT || number == SIGQUIT || number == SIGTSTP ||
+           number == SIGTTIN || number == SIGTTOU ||
+           number == SIGXFSZ; /* the write then fails, and the program reports it */
+}
+
+void signals_reset_inherited(const sigset_t *blocked)
+{
+    for (int number = 1; number <= SIGRTMAX; number++) {
+        struct sigaction now;
+        /* A handler is not inherited: a library or a sanitizer has set it. */
+        if (!may_stay_ignored(number) && sigaction(number, NULL, &now) == 0 &&
+            now.sa_handler == SIG_IGN)
+            signal(number, SIG_DFL);
+    }
+    sigset_t none;
+    sigemptyset(&none);
+    sigprocmask(SIG_SETMASK, blocked ? blocked : &none, NULL);
 }

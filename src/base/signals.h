@@ -2,9 +2,15 @@
 #ifndef BASE_SIGNALS_H
 #define BASE_SIGNALS_H
 
+#include <signal.h>
+
 /* Returns the number of the signal with a name such as "INT", "SIGINT" or "int", or 0 if no signal has that name. */
 int signal_from_name(const char *name);
 /* Returns a name such as "INT", or NULL. */
 const char *signal_to_name(int number);
+
+/* Undoes what the parent has done to signals. Each main() calls it before it starts a thread or a child. Afterwards only `blocked`
+ * is blocked, which may be NULL. Signals of the terminal stay ignored, because nohup and background jobs rely on that. */
+void signals_reset_inherited(const sigset_t *blocked);
 
 #endif

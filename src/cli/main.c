@@ -10,6 +10,7 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
+#include "base/signals.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/connection.h"
@@ -266,6 +267,7 @@ static bool is_verb(const char *word)
 
 int main(int argc, char **argv)
 {
+    signals_reset_inherited(NULL);
     if (!setlocale(LC_ALL, "C.UTF-8"))
         setlocale(LC_ALL, "");
     static struct cli cli;

@@ -11,6 +11,7 @@
 #include <crm/common/logging.h>
 #include <glib-unix.h>
 
+#include "base/signals.h"
 #include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/corosync.h"
@@ -229,6 +230,7 @@ static void destroy_parts(struct adapter *a)
 
 int main(int argc, char *argv[])
 {
+    signals_reset_inherited(NULL);
     const unsigned protocol = argc == 2 && strcmp(argv[1], "--protocol=2") == 0 ? 2 : 1;
     if (argc > 1 && protocol == 1) {
         puts("Usage: clusport-pacemaker [--protocol=2]\n\n"

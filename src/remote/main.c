@@ -5,6 +5,7 @@
 
 #include "base/fd_limit.h"
 #include "base/log.h"
+#include "base/signals.h"
 #include "remote/listener.h"
 
 #define EXIT_USAGE 2
@@ -64,6 +65,7 @@ int main(int argc, char **argv)
 
     if (r != 0)
         return r < 0 ? EXIT_USAGE : EXIT_SUCCESS;
+    signals_reset_inherited(NULL);
     fd_limit_raise();
     r = sd_event_new(&loop);
     if (r >= 0)

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/signals.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/outlook.h"
 #include "replay/source.h"
@@ -173,6 +174,7 @@ static bool parse_replay_options(struct replay_options *o, int argc, char *argv[
 int main(int argc, char *argv[])
 {
     struct replay_options o = {0};
+    signals_reset_inherited(NULL);
     if (!parse_replay_options(&o, argc, argv)) {
         fputs("clusport starts this program for its option --from; see clusport-history(1).\n",
               stderr);

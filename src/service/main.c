@@ -14,6 +14,7 @@
 #include "base/child.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
+#include "base/signals.h"
 #include "base/text.h"
 #include "engine/unused_state.h"
 #include "service/forgotten_engine.h"
@@ -270,7 +271,7 @@ static int open_loop(struct service *s)
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals); i++)
         sigaddset(&mask, handled_signals[i]);
     sigaddset(&mask, SIGCHLD);
-    sigprocmask(SIG_BLOCK, &mask, NULL);
+    signals_reset_inherited(&mask);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* a write beyond the limit then fails, as on a full disk */
     fd_limit_raise();
@@ -477,6 +478,9 @@ int main(int argc, char *argv[])
     int r = options_parse(&options, argc, argv);
     if (r != 0)
         return r < 0 ? 2 : EXIT_SUCCESS;
+    /* The service does this in open_loop(), because signals may be pending from before start_again(). */
+    if (options.print_status || options.print_running || options.recovers)
+        signals_reset_inherited(NULL);
     if (options.print_status)
         return status_print(&options) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
     if (options.print_running)

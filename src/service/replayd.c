@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/signals.h"
 #include "base/text.h"
 #include "feed/feed.h"
 #include "journal/journal.h"
@@ -77,6 +78,7 @@ int main(int argc, char *argv[])
     }
     options.state_dir = argv[1];
     log_set_level(LOG_LEVEL_ERROR);
+    signals_reset_inherited(NULL);
     signal(SIGPIPE, SIG_IGN);
     _cleanup_free_ char *path = text_format("%s/" STATE_JOURNAL, argv[1]), *error = NULL;
     int r = path ? sd_event_new(&s.loop) : -ENOMEM;

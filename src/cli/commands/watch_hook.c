@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "base/signals.h"
 #include "cli/commands/watch_program.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
@@ -115,10 +116,10 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
             setpgid(pid, pid);
         return pid;
     }
-    sigset_t none;
-    sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
+    signals_reset_inherited(NULL);
+    /* The terminal's keys do not reach this group, and a shell cannot trap a signal that it finds ignored. */
+    signal(SIGINT, SIG_DFL);
+    signal(SIGQUIT, SIG_DFL);
     setpgid(0, 0); /* the parent's call may come too late, after the exec */
     dup2(input, STDIN_FILENO);
     if (output >= 0)

@@ -68,14 +68,23 @@ def run(program: str, options: argparse.Namespace) -> int:
     from .notifier import Notifier
     notifier = Notifier(program, clusport, options.channel, path, settings, revision and revision - 1)
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
-        signal.signal(number, lambda *_: setattr(notifier, "must_stop", True))
+        if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores it
+            signal.signal(number, lambda *_: setattr(notifier, "must_stop", True))
     if options.event:
         return 0 if notifier.run_as_hook() else os.EX_TEMPFAIL
     notifier.run()
     return 0
 
 
+def reset_inherited_signals() -> None:
+    """Undoes what the parent has done to signals. With SIGCHLD ignored, a sendmail that fails would seem to succeed."""
+    for number in signal.SIGCHLD, signal.SIGTERM, signal.SIGALRM:
+        signal.signal(number, signal.SIG_DFL)
+    signal.pthread_sigmask(signal.SIG_SETMASK, [])
+
+
 def main(program: str) -> int:
+    reset_inherited_signals()
     parser = argparse.ArgumentParser(prog="clusport-notify",
                                      description="Alerts the person on call to problems in the cluster. See clusport-notify(8).")
     parser.add_argument("channel", choices=["webhook", "mail", "apprise"])

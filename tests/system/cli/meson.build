@@ -11,6 +11,7 @@ cli_tests = {
   'cli-remote': ['test_remote.py', 'plain'],
   'cli-scripts': ['test_scripts.py', 'plain'],
   'cli-serve': ['test_serve.py', 'plain'],
+  'cli-signals': ['test_signals.py', 'plain'],
   'cli-top': ['test_top.py', 'plain'],
   'cli-types': ['test_types.py', 'plain'],
   'cli-watch_and_wait': ['test_watch_and_wait.py', 'system'],
