@@ -134,6 +134,12 @@ static int journal_drop_old_changes(struct journal *j, uint64_t added, struct jo
     int result = SQLITE_ROW;
     while (span->first < span->last && journal_exceeds_limits(j, span) &&
            (result = sqlite3_step(sizes)) == SQLITE_ROW) {
+        const uint64_t revision = (uint64_t)sqlite3_column_int64(sizes, 1);
+        if (revision > span->first && revision <= span->last) { /* a gap goes as a whole */
+            span->first = revision;
+            if (revision == span->last || !journal_exceeds_limits(j, span))
+                break;
+        }
         span->bytes -= MIN(span->bytes, (uint64_t)sqlite3_column_int64(sizes, 0));
         span->first++;
     }

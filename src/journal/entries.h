@@ -68,8 +68,8 @@ struct journal_copy;
 int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
                       struct journal_copy **ret);
 /* Appends the next part: up to max_bytes, or one change or row, if that is larger. Appends nothing after the
- * last part. At a damaged old change it starts over with a complete copy that begins after it. Returns 0 or -errno. After
- * an error the caller closes the copy. */
+ * last part. At a damaged old change or a gap it starts over with a complete copy that begins after it. Returns 0 or -errno.
+ * After an error the caller closes the copy. */
 int journal_copy_next(struct journal_copy *c, size_t max_bytes, struct buffer *part);
 void journal_copy_close(struct journal_copy *c); /* accepts NULL */
 

@@ -53,11 +53,11 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
                : export_start_over(c, 0, j->span.first);
 }
 
-/* Starts a complete copy that begins after the damaged changes, as if the retention had removed them. */
+/* Starts a complete copy that begins after damaged changes and gaps, because an import takes only consecutive revisions. */
 static int export_skip_damage(struct journal_copy *c)
 {
     uint64_t first = 0;
-    int r = journal_find_sound_changes(c->j, &first);
+    int r = journal_find_sound_changes(c->j, false, &first);
     if (r == 0 && first <= c->first_change) /* the next attempt would fail in the same way */
         r = -EUCLEAN;
     return r < 0 ? r : export_start_over(c, 0, first);

@@ -46,7 +46,7 @@
     STATEMENT(COMMIT, "COMMIT")                                                                    \
     STATEMENT(ADD_CHANGE, "INSERT INTO change(revision, size, record, checksum) "                  \
                           "VALUES(?1, ?2, ?3, ?4)")                                                \
-    STATEMENT(OLDEST_SIZES, "SELECT size FROM change ORDER BY revision LIMIT ?1")                  \
+    STATEMENT(OLDEST_SIZES, "SELECT size, revision FROM change ORDER BY revision LIMIT ?1")        \
     STATEMENT(DROP_CHANGES, "DELETE FROM change WHERE revision < ?1")                              \
     STATEMENT(GET_CHECKSUM, "SELECT checksum FROM object WHERE type = ?1 AND key = ?2")            \
     STATEMENT(PUT_OBJECT,                                                                          \
@@ -121,7 +121,8 @@ struct journal {
     struct journal_span span;
     struct journal_seal seal;
     struct journal_seal next_seal;    /* the seal as the open transaction has changed it */
-    uint64_t skipped;                 /* see journal_damaged_change() */
+    uint64_t skipped;                 /* see journal_skipped_change() */
+    bool has_skipped_gap;             /* the skipped revisions are a gap, and no damage */
     char damage[400];                 /* see journal_damage() */
     struct journal_import *import;    /* NULL without a running import */
     struct journal_change_scan *scan; /* NULL outside journal_scan_changes() */
@@ -162,7 +163,7 @@ int journal_define_change_scan(struct journal *j);
 int journal_scan_changes(struct journal *j, uint64_t from, struct journal_change_scan *scan);
 /* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN if the last change is
  * damaged. Reads all changes. */
-int journal_find_sound_changes(struct journal *j, uint64_t *ret_first);
+int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *ret_first);
 /* Runs a statement with one parameter. */
 int journal_run_with(struct journal *j, enum statement s, uint64_t number);
 /* Notes the last applied entry, within a transaction. */
@@ -196,6 +197,11 @@ int journal_check_log(struct journal *j);       /* called after a commit */
 
 /* Defines the SQL function of SCAN_ARCHIVE, which cannot be prepared without it. */
 int journal_define_archive_filter(struct journal *j);
+
+/* ---- gap.c ---- */
+
+/* Returns 1 if all revisions from `from` to the one before the change `next` lie in a gap, otherwise 0 or -errno. */
+int journal_is_gap(struct journal *j, uint64_t from, uint64_t next);
 
 /* ---- seal.c ---- */
 

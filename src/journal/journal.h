@@ -75,6 +75,8 @@ bool journal_batch_has_type(const void *data, size_t size, unsigned type);
  * failed, and the next process that opens the journal may find the batch or not. The caller must then exit
  * without reporting either. Each commit also removes a limited number of changes beyond the retention. */
 int journal_commit(struct journal *j, const struct journal_batch *b);
+/* Stores a batch whose changes begin beyond the next revision, and so leaves a gap. The tail must be empty. */
+int journal_commit_after_gap(struct journal *j, const struct journal_batch *b);
 
 /* With options.reserve: the room for changes after the last commit. Without room only the engine should commit. */
 enum journal_room {
@@ -97,14 +99,16 @@ uint64_t journal_history(const struct journal *j);
 uint64_t journal_first_revision(struct journal *j); /* revision of the oldest change, or 0 */
 uint64_t journal_last_revision(struct journal *j);
 /* Appends encoded changes to out, in order, from revision `from` or from journal_first_revision(),
- * whichever is later: up to max_bytes, but always one if there is any. It skips damaged changes at the beginning,
- * and ends before a later one. */
+ * whichever is later: up to max_bytes, but always one if there is any. It skips damaged changes and gaps at the
+ * beginning, and ends before later ones. */
 int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buffer *out,
                  size_t *ret_count);
 /* Finds a revision up to which all stored changes are older than time_ns, or 0. It is the last such one, unless changes are
  * damaged or the journal has no index of times yet. Returns 0 or -errno. */
 int journal_find_time(struct journal *j, int64_t time_ns, uint64_t *ret);
 /* Returns the last revision that the last journal_read() has skipped, or 0. */
+uint64_t journal_skipped_change(const struct journal *j);
+/* Returns the same if it has skipped damage, and 0 after a mere gap. */
 uint64_t journal_damaged_change(const struct journal *j);
 /* Checks all objects, and then calls each() for every one until a result is not 0. Returns that result, 0 or -errno. */
 typedef int (*journal_each_row)(void *context, enum object_type type, const char *key,

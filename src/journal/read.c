@@ -125,24 +125,33 @@ int journal_read(struct journal *j, uint64_t from, size_t max_bytes, struct buff
             break;
         r = 0;
     }
+    if (r >= 0) {
+        const uint64_t found =
+            run.count > 0 ? change_peek_revision(out->data + start) : j->span.last + 1;
+        j->skipped = j->span.last > 0 && found > from ? found - 1 : 0;
+        r = j->skipped > 0 ? journal_is_gap(j, from, found) : 0;
+    }
     journal_end_snapshot(j, began);
     if (r < 0) {
         out->size = start;
         return r;
     }
-    const uint64_t found =
-        run.count > 0 ? change_peek_revision(out->data + start) : j->span.last + 1;
-    j->skipped = j->span.last > 0 && found > from ? found - 1 : 0;
+    j->has_skipped_gap = r > 0;
     *ret_count = run.count;
     return 0;
 }
 
-uint64_t journal_damaged_change(const struct journal *j)
+uint64_t journal_skipped_change(const struct journal *j)
 {
     return j->skipped;
 }
 
-int journal_find_sound_changes(struct journal *j, uint64_t *ret_first)
+uint64_t journal_damaged_change(const struct journal *j)
+{
+    return j->has_skipped_gap ? 0 : j->skipped;
+}
+
+int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *ret_first)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
     uint64_t first = j->span.first;
@@ -154,7 +163,7 @@ int journal_find_sound_changes(struct journal *j, uint64_t *ret_first)
             return r;
         if (count == 0)
             return journal_note_damage(j, "its last change is corrupt");
-        if (j->skipped > 0)
+        if (j->skipped > 0 && !(allows_gaps && j->has_skipped_gap))
             first = j->skipped + 1;
         from = change_peek_revision(records.data) + count;
     }

@@ -71,14 +71,14 @@ int journal_index_times(struct journal *j)
     return r < 0 ? r : journal_try_transaction(j, false, store_found_runs, &found);
 }
 
-/* Returns 1 if the change is known to be older than time_ns, otherwise 0 or -errno. */
+/* Returns 1 if the change is known to be older than time_ns, otherwise 0 or -errno. A gap has the time of the next change. */
 static int is_change_older(struct journal *j, uint64_t revision, int64_t time_ns)
 {
     _cleanup_(buffer_fini) struct buffer record = {0};
     size_t count = 0;
     const int r = journal_read(j, revision, 0, &record, &count);
     return r < 0 ? r
-                 : count > 0 && change_peek_revision(record.data) == revision &&
+                 : count > 0 && journal_damaged_change(j) == 0 &&
                        change_peek_time(record.data) < time_ns;
 }
 

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "service/backup.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -8,9 +10,12 @@
 #include "base/log.h"
 #include "base/safe_path.h"
 #include "base/text.h"
+#include "change/property_list.h"
+#include "journal/entries.h"
 #include "service/batch.h"
 #include "service/load.h"
 #include "service/request.h"
+#include "service/set_aside.h"
 #include "service/state_folder.h"
 
 /* A backup is the journal as one file, in a folder that the user names. To restore a backup, the service prepares a copy of
@@ -109,14 +114,15 @@ static void run_backup(struct worker_job *job)
     backup_set_result(b, r);
 }
 
-/* Records a boot in the restored journal, because none of its online resources will be running. Only the
- * embedded engine needs that: Pacemaker reports what runs. */
-static int forget_boot(const struct backup *b, struct model *m)
+/* Records a boot, because none of the backup's online resources will be running. Only the embedded engine needs that: Pacemaker
+ * reports what runs. If `j` is NULL, it only checks that the model accepts this. */
+static int forget_boot(const struct options *o, struct model *m, struct journal *j)
 {
-    const struct options *o = b->request->service->options;
     const struct change_actor actor = {.node = o->node_name, .reason = REASON_ENGINE};
     struct model_output out = {0};
     struct batch batch = {0};
+    if (o->use_pacemaker)
+        return 0;
     model_begin(m, model_time(m), &actor, &out);
     uint32_t code = model_apply(m, &(struct model_command){.kind = COMMAND_NODE_STARTED,
                                                            .object_id = FIRST_NODE_ID,
@@ -127,8 +133,8 @@ static int forget_boot(const struct backup *b, struct model *m)
         r = code ? -EBADMSG : batch_add(&batch, &out, NULL);
     if (r == 0)
         r = batch_encode(&batch, m);
-    if (r == 0)
-        r = journal_commit(b->restored, &batch.rows);
+    if (r == 0 && j)
+        r = journal_commit(j, &batch.rows);
     batch_fini(&batch);
     model_output_fini(&out);
     return r;
@@ -166,8 +172,8 @@ static void run_restore(struct worker_job *job)
     remove_restored(b);
     if (r == 0)
         r = load_backup(b, from, to, &m);
-    if (r == 0 && !b->request->service->options->use_pacemaker)
-        r = forget_boot(b, m);
+    if (r == 0)
+        r = forget_boot(b->request->service->options, m, NULL);
     model_destroy(m);
     backup_set_result(b, r);
 }
@@ -264,4 +270,77 @@ PRIVATE_OPERATION(Restore)
     uint32_t code = backup_submit(r, a->path, a->is_forced, run_restore, on_restore_done);
     r->service->is_restoring = code == REQUEST_PENDING;
     return code;
+}
+
+/* ---- after the service has stopped, which uses revisions too ---- */
+
+/* Applies the entries of a cluster's journal. They count as committed, because this node is the only voter now. */
+static int apply_restored_tail(struct journal *j)
+{
+    _cleanup_(journal_place_fini) struct journal_place place = {0};
+    const int r = journal_get_place(j, &place);
+    return r < 0 ? r : journal_write(j, &(struct journal_write){.apply = place.last, .sync = true});
+}
+
+/* Leaves out the replaced revisions and one more, so that even a reader of the last one sees a loss. A journal ends with a change,
+ * so one follows that all releases know and that sets nothing. It has the backup's time, since which nothing is recorded. */
+static int skip_replaced_revisions(const struct options *o, const struct model *m,
+                                   struct journal *j, uint64_t replaced)
+{
+    const uint64_t revision = MAX(replaced, model_revision(m)) + 2;
+    _cleanup_(journal_batch_fini) struct journal_batch b = {.first_revision = revision,
+                                                            .last_revision = revision};
+    _cleanup_(buffer_fini) struct buffer none = {0};
+    if (!model_cluster(m)) /* the backup is that of a node which never joined a cluster */
+        return 0;
+    int r = property_list_encode(&(struct property_table){0}, &none);
+    const struct change_value value = {
+        .kind = VALUE_PROPERTIES, .data = none.data, .size = none.size};
+    const struct change c = {.revision = revision,
+                             .transaction = revision,
+                             .last = true,
+                             .time_ns = model_time(m),
+                             .kind = CHANGE_CLUSTER_COMMON_PROPERTY,
+                             .object_id = model_cluster(m)->o.id,
+                             .name = model_cluster(m)->o.name,
+                             .old_value = value,
+                             .new_value = value,
+                             .actor = {.node = o->node_name, .reason = REASON_ENGINE}};
+    if (r == 0)
+        r = change_encode(&c, &b.changes);
+    return r < 0 ? r : journal_commit_after_gap(j, &b);
+}
+
+static int continue_restored_journal(const struct options *o, struct journal *j, uint64_t replaced,
+                                     char **ret_error)
+{
+    struct model *m = NULL;
+    int r = o->use_pacemaker ? apply_restored_tail(j) : 0;
+    if (r == 0)
+        r = load_model(j, &m, ret_error);
+    if (r == 0)
+        r = skip_replaced_revisions(o, m, j, replaced);
+    model_destroy(TAKE_PTR(m));
+    if (r == 0)
+        r = load_model(j, &m, ret_error); /* this model counts from the new revision */
+    if (r == 0)
+        r = forget_boot(o, m, j);
+    model_destroy(m);
+    return r;
+}
+
+void backup_install_restored(const struct options *o, uint64_t replaced_revision)
+{
+    _cleanup_free_ char *path = text_format("%s/" STATE_RESTORED, o->state_dir), *error = NULL;
+    struct journal *j = NULL;
+    int r = path ? journal_open(path, &(struct journal_options){0}, &j, &error) : -ENOMEM;
+    if (r == 0) {
+        r = continue_restored_journal(o, j, replaced_revision, &error);
+        const int closed = journal_close_alone(j);
+        r = r < 0 ? r : closed;
+    }
+    if (r < 0)
+        log_error("not_restored error=%s", log_quote(error ? error : strerror(-r)));
+    else
+        set_journal_aside(o->state_dir, ASIDE_SOUND, true);
 }

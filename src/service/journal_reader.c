@@ -85,8 +85,9 @@ static int read_chunk_now(struct journal_reader *r, struct journal_reader_job *j
     size_t count = 0;
     const int result = journal_read(r->journal, job->from, job->max_bytes, &job->records, &count);
     const uint64_t damaged = result == 0 ? journal_damaged_change(r->journal) : 0;
-    /* For this reader the journal then begins after the damage, so its port reports the loss. */
-    job->first_kept = damaged > 0 ? damaged + 1 : journal_first_revision(r->journal);
+    const uint64_t skipped = result == 0 ? journal_skipped_change(r->journal) : 0;
+    /* For this reader the journal then begins after the damage or gap, so its port reports the loss. */
+    job->first_kept = skipped > 0 ? skipped + 1 : journal_first_revision(r->journal);
     if (damaged > r->logged_damage) {
         load_log_damaged_change(damaged);
         r->logged_damage = damaged;

@@ -88,7 +88,7 @@ int load_changes(struct journal *j, const struct model *m, uint32_t feed_size, u
         int r = journal_read(j, from, MIN(READ_SIZE, feed_size / 4), &records, &count);
         if (r < 0)
             return r;
-        if (count == 0 || journal_damaged_change(j) > 0)
+        if (count == 0 || journal_skipped_change(j) > 0)
             return -ENODATA;
         from = revision_after(&records);
         r = model_hide_in_changes(m, &records);
@@ -117,11 +117,12 @@ int load_feed(struct journal *j, const struct model *m, uint32_t feed_size,
             return 0;
         }
         feed_writer_destroy(w);
-        if (r != -ENODATA || journal_damaged_change(j) < from)
+        if (r != -ENODATA || journal_skipped_change(j) < from)
             return r;
         /* A feed has no gaps. Readers get the earlier changes from the journal. */
-        load_log_damaged_change(journal_damaged_change(j));
-        from = journal_damaged_change(j) + 1;
+        if (journal_damaged_change(j) > 0)
+            load_log_damaged_change(journal_damaged_change(j));
+        from = journal_skipped_change(j) + 1;
     }
 }
 

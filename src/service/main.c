@@ -17,6 +17,7 @@
 #include "base/signals.h"
 #include "base/text.h"
 #include "engine/unused_state.h"
+#include "service/backup.h"
 #include "service/forgotten_engine.h"
 #include "service/identity.h"
 #include "service/journal_reader.h"
@@ -470,6 +471,12 @@ static int start_again(int socket, char *argv[])
     return 0;
 }
 
+/* Returns the highest revision that this node has used. Its journal's tables may be behind. */
+static uint64_t highest_revision(const struct pipeline *p)
+{
+    return MAX(model_revision(pipeline_model(p)), feed_head_revision(pipeline_feed(p)));
+}
+
 int main(int argc, char *argv[])
 {
     struct options options;
@@ -493,10 +500,11 @@ int main(int argc, char *argv[])
     if (status < 0)
         log_error("loop_failed error=%s", log_quote(strerror(-status)));
     _cleanup_close_ int socket = s.must_restart ? fcntl(s.socket_fd, F_DUPFD_CLOEXEC, 3) : -1;
+    const uint64_t replaced = s.has_restored_journal ? highest_revision(s.pipeline) : 0;
     service_close(&s);
     /* The client of a restore has its answer, so the backup is put in place after a signal too. */
     if (s.has_restored_journal)
-        set_journal_aside(options.state_dir, ASIDE_SOUND, true);
+        backup_install_restored(&options, replaced);
     else if (s.must_restart && s.aside_prefix &&
              !set_journal_aside(options.state_dir, s.aside_prefix, false))
         return EXIT_FAILURE;

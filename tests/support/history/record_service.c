@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sqlite3.h>
 #include <stdatomic.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -30,6 +31,7 @@ struct bytes {
 static struct bytes records = {.fd = -1}, copied = {.fd = -1};
 static struct {
     uint64_t drop;    /* the first revision that is kept */
+    uint64_t gap;     /* the first revision that a restore leaves out, or 0 */
     uint64_t applied; /* the last revision of the tail that went to the changes */
     uint64_t history; /* 0: as before */
     bool is_applying, is_tail, cuts, ends_copy;
@@ -147,6 +149,8 @@ EXPORTED int sqlite3_exec(sqlite3 *db, const char *sql, int (*each)(void *, int,
     } else if (records.fd >= 0 && (strstr(sql, "copy_change RENAME TO change") ||
                                    strstr(sql, "INTO change SELECT * FROM copy_change"))) {
         transaction.ends_copy = true;
+    } else if (records.fd >= 0 && strstr(sql, "INTO meta VALUES('gap ")) {
+        transaction.gap = strtoull(strrchr(sql, ' '), NULL, 10);
     }
     return next(db, sql, each, context, error);
 }
@@ -183,6 +187,8 @@ static int commit(sqlite3_stmt *s, int (*next)(sqlite3_stmt *))
     put_number(&l, "tail", transaction.is_tail);
     put_number(&l, "applied", transaction.applied);
     put_number(&l, "cut", transaction.cuts);
+    if (transaction.gap)
+        put_number(&l, "gap", transaction.gap);
     if (transaction.ends_copy) {
         put_number(&l, "copied_from", copied.start);
         put_number(&l, "copied_to", copied.written);

@@ -192,6 +192,31 @@ static void test_a_reader_sees_the_retention_and_each_damage(void **state)
     journal_close(reader);
 }
 
+static void test_a_gap_hides_no_damage_and_leaves_with_the_retention(void **state)
+{
+    struct journal *j = reopen_journal(*state, &(struct journal_options){.keep_changes = 20});
+    _cleanup_(journal_batch_fini) struct journal_batch b = {0};
+    uint64_t found = 0;
+    assert_int_equal(commit_changes(j, 3, 0), 0);
+    make_batch(&b, 15, 2, 0);
+    assert_int_equal(journal_commit_after_gap(j, &b), 0);
+    assert_int_equal(journal_find_time(j, change_peek_time(b.changes.data) + 1, &found), 0);
+    assert_true(found >= 15);
+    assert_int_equal(
+        journal_execute(j, "UPDATE change SET checksum = ~checksum WHERE revision = 3"), 0);
+    assert_int_equal(journal_check_all(j, &found), 0);
+    assert_int_equal(found, 14);
+    assert_int_equal(
+        journal_execute(j, "UPDATE change SET checksum = ~checksum WHERE revision = 3"), 0);
+    while (journal_last_revision(j) < 40) {
+        assert_int_equal(commit_changes(j, 1, 0), 0);
+        assert_int_equal(journal_check_all(j, &found), 0);
+        assert_int_equal(found, 0);
+        assert_int_equal(j->span.bytes, query_number(j, "SELECT sum(size) FROM change"));
+    }
+    assert_int_equal(journal_first_revision(j), 21);
+}
+
 /* Waits for a byte, reads the journal in a transaction, answers, and ends after the next byte. */
 static int read_in_other_process(const char *path, int peer)
 {
@@ -291,6 +316,7 @@ int main(void)
         SCRATCH_TEST(test_no_link_is_followed_and_no_file_inherited),
         SCRATCH_TEST(test_results_of_sqlite_become_error_numbers),
         SCRATCH_TEST(test_a_reader_sees_the_retention_and_each_damage),
+        SCRATCH_TEST(test_a_gap_hides_no_damage_and_leaves_with_the_retention),
         SCRATCH_TEST(test_another_process_reads_beside_the_writer),
         SCRATCH_TEST(test_a_writer_waits_for_a_reader_that_is_alone),
         SCRATCH_TEST(test_a_journal_without_one_of_its_tables_is_refused),

@@ -171,7 +171,7 @@ class History:
         commit.drop, commit.where, commit.replaced = c.a["drop"], c, False
         commit.history, commit.tail, commit.applied, commit.cut = (c.a[k] for k in ("history", "tail", "applied", "cut"))
         commit.records = self._records(c, data, "records", c.a["from"], c.a["to"])
-        commit.copied = None
+        commit.copied, commit.gap = None, c.a.get("gap", 0)
         if "copied_to" in c.a:
             commit.copied = self._records(c, data, "copied", c.a["copied_from"], c.a["copied_to"])
         if commit.records:

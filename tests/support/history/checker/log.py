@@ -75,9 +75,13 @@ def changes_of(batch):
 class Commit:
     """result None: it never returned. tail: its records are only the end of a replicated journal, and may be cut; applied:
     the last revision of that end that is known to be committed; cut: the rest was removed first; copied: what came from
-    another node's journal, or None; history: which cluster's journal it is."""
+    another node's journal, or None; history: which cluster's journal it is; gap: a restore has left out the revisions from
+    this one up to its records, or 0."""
     __slots__ = ("begin", "end", "result", "records", "drop", "incarnation", "where", "replaced", "history", "tail",
-                 "applied", "cut", "copied")
+                 "applied", "cut", "copied", "gap")
+
+    def __init__(self):
+        self.gap = 0
 
 
 class Log:
@@ -90,6 +94,7 @@ class Log:
         self.incarnation_starts, self.complaints = [], []
         self.left = None  # the journal's file
         self.drops = []  # (when it could first be noticed, the first revision kept)
+        self.gap_ends = []  # the same for the revisions that a restore has left out
         self.by_revision = {}
         self.history = 0
         self.settled = 0  # number of records at the beginning of `play` that can never be cut
@@ -183,7 +188,12 @@ class Log:
     def _join(self, c, first):
         # All that a new journal had may have been cut.
         expected = max(self.branches[-1], 1) if self.play[-1].overwritten else self.play[-1].revision + 1
-        if first == expected:
+        if c.replaced and c.gap:
+            if first <= expected and self.settled == len(self.play):
+                self.complain("ordered", c.where, "a restore continues at revision %d, which hides the loss" % first)
+            self.gap_ends.append((c.begin, first))
+            first = c.gap
+        elif first == expected:
             return
         if c.replaced:
             self.branches.append(first)
@@ -266,7 +276,7 @@ class Log:
         return max((first for begin, first in self.drops if begin <= time), default=0)
 
     def was_limit(self, revision, time):
-        return any(first == revision and begin <= time for begin, first in self.drops)
+        return any(first == revision and begin <= time for begin, first in self.drops + self.gap_ends)
 
     def incarnations_before(self, time):
         return sum(1 for start in self.incarnation_starts if start < time)
