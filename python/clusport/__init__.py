@@ -10,7 +10,7 @@
         cluster.groups["web"].online(wait=True, timeout=30)
 
 Any thread may call any function. A failure raises clusport.Error with the reason. After fork() the child must open
-the cluster again.
+the cluster and its watches again; those of the parent continue undisturbed.
 """
 
 from . import _events
@@ -19,11 +19,12 @@ from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
 from ._events import Event, kinds
 from ._objects import Group, Info, Node, Resource
+from ._position import Position
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
 __all__ = ["AsyncWatch", "Cluster", "Error", "Event", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
-           "Info", "Node", "NotFound", "Obstacle", "Outage", "Resource", "Status", "Step", "Timeout", "Value", "Watch", "kinds",
-           "watch", "watch_async"]
+           "Info", "Node", "NotFound", "Obstacle", "Outage", "Position", "Resource", "Status", "Step", "Timeout", "Value", "Watch",
+           "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new

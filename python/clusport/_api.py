@@ -48,7 +48,7 @@ class Filter(ctypes.Structure):
 
 
 class Options(ctypes.Structure):
-    _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int)]
+    _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p)]
 
 
 class Position(ctypes.Structure):

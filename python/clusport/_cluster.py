@@ -10,13 +10,14 @@ from contextlib import contextmanager
 from ctypes import byref, c_int, c_uint64, c_void_p, create_string_buffer
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Optional
+from typing import Optional, Union
 
 from . import _api, _values
 from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
 from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
+from ._position import FilePath, Position
 from ._values import Value
 from ._watch import AsyncWatch, Watch, snapshot
 
@@ -28,7 +29,7 @@ class Status:
     __module__ = "clusport"  # pickles hold this name
 
     cluster: str  #: the cluster's name
-    revision: int  #: watch(since=revision) continues from here
+    revision: int  #: revision of the last change; watch(initial=True) joins the state with later changes
     quorate: bool
     nodes: tuple[Info, ...]
     groups: tuple[Info, ...]
@@ -36,6 +37,15 @@ class Status:
 
 
 _environment = threading.Lock()
+
+
+def _renew_lock_in_child() -> None:
+    """Replaces the lock, because a thread that the child lacks may hold it."""
+    global _environment
+    _environment = threading.Lock()
+
+
+os.register_at_fork(after_in_child=_renew_lock_in_child)
 
 
 class Cluster:
@@ -179,10 +189,10 @@ class Cluster:
                 return objects[name].wait(state, timeout)
         return self.nodes[name].wait(state, timeout)
 
-    def watch(self, filter: str = "*", *, objects: Sequence[_Object] = (), since: Optional[int] = None,
-              initial: bool = False, timeout: Optional[float] = None) -> Watch:
+    def watch(self, filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None,
+              initial: bool = False, timeout: Optional[float] = None, position: Optional[FilePath] = None) -> Watch:
         """Works like clusport.watch()."""
-        return Watch(self, filter, objects, since, initial, timeout)
+        return Watch(self, filter, objects, since, initial, timeout, position)
 
     # ---- registry: keys and values that every node shares ----
 
@@ -222,13 +232,17 @@ class Cluster:
             check_code(lib.ClusterRegSetValue(handle, name, kind, data, len(data)), f"cannot set the value '{name}'")
 
 
-def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Optional[int] = None, initial: bool = False,
-          timeout: Optional[float] = None, socket: Optional[str] = None, cluster: Optional[str] = None) -> Watch:
+def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None, initial: bool = False,
+          timeout: Optional[float] = None, socket: Optional[str] = None, cluster: Optional[str] = None,
+          position: Optional[FilePath] = None) -> Watch:
     """Returns every change from now on, in order, even across restarts of the service.
 
     filter   comma-separated kinds: "resource.state", "group.*"; see kinds()
     objects  only the changes of these objects, like [cluster.groups["web"]]
-    since    begin with the change after this revision, such as the last one that an earlier run saw
+    position a file in which the watch keeps its position, as `clusport watch --position` does. The next run continues
+             there, and ignores `since` and `initial`. An event counts as handled when the program asks for the next
+             one or calls Watch.save(), so each is delivered at least once
+    since    begin with the change after this Position, or after a bare revision, which does not know its history
     initial  begin with the current state of all objects, as events whose `initial` is true
     timeout  seconds without an event after which the loop ends; with None it never does
     socket   the service's socket; the default is CLUSPORT_SOCKET, or the standard socket
@@ -238,12 +252,12 @@ def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Optional
     use Cluster.watch(), and call Cluster.status() when Watch.next() times out: it raises Error with the reason.
     """
     with Cluster(socket, name=cluster) as opened:
-        return opened.watch(filter, objects=objects, since=since, initial=initial, timeout=timeout)
+        return opened.watch(filter, objects=objects, since=since, initial=initial, timeout=timeout, position=position)
 
 
-def watch_async(filter: str = "*", *, objects: Sequence[_Object] = (), since: Optional[int] = None,
+def watch_async(filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None,
                 initial: bool = False, timeout: Optional[float] = None, socket: Optional[str] = None,
-                cluster: Optional[str] = None) -> AsyncWatch:
+                cluster: Optional[str] = None, position: Optional[FilePath] = None) -> AsyncWatch:
     """Works like watch(), for `async for`. The call itself blocks until the service has answered."""
     return AsyncWatch(watch(filter, objects=objects, since=since, initial=initial, timeout=timeout, socket=socket,
-                            cluster=cluster))
+                            cluster=cluster, position=position))

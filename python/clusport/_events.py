@@ -41,7 +41,8 @@ class Event:
     """A change in the cluster; `clusport watch` and clusport-events(7) show the same.
 
     An event without a revision is about the reader itself. "port.lost" is the most important of them: the changes
-    whose revisions are in `lost` were too old to be kept.
+    whose revisions are in `lost` are no longer stored. If `lost` is empty, the cluster's state was replaced, as by a restore.
+    Read the state again after either.
     """
 
     __module__ = "clusport"  # pickles hold this name
@@ -54,7 +55,7 @@ class Event:
     node: str  #: the name of the node that hosts the object
     old: Change  #: a state like "Online", or the value that changed
     new: Change
-    revision: int  #: the next watch can begin with since=revision; 0 if the event has none
+    revision: int  #: 0 if the event has none; to resume a watch, use a position
     time: Optional[datetime]  #: UTC; None for an initial event
     reason: str  #: "request", "failure", "failover", "dependency", "admin" or "engine"; a restart is "failover" too
     detail: str  #: a sentence on the cause of the state and on what happens next, or ""
@@ -71,6 +72,8 @@ class Event:
             change = ""
         if self.lost:
             change = f"changes {self.lost[0]} to {self.lost[-1]} were lost"
+        elif self.kind == "port.lost":
+            change = "the cluster's state was replaced"
         text = " ".join(part for part in (clock, self.kind, self.name) if part) + (f": {change}" if change else "")
         return printable(text + (f" ({self.detail})" if self.detail else ""))
 

@@ -8,16 +8,18 @@ import os
 import select
 import threading
 import time
+import weakref
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
 from ctypes import byref, c_int, c_uint64, c_void_p, sizeof
-from typing import Optional
+from typing import Optional, Union
 
 from . import _api
 from . import _cluster, _objects  # for annotations only, which typing.get_type_hints() evaluates
 from ._api import lib
 from ._errors import Error, check_code
 from ._events import CLUSTER_NAME_KEY, Event, to_event
+from ._position import FilePath, Position, PositionFile
 
 # Events have the cluster, groups and nodes by name. The port itself delivers their new names, in order with all other events.
 _NAMES_KEY = 1
@@ -30,7 +32,7 @@ def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]
     port = c_void_p()
     code = lib.ClusportCreatePort(cluster, array, len(filters), byref(options), byref(port))
     if code == _api.ERROR_INVALID_PARAMETER:
-        raise Error(what, code, "the filter matches no kind that clusport.kinds() has, or `since` lies ahead")
+        raise Error(what, code, "the filter matches no kind that clusport.kinds() has, or the position or `since` lies ahead")
     check_code(code, what)
     return int(port.value or 0)
 
@@ -57,20 +59,54 @@ def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple
 
 
 _STORED_STEP, _STORED_PATIENCE = 0.02, 30  # seconds: step and limit of the wait for events from the disk
+_SAVE_STEP = 1  # seconds between two updates of a position file while no event matches
+_LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
+
+_watches: weakref.WeakSet[Watch] = weakref.WeakSet()
+
+
+def _disown_watches_in_child() -> None:
+    for watch in list(_watches):
+        watch._disown()
+
+
+os.register_at_fork(after_in_child=_disown_watches_in_child)
 
 
 class Watch(Iterator[Event]):
     """The events that watch() returns. After one loop exits, another can continue."""
 
-    def __init__(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object], since: Optional[int],
-                 initial: bool, timeout: Optional[float]) -> None:
+    def __init__(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object],
+                 since: Union[Position, int, None], initial: bool, timeout: Optional[float],
+                 position: Optional[FilePath] = None) -> None:
         self._port = 0
+        self._pid = os.getpid()
         self._closed = False
         self._timeout = timeout
         self._reader = threading.Lock()
-        self._waking = threading.RLock()  # the pipe stays open while close() writes to it
-        options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=since or 0,
-                               snapshot=initial)
+        self._files = threading.RLock()  # the pipe and the position file stay open while a thread writes to them
+        self._pipe: tuple[int, ...] = ()  # close() wakes the reader with it
+        self._file: Optional[PositionFile] = None
+        self._position: Optional[Position] = None
+        _watches.add(self)
+        try:
+            self._pipe = os.pipe()
+            if position is not None:
+                self._file = PositionFile(position)
+                if saved := self._file.claim():
+                    since, initial = saved, False
+            self._open(cluster, filter, objects, since, initial)
+            self._note_position()
+            self.save()
+        except BaseException:
+            self.close()
+            raise
+
+    def _open(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object],
+              since: Union[Position, int, None], initial: bool) -> None:
+        revision, history = since if isinstance(since, tuple) else (since or 0, "")
+        options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=initial,
+                               history=history.encode())
         own = [type(o)(cluster, o.name) for o in objects]  # a port takes handles of its own cluster only
         handles = [o._open() for o in own]
         filters: list[tuple[bytes, Optional[int], int]] = [(_NAMES, None, _NAMES_KEY)]
@@ -86,37 +122,69 @@ class Watch(Iterator[Event]):
         if since is not None:
             lib.ClusportGetRevision(cluster._handle, byref(self._head))
         self._patience = time.monotonic() + _STORED_PATIENCE
-        self._wake_reader, self._wake_writer = os.pipe()
-        self._epoll = select.epoll()
         self._names = snapshot(cluster._handle, b"cluster.*")[1]
         fd = c_int()
         check_code(lib.ClusportGetFd(self._port, byref(fd)), "cannot watch")
-        self._epoll.register(fd.value, select.EPOLLIN)
-        self._epoll.register(self._wake_reader, select.EPOLLIN)
+        self._awaited = (fd.value, self._pipe[0])
+
+    @property
+    def position(self) -> Optional[Position]:
+        """The position after all events that were returned. It also advances when next() times out. It is None until the
+        initial events are over, because a watch that continued there would miss the rest of them."""
+        return self._position
+
+    def _note_position(self, delivered: int = 0) -> None:
+        now = _api.Position(size=sizeof(_api.Position))
+        if lib.ClusportGetPosition(self._port, byref(now)) == 0:
+            # The port stays before a delivered change until it has tried the filters of the other objects.
+            self._position = Position(max(now.revision, delivered), now.history.decode())
+
+    def save(self) -> None:
+        """Records in the position file that the last event is handled. Call it before you leave a loop early, or the next
+        run gets that event again. It does nothing after close()."""
+        with self._files:
+            if self._file:
+                self._file.save(self._position)
 
     def close(self) -> None:
         """Ends all loops over the events, also in other threads. It may be called from anywhere, and repeatedly."""
-        with self._waking:
-            if not self._closed and self._port:
-                self._closed = True
-                os.write(self._wake_writer, b"x")
+        if self._pid != os.getpid():  # a fork() in C runs none of Python's hooks
+            self._disown()
+        with self._files:
+            was_closed, self._closed = self._closed, True
+            if self._pipe and not was_closed:
+                os.write(self._pipe[1], b"x")
         self._release()
+
+    def _close_files(self) -> None:
+        with self._files:
+            pipe, file, self._pipe, self._file = self._pipe, self._file, (), None
+            for fd in pipe:
+                os.close(fd)
+            if file:
+                file.close()
+
+    def _disown(self) -> None:
+        """Drops a forked child's share of the watch. Threads that the child lacks may hold the locks."""
+        self._reader, self._files = threading.Lock(), threading.RLock()
+        self._port = 0
+        self._close_files()
 
     def _release(self) -> None:
         """Releases the port, unless a reader still uses it: that reader then releases it."""
-        if self._port and self._reader.acquire(blocking=False):
-            port, self._port = self._port, 0
-            if port:
-                self._epoll.close()
-                lib.CloseClusterNotifyPort(port)
-                with self._waking:
-                    os.close(self._wake_reader)
-                    os.close(self._wake_writer)
-            self._reader.release()
+        if self._pipe and self._reader.acquire(blocking=False):
+            try:
+                port, self._port = self._port, 0
+                if port:
+                    lib.CloseClusterNotifyPort(port)
+                self._close_files()
+            finally:
+                self._reader.release()
 
     @contextmanager
     def _reading(self, blocking: bool = True) -> Iterator[None]:
-        if not self._reader.acquire(blocking):
+        reader = self._reader  # a fork replaces it
+        if not reader.acquire(blocking):
             if not self._closed:  # otherwise close() holds the lock for a moment
                 raise RuntimeError("another task or thread waits for these events")
             yield
@@ -124,16 +192,22 @@ class Watch(Iterator[Event]):
         try:
             yield
         finally:
-            self._reader.release()
+            reader.release()
             if self._closed:
                 self._release()
 
     def _take(self) -> Optional[Event]:
-        """Returns the next event, if there is one."""
+        """Returns the next event, if there is one. All earlier ones count as handled."""
+        if self._pid != os.getpid():
+            raise Error("cannot continue watching", _api.ERROR_INVALID_HANDLE,
+                        "the watch belongs to the parent process; open a new one after fork()")
+        self.save()
         while True:
             code, n = _api.next_notification(self._port)
             if n is None:
                 check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT)
+                self._note_position()
+                self.save()
                 return None
             try:
                 if n.contents.kind in (b"group.deleted", b"node.deleted"):
@@ -143,7 +217,9 @@ class Watch(Iterator[Event]):
                 elif n.contents.id and n.contents.object in (b"group", b"node"):
                     self._names[n.contents.id] = n.contents.name
                 if n.contents.key != _NAMES_KEY or not n.contents.revision:
-                    return to_event(n.contents, self._names)
+                    event = to_event(n.contents, self._names)
+                    self._note_position(n.contents.revision)
+                    return event
             finally:
                 lib.ClusportFreeNotification(n)
 
@@ -155,20 +231,27 @@ class Watch(Iterator[Event]):
             self._head.value = 0
         return self._head.value > 0
 
+    def _wait_step(self, end: Optional[float]) -> Optional[float]:
+        """Returns the longest time to wait before the next _take(), or None if the timeout has expired."""
+        left = _LONGEST_WAIT if end is None else end - time.monotonic()
+        if left <= 0:
+            return _STORED_STEP if self._is_behind() else None
+        return min(left, _SAVE_STEP if self._file else _LONGEST_WAIT)
+
     def next(self, timeout: Optional[float] = None) -> Optional[Event]:
         """Returns the next event, or None after `timeout` seconds or after close(). Stored events never time out."""
         end = None if timeout is None else time.monotonic() + timeout
         with self._reading():
             while not self._closed:
                 event = self._take()
-                left = None if end is None else end - time.monotonic()
-                if event:
+                if event or (step := self._wait_step(end)) is None:
                     return event
-                if left is not None and left <= 0:
-                    if not self._is_behind():
-                        return None
-                    left = _STORED_STEP
-                self._epoll.poll(left)  # waits here and not in the library, so that Python handles signals at once
+                # The wait is here and not in the library, so that Python handles signals at once. gevent has a cooperative
+                # poll(), but no epoll().
+                poll = select.poll()
+                for fd in self._awaited:
+                    poll.register(fd, select.POLLIN)
+                poll.poll(step * 1000)
         return None
 
     def __next__(self) -> Event:
@@ -194,6 +277,15 @@ class AsyncWatch(AsyncIterator[Event]):
     def __init__(self, events: Watch) -> None:
         self._events = events
 
+    @property
+    def position(self) -> Optional[Position]:
+        """Works like Watch.position."""
+        return self._events.position
+
+    def save(self) -> None:
+        """Works like Watch.save()."""
+        self._events.save()
+
     def close(self) -> None:
         """Ends the loop over the events. Any thread may call it."""
         self._events.close()
@@ -201,21 +293,25 @@ class AsyncWatch(AsyncIterator[Event]):
     async def __anext__(self) -> Event:
         loop, events = asyncio.get_running_loop(), self._events
         await asyncio.sleep(0)  # other tasks have their turn, however many events there are
+        end = None if events._timeout is None else time.monotonic() + events._timeout
         with events._reading(blocking=False):
             while not events._closed:
                 event = events._take()
                 if event:
                     return event
+                if (step := events._wait_step(end)) is None:
+                    break
                 ready = asyncio.Event()
-                loop.add_reader(events._epoll.fileno(), ready.set)
+                timer = loop.call_later(step, ready.set)
                 try:
-                    await asyncio.wait_for(ready.wait(), events._timeout)
-                except asyncio.TimeoutError:
-                    if not events._is_behind():
-                        break
-                    await asyncio.sleep(_STORED_STEP)
+                    for fd in events._awaited:
+                        loop.add_reader(fd, ready.set)
+                    await ready.wait()
                 finally:
-                    loop.remove_reader(events._epoll.fileno())
+                    timer.cancel()
+                    if events._pid == os.getpid():  # a forked child shares the loop's epoll set with its parent
+                        for fd in events._awaited:
+                            loop.remove_reader(fd)
         raise StopAsyncIteration
 
     async def __aenter__(self) -> AsyncWatch:

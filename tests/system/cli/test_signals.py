@@ -35,8 +35,7 @@ class Signals(CommandTest):
     service_class = DeafService
 
     def test_the_service_gets_the_results_of_agents(self):
-        script = self.scripted("app", 'case $1 in start) cat /proc/self/status >"$0.on" ;; stop) rm -f "$0.on" ;;'
-                                      ' monitor) [ -e "$0.on" ] || exit 7 ;; esac')
+        script = self.scripted("app", '[ "$1" != Online ] || cat /proc/self/status >"$0.on"')
         self.done("resource", "online", "app", "--wait")
         self.assertEqual([signals_in(read(script + ".on"), field) for field in ("SigIgn", "SigBlk")], [set(), set()])
 

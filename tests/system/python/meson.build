@@ -1,5 +1,11 @@
 # Python loads the library, which a sanitizer does not allow: the plain build only.
-foreach name, file : {'python': 'test_python.py', 'python-details': 'test_details.py', 'python-answers': 'test_answers.py'}
+foreach name, file : {'python': 'test_python.py', 'python-details': 'test_details.py', 'python-answers': 'test_answers.py',
+                      'python-processes': 'test_processes.py'}
   test(name, files(file), args: meson.project_build_root(), depends: [clusapi_lib, clusport, clusportd, lone_group, shipped_agents],
     env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib'}, suite: 'plain', timeout: 180)
 endforeach
+
+# The checker of promises knows one history, and this test restores backups.
+test('python-positions', files('test_positions.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group, shipped_agents],
+  env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)

@@ -26,7 +26,8 @@ class Python(CommandTest):
 
     def start(self, program):
         # A background job ignores SIGINT.
-        return self.spawn_program(sys.executable, "-u", "-c", program, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        return self.spawn_program(sys.executable, "-u", "-c", program, cwd=self.service.folder,
+                                  preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
     def test_types(self):
         result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport"],
@@ -221,7 +222,9 @@ class Python(CommandTest):
             outputs.append(output)
         self.assertIn("Online on node1 {'fake': '1'}\npage Online", outputs[0])
         self.assertRegex(outputs[1], "- group.* shop: Online\n")
-        self.assertRegex(outputs[2], r"\d+ .* resource.state page: OfflinePending → Offline")
+        self.assertRegex(outputs[2], r"\d+ - resource.* page: Online")
+        resumed = self.start(others[2]).communicate(timeout=LIMIT)[0]
+        self.assertRegex(resumed, r"^\d+ .* resource.state page: Online → OfflinePending")
         self.assertRegex(outputs[3], r"request \d+ kernel update\n$")
 
         self.assertEqual(watcher.stdout.readline().strip(), "page Offline OnlinePending")

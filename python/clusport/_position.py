@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: MIT
+"""Positions, and their files. src/cli/commands/watch_position.c reads and writes the same files."""
+
+import fcntl
+import logging
+import os
+import re
+from typing import NamedTuple, Optional, Union
+
+from ._errors import Error
+
+FilePath = Union[str, "os.PathLike[str]"]
+
+_MAX_READ = 4096  # comments may come before the position
+_LINE = re.compile(rb"\+?(?:0[xX]([0-9a-fA-F]+)|([0-9]+))(?:[ \t]+([0-9a-f]{16}))?(?:[ \t].*)?")
+_ERROR_INVALID_DATA, _ERROR_SHARING_VIOLATION = 13, 32
+
+
+class Position(NamedTuple):
+    """A place among the cluster's changes. Store both fields, and continue with watch(since=Position(revision, history))."""
+
+    revision: int  #: all changes up to it are delivered, or did not match
+    history: str  #: the history in which the revision counts; a restore or a new cluster begins another one
+
+
+Position.__module__ = "clusport"  # pickles hold this name
+
+
+def _parse(data: bytes) -> Optional[Position]:
+    """Reads the first line that is neither empty nor a comment: a revision, perhaps a history, and then anything."""
+    if data.startswith((b"\xff\xfe", b"\xfe\xff")):  # PowerShell writes UTF-16
+        data = data[2:].replace(b"\0", b"")
+    lines = (line.partition(b"#")[0].strip() for line in data.removeprefix(b"\xef\xbb\xbf").splitlines())
+    found = _LINE.fullmatch(next(filter(None, lines), b""))
+    if not found:
+        return None
+    revision = int(found[1], 16) if found[1] else int(found[2])
+    return Position(revision, (found[3] or b"").decode()) if revision < 1 << 64 else None
+
+
+class PositionFile:
+    """One line that is written in place. After a power cut it may be an older one: events are then repeated, but none is skipped."""
+
+    def __init__(self, path: FilePath) -> None:
+        self._path = os.path.realpath(path)
+        self._has_existed = os.path.exists(path)
+        self._fd = os.open(path, os.O_RDWR | os.O_CREAT, 0o644)
+        self._owner = os.getpid()
+        self._saved: Optional[Position] = None
+
+    def claim(self) -> Optional[Position]:
+        """Locks the file. Returns its position, or None at the first start."""
+        try:
+            fcntl.flock(self._fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise Error(f"another watch uses '{self._path}'", _ERROR_SHARING_VIOLATION) from None
+        data = os.pread(self._fd, _MAX_READ, 0)
+        self._saved = _parse(data)
+        if data and not self._saved:
+            raise Error(f"'{self._path}' holds no position", _ERROR_INVALID_DATA,
+                        "write the revision of the last handled event into it, as a plain number")
+        if not data and self._has_existed:
+            logging.getLogger("clusport").warning(
+                "%r is empty, so this is a first start; if a saved position was lost, events since then may be skipped", self._path)
+        return self._saved
+
+    def save(self, position: Optional[Position]) -> None:
+        if position is None or position == self._saved:
+            return
+        line = f"{position.revision:<20} {position.history:<31}\n".encode()
+        if os.pwrite(self._fd, line, 0) != len(line):
+            raise Error(f"cannot write the whole position to '{self._path}'")
+        if not self._saved:  # if a power cut lost the new file, the next start would skip events
+            os.fsync(self._fd)
+            folder = os.open(os.path.dirname(self._path), os.O_RDONLY)
+            try:
+                os.fsync(folder)
+            finally:
+                os.close(folder)
+        self._saved = position
+
+    def close(self) -> None:
+        if self._owner == os.getpid():  # a child that was just forked still shares the lock
+            fcntl.flock(self._fd, fcntl.LOCK_UN)
+        os.close(self._fd)

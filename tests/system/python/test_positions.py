@@ -1,0 +1,179 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""A program resumes without a silent gap: position files, and what a restore does to revisions."""
+
+import asyncio
+import os
+import pathlib
+import shutil
+import threading
+
+import clusport
+from commands import DUMMY, CliTest, run
+from harness import LIMIT, main, until
+from replicated import ClusterTest
+
+
+def names(events):
+    return [event.name if event.revision else event.kind for event in events if event.name != "Cluster Group"]
+
+
+def stored(**options):
+    """Returns the names of the groups that were added, and the losses."""
+    with clusport.watch("group.added", timeout=0, **options) as events:
+        return names(events)
+
+
+class OneMachine(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.start()
+        self.file = pathlib.Path(self.service.folder, "position")
+        self.backup = f"{self.service.folder}/backup"
+        os.mkdir(self.backup, 0o700)
+
+    def add(self, *groups):
+        self.do(*(f"group create {name}" for name in groups))
+
+    def resume(self, **options):
+        return stored(position=self.file, **options)
+
+    def resume_by_command(self):
+        done = run("watch", "--filter", "group.added", "--position", self.file, "--timeout", "0", "--format", "json")
+        return [event["name"] for event in self.parse(done.stdout)] if done.returncode == 124 else done.stderr
+
+
+class Positions(OneMachine):
+    def test_python_and_the_command_line_take_turns(self):
+        clusport.watch(position=self.file).close()
+        self.add("a")
+        self.assertEqual(self.resume_by_command(), ["a"])
+        self.add("b")
+        self.assertEqual(self.resume(initial=True), ["b"])
+        self.assertEqual((self.resume_by_command(), self.resume(since=0)), ([], []))
+        with clusport.watch(position=self.file):
+            self.assertIn("another clusport uses", self.resume_by_command())
+            self.assertRaisesRegex(clusport.Error, "another watch uses", self.resume)
+
+    def test_both_read_the_same_handwritten_files(self):
+        n = self.revision()
+        self.add("a")
+        for data in (f"{n}".encode(), f"# {80 * 'x'}\n\n +0{n} by hand\r\n".encode(), f"{n:#x}#".encode("utf-8-sig"),
+                     f"{n}\r\n".encode("utf-16"), f"{n} {17 * 'a'}".encode()):
+            for resume in self.resume, self.resume_by_command:
+                self.file.write_bytes(data)
+                self.assertEqual((resume(), resume()), (["a"], []), data)
+        for data in b"\n", b"-1", b"1_0", b"\0" * 53, b"\xff", b"%d" % 2**64, b"%d" % (n + 1000):
+            self.file.write_bytes(data)
+            self.assertRaisesRegex(clusport.Error, "holds no position|lies ahead", self.resume)
+            self.assertRegex(self.resume_by_command(), "holds no position|has not reached")
+            self.assertEqual(self.file.read_bytes(), data)
+
+    def test_an_event_comes_again_until_it_is_handled(self):
+        self.add("a", "b")
+        with clusport.Cluster() as cluster:
+            for expected, saves in ("a", False), ("a", True), ("b", True):
+                with cluster.watch("group.added", objects=[cluster.groups["a"], cluster.groups["b"]], since=0,
+                                   position=self.file) as events:
+                    self.assertEqual(events.next(LIMIT).name, expected)
+                    if saves:
+                        events.save()
+        self.assertEqual(self.resume(), [])
+
+    def test_an_interrupted_snapshot_starts_over(self):
+        self.add("a", "b", "c")
+        with clusport.watch("group.added", initial=True, position=self.file) as events:
+            self.assertEqual(names([next(events), next(events)]), ["a"])
+            self.assertIsNone(events.position)
+            events.save()
+        with self.assertLogs("clusport"):
+            self.assertEqual(self.resume(initial=True), ["a", "b", "c"])
+        self.assertEqual(self.resume(initial=True), [])
+
+    def test_it_advances_while_nothing_matches(self):
+        async def drain(events):
+            return [event async for event in events]
+
+        for watch, loop in (clusport.watch, list), (clusport.watch_async, lambda events: asyncio.run(drain(events))):
+            events = watch("node.deleted", position=self.file)
+            self.addCleanup(events.close)
+            reader = threading.Thread(target=loop, args=[events])
+            reader.start()
+            self.done("registry", "create", watch.__name__)
+            last = self.revision()
+            until(lambda: int(self.file.read_text().split()[0]) >= last)
+            events.close()
+            reader.join(LIMIT)
+
+    def test_it_knows_its_history(self):
+        with clusport.watch(position=self.file) as events:
+            position = events.position
+        self.add("old")
+        self.assertEqual(stored(since=position), ["old"])
+        self.service.stop()
+        shutil.rmtree(self.service.state)
+        self.service.start()
+        self.add("a", "b")
+        self.assertEqual(stored(since=position), ["port.lost"])
+        with clusport.watch(position=self.file) as events:  # this run does not handle the loss
+            self.assertIn("state was replaced", str(next(events)))
+        self.assertEqual(self.resume(), ["port.lost"])
+        self.add("c")
+        self.assertEqual(self.resume(), ["c"])
+
+
+class Restore(OneMachine):
+    def test_each_replaced_revision_shows_the_loss(self):
+        self.do("group create kept", f"resource create r --group kept {DUMMY}", "group online kept --wait", f"backup {self.backup}")
+        first = self.revision()
+        self.add("old")
+        self.resume()
+        with clusport.watch() as events:
+            self.done("backup", "--restore", self.backup)
+            last = max([first, *iter(lambda: events.next(LIMIT).revision, 0)])  # the stop of `r` has revisions too
+        self.do("group create new", "group offline kept --wait")
+        self.assertEqual(self.resume(), ["port.lost"])
+        for revision in range(first, last + 1):
+            self.assertEqual(stored(since=revision), ["port.lost", "new"], revision)
+
+    def test_skipped_revisions_are_no_damage(self):
+        for name in "ab":
+            self.do(f"group create {name}", f"backup {self.backup}", "group create gone", f"backup --restore {self.backup}")
+        self.add("c")
+        self.service.stop()
+        self.service.launch(options=["--recover"])
+        self.assertEqual(self.service.process.wait(LIMIT), 0)
+        self.service.start()
+        self.assertEqual(stored(since=0), ["a", "port.lost", "b", "port.lost", "c"])
+        self.assertIn("is not damaged", self.service.read_log())
+        self.assertNotIn("change_damaged", self.service.read_log())
+
+
+class SeveralNodes(ClusterTest):
+    def test_all_nodes_continue_above_the_replaced_state(self):
+        def do(node, *arguments):
+            done = node.run(*arguments)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+        self.start_all()
+        restorer, *others = self.nodes
+        os.mkdir(backup := f"{self.folder}/backup", 0o700)
+        do(restorer, "registry", "create", "Test")
+        do(restorer, "backup", backup)
+        until(lambda: restorer.set_value("old"))
+        with clusport.Cluster(restorer.socket) as cluster:
+            saved = cluster.status().revision
+        do(restorer, "backup", "--restore", "--force", backup)
+        for node in others:
+            node.await_away("another history")
+            node.run("recover", "--join", "--yes")
+        self.wait_until_well()
+        until(lambda: restorer.set_value("new"))
+        self.compare_journals()
+        for node in self.nodes:
+            with clusport.watch("registry.value", since=saved, socket=node.socket) as events:
+                self.assertEqual((events.next(LIMIT).kind, events.next(LIMIT).new), ("port.lost", "new"))
+
+
+if __name__ == "__main__":
+    main()
