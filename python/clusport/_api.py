@@ -20,6 +20,7 @@ ERROR_NO_MORE_ITEMS = 259
 ERROR_IO_PENDING = 997
 RPC_S_SERVER_UNAVAILABLE = 1722
 ERROR_RESOURCE_PROPERTIES_STORED = 5024
+ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND = 5078
 # The object does not exist, or was deleted while its handle was open.
 GONE = {5006, 5007, 5012, 5013, 5042}
 
@@ -30,6 +31,7 @@ KEY_READ = 0x20019
 GET_RO_COMMON, GET_COMMON, SET_COMMON, COMMON_FORMATS = 0x1000055, 0x1000059, 0x140005E, 0x1000065
 GET_PRIVATE, SET_PRIVATE, PRIVATE_FORMATS = 0x1000081, 0x1400086, 0x100008D
 GROUP_CODE = 0x2000000
+TYPE_PRIVATE_FORMATS = 0x2000091
 
 STATUS_BEING_CHECKED = 1 << 60
 STATUS_RESTARTS = 1 << 62
@@ -110,7 +112,8 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "OfflineClusterGroup": (DWORD, c_void_p),
     "MoveClusterGroup": (DWORD, c_void_p, c_void_p),
     "ClusterGroupControl": (DWORD, *_control),
-    "CreateClusterResource": (c_void_p, c_void_p, c_wchar_p, c_wchar_p, DWORD),
+    "ClusportCreateResource": (DWORD, c_void_p, c_wchar_p, c_wchar_p, c_void_p, DWORD, c_void_p, DWORD),
+    "ClusterResourceTypeControl": (DWORD, c_void_p, c_wchar_p, *_control[1:]),
     "DeleteClusterResource": (DWORD, c_void_p),
     "OnlineClusterResource": (DWORD, c_void_p),
     "OfflineClusterResource": (DWORD, c_void_p),

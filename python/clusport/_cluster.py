@@ -169,18 +169,10 @@ class Cluster:
 
     def create_resource(self, name: str, *, group: str, type: str,
                         properties: Mapping[str, Optional[Value]] = {}) -> Resource:
-        """Creates an offline resource. `clusport type list` shows the types, `clusport type show` their properties."""
-        with Group(self, group)._opened() as handle:
-            created = lib.CreateClusterResource(handle, name, type, 0)
-            lib.CloseClusterResource(check_handle(created, f"cannot create resource '{name}'"))
-        resource = Resource(self, name)
-        try:
-            if properties:
-                resource.set(properties)
-        except BaseException:
-            resource.delete()  # so that no incomplete resource remains
-            raise
-        return resource
+        """Creates an offline resource and its private properties in one transaction. `clusport type list` shows the types,
+        `clusport type show` their properties."""
+        Group(self, group)._create(name, type, properties)
+        return Resource(self, name)
 
     def wait(self, name: str, state: str, timeout: Optional[float] = None) -> None:
         """Waits until the object with that name is or has been in that state. The name is looked up as a resource, a group, then a node."""

@@ -204,11 +204,29 @@ class _Configured(_Object):
             self._wait(lambda now, _: now == state, state, timeout)
 
 
+def _first_properties(cluster: int, type: str, properties: Mapping[str, Optional[Value]]) -> bytes:
+    """Returns the property list for a new resource."""
+    if not properties:
+        return b""
+    size, code = _api.DWORD(4096), _api.ERROR_MORE_DATA
+    while code == _api.ERROR_MORE_DATA:
+        answer = create_string_buffer(size.value)
+        code = lib.ClusterResourceTypeControl(cluster, type, None, _api.TYPE_PRIVATE_FORMATS, None, 0, answer, size.value, byref(size))
+    # An agent becomes a type with its first resource, and declares no formats.
+    check_code(code, f"properties of type '{type}'", _api.ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND)
+    return _values.write_properties(properties, {} if code else _values.read_formats(answer.raw[:size.value]))
+
+
 class Group(_Configured):
     """Resources that run together on one node."""
 
     _kind = "group"
     _code = _api.GROUP_CODE
+
+    def _create(self, name: str, type: str, properties: Mapping[str, Optional[Value]]) -> None:
+        with self._opened() as handle:
+            data = _first_properties(self._cluster._handle, type, properties)
+            check_code(lib.ClusportCreateResource(handle, name, type, None, 0, data, len(data)), f"cannot create resource '{name}'")
 
     @property
     def resources(self) -> list[Resource]:

@@ -116,6 +116,11 @@ class OneNode(CliTest):
         self.group.offline(wait=True, timeout=LIMIT)
         self.assertEqual((r.state, r.properties["Count"]), ("Offline", 9))
 
+    def test_resource_is_added_with_its_properties(self):
+        self.create(Count=7)
+        added, changed = self.history("--object", f"resource/{self.name}", "--filter", "resource.*")
+        self.assertEqual((added["kind"], changed["new"], changed["transaction"]), ("resource.added", {"Count": 7}, added["transaction"]))
+
     def test_refusals(self):
         self.assertRaises(ValueError, self.create, Count="x")
         self.assertNotIn(self.name, self.cluster.resources)
