@@ -63,6 +63,8 @@ static void test_missing_properties(void **state)
 
     EXPECT_RUN(f, OPERATION_START, shipped("network-name"), AGENT_NOT_CONFIGURED,
                "Name is not set");
+    EXPECT_RUN(f, OPERATION_START, shipped("ip-address"), AGENT_NOT_CONFIGURED,
+               "Address is not set");
     EXPECT_RUN(f, OPERATION_START, shipped("file-share"), AGENT_NOT_CONFIGURED, "Path is not set");
     EXPECT_RUN(f, OPERATION_START, shipped("physical-disk"), AGENT_NOT_CONFIGURED,
                "Device is not set");
