@@ -25,7 +25,7 @@
 #define MAX_CASES 100000
 #define SHARES 8     /* processes in a long run: they wait more than they compute */
 #define MAX_FAILED 8 /* cases of a share */
-#define MAX_TASKS 16
+#define MAX_TASKS 32
 #define MISSES 3 /* runs without a fault that are the end: no two make quite the same calls */
 
 static const char *const class_names[FAULT_CLASS_COUNT] = {"memory", "descriptor", "io", "process",
