@@ -42,7 +42,7 @@ class Container(unittest.TestCase):
 
     def spawn(self, *arguments, users=ONE_USER, options=(), socket=SOCKET, group=READER, prefix=()):
         """Starts the command line in a container that has the socket's directory, read-only."""
-        script = 'mount -n -t tmpfs none /run && mkdir /run/clusport && mount -n --bind -o ro "$0" /run/clusport && exec "$@"'
+        script = 'mount -n -t tmpfs none /run && mkdir /run/clusport && mount -n --bind -o ro,nosuid,nodev "$0" /run/clusport && exec "$@"'
         process = subprocess.Popen(
             [*DIES_WITH_TEST, f"--reuid={READER}", f"--regid={group}", "--clear-groups", "unshare", "--user",
              "sh", "-c", 'echo && read -r _ && exec "$@"', "sh", "unshare", "--mount", *options,
