@@ -458,6 +458,50 @@ static void take_operation(struct history_reading *r, const struct cib_operation
         take_failure(r, o);
 }
 
+/* Returns the failure of a monitor that only the later date of a success has ended, or NULL (rule 30). */
+static const struct cib_operation *find_outdated_failure(const struct cib_operation *list,
+                                                         size_t count, bool *ret_is_overlooked)
+{
+    const struct cib_operation *start = NULL, *failure = NULL;
+    for (const struct cib_operation *o = list; o < list + count; o++) {
+        const struct cib_operation *next = o + 1;
+        if (o->interval_ms == 0 && strcmp(o->task, "notify") != 0) {
+            start = o;
+            failure = NULL;
+        } else if (next < list + count && o->interval_ms > 0 && o->call > 0 &&
+                   o->call == next->call && o->time > 0 && o->time < next->time &&
+                   o->status != STATUS_CANCELLED && o->rc != o->expected && o->rc != RC_PROMOTED &&
+                   next->rc == next->expected) {
+            failure = o;
+        }
+    }
+    *ret_is_overlooked =
+        failure && start && failure->time < start->time && start->time <= failure[1].time;
+    return failure;
+}
+
+/* An overlooked failure still lasts, so it takes precedence over those on other nodes. */
+static void note_last_failure(struct history_reading *r, const struct cib_operation *list,
+                              size_t count)
+{
+    struct instance *i = r->i;
+    bool is_overlooked;
+    const struct cib_operation *o = find_outdated_failure(list, count, &is_overlooked);
+    const bool is_outdated = o && r->role != CIB_STOPPED && r->on_fail == ON_FAIL_IGNORE &&
+                             read_on_fail(r, o) != ON_FAIL_IGNORE;
+    if (is_outdated && is_overlooked) {
+        r->failed = o;
+        i->is_failure_overlooked = true;
+    } else if (!r->failed || i->is_failure_overlooked || !is_latest_failure(i, r->failed)) {
+        return;
+    }
+    i->is_failure_outdated = is_outdated && r->failed == o;
+    i->failure_time = r->failed->time;
+    i->failure_transition = r->failed->transition;
+    i->failure = r->failed->xml;
+    i->failure_machine = r->m;
+}
+
 /* Notes that a resource is active on a lost node (rules 7 and 14). */
 static void note_lost_node(struct cib *c, struct machine *m, struct instance *i, bool fencing)
 {
@@ -620,17 +664,14 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
     note_response(&r);
     if (r.is_stranded && r.role != CIB_STOPPED)
         i->failed = true;
-    if (r.failed && is_latest_failure(i, r.failed)) {
-        i->failure_time = r.failed->time;
-        i->failure_transition = r.failed->transition;
-        i->failure = r.failed->xml;
-        i->failure_machine = m;
-    }
+    note_last_failure(&r, list, count);
     i->start_failed = i->start_failed || r.start_failed;
     if (r.start_failed)
         i->start_failure_time = MAX(i->start_failure_time, r.start_failure_time);
     else /* the resource ran here, even if the history has only its stop */
         i->success_time = MAX(i->success_time, r.success_time);
+    if (r.role != CIB_STOPPED)
+        i->confirmed_time = r.success_time;
     if (r.pending)
         i->pending = r.pending;
     i->role = MAX(i->role, r.role); /* rule 1 */

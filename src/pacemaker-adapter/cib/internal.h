@@ -55,7 +55,8 @@ struct instance {
     const xmlNode *failure; /* <lrm_rsc_op> of the last failure */
     int64_t failure_time, failure_transition;
     struct machine *failure_machine;
-    bool has_response; /* see struct cib_resource */
+    bool has_response, is_failure_outdated, is_failure_overlooked; /* see struct cib_resource */
+    int64_t confirmed_time;
     enum on_fail on_fail;
     const char *pending;
     bool start_failed; /* a start failed, and nothing has succeeded there since */

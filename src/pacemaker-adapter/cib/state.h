@@ -104,6 +104,10 @@ struct cib_resource {
     int64_t failed_time;        /* seconds since 1970; 0 if unknown */
     int64_t failed_interval_ms; /* 0 unless it is a recurring operation */
     const struct cib_node *failed_node;
+    /* Pacemaker takes the failure for past, only because a success of that monitor has a later date (rule 30). */
+    bool is_failure_outdated;
+    bool is_failure_overlooked; /* the history shows that this success came first */
+    int64_t confirmed_time;     /* latest date of a success on the node where it is active */
     /* Pacemaker's response to a failure is still in effect. An ignored failure lasts until the operation succeeds. */
     bool has_response;
     enum on_fail on_fail; /* that response */

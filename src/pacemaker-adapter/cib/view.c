@@ -46,7 +46,7 @@ static enum cib_condition read_condition(const struct cib *c, const struct insta
         return CIB_FAILED;
     if (lost)
         return CIB_PENDING;
-    if (i->failed) /* Pacemaker is about to stop an unwanted resource */
+    if (i->failed || i->is_failure_overlooked) /* Pacemaker is about to stop an unwanted resource */
         return i->managed && text_is(cib_meta(c, i->of, "target-role"), "Stopped") ? CIB_PENDING
                                                                                    : CIB_FAILED;
     return i->place_count > 1 ? CIB_PENDING : CIB_ONLINE;

@@ -35,6 +35,8 @@ struct reported_object {
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
     json_t *monitor_failure; /* the report of it, until the history has something as new; or NULL */
+    /* These are the resource's `confirmed_time` and `failed_time` when it last ran soundly. */
+    int64_t sound_time, sound_failed_time;
     char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */

@@ -92,6 +92,20 @@ static json_t *show_lost_failure(const struct reported_object *e, const struct c
     return j;
 }
 
+/* Returns whether Pacemaker overlooks the resource's failure (rule 30). If the history does not show that, the order of arrival
+ * does: the failure is new, and the success is not. */
+static bool has_overlooked_failure(struct reported_object *e, const struct cib_resource *r)
+{
+    if (r->condition != CIB_ONLINE)
+        return r->condition == CIB_FAILED && r->is_failure_overlooked;
+    if (r->is_failure_outdated && r->confirmed_time == e->sound_time &&
+        r->failed_time != e->sound_failed_time)
+        return true;
+    e->sound_time = r->confirmed_time;
+    e->sound_failed_time = r->failed_time;
+    return false;
+}
+
 static const struct cib_node *find_node_by_id(const struct report_builder *b, const char *id)
 {
     for (size_t i = 0; *id && i < b->state->node_count; i++)
@@ -218,7 +232,8 @@ static bool may_restart(struct report_builder *b, struct reported_object *e,
 {
     bool is_down =
         r->condition == CIB_FAILED || (r->condition == CIB_OFFLINE && r->failed_operation);
-    if (!is_down || !r->wanted || !r->managed || r->blocked || r->on_fail == ON_FAIL_STOP) {
+    if (!is_down || !r->wanted || !r->managed || r->blocked || r->on_fail == ON_FAIL_STOP ||
+        r->is_failure_overlooked) {
         e->given_up_at = 0;
         return false;
     }
@@ -439,11 +454,13 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     const char *id = b->all->resource_ids[r - b->state->resources];
     struct reported_object *e = report_entry(b, id);
     enum state_hold held = choose_hold(b, e, r);
-    const bool is_down = counts_as_failed(b, r);
+    const bool is_overlooked = has_overlooked_failure(e, r);
+    const bool is_down = is_overlooked || counts_as_failed(b, r);
     const bool waits = waits_for_start(b, e, r);
     g_autofree char *failure = text_of_failure(r);
     g_autofree char *absence = explain_absence(b, e, r);
-    g_autofree char *detail = text_of_detail(r, is_down, waits ? "" : absence);
+    g_autofree char *detail = is_overlooked ? text_of_overlooked_failure(r)
+                                            : text_of_detail(r, is_down, waits ? "" : absence);
     const struct cib_group *g = r->in;
     const char *state = held == HELD_FAILOVER || waits ? "OnlinePending"
                         : is_down                      ? "Failed"
@@ -465,6 +482,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         b->has_unknown[g - b->state->groups] |= held == HELD_LAST || held == HELD_RUNNING;
         b->has_waiting[g - b->state->groups] |= is_waiting;
         b->has_given_up[g - b->state->groups] |= is_down;
+        b->has_lost_failure[g - b->state->groups] |= is_overlooked;
         note_failures(b, r);
     }
     if (held == HELD_RUNNING) {

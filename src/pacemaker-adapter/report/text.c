@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/quote.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
 void add_note(GString *notes, const char *note)
@@ -41,6 +42,21 @@ char *text_of_failure(const struct cib_resource *r)
                            *r->failed_reason ? r->failed_reason
                                              : obstacle_exit_text(r->failed_result),
                            r->failed_result);
+}
+
+char *text_of_overlooked_failure(const struct cib_resource *r)
+{
+    g_autofree char *failure = text_of_failure(r);
+    g_autofree char *advice =
+        r->awaits_promotion
+            ? g_strdup("a cleanup makes it look again, but may promote old data: first make sure "
+                       "that a primary really runs, or that all instances have all data")
+            : g_strdup_printf(
+                  "'crm_resource --refresh --resource %s --node %s' makes it look again",
+                  shell_escaped(r->id), shell_escaped(r->failed_node->name));
+    return g_strdup_printf(
+        "%s; Pacemaker overlooks this, because that node's clock was set back; %s", failure,
+        advice);
 }
 
 const char *text_of_state(const struct cib_resource *r)

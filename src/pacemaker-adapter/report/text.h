@@ -12,6 +12,8 @@
 const char *text_of_state(const struct cib_resource *r);
 /* Returns the last failure, even if the resource has recovered: "start on node1 failed: ...". Returns "" if there was none. */
 char *text_of_failure(const struct cib_resource *r);
+/* Returns the failure, why Pacemaker does nothing about it, and the remedy. */
+char *text_of_overlooked_failure(const struct cib_resource *r);
 /* Returns whether the last failure was reported to Pacemaker, and not found by an operation. */
 bool failure_is_simulated(const struct cib_resource *r);
 /* Returns what the state does not say, such as "promoted; blocked", or "". `absence` says why a wanted resource does not run,
