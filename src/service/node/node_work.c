@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "model/model.h"
 
@@ -49,14 +50,22 @@ static int node_question_decode(const struct buffer *in, struct node_question *r
 
 /* ---- the work ---- */
 
+static uint32_t describe_machine(_unused_ const struct node_question *q, struct buffer *answer)
+{
+    buffer_append_u64(answer, (uint64_t)clock_now_ms(CLOCK_REALTIME));
+    return sbd_list_devices(answer);
+}
+
 static void run_node_work(struct worker_job *job)
 {
     struct node_job *w = container_of(job, struct node_job, job);
     struct node_question q = {.options = w->service->options};
     int r = node_question_decode(&w->question, &q);
-    const node_work work = q.code == DESCRIBE_AGENT ? describe_agent
-                           : q.code == FIND_FILES   ? find_files
-                                                    : control_work(q.code);
+    const node_work work = q.code == DESCRIBE_AGENT     ? describe_agent
+                           : q.code == FIND_FILES       ? find_files
+                           : q.code == DESCRIBE_MACHINE ? describe_machine
+                           : q.code == READ_SBD_DEVICE  ? sbd_read_device
+                                                        : control_work(q.code);
     if (w->is_answered)
         w->code = ERR_SUCCESS;
     else if (r < 0)
@@ -128,6 +137,8 @@ uint32_t node_ask(const struct request *request, const struct node *n,
 {
     struct service *s = request->service;
     _cleanup_(buffer_fini) struct buffer question = {0};
+    if (!s->rpc) /* an answer can lead to another question while the service closes */
+        return ERR_CLUSTER_NODE_SHUTTING_DOWN;
     if (!rpc_call_take_question(request->call))
         return ERR_NOT_ENOUGH_QUOTA;
     int r = node_question_encode(q, &question);

@@ -29,6 +29,14 @@ uint32_t describe_agent(const struct node_question *q, struct buffer *answer);
 #define FIND_FILES 2
 enum file_presence { PRESENCE_UNKNOWN, PRESENCE_FOUND, PRESENCE_MISSING, PRESENCE_SKIPPED };
 uint32_t find_files(const struct node_question *q, struct buffer *answer);
+/* Asks for the node's time of day, as a u64 of milliseconds. The devices in its configuration of SBD follow, with semicolons between
+ * them and a NUL at the end. */
+#define DESCRIBE_MACHINE 3
+uint32_t sbd_list_devices(struct buffer *answer);
+/* Asks the node to read the header of an SBD device. `input` is the path, without a NUL. The answer is empty, or says what is wrong,
+ * without a NUL. */
+#define READ_SBD_DEVICE 4
+uint32_t sbd_read_device(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

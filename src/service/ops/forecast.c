@@ -9,7 +9,7 @@
 #include "model/forecast.h"
 #include "model/json_text.h"
 #include "service/forgotten_engine.h"
-#include "service/ops/forecast_files.h"
+#include "service/ops/survey.h"
 #include "service/request.h"
 
 /* The operations that say what would happen: after the loss of a node, and after a request. */
@@ -147,7 +147,7 @@ static void answer_forecast_wait(struct forecast_wait *w, const char *doubt)
     struct request *r = forecast_wait_remove(w);
     json_auto_t *forecast = build_forecast(r, doubt);
     if (text_equal(json_string_value(json_object_get(forecast, "state")), "current"))
-        forecast_compare_files(r, forecast, reply_with_forecast);
+        survey_run(r, forecast, reply_with_forecast);
     else
         reply_with_forecast(r, forecast);
 }

@@ -22,3 +22,5 @@ test('replication-upgrade', files('test_upgrade.py'), args: meson.project_build_
   depends: [clusapi_lib, clusport, clusportd, clusportd_next, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-incidents', files('test_incidents.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
+test('replication-survey', files('test_survey.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, net_group, stepped_clock], suite: 'plain', timeout: 120)

@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "service/ops/forecast_files.h"
-
 #include <errno.h>
 #include <limits.h>
 #include <string.h>
@@ -10,28 +8,7 @@
 #include "catalog/stock_agents.h"
 #include "model/json_text.h"
 #include "service/node/node_work.h"
-
-#define FILES_TIMEOUT_USEC 3000000
-
-/* It outlives the request if a node answers late, and has no pointers into the model, which changes meanwhile. */
-struct file_survey {
-    struct request *request; /* NULL after done() */
-    forecast_files_done *done;
-    json_t *forecast;
-    json_t *needs;    /* [{"name", "active", "standby", "text"}] */
-    json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
-    json_t *codes;    /* {NODE: Win32 code}, for the nodes that have answered */
-    json_t *provided; /* paths that appear where a resource starts */
-    sd_event_source *timeout;
-    size_t references;
-    bool lacks_memory;
-};
-
-struct survey_call {
-    struct replication_call call;
-    struct file_survey *survey;
-    const char *node; /* a key of survey->nodes */
-};
+#include "service/ops/survey.h"
 
 static const char *survey_text(const json_t *o, const char *key)
 {
@@ -39,14 +16,9 @@ static const char *survey_text(const json_t *o, const char *key)
     return text ? text : "";
 }
 
-static void survey_note_result(struct file_survey *s, int result)
-{
-    s->lacks_memory = s->lacks_memory || result < 0;
-}
-
 /* ---- what the resources need ---- */
 
-static void survey_add_name(struct file_survey *s, const char *node, const char *name)
+static void survey_add_name(struct survey *s, const char *node, const char *name)
 {
     if (!json_object_get(s->nodes, node))
         survey_note_result(s, json_object_set_new(s->nodes, node, json_object()));
@@ -54,7 +26,7 @@ static void survey_add_name(struct file_survey *s, const char *node, const char 
                                               json_integer(PRESENCE_UNKNOWN)));
 }
 
-static void survey_add_need(struct file_survey *s, const struct resource *r, const char *standby,
+static void survey_add_need(struct survey *s, const struct resource *r, const char *standby,
                             const char *name)
 {
     if (strlen(name) >= PATH_MAX)
@@ -82,15 +54,14 @@ static char *needed_agent(const struct definition *d)
 }
 
 /* `standby` is NULL if the resource would not move. */
-static void survey_add_resource(struct file_survey *s, const struct resource *r,
-                                const char *standby)
+static void survey_add_resource(struct survey *s, const struct resource *r, const char *standby)
 {
     _cleanup_(property_table_fini) struct property_table properties = {0};
     _cleanup_(definition_fini) struct definition d = {0};
     int e = model_properties(request_model(s->request), &r->o, PROPERTIES_PRIVATE, &properties);
     if (e == 0)
         e = definition_resolve(r->resource_type->definition, &properties, &d);
-    if (e < 0) {
+    if (e != 0) {
         survey_note_result(s, e == -ENOMEM ? e : 0);
         return;
     }
@@ -114,22 +85,16 @@ static void survey_add_resource(struct file_survey *s, const struct resource *r,
     }
 }
 
-/* Remote and guest nodes have no number. They never run a service, so a warning about them could not be resolved. */
-static bool can_be_surveyed(const struct file_survey *s, const char *name)
-{
-    const struct node *n = *name ? model_node(request_model(s->request), name) : NULL;
-    return n && !n->o.id[strspn(n->o.id, "0123456789")];
-}
-
-static void survey_add_resources(struct file_survey *s)
+static void survey_add_resources(struct survey *s)
 {
     json_auto_t *standbys = json_object();
     const json_t *entry;
     size_t i;
     json_array_foreach(json_object_get(s->forecast, "groups"), i, entry)
     {
+        const char *standby = survey_text(entry, "would_run_on");
         /* Where an instance runs already, it has its files. */
-        if (can_be_surveyed(s, survey_text(entry, "would_run_on")) &&
+        if (*standby && survey_can_ask(model_node(request_model(s->request), standby)) &&
             !json_is_true(json_object_get(entry, "promoted")) &&
             strcmp(survey_text(entry, "outcome"), "continues") != 0)
             survey_note_result(s, json_object_set(standbys, survey_text(entry, "id"),
@@ -144,33 +109,22 @@ static void survey_add_resources(struct file_survey *s)
 
 /* ---- the warnings ---- */
 
-static void survey_warn(struct file_survey *s, const char *kind, const char *node, const char *text)
-{
-    json_t *warning = json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind", kind, "node", node, "text",
-                                text, "time", "remedy");
-    survey_note_result(s, json_array_append_new(json_object_get(s->forecast, "warnings"), warning));
-}
-
-static json_int_t survey_presence(const struct file_survey *s, const char *node, const char *name)
+static json_int_t survey_presence(const struct survey *s, const char *node, const char *name)
 {
     return json_integer_value(json_object_get(json_object_get(s->nodes, node), name));
 }
 
-static const char *survey_doubt(const json_t *code)
+static void survey_doubt_files(struct survey *s, const char *node)
 {
-    switch (code ? json_integer_value(code) : ERR_TIMEOUT) {
-    case ERR_SUCCESS:
-        return "some of its files were not checked: clusportd cannot access them";
-    case ERR_INVALID_FUNCTION:
-        return "its files were not checked: it runs an older release";
-    case ERR_HOST_NODE_NOT_AVAILABLE:
-        return "its files were not checked: it does not run clusportd";
-    default:
-        return "its files were not checked: clusportd gave no answer";
-    }
+    const json_t *answered = json_object_get(s->codes, node);
+    const uint32_t code = answered ? (uint32_t)json_integer_value(answered) : ERR_TIMEOUT;
+    _cleanup_free_ char *text =
+        code ? text_format("its files were not checked: %s", survey_explain_silence(code))
+             : strdup("some of its files were not checked: clusportd cannot access them");
+    survey_warn(s, "files-unchecked", node, text);
 }
 
-static void survey_report(struct file_survey *s)
+void survey_report_files(struct survey *s)
 {
     json_auto_t *doubted = json_object();
     const json_t *need;
@@ -188,53 +142,26 @@ static void survey_report(struct file_survey *s)
             survey_warn(s, "missing-file", standby, survey_text(need, "text"));
         } else if (!json_object_get(doubted, silent)) {
             survey_note_result(s, json_object_set_new(doubted, silent, json_true()));
-            survey_warn(s, "files-unchecked", silent,
-                        survey_doubt(json_object_get(s->codes, silent)));
+            survey_doubt_files(s, silent);
         }
     }
-    s->timeout = sd_event_source_disable_unref(s->timeout);
-    s->done(TAKE_PTR(s->request), s->lacks_memory ? NULL : s->forecast);
 }
 
 /* ---- asking the nodes ---- */
 
-static void survey_unref(struct file_survey *s)
+static void on_files_found(struct survey *s, const struct survey_answer *a)
 {
-    if (--s->references > 0)
-        return;
-    if (s->request)
-        survey_report(s);
-    json_decref(s->forecast);
-    json_decref(s->needs);
-    json_decref(s->nodes);
-    json_decref(s->codes);
-    json_decref(s->provided);
-    free(s);
-}
-
-static int on_survey_timeout(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *data)
-{
-    survey_report(data);
-    return 0;
-}
-
-static void on_survey_answered(struct replication_call *call, uint32_t code, const void *answer,
-                               size_t size)
-{
-    _cleanup_free_ struct survey_call *c = container_of(call, struct survey_call, call);
-    json_t *names = json_object_get(c->survey->nodes, c->node), *presence;
-    const uint8_t *next = answer;
+    json_t *names = json_object_get(s->nodes, a->node), *presence;
+    const uint32_t code =
+        !a->code && a->size != json_object_size(names) ? ERR_INVALID_DATA : a->code;
+    const uint8_t *next = a->data;
     const char *name;
-    if (!code && size != json_object_size(names))
-        code = ERR_INVALID_DATA;
     if (!code)
         json_object_foreach(names, name, presence) json_integer_set(presence, *next++);
-    survey_note_result(c->survey,
-                       json_object_set_new(c->survey->codes, c->node, json_integer(code)));
-    survey_unref(c->survey);
+    survey_note_result(s, json_object_set_new(s->codes, a->node, json_integer(code)));
 }
 
-static void survey_ask(struct file_survey *s, const char *node, json_t *names)
+static void survey_ask_for_names(struct survey *s, const char *node, json_t *names)
 {
     json_auto_t *question = json_pack("{s:[], s:O}", "names", "provided", s->provided);
     _cleanup_(buffer_fini) struct buffer text = {0};
@@ -245,45 +172,20 @@ static void survey_ask(struct file_survey *s, const char *node, json_t *names)
         survey_note_result(
             s, json_array_append_new(json_object_get(question, "names"), json_string(name)));
     }
-    struct survey_call *c =
-        s->lacks_memory || json_text_append(question, &text) < 0 ? NULL : malloc(sizeof(*c));
-    if (!c) {
+    if (s->lacks_memory || json_text_append(question, &text) < 0 || buffer_append(&text, "", 1) < 0)
         s->lacks_memory = true;
-        return;
-    }
-    *c = (struct survey_call){.call.answered = on_survey_answered, .survey = s, .node = node};
-    const struct node_question q = {
-        .code = FIND_FILES, .input = text.data, .input_size = text.size};
-    const struct node *n = model_node(request_model(s->request), node);
-    s->references++;
-    const uint32_t code = n ? node_ask(s->request, n, &q, &c->call) : ERR_HOST_NODE_NOT_AVAILABLE;
-    if (code) {
-        s->references--;
-        free(c);
-        survey_note_result(s, json_object_set_new(s->codes, node, json_integer(code)));
-    }
+    else
+        survey_ask(s, node, FIND_FILES, (const char *)text.data, on_files_found);
 }
 
-void forecast_compare_files(struct request *r, json_t *forecast, forecast_files_done *done)
+void survey_ask_for_files(struct survey *s)
 {
-    struct file_survey *s = malloc(sizeof(*s));
     const char *node;
     json_t *names;
-    if (!s) {
-        done(r, NULL);
-        return;
-    }
-    *s = (struct file_survey){.request = r,
-                              .done = done,
-                              .forecast = json_incref(forecast),
-                              .needs = json_array(),
-                              .nodes = json_object(),
-                              .codes = json_object(),
-                              .provided = json_array(),
-                              .references = 1};
-    survey_note_result(s, sd_event_add_time_relative(r->service->loop, &s->timeout, CLOCK_MONOTONIC,
-                                                     FILES_TIMEOUT_USEC, 0, on_survey_timeout, s));
+    s->needs = json_array();
+    s->nodes = json_object();
+    s->codes = json_object();
+    s->provided = json_array();
     survey_add_resources(s);
-    json_object_foreach(s->nodes, node, names) survey_ask(s, node, names);
-    survey_unref(s);
+    json_object_foreach(s->nodes, node, names) survey_ask_for_names(s, node, names);
 }

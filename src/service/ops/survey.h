@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_OPS_SURVEY_H
+#define SERVICE_OPS_SURVEY_H
+
+#include <jansson.h>
+
+#include "service/request.h"
+
+/* A survey asks the nodes for what Pacemaker's configuration does not show, and adds warnings to a forecast. */
+
+/* Borrows the forecast, which is NULL if memory ran out. */
+typedef void survey_done(struct request *r, const json_t *forecast);
+/* Calls done() once, now or within a few seconds. */
+void survey_run(struct request *r, json_t *forecast, survey_done *done);
+
+/* ---- for the topics of a survey ---- */
+
+/* It outlives the request if a node answers late, and has no pointers into the model, which changes meanwhile. */
+struct survey {
+    struct request *request; /* NULL after done() */
+    survey_done *done;
+    json_t *forecast;
+    /* These belong to survey_files.c. */
+    json_t *needs;    /* [{"name", "active", "standby", "text"}] */
+    json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
+    json_t *codes;    /* {NODE: Win32 code}, for the nodes that have answered */
+    json_t *provided; /* paths that appear where a resource starts */
+    /* These belong to survey_machines.c. */
+    json_t *clocks; /* {NODE: {"least", "most"}}: its time of day minus our monotonic time, in ms */
+    json_t *devices; /* {NODE: {PATH: text of a warning, or null}} */
+    json_t *silent;  /* {NODE: Win32 code}, for the nodes that have not described themselves */
+    json_t *
+        fence_devices; /* paths in the parameters of SBD's fence agents; NULL without such an agent */
+    sd_event_source *timeout;
+    size_t references;
+    bool lacks_memory;
+};
+
+struct survey_answer {
+    const char *node, *input; /* as they were asked */
+    int64_t asked_ms;         /* CLOCK_MONOTONIC */
+    uint32_t code;
+    const void *data;
+    size_t size;
+};
+
+typedef void survey_answered(struct survey *s, const struct survey_answer *a);
+/* Asks a question of node_work.h. Calls answered() now or later, unless the survey ends first. */
+void survey_ask(struct survey *s, const char *node, uint32_t question, const char *input,
+                survey_answered *answered);
+bool survey_can_ask(const struct node *n); /* accepts NULL */
+/* Returns why a node gave this code in place of an answer. */
+const char *survey_explain_silence(uint32_t code);
+/* A text of NULL means that memory ran out, as does a negative result. */
+void survey_warn(struct survey *s, const char *kind, const char *node, const char *text);
+void survey_note_result(struct survey *s, int result);
+
+/* Warns of each file of a resource that its node has and the node that would take over lacks. */
+void survey_ask_for_files(struct survey *s);
+void survey_report_files(struct survey *s);
+/* Warns of clocks that differ, and of SBD devices that a node cannot read. */
+void survey_ask_machines(struct survey *s);
+void survey_report_machines(struct survey *s);
+
+#endif
