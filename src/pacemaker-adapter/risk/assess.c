@@ -421,6 +421,19 @@ static bool can_be_lost(const struct assessment *a, const struct cib_node *n)
     return false;
 }
 
+/* The scheduler takes such a resource for sound, and would promote a dead standby. */
+static void add_overlooked_failures(const struct assessment *a)
+{
+    RESOURCES_FOREACH(r, a->q->snapshot)
+    {
+        if (r->is_failure_overlooked)
+            reason_add(a->warnings,
+                       (struct risk_reason){.kind = "failures", .node = r->failed_node},
+                       "%s has failed, but Pacemaker overlooks that because the clock was set back",
+                       name_without_node(r));
+    }
+}
+
 static void add_cluster_warnings(const struct assessment *a)
 {
     if (!a->view.state->fencing)
@@ -474,6 +487,7 @@ json_t *risk_assess(const struct risk_question *q)
         if (can_be_lost(&a, &s->nodes[i]))
             g_ptr_array_add(losses, &s->nodes[i]);
     add_cluster_warnings(&a);
+    add_overlooked_failures(&a);
 
     xmlDoc *base = simulated_cib_create(view.cib, s);
     bool is_known = assess_missing(&a, xmlDocGetRootElement(base));

@@ -88,6 +88,10 @@ class Risks(unittest.TestCase):
                 group = forecast(sketch, **options)[name]
                 self.assertEqual((group["would_run_on"], reasons(group)), (node, expected))
 
+    def test_overlooked_failure_of_a_standby(self):
+        warnings = assess(PROMOTED + f"app@2(start=0,ago=60 monitor=0,ago=59 monitor=7,ago=400,call-id=11 {STATEFUL})")["warnings"]
+        self.assertEqual([each["node"] for each in warnings if each["kind"] == "failures"], ["node2"])
+
     def test_each_obstacle_of_a_node_is_named(self):
         self.check([
             (APP + ONLY_2, "node2"),
