@@ -269,8 +269,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * "name", "id" and "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
  * clusport-status(1) describes. A service of release 1.0 does not report it.
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
- *                   Otherwise the nodes get 3 more seconds to look for the resources' files, which may add warnings of the
- *                   kinds "missing-file" and "files-unchecked"
+ *                   Otherwise the nodes get 3 more seconds to check files, SBD devices and clocks, which may add warnings of the
+ *                   kinds "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock"
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);
