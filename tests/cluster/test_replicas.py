@@ -32,6 +32,7 @@ class Pair(Nodes):
         return json.loads(self.inside(node, "python3", SOURCE + "/bench/on_node.py", "prepare", name))
 
     def start_pair(self, agent, **parameters):
+        self.inside("node1", "crm_resource", "--resource", "fencing", "--set-parameter", "pcmk_delay_max", "--parameter-value", "2")
         self.clusport("node1", "node", "pause", "node2", "--drain", "--wait")
         self.configure("resources", '<clone id="pair"><meta_attributes id="roles">' + "".join(
             f'<nvpair id="{name}" name="{name}" value="1"/>' for name in ("promotable", "notify", "promoted-max")) +
