@@ -86,6 +86,7 @@ class Watch(Iterator[Event]):
         self._reader = threading.Lock()
         self._files = threading.RLock()  # the pipe and the position file stay open while a thread writes to them
         self._pipe: tuple[int, ...] = ()  # close() wakes the reader with it
+        self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
         self._file: Optional[PositionFile] = None
         self._position: Optional[Position] = None
         _watches.add(self)
@@ -125,7 +126,8 @@ class Watch(Iterator[Event]):
         self._names = snapshot(cluster._handle, b"cluster.*")[1]
         fd = c_int()
         check_code(lib.ClusportGetFd(self._port, byref(fd)), "cannot watch")
-        self._awaited = (fd.value, self._pipe[0])
+        self._port_fd = (os.dup(fd.value),)
+        self._awaited = (*self._port_fd, self._pipe[0])
 
     @property
     def position(self) -> Optional[Position]:
@@ -158,17 +160,27 @@ class Watch(Iterator[Event]):
 
     def _close_files(self) -> None:
         with self._files:
-            pipe, file, self._pipe, self._file = self._pipe, self._file, (), None
-            for fd in pipe:
+            descriptors, file = self._pipe + self._port_fd, self._file
+            self._pipe, self._port_fd, self._file = (), (), None
+            for fd in descriptors:
                 os.close(fd)
             if file:
                 file.close()
 
     def _disown(self) -> None:
         """Drops a forked child's share of the watch. Threads that the child lacks may hold the locks."""
+        has_reader = self._port_fd and self._reader.locked()
         self._reader, self._files = threading.Lock(), threading.RLock()
         self._port = 0
-        self._close_files()
+        try:
+            # A greenlet that waits lives on in the child, and gevent aborts at a closed descriptor. It gets an ended pipe.
+            if has_reader:
+                ended = os.pipe()
+                for fd in self._awaited:
+                    os.dup2(ended[0], fd, inheritable=False)
+                self._pipe, self._port_fd = (self._pipe[1], *ended), ()
+        finally:
+            self._close_files()
 
     def _release(self) -> None:
         """Releases the port, unless a reader still uses it: that reader then releases it."""

@@ -97,6 +97,11 @@ class Processes(CommandTest):
                 for wake in change, events.close:
                     reader = gevent.spawn(events.next)
                     gevent.idle()  # this returns only if the reader lets other greenlets run
+                    if (child := os.fork()) == 0:
+                        gevent.get_hub().exception_stream = None
+                        reader.join()
+                        sys.exit("parent process" not in reader.exception.reason)
+                    assert os.waitpid(child, 0)[1] == 0
                     wake()
                     assert bool(reader.get()) == (wake is change)
                 """, first + "import gevent.monkey; gevent.monkey.patch_all(ssl=False)")
