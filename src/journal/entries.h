@@ -67,8 +67,10 @@ struct journal_copy;
  * Returns errors as journal_open() does for a read-only journal. */
 int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
                       struct journal_copy **ret);
+/* Says that the receiver can import gaps. Otherwise the copy treats them like damaged changes. */
+void journal_copy_allow_gaps(struct journal_copy *c);
 /* Appends the next part: up to max_bytes, or one change or row, if that is larger. Appends nothing after the
- * last part. At a damaged old change or a gap it starts over with a complete copy that begins after it. Returns 0 or -errno.
+ * last part. At a damaged old change it starts over with a complete copy that begins after it. Returns 0 or -errno.
  * After an error the caller closes the copy. */
 int journal_copy_next(struct journal_copy *c, size_t max_bytes, struct buffer *part);
 void journal_copy_close(struct journal_copy *c); /* accepts NULL */

@@ -13,6 +13,8 @@ struct journal_copy {
     uint32_t number; /* number of the next part */
     enum copy_part kind;
     bool has_row; /* the current row of the statement did not fit into the last part */
+    bool allows_gaps;
+    bool is_after_gap; /* the next part reports a gap before next_change */
     uint64_t after, revision;
     uint64_t first_change, next_change; /* revisions; both 0 if the journal has no change */
 };
@@ -53,11 +55,11 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
                : export_start_over(c, 0, j->span.first);
 }
 
-/* Starts a complete copy that begins after damaged changes and gaps, because an import takes only consecutive revisions. */
+/* Starts a complete copy that begins after the damaged changes, as if the retention had removed them. */
 static int export_skip_damage(struct journal_copy *c)
 {
     uint64_t first = 0;
-    int r = journal_find_sound_changes(c->j, false, &first);
+    int r = journal_find_sound_changes(c->j, c->allows_gaps, &first);
     if (r == 0 && first <= c->first_change) /* the next attempt would fail in the same way */
         r = -EUCLEAN;
     return r < 0 ? r : export_start_over(c, 0, first);
@@ -79,6 +81,11 @@ int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
     else
         *ret = c;
     return r;
+}
+
+void journal_copy_allow_gaps(struct journal_copy *c)
+{
+    c->allows_gaps = true;
 }
 
 void journal_copy_close(struct journal_copy *c)
@@ -133,7 +140,8 @@ static int copy_append_rows(struct journal_copy *c, size_t max_size, struct buff
 
 struct changes_part {
     struct journal_change_scan scan;
-    uint64_t next; /* revision of the next change */
+    uint64_t next;  /* revision of the next change */
+    uint64_t found; /* revision of the last change that the scan has seen, or 0 */
     struct buffer *part;
     size_t max_size;
     struct buffer before; /* last change of the part */
@@ -144,7 +152,8 @@ static int copy_append_change(struct journal_change_scan *scan, const void *reco
     struct changes_part *p = container_of(scan, struct changes_part, scan);
     const size_t end = p->part->size;
 
-    if (!record || change_peek_revision(record) != p->next)
+    p->found = record ? change_peek_revision(record) : 0;
+    if (!record || p->found != p->next)
         return -EUCLEAN;
     int r = journal_pack_change(p->part, record, size, &p->before);
     if (r < 0)
@@ -169,6 +178,14 @@ static int copy_append_changes(struct journal_copy *c, size_t max_size, struct b
 
     buffer_fini(&p.before);
     c->next_change = p.next;
+    if (c->allows_gaps && p.found > p.next) {
+        const int is_gap = journal_is_gap(c->j, p.next, p.found);
+        if (is_gap <= 0)
+            return is_gap < 0 ? is_gap : -EUCLEAN;
+        c->is_after_gap = true;
+        c->next_change = p.found;
+        return 0;
+    }
     if (r != 0)
         return MIN(r, 0);
     return c->j->span.last > 0 && p.next <= c->j->span.last ? -EUCLEAN : 1;
@@ -191,8 +208,13 @@ static int copy_append_part(struct journal_copy *c, size_t max_size, struct buff
 {
     buffer_append_u64(part, c->id);
     buffer_append_u32(part, c->number);
-    buffer_append_u32(part, c->kind);
-    switch (c->kind) {
+    const enum copy_part kind = c->is_after_gap ? COPY_GAP : c->kind;
+    buffer_append_u32(part, kind);
+    switch (kind) {
+    case COPY_GAP:
+        c->is_after_gap = false;
+        buffer_append_u64(part, c->next_change);
+        return buffer_failed(part) ? -ENOMEM : 0;
     case COPY_BEGIN:
         buffer_append_u64(part, c->after);
         buffer_append_u64(part, c->revision);

@@ -11,13 +11,17 @@
 
 #define GAP_KEY "'gap %020" PRIu64 "'"
 
+int journal_note_gap(struct journal *j, uint64_t first, uint64_t next)
+{
+    _cleanup_free_ char *sql =
+        text_format("INSERT OR REPLACE INTO meta VALUES(" GAP_KEY ", %" PRIu64 ")", next, first);
+    return sql ? journal_execute(j, sql) : -ENOMEM;
+}
+
 static int store_batch_after_gap(struct journal *j, const void *what, struct journal_span *span)
 {
     const struct journal_batch *b = what;
-    _cleanup_free_ char *sql =
-        text_format("INSERT OR REPLACE INTO meta VALUES(" GAP_KEY ", %" PRIu64 ")",
-                    b->first_revision, span->last + 1);
-    const int r = sql ? journal_execute(j, sql) : -ENOMEM;
+    const int r = journal_note_gap(j, span->last + 1, b->first_revision);
     return r < 0 ? r : journal_store(j, b, 0, span);
 }
 

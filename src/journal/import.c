@@ -265,6 +265,16 @@ static int import_changes(struct journal *j, const void *what, struct journal_sp
     return r;
 }
 
+static int import_gap(struct journal *j, const void *what, _unused_ struct journal_span *span)
+{
+    struct reader in = *(const struct reader *)what;
+    const uint64_t first = j->import->span.last + 1, next = reader_u64(&in);
+    if (in.failed || reader_left(&in) > 0 || next <= first || next > INT64_MAX)
+        return -EBADMSG;
+    j->import->span.last = next - 1;
+    return journal_note_gap(j, first, next);
+}
+
 struct import_last_part {
     uint64_t applied, history;
     const void *head;
@@ -335,7 +345,7 @@ int journal_copy_import(struct journal *j, const void *part, size_t size)
     int r;
 
     PRE(!j->options.read_only);
-    if (in.failed || (kind == COPY_BEGIN) != (number == 0) || kind >= COPY_ENDED)
+    if (in.failed || (kind == COPY_BEGIN) != (number == 0) || (kind > COPY_END && kind != COPY_GAP))
         return -EINVAL;
     if (kind != COPY_BEGIN && (!j->import || id != j->import->id || number != j->import->next))
         return -EINVAL;
@@ -345,6 +355,8 @@ int journal_copy_import(struct journal *j, const void *part, size_t size)
         r = import_begin(j, id, &rest);
     else if (kind == COPY_END)
         r = import_end(j, &rest);
+    else if (kind == COPY_GAP)
+        r = journal_try_transaction(j, false, import_gap, &rest);
     else
         r = journal_try_transaction(j, false, kind == COPY_ROWS ? import_rows : import_changes,
                                     &rest);

@@ -200,6 +200,8 @@ int journal_define_archive_filter(struct journal *j);
 
 /* ---- gap.c ---- */
 
+/* Records a gap from `first` to the revision before `next`, within a transaction. */
+int journal_note_gap(struct journal *j, uint64_t first, uint64_t next);
 /* Returns 1 if all revisions from `from` to the one before the change `next` lie in a gap, otherwise 0 or -errno. */
 int journal_is_gap(struct journal *j, uint64_t from, uint64_t next);
 

@@ -23,6 +23,7 @@ void catch_up_ask(struct corosync_replication *c)
     buffer_append_u64(&m, info.published);
     buffer_append_u64(&m, revision);
     buffer_append_u32(&m, ++c->catch_up.copy_number);
+    buffer_append_u32(&m, COPY_TAKES_GAPS);
     channel_send(c->channel, &m, false);
     c->catch_up.has_asked = true;
     log_info("catching_up after_revision=%" PRIu64, revision);

@@ -169,10 +169,11 @@ class SeveralNodes(ClusterTest):
             node.run("recover", "--join", "--yes")
         self.wait_until_well()
         until(lambda: restorer.set_value("new"))
-        self.compare_journals()
+        until(lambda: len({node.dump() for node in self.nodes}) == 1, "equal journals, with the changes of the backup")
         for node in self.nodes:
             with clusport.watch("registry.value", since=saved, socket=node.socket) as events:
                 self.assertEqual((events.next(LIMIT).kind, events.next(LIMIT).new), ("port.lost", "new"))
+            self.assertNotIn("change_damaged", node.read_log())
 
 
 if __name__ == "__main__":
