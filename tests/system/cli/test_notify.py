@@ -10,14 +10,22 @@ import os
 import re
 import signal
 import subprocess
+import sys
 
 from commands import DUMMY, CliTest, run
 from files import read, write, write_script
-from harness import LIMIT, main, until
+from harness import LIMIT, SOURCE, main, until
 from scripted_adapter import PacemakerTest, group, guid, resource
 from webhook import NOTIFY, RETRY_AFTER_S, SECRET, Webhook, notify_environment
 
 HOSTILE = "<!channel> @all ``` *b* [a](http://a.example) =?utf-8?q?=0ABcc:_x?= é\r\nBcc: x@example.org\n.\n"
+RECORDED_GROUPS = ("over", "open", "unsent", "unseen")
+# This runs a program whose clock is ahead by the seconds in a file.
+WITH_CLOCK = """import pathlib, runpy, sys, time
+real, ahead, sys.argv = time.time, pathlib.Path(sys.argv[1]), sys.argv[2:]
+time.time = lambda: real() + int(ahead.read_text())
+sys.path.insert(0, str(pathlib.Path(sys.argv[0]).parent))
+runpy.run_path(sys.argv[0], run_name="__main__")"""
 
 
 class Delivery(PacemakerTest):
@@ -46,13 +54,13 @@ class Delivery(PacemakerTest):
         self.report_groups(names, state, node)
         until(lambda: len(self.history("--filter", "incident.*")) == count)
 
-    def notify(self, channel="webhook"):
+    def notify(self, channel="webhook", program=(NOTIFY,)):
         """Returns when the notifier has checked the cluster once."""
         def count_ports():
             return sum("incident." in (port["kinds"] or "") for port in self.json("ports")["ports"])
         before = count_ports()
         with open(self.log, "a", encoding="utf-8") as log:
-            process = self.spawn_program(NOTIFY, channel, "--config", self.config, env=self.environment, stderr=log)
+            process = self.spawn_program(*program, channel, "--config", self.config, env=self.environment, stderr=log)
         self.addCleanup(process.wait, LIMIT)
         self.addCleanup(process.terminate)
         until(lambda: count_ports() > before)
@@ -173,6 +181,36 @@ class Delivery(PacemakerTest):
         self.change(["last"], "Offline", "2")
         until(lambda: "last" in read(seen))
         self.assertEqual(read(seen), "incident.began web\nincident.began last\n")
+
+    def told(self, count):
+        """Returns the subjects of that many messages, in short. A stalled machine can add one about its sight."""
+        def subjects():
+            return re.findall(r"Cluster prod: (?:incidents? of )?(?!nobody)(\w+ \w+)", "".join(self.webhook.messages))
+        until(lambda: len(subjects()) >= count, subjects)
+        return sorted(subjects())
+
+    def test_it_continues_from_the_state_of_release_1_1(self):
+        subprocess.run(["tar", "--no-same-owner", "-xmf", f"{SOURCE}/tests/system/cli/notifier-1.1.0.tar.xz", "-C", self.folder], check=True)
+        self.start_groups(*RECORDED_GROUPS)
+        self.webhook.start()
+        self.notify()
+        self.assertEqual(self.told(5), ["open ended", "unseen began", "unseen ended", "unsent began", "unsent ended"])
+        self.assertNotIn("node_record_ignored", self.service.read_log())
+
+    def test_a_clock_that_is_set_neither_mutes_nor_repeats(self):
+        self.start_groups("old", "plan", "web", "db")
+        for state in "Offline", "Online":
+            self.change(["old"], state, "2")
+        self.change(["plan"], "Offline", "2", cause="standby", planned=True)
+        self.webhook.start()
+        clock = write(f"{self.folder}/clock", "-3600")
+        self.notify(program=[sys.executable, "-Bc", WITH_CLOCK, clock, NOTIFY])
+        for name, ahead_s in ("web", 200000), ("db", -420):
+            os.rename(write(f"{clock}.new", str(ahead_s)), clock)
+            for state in "Offline", "Online":
+                self.change([name], state, "2")
+            self.await_text(f"{name} began")
+        self.assertEqual(self.told(4), ["db began", "db ended", "web began", "web ended"])
 
     def test_it_is_the_hook_of_a_notifier_that_outlived_its_upgrade(self):
         self.start_groups("web")
