@@ -5,6 +5,7 @@ no I/O."""
 from typing import Any, Dict, FrozenSet, List, NamedTuple, Optional
 
 from .cursor import Cursor, is_loss
+from .flapping import LONGER_S
 from .text import duration, name_some, plain, seconds_of
 
 Json = Dict[str, Any]
@@ -15,6 +16,7 @@ SAME_LOSS_S = 10  # nodes that go down within this time have one cause
 CRASH_LOOP_S = 59  # a crash loop has ended when the service has not continued it for a minute
 PAUSE_S = 6  # a busy machine or a snapshot can stall a node for less
 STUCK = "nothing is starting it"
+LASTING = f"this time it has not recovered within {LONGER_S} s"
 
 
 class Problem(NamedTuple):
@@ -32,7 +34,7 @@ class Problem(NamedTuple):
     ending: Optional[str] = None  # how it has ended; None while it lasts
     downtime: List[int] = []  # in ms: what is known, and the upper bound if that is much more
     is_awaited: bool = False  # the node was missing when the cluster started
-    earlier_ms: List[int] = [0, 0]  # the bounds of the downtime of the incidents that it supersedes
+    earlier_ms: List[int] = [0, 0]  # the bounds of the downtime of the earlier incidents whose ends got no message
 
 
 class Check(NamedTuple):
@@ -78,7 +80,8 @@ def describe_beginning(record: Json) -> str:
 def end_with_record(problem: Problem, record: Json) -> Problem:
     bounds = downtime_bounds(problem, record)
     doubt = " (the exact time is unknown)" if len(bounds) > 1 or record.get("has_gap") else ""
-    ending = f"down for {' to '.join(map(duration, bounds))}{doubt}, {record['outcome']}"
+    scope = " including earlier incidents" if any(problem.earlier_ms) and not record.get("supersedes") else ""
+    ending = f"down for {' to '.join(map(duration, bounds))}{scope}{doubt}, {record['outcome']}"
     ending += f", now on {plain(record['to'])}" if record.get("to") else ""
     if record.get("account") not in (None, "awaited", "none", "missing"):  # the alarm did not have it
         ending += f"; {plain(record['summary'])}"
@@ -193,26 +196,42 @@ class Survey:
         is_stuck = self.is_stuck(group) and any(map(is_up, self.status["nodes"]))
         return [f"resource {each['name']}" for each in self.failed.get(group["name"], [])] or [STUCK] * is_stuck
 
-    def sum_superseded(self, incident: Json, known: Optional[Problem]) -> List[int]:
-        """Clients have waited through those too. The history has only the recent ones, so the sum is remembered."""
+    def sum_earlier(self, incident: Json, known: Optional[Problem]) -> List[int]:
+        """Returns the downtime of the incidents that this one has superseded, or has followed before their ends were told. The history
+        has only the recent ones, so the sum is remembered."""
         if known and known.record == incident["id"]:
             return known.earlier_ms
-        earlier = next((each for each in self.incidents[incident["group_id"]] if each["id"] == incident.get("supersedes")), None)
-        return add_downtime(self.sum_superseded(earlier, known), earlier) if earlier else [0, 0]
+        bounds, wanted = [0, 0], {incident.get("supersedes"), known.record if known and known.is_event else None}
+        for each in reversed(self.incidents[incident["group_id"]]):
+            if each["id"] in wanted or (self.cursor.incident < each["id"] < incident["id"] and not each["planned"]):
+                bounds = add_downtime(bounds, each)
+                if known and known.record == each["id"]:
+                    return [own + earlier for own, earlier in zip(bounds, known.earlier_ms)]
+                wanted.add(each.get("supersedes"))
+        return bounds
+
+    def is_lasting(self, group: Json, incident: Json, is_down: bool) -> bool:
+        """Each recovery restarts the time, because it ends the group's last incident."""
+        last = self.incidents[group["id"]][-1]
+        return (is_down or not incident["ended"]) and self.cursor.unchanged_s("incidents", last, self.check.now) >= LONGER_S
 
     def follow_incident(self, group: Json, incident: Json, known: Optional[Problem], is_down: bool) -> Problem:
         marks = {*self.marks_of(group), *(f"resource {name}" for name in incident["failed"])}
         is_repeat = known.is_repeat if known and known.record == incident["id"] else self.has_continued(incident)
         problem = Problem("incident", group["name"], incident["cause"], self.topic_of(incident),
                           plain(incident["summary"] or "the cause is unknown"), describe_beginning(incident), GATHER_S, incident["id"],
-                          True, is_repeat, sorted(marks), earlier_ms=self.sum_superseded(incident, known))
+                          True, is_repeat, sorted(marks), earlier_ms=self.sum_earlier(incident, known))
         may_continue = (incident["ended"] and is_repeat and incident["outcome"] not in ("offline", "deleted") and
                         self.cursor.unchanged_s("incidents", incident, self.check.now) < CRASH_LOOP_S)
         is_replaced = incident["outcome"] == "superseded" and group["health"] not in ("whole", "offline")
         if incident["ended"] and not (is_down or may_continue or is_replaced):
             ended = end_with_record(problem, incident)
             return ended._replace(ending=f"{ended.ending}; still degraded") if group["health"] == "degraded" else ended
-        return problem._replace(details="; ".join([problem.details, *self.describe_state(group)]))
+        notes = self.describe_state(group)
+        if is_repeat and self.is_lasting(group, incident, is_down):  # what was told as coming and going is news again when it stays
+            marks.update(f"lasting {each}" for each in ["incident", *self.marks_of(group)])
+            notes.insert(0, LASTING)
+        return problem._replace(details="; ".join([problem.details, *notes]), marks=sorted(marks))
 
     def is_work_under_way(self) -> bool:
         """Fence devices have no incidents, and those of other groups wait for their causes."""

@@ -5,6 +5,7 @@
 import ast
 import datetime
 import glob
+import itertools
 import sys
 import tempfile
 import unittest
@@ -75,7 +76,7 @@ class Cluster(unittest.TestCase):
         sent, end = [], self.now + seconds
         while self.now < end:
             status = {"cluster": "prod", "nodes": list(self.nodes.values()), "groups": list(self.groups.values()),
-                      "forecast": {"state": self.forecast},
+                      **({"forecast": {"state": self.forecast}} if self.forecast else {}),
                       "resources": [{"name": name, "group": group, "state": "Failed", "detail": ""} for name, group in self.failed.items()]}
             told, messages = decide(self.told, Check(self.now, status, self.history if self.has_history else None, QUIET, **self.context))
             self.told = stored.decode(stored.encode(stored.Stored(told, [], 0, 0))).told
@@ -283,6 +284,50 @@ class Failures(Cluster):
             self.wait(10)
         self.wait(70)
         self.assertEqual([each.split("web ")[1][:11] for each in self.texts], ["began: app ", "ended after", "began again", "ended after"])
+
+    def crash_repeatedly(self):
+        """Returns the incident, which the last crash has opened again."""
+        incident = self.begin("web", failed=["app"])
+        for incident["count"] in range(1, 9):
+            self.wait(5)
+            self.end(incident)
+            self.wait(10)
+            incident.update(ended=None, outcome="ongoing")
+            self.set("web", "down")
+        self.assertEqual(len(self.texts), 3)
+        return incident
+
+    def test_a_crash_loop_stops_recovering(self):
+        for forecast, health, failed in itertools.product(("current", None), ("down", "degraded"), ({"app": "web"}, {})):
+            self.setUp()
+            self.forecast = forecast
+            incident = self.crash_repeatedly()
+            self.set("web", health)
+            self.failed = failed
+            self.assert_silent(30)
+            self.assertEqual(self.wait(5), ["incident of web got worse: app failed"])
+            self.assertIn("it has not recovered", self.texts[-1])
+            self.assert_silent()
+            self.failed = {}
+            self.end(incident)
+            self.assertRegex(*self.wait(QUIET), "^incident of web ended")
+
+    def test_a_slow_restart_in_a_crash_loop_fails(self):
+        self.crash_repeatedly()
+        self.assertEqual(len(self.wait(90)), 1)
+        self.failed = {"app": "web"}
+        self.assertEqual(self.wait(9), ["incident of web got worse: app failed"])
+
+    def test_an_end_that_the_next_incident_overtakes_keeps_its_downtime(self):
+        first = self.begin("web")
+        self.wait(10)
+        self.end(first, downtime_ms=10000)
+        self.end(self.begin("web"))
+        self.end(self.begin("web"))
+        self.assertEqual(self.wait(9)[1:], ["incident of web ended after 14 s of downtime: app failed"])
+        self.assertIn("14 s including earlier incidents", self.texts[-1])
+        self.end(self.begin("web"))
+        self.assertEqual(self.wait(9)[1:], ["incident of web ended after 2.0 s of downtime: app failed"])
 
     def test_failed_starts_are_no_crash_loop(self):
         incident = self.begin("web", count=2)
