@@ -37,7 +37,7 @@ const char *signal_to_name(int number)
 static bool may_stay_ignored(int number)
 {
     return number == SIGHUP || number == SIGINT || number == SIGQUIT || number == SIGTSTP ||
-           number == SIGTTIN || number == SIGTTOU ||
+           number == SIGTTIN || number == SIGTTOU || number == SIGPIPE ||
            number == SIGXFSZ; /* the write then fails, and the program reports it */
 }
 

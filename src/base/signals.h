@@ -10,7 +10,8 @@ int signal_from_name(const char *name);
 const char *signal_to_name(int number);
 
 /* Undoes what the parent has done to signals. Each main() calls it before it starts a thread or a child. Afterwards only `blocked`
- * is blocked, which may be NULL. Signals of the terminal stay ignored, because nohup and background jobs rely on that. */
+ * is blocked, which may be NULL. Signals of the terminal stay ignored, because nohup and background jobs rely on that. So do
+ * SIGPIPE and SIGXFSZ. */
 void signals_reset_inherited(const sigset_t *blocked);
 
 #endif

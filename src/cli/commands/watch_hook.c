@@ -117,6 +117,7 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
         return pid;
     }
     signals_reset_inherited(NULL);
+    signal(SIGPIPE, SIG_DFL);
     /* The terminal's keys do not reach this group, and a shell cannot trap a signal that it finds ignored. */
     signal(SIGINT, SIG_DFL);
     signal(SIGQUIT, SIG_DFL);

@@ -47,12 +47,18 @@ class Signals(CommandTest):
         self.assertFalse(signals_in(status, "SigIgn") & {signal.SIGINT, signal.SIGTERM, signal.SIGPIPE, signal.SIGCHLD})
 
     def test_a_watch_survives_a_hangup_and_can_be_ended(self):
-        for end, number in (lambda: watch.terminate(), signal.SIGTERM), (lambda: watch.stdout.close(), signal.SIGPIPE):
-            watch = self.spawn_program(*DEAF, CLUSPORT, "watch")
-            self.await_port(watch)
-            watch.send_signal(signal.SIGHUP)
-            end()
-            self.assertEqual(watch.wait(LIMIT), -number)
+        watch = self.spawn_program(*DEAF, CLUSPORT, "watch")
+        self.await_port(watch)
+        watch.send_signal(signal.SIGHUP)
+        watch.terminate()
+        self.assertEqual(watch.wait(LIMIT), -signal.SIGTERM)
+
+    def test_a_closed_pipe_is_an_error(self):
+        reader, writer = os.pipe()
+        os.close(reader)
+        self.addCleanup(os.close, writer)
+        for command in ["status"], ["watch", "--since", "0"]:
+            self.assertEqual(self.spawn_program(*DEAF, CLUSPORT, *command, stdout=writer).wait(LIMIT), 1, command)
 
     def test_a_report_is_read(self):
         if not os.path.exists(f"{BUILD}/src/replay/clusport-replay"):
