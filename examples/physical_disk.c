@@ -26,9 +26,11 @@ static HANDLE stopping;
 /* Ends the wait in GetClusterNotify. Unlike a signal handler it has a thread of its own, so it may close the port. */
 static BOOL WINAPI on_console_event(DWORD event)
 {
-    UNREFERENCED_PARAMETER(event);
     SetEvent(stopping);
     CloseClusterNotifyPort(port);
+    /* After these events the process is ended as soon as the handler returns, so main() gets time to finish first. */
+    if (event == CTRL_CLOSE_EVENT || event == CTRL_SHUTDOWN_EVENT)
+        Sleep(30000);
     return TRUE;
 }
 
@@ -117,6 +119,9 @@ static DWORD handle_next_event(void)
     if (error != ERROR_SUCCESS)
         return error;
 
+    /* A port of this version reports a loss and a harmless restart with the same event. */
+    if (what == CLUSTER_CHANGE_CLUSTER_RECONNECT)
+        fwprintf(stderr, L"reconnected, or events were lost: check for disks that are offline\n");
     if (what == CLUSTER_CHANGE_RESOURCE_ADDED) {
         struct added *a = malloc(sizeof(*a));
         if (!a)
@@ -136,7 +141,8 @@ static DWORD handle_next_event(void)
 
 int main(void)
 {
-    const DWORD filter = CLUSTER_CHANGE_RESOURCE_ADDED | CLUSTER_CHANGE_RESOURCE_PROPERTY;
+    const DWORD filter = CLUSTER_CHANGE_RESOURCE_ADDED | CLUSTER_CHANGE_RESOURCE_PROPERTY |
+                         CLUSTER_CHANGE_CLUSTER_RECONNECT;
     stopping = CreateEvent(NULL, TRUE, FALSE, NULL);
     cluster = stopping ? OpenCluster(NULL) : NULL;
     port = cluster ? CreateClusterNotifyPort(INVALID_HANDLE_VALUE, cluster, filter, 0) : NULL;

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """The README's program, and the commands of docs/FIRST-STEPS.md that need no root, work as they are printed."""
 
+import os
 import subprocess
 import tempfile
 import unittest
@@ -25,6 +26,12 @@ class Readme(unittest.TestCase):
         self.assertEqual(result.returncode, 1)
         self.assertIn("does clusportd run?", result.stderr)
 
+    def test_program_without_access(self):
+        os.mkdir(closed := f"{self.folder}/closed", 0)
+        as_user = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
+        result = subprocess.run([*as_user, self.program], capture_output=True, text=True, timeout=LIMIT, env={"CLUSPORT_SOCKET": f"{closed}/socket"})
+        self.assertIn("access denied", result.stderr)
+
     def run_without_root(self, lines):
         """Runs the lines on the private cluster of the first steps, with this build's programs. Returns their output."""
         start = self.block("docs/FIRST-STEPS.md", "sh", "clusportd --state")
@@ -41,6 +48,12 @@ class Readme(unittest.TestCase):
                                      f"{fail}wait $hook\nclusport group offline mine --wait\n")
         self.assertIn("app failed: ", said)
         self.assertIn("(incident 1)", said)
+
+    def test_program_names_what_it_skips(self):
+        self.run_without_root("./program 2>printed &\nuntil clusport ports | grep program >/dev/null; do :; done\nkill -STOP $!\n"
+                              "clusport resource create gone --group 'Cluster Group' --type ocf:heartbeat:Dummy\n"
+                              "clusport resource delete gone\nkill -CONT $!\nuntil grep -q type printed; do :; done\n")
+        self.assertIn("skipped gone", read(f"{self.folder}/printed"))
 
     def test_program(self):
         """The program also prints names outside ASCII when no locale is set."""

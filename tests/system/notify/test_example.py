@@ -31,9 +31,9 @@ def example():
     return re.sub(r"\\(e|-|&)", lambda m: {"e": "\\", "-": "-", "&": ""}[m[1]], text)
 
 
-def start_disk_example(test):
+def start_disk_example(test, stderr=None):
     """A test that runs in the background inherits an ignored SIGINT."""
-    program = test.spawn_program(f"{BUILD}/examples/physical_disk", stderr=None,
+    program = test.spawn_program(f"{BUILD}/examples/physical_disk", stderr=stderr,
                                  preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
     test.assertEqual(program.stdout.readline(), "waiting for new resources\n")
     return program
@@ -89,6 +89,13 @@ class Examples(CommandTest):
         self.resource("never", "Physical Disk", "--unchecked")
         program.send_signal(signal.SIGINT)
         self.assertEqual((program.stdout.read(), program.wait(LIMIT)), ("", 0))
+
+    def test_it_warns_of_a_possible_loss_and_ends_on_sigterm(self):
+        program = start_disk_example(self, subprocess.PIPE)
+        self.service.restart()
+        self.assertIn("events were lost", program.stderr.readline())
+        program.terminate()
+        self.assertEqual(program.wait(LIMIT), 0)
 
     def test_filesystem_that_is_added_before_a_crash(self):
         self.done("cluster", "set", "ShowPhysicalDisks=true")
