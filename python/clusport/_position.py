@@ -38,6 +38,15 @@ def _parse(data: bytes) -> Optional[Position]:
     return Position(revision, (found[3] or b"").decode()) if revision < 1 << 64 else None
 
 
+def identify(fd: int) -> Optional[tuple[int, int]]:
+    """Tells a descriptor from a later one with its number: a program that becomes a daemon closes all, and opens others."""
+    try:
+        status = os.fstat(fd)
+    except OSError:
+        return None
+    return status.st_dev, status.st_ino
+
+
 class PositionFile:
     """One line that is written in place. After a power cut it may be an older one: events are then repeated, but none is skipped."""
 
@@ -45,10 +54,11 @@ class PositionFile:
         self._path = os.path.realpath(path)
         self._has_existed = os.path.exists(path)
         self._fd = os.open(path, os.O_RDWR | os.O_CREAT, 0o644)
+        self._identity = identify(self._fd)
         self._owner = os.getpid()
         self._saved: Optional[Position] = None
 
-    def claim(self) -> Optional[Position]:
+    def claim(self, initial: bool) -> Optional[Position]:
         """Locks the file. Returns its position, or None at the first start."""
         try:
             fcntl.flock(self._fd, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -59,7 +69,7 @@ class PositionFile:
         if data and not self._saved:
             raise Error(f"'{self._path}' holds no position", _ERROR_INVALID_DATA,
                         "write the revision of the last handled event into it, as a plain number")
-        if not data and self._has_existed:
+        if not data and self._has_existed and not initial:  # an interrupted snapshot leaves it empty, and starts over
             logging.getLogger("clusport").warning(
                 "%r is empty, so this is a first start; if a saved position was lost, events since then may be skipped", self._path)
         return self._saved
@@ -80,6 +90,8 @@ class PositionFile:
         self._saved = position
 
     def close(self) -> None:
+        if identify(self._fd) != self._identity:
+            return
         if self._owner == os.getpid():  # a child that was just forked still shares the lock
             fcntl.flock(self._fd, fcntl.LOCK_UN)
         os.close(self._fd)

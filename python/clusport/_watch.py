@@ -19,7 +19,7 @@ from . import _cluster, _objects  # for annotations only, which typing.get_type_
 from ._api import lib
 from ._errors import Error, check_code
 from ._events import CLUSTER_NAME_KEY, Event, to_event
-from ._position import FilePath, Position, PositionFile
+from ._position import FilePath, Position, PositionFile, identify
 
 # Events have the cluster, groups and nodes by name. The port itself delivers their new names, in order with all other events.
 _NAMES_KEY = 1
@@ -32,7 +32,12 @@ def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]
     port = c_void_p()
     code = lib.ClusportCreatePort(cluster, array, len(filters), byref(options), byref(port))
     if code == _api.ERROR_INVALID_PARAMETER:
-        raise Error(what, code, "the filter matches no kind that clusport.kinds() has, or the position or `since` lies ahead")
+        if not options.is_since:
+            raise Error(what, code, "the filter matches no kind that clusport.kinds() has")
+        if options.snapshot:
+            raise Error(what, code, "`since` and `initial` exclude each other")
+        lib.CloseClusterNotifyPort(create_port(cluster, filters, _api.Options(size=options.size), what))  # raises for a bad filter
+        raise Error(what, code, f"the position or `since` lies ahead: this cluster has not reached revision {options.since}")
     check_code(code, what)
     return int(port.value or 0)
 
@@ -87,6 +92,7 @@ class Watch(Iterator[Event]):
         self._files = threading.RLock()  # the pipe and the position file stay open while a thread writes to them
         self._pipe: tuple[int, ...] = ()  # close() wakes the reader with it
         self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
+        self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
         self._position: Optional[Position] = None
         _watches.add(self)
@@ -94,7 +100,7 @@ class Watch(Iterator[Event]):
             self._pipe = os.pipe()
             if position is not None:
                 self._file = PositionFile(position)
-                if saved := self._file.claim():
+                if saved := self._file.claim(initial):
                     since, initial = saved, False
             self._open(cluster, filter, objects, since, initial)
             self._note_position()
@@ -105,7 +111,9 @@ class Watch(Iterator[Event]):
 
     def _open(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object],
               since: Union[Position, int, None], initial: bool) -> None:
-        revision, history = since if isinstance(since, tuple) else (since or 0, "")
+        revision, history = since if isinstance(since, (tuple, list)) else (since or 0, "")  # JSON makes a Position a list
+        if not 0 <= revision < 1 << 64:
+            raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER, f"{revision} is not a revision")
         options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=initial,
                                history=history.encode())
         own = [type(o)(cluster, o.name) for o in objects]  # a port takes handles of its own cluster only
@@ -127,6 +135,7 @@ class Watch(Iterator[Event]):
         fd = c_int()
         check_code(lib.ClusportGetFd(self._port, byref(fd)), "cannot watch")
         self._port_fd = (os.dup(fd.value),)
+        self._identities = {own_fd: identify(own_fd) for own_fd in self._pipe + self._port_fd}
         self._awaited = (*self._port_fd, self._pipe[0])
 
     @property
@@ -153,10 +162,16 @@ class Watch(Iterator[Event]):
         if self._pid != os.getpid():  # a fork() in C runs none of Python's hooks
             self._disown()
         with self._files:
+            self._forget_closed_descriptors()
             was_closed, self._closed = self._closed, True
             if self._pipe and not was_closed:
                 os.write(self._pipe[1], b"x")
         self._release()
+
+    def _forget_closed_descriptors(self) -> None:
+        """Leaves all alone if the program has closed one, because an eventfd has no identity of its own."""
+        if any(identify(fd) != identity for fd, identity in self._identities.items()):
+            self._pipe = self._port_fd = ()
 
     def _close_files(self) -> None:
         with self._files:
@@ -169,6 +184,7 @@ class Watch(Iterator[Event]):
 
     def _disown(self) -> None:
         """Drops a forked child's share of the watch. Threads that the child lacks may hold the locks."""
+        self._forget_closed_descriptors()
         has_reader = self._port_fd and self._reader.locked()
         self._reader, self._files = threading.Lock(), threading.RLock()
         self._port = 0

@@ -161,7 +161,8 @@ int position_open(struct cli *cli, struct position *p, const char *path, CLUSPOR
     if (size < 0)
         return cli_fail(cli, 0, "cannot read '%s': %s", path, strerror(errno));
     p->is_new = size == 0;
-    if (p->is_new && has_existed) /* scripts prepare the file with touch or mktemp */
+    /* Scripts prepare the file with touch or mktemp. An interrupted snapshot leaves it empty too, and simply starts over. */
+    if (p->is_new && has_existed && !port->fSnapshot)
         cli_note(
             cli,
             "'%s' is empty, so this is a first start; if a saved position was lost, events since "

@@ -59,6 +59,18 @@ class Processes(CommandTest):
                 assert events.next()
             """)
 
+    def test_reused_descriptors_are_left_alone(self):
+        self.passes("""
+            events = clusport.watch("node.deleted", position=FILE)
+            numbers = *events._pipe, *events._port_fd, events._file._fd
+            for fd in numbers:
+                os.dup2(2, fd)
+            if os.fork():
+                await_child()
+            events.close()
+            assert all(os.path.sameopenfile(2, fd) for fd in numbers)
+            """)
+
     def test_a_child_does_not_keep_the_lock_of_its_dead_parent(self):
         parent = self.start("""
             events = clusport.watch("node.deleted", position=FILE)
