@@ -77,8 +77,8 @@ typedef struct CLUSPORT_OPTIONS {
      * filter gets the objects of all types for which it has a kind. */
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or "" stands for the
-     * current one. If the cluster has a different history by now, the port first reports "port.lost", and begins with
-     * the next change. */
+     * current one. If the cluster has a different history by now, the port first reports "port.lost". It then delivers
+     * the changes since the last restore, if that has replaced ullSince, and otherwise begins with the next change. */
     const char *pszHistory;
 } CLUSPORT_OPTIONS;
 

@@ -40,3 +40,9 @@ int journal_is_gap(struct journal *j, uint64_t from, uint64_t next)
         return 0;
     return r < 0 ? r : first <= from;
 }
+
+int journal_find_last_gap(struct journal *j, uint64_t *ret_next)
+{
+    return journal_query_number(j, "SELECT substr(max(key), 5) FROM meta WHERE key GLOB 'gap *'",
+                                ret_next);
+}

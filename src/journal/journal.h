@@ -77,6 +77,8 @@ bool journal_batch_has_type(const void *data, size_t size, unsigned type);
 int journal_commit(struct journal *j, const struct journal_batch *b);
 /* Stores a batch whose changes begin beyond the next revision, and so leaves a gap. The tail must be empty. */
 int journal_commit_after_gap(struct journal *j, const struct journal_batch *b);
+/* Finds the revision after the newest gap, or 0. Returns 0 or -errno. */
+int journal_find_last_gap(struct journal *j, uint64_t *ret_next);
 
 /* With options.reserve: the room for changes after the last commit. Without room only the engine should commit. */
 enum journal_room {

@@ -69,8 +69,9 @@ struct new_port {
     struct port_registration *registrations;
     struct api_object **objects; /* own the ids in the registrations; an element may be NULL */
     size_t count;
-    uint64_t from;    /* first revision, or 0 for the next change */
-    bool is_replaced; /* another history has replaced the requested one */
+    uint64_t from;                      /* first revision, or 0 for the next change */
+    bool is_replaced;                   /* another history has replaced the requested one */
+    uint64_t reached, restore_revision; /* in the requested history, and in that other one */
     struct buffer snapshot;
 };
 
@@ -153,8 +154,13 @@ static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct 
         return error;
     new->is_replaced =
         o->pszHistory && * o->pszHistory &&strcmp(o->pszHistory, session_history(s)) != 0;
-    if (new->is_replaced)
+    if (new->is_replaced) {
+        struct private_FindRestore restore = {0};
+        if (session_ask(s, &private_op_FindRestore, &restore, &arena) == 0) /* 1.1.0 lacks it */
+            new->restore_revision = (uint64_t)restore.revision;
+        new->reached = o->ullSince;
         return 0;
+    }
     new->from = o->ullSince + 1;
     if (o->ullSince <= feed_head_revision(feed) ||
         session_ask(s, &private_op_Sync, &a, &arena) != 0)
@@ -209,7 +215,7 @@ DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilte
         return error;
     }
     if (new.is_replaced)
-        notify_port_forget_history(p);
+        notify_port_forget_history(p, new.reached, new.restore_revision);
     *phPort = h;
     return ERR_SUCCESS;
 }

@@ -172,6 +172,13 @@ void notify_port_changed_locked(struct notify_port *p)
         feed_wake_waiters(&p->waiters, &p->lock);
 }
 
+/* Returns where a port continues in another history, whose next change is `next`, if its own had reached `reached`. The changes after
+ * a restore above that are new to it. Any others may be old ones. */
+static uint64_t start_in_new_history(uint64_t reached, uint64_t restore_revision, uint64_t next)
+{
+    return restore_revision > reached ? MIN(restore_revision, next) : next;
+}
+
 void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, uint64_t generation)
 {
     if (generation <= p->generation)
@@ -191,18 +198,21 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
         return;
     }
     p->history = history;
-    port_begin_history(p->port, next);
+    const uint64_t start = start_in_new_history(
+        before - 1, session_restore_revision(p->session->session, generation), next);
+    port_begin_history(p->port, start);
     if (p->version != PORT_V1) /* a version 1 port reports the loss with the same event */
-        port_reconnected(p->port, next);
-    port_resolve_closes(p->port, 0, next, next);
+        port_reconnected(p->port, start);
+    port_resolve_closes(p->port, 0, start, start);
     port_reader_begin_history(&p->reader, feed);
 }
 
-void notify_port_forget_history(struct notify_port *p)
+void notify_port_forget_history(struct notify_port *p, uint64_t reached, uint64_t restore_revision)
 {
     pthread_mutex_lock(&p->lock);
     if (p->state == NOTIFY_BOUND)
-        port_begin_history(p->port, port_reader_end(&p->reader));
+        port_begin_history(
+            p->port, start_in_new_history(reached, restore_revision, port_reader_end(&p->reader)));
     notify_port_changed_locked(p);
     pthread_mutex_unlock(&p->lock);
 }

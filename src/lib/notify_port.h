@@ -66,8 +66,8 @@ uint32_t notify_port_register(struct notify_port *p, struct api_object *o,
                               struct port_registration *registrations, size_t count,
                               struct buffer *snapshot);
 
-/* Makes the port first report a new history, because the program asked for events of a different history. */
-void notify_port_forget_history(struct notify_port *p);
+/* Makes the port first report a new history, because the program asked for the events after `reached` in a different one. */
+void notify_port_forget_history(struct notify_port *p, uint64_t reached, uint64_t restore_revision);
 
 /* Waits for the next notification. After 0, *ret is valid, and the port is locked until notify_port_unlock().
  * After other results it is not locked: WAIT_TIMEOUT, ERROR_INVALID_HANDLE if the port was closed, or the

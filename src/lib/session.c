@@ -481,14 +481,24 @@ const char *session_cluster_name(const struct session *s)
     return s->cluster_name;
 }
 
-const char *session_history_of(struct session *s, uint64_t generation)
+static const struct history *find_session_history(struct session *s, uint64_t generation)
 {
     pthread_mutex_lock(&s->lock);
     const struct history *h = s->history;
     while (h->before && h->from > generation)
         h = h->before;
     pthread_mutex_unlock(&s->lock);
-    return h->name;
+    return h;
+}
+
+const char *session_history_of(struct session *s, uint64_t generation)
+{
+    return find_session_history(s, generation)->name;
+}
+
+uint64_t session_restore_revision(struct session *s, uint64_t generation)
+{
+    return find_session_history(s, generation)->restore_revision;
 }
 
 const char *session_history(struct session *s)

@@ -68,6 +68,8 @@ bool session_same_history(struct session *a, struct session *b);
 /* Returns the history of the connection with this generation. Each history of a session has one pointer, so
  * callers can compare pointers. */
 const char *session_history_of(struct session *s, uint64_t generation);
+/* Returns the first revision after that history's newest restore, or 0. It is always 0 for the session's first history. */
+uint64_t session_restore_revision(struct session *s, uint64_t generation);
 
 /* A context handle. It is opened when it is needed first, and again on each new connection. */
 struct session_context {

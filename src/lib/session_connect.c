@@ -199,6 +199,9 @@ uint32_t session_find_service(struct session *s, enum node_search search, int ca
     /* A node without quorum may be unusable only for a while, like one that does not answer. */
     const bool all_answered = !r.has_failure && search != SEARCH_BETTER_NODE;
     if (!r.own.client && history_is_replaced(s, &r.other, all_answered)) {
+        struct private_FindRestore a = {0}; /* 1.1.0 lacks it; ports report the loss in any case */
+        if (rpc_client_call(r.other.client, &rpc_private, &private_op_FindRestore, &a, NULL) == 0)
+            r.other.history->restore_revision = (uint64_t)a.revision;
         r.own = r.other;
         r.other = (struct attempt_result){0};
     }

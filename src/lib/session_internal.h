@@ -14,7 +14,8 @@
 struct history {
     struct history *before;
     uint64_t from; /* first generation with this history */
-    char name[];   /* the journal's identity */
+    uint64_t restore_revision;
+    char name[]; /* the journal's identity */
 };
 
 /* The state of session_majority.c. It is under the session's lock. */

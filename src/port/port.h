@@ -155,7 +155,7 @@ void port_cluster_lost(struct port *p, uint64_t next_revision);
  * unread changes: a slow reader must not act for minutes on a node that has no quorum. A loss that ends before
  * the program peeks at its event is not delivered. */
 void port_set_quorum(struct port *p, bool quorate);
-/* Continues the port in a different history, whose next change is next_revision. All undelivered changes are
+/* Continues the port in a different history, with the change next_revision. All undelivered changes are
  * lost. The port reports that with `new_history`. */
 void port_begin_history(struct port *p, uint64_t next_revision);
 

@@ -583,6 +583,11 @@ uint64_t pipeline_history(const struct pipeline *p)
     return p->history;
 }
 
+uint64_t pipeline_restore_revision(const struct pipeline *p)
+{
+    return p->restore_revision;
+}
+
 struct feed *pipeline_feed(const struct pipeline *p)
 {
     return p->feed;

@@ -77,6 +77,8 @@ void pipeline_destroy(struct pipeline *p); /* ends the feed; accepts NULL */
 /* Returns the model. The pointer changes whenever the model is reloaded. */
 const struct model *pipeline_model(const struct pipeline *p);
 uint64_t pipeline_history(const struct pipeline *p);
+/* Returns the revision of the first change after the newest restore, or 0. */
+uint64_t pipeline_restore_revision(const struct pipeline *p);
 struct feed *pipeline_feed(const struct pipeline *p);
 struct feed_writer *pipeline_feed_writer(const struct pipeline *p);
 /* Calls w->done when the model has everything that the cluster had committed at the time of this call. It gets an error soon

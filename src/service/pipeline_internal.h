@@ -40,6 +40,7 @@ struct pipeline {
     /* The history of the journal when it was opened. The service restarts after it has copied a journal with a
      * different history. */
     uint64_t history;
+    uint64_t restore_revision;
     struct replication *replication;
     struct model *model;
     struct feed_writer *writer;

@@ -29,6 +29,8 @@ static int pipeline_open_journal(struct pipeline *p, char **ret_error)
     _cleanup_free_ char *damage = NULL;
     r = load_model(p->journal, &p->model, &damage);
     if (r == 0)
+        r = journal_find_last_gap(p->journal, &p->restore_revision);
+    if (r == 0)
         r = load_feed(p->journal, p->model, p->options.feed_size, &p->writer);
     if (damage)
         *ret_error = text_format("%s is damaged: %s", p->options.journal_path, damage);

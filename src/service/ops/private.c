@@ -94,6 +94,13 @@ PRIVATE_OPERATION(Identify)
     return REQUEST_PENDING;
 }
 
+PRIVATE_OPERATION(FindRestore)
+{
+    a->revision = (int64_t)pipeline_restore_revision(r->service->pipeline);
+    request_reply(r, ERR_SUCCESS);
+    return REQUEST_PENDING;
+}
+
 PRIVATE_OPERATION(ExplainAccess)
 {
     char reason[RPC_REFUSAL_SIZE] = "";

@@ -86,9 +86,19 @@ class Positions(OneMachine):
             self.assertEqual(names([next(events), next(events)]), ["a"])
             self.assertIsNone(events.position)
             events.save()
-        with self.assertLogs("clusport"):
+        with self.assertNoLogs("clusport"):
             self.assertEqual(self.resume(initial=True), ["a", "b", "c"])
         self.assertEqual(self.resume(initial=True), [])
+        self.file.write_text("")
+        self.assertNotIn("is empty", run("watch", "--initial", "--position", self.file, "--timeout", "0").stderr)
+        self.file.write_text("")
+        with self.assertLogs("clusport"):
+            self.resume()
+
+    def test_each_wrong_start_has_its_own_message(self):
+        for options, said in (({"since": -1}, "not a revision"), ({"since": 2**64}, "not a revision"), ({"since": 999}, "reached revision 999"),
+                              ({"since": 0, "initial": True}, "exclude each other"), ({"since": 0, "filter": "none"}, "matches no kind")):
+            self.assertRaisesRegex(clusport.Error, said, clusport.watch, **options)
 
     def test_it_advances_while_nothing_matches(self):
         async def drain(events):
@@ -109,7 +119,7 @@ class Positions(OneMachine):
         with clusport.watch(position=self.file) as events:
             position = events.position
         self.add("old")
-        self.assertEqual(stored(since=position), ["old"])
+        self.assertEqual(stored(since=list(position)), ["old"])
         self.service.stop()
         shutil.rmtree(self.service.state)
         self.service.start()
@@ -124,6 +134,8 @@ class Positions(OneMachine):
 
 class Restore(OneMachine):
     def test_each_replaced_revision_shows_the_loss(self):
+        with clusport.watch() as events:
+            before_backup = events.position
         self.do("group create kept", f"resource create r --group kept {DUMMY}", "group online kept --wait", f"backup {self.backup}")
         first = self.revision()
         self.add("old")
@@ -132,9 +144,23 @@ class Restore(OneMachine):
             self.done("backup", "--restore", self.backup)
             last = max([first, *iter(lambda: events.next(LIMIT).revision, 0)])  # the stop of `r` has revisions too
         self.do("group create new", "group offline kept --wait")
-        self.assertEqual(self.resume(), ["port.lost"])
+        self.assertEqual((self.resume(), self.resume()), (["port.lost", "new"], []))
+        self.assertEqual(stored(since=before_backup), ["port.lost", "new"])
         for revision in range(first, last + 1):
             self.assertEqual(stored(since=revision), ["port.lost", "new"], revision)
+
+    def test_a_running_watch_gets_the_changes_since(self):
+        self.do("group create kept", f"backup {self.backup}")
+        with clusport.watch("group.added") as events:
+            self.do(f"backup --restore {self.backup}", "group create new")
+            while events.next(LIMIT).kind != "port.lost":
+                pass
+            self.add("last")
+            self.assertEqual(next(event.name for event in events if event.revision), "new")
+
+    def test_a_later_recovery_repeats_nothing(self):
+        self.do(f"backup {self.backup}", f"backup --restore {self.backup}", "group create seen")
+        self.assertEqual(stored(since=clusport.Position(self.revision(), 16 * "a")), ["port.lost"])
 
     def test_skipped_revisions_are_no_damage(self):
         for name in "ab":
@@ -163,6 +189,8 @@ class SeveralNodes(ClusterTest):
         until(lambda: restorer.set_value("old"))
         with clusport.Cluster(restorer.socket) as cluster:
             saved = cluster.status().revision
+            with cluster.watch() as events:
+                position = events.position
         do(restorer, "backup", "--restore", "--force", backup)
         for node in others:
             node.await_away("another history")
@@ -171,8 +199,9 @@ class SeveralNodes(ClusterTest):
         until(lambda: restorer.set_value("new"))
         until(lambda: len({node.dump() for node in self.nodes}) == 1, "equal journals, with the changes of the backup")
         for node in self.nodes:
-            with clusport.watch("registry.value", since=saved, socket=node.socket) as events:
-                self.assertEqual((events.next(LIMIT).kind, events.next(LIMIT).new), ("port.lost", "new"))
+            for since in saved, position:
+                with clusport.watch("registry.value", since=since, socket=node.socket) as events:
+                    self.assertEqual((events.next(LIMIT).kind, events.next(LIMIT).new), ("port.lost", "new"))
             self.assertNotIn("change_damaged", node.read_log())
 
 

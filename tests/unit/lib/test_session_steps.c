@@ -184,7 +184,7 @@ static void test_a_call_leaves_a_node_without_quorum(_unused_ void **state)
         {"2ww", 1000, "IsAway a IsAway b IsAway ", 'c'},
         {"2w1", 30000, "IsAway ", 'c'},
         {"2ww", 30000, "IsAway a IsAway b IsAway ", 'c'},
-        {"2ww", 60000, "IsAway a IsAway b IsAway ", 'a'},
+        {"2ww", 60000, "IsAway a IsAway b IsAway FindRestore ", 'a'},
     };
     struct session *s = open_session(NULL, "a:b:c");
     for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
