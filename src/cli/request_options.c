@@ -182,7 +182,7 @@ static void note_replication(struct cli *cli, const json_t *actions)
                    *unchecked = json_text_field(action, "unchecked");
         fflush(stdout);
         if (*old)
-            cli_note(cli, "the data of '%s' is not up to date: %s", name, old);
+            cli_note(cli, "'%s' may lack the latest writes: %s", name, old);
         else if (*unchecked && (cli->request.is_safe || cli->request.is_dry_run))
             cli_note(cli, "replication is not checked for '%s': %s", name, unchecked);
     }

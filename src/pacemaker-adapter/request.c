@@ -343,7 +343,7 @@ static void await_effect(struct adapter_request *r, enum request_wait wait)
  * Pacemaker avoids the nodes where it has failed. */
 static void check_cleanup(struct adapter_request *r)
 {
-    const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned);
+    const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned, r->plan.spared);
     if (pending && !r->is_effect_overdue) {
         await_effect(r, WAIT_CLEANUP);
         return;

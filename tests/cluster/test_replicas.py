@@ -164,6 +164,11 @@ class SecondFault(Pair):
         self.follow_advice()
         self.assertEqual((self.state("node2", "node", "node2"), self.primary()), ("Paused", None))
 
+        self.assertIn("node1: the last primary ran there", self.attempt("node2", "check").stdout)
+        self.clusport("node2", "group", "offline", "pair")
+        self.clusport("node2", "node", "resume", "node2")
+        self.assertIn("the last primary would not run", self.refused("node2", "group", "online", "pair", "--safe"))
+
 
 if __name__ == "__main__":
     main()

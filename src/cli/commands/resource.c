@@ -450,6 +450,7 @@ static int verb_resource_cleanup(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     const DWORD r = ClusportCleanUpResource(o.resource);
+    print_request_warning(cli, r);
     return r == ERROR_SUCCESS ? print_done(cli, "cleaned up", o.name)
                               : cli_fail_new_call(cli, r, "cannot clean up the resource");
 }

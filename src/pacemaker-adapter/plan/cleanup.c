@@ -75,18 +75,26 @@ bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct c
     return true;
 }
 
-struct failure_mark failure_mark_read(const struct cluster_snapshot *snapshot, const char *resource)
+static struct failure_mark read_failures_except(const struct cluster_snapshot *snapshot,
+                                                const char *resource, const json_t *spared)
 {
     struct failure_mark mark = {0, NO_FAILURE};
     for (size_t i = 0; i < snapshot->state->node_count; i++)
-        if (snapshot->state->nodes[i].online)
+        if (snapshot->state->nodes[i].online &&
+            !json_object_get(spared, snapshot->state->nodes[i].name))
             mark.count += cib_read_failures(snapshot->state->nodes[i].state, resource).count;
     RESOURCES_FOREACH(one, snapshot)
     {
-        if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0)
+        if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0 &&
+            !json_object_get(spared, one->failed_node->name))
             mark.last_time = MAX(mark.last_time, one->failed_time);
     }
     return mark;
+}
+
+struct failure_mark failure_mark_read(const struct cluster_snapshot *snapshot, const char *resource)
+{
+    return read_failures_except(snapshot, resource, NULL);
 }
 
 void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned)
@@ -97,14 +105,15 @@ void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource,
                    json_integer(failure_mark_read(snapshot, resource).last_time));
 }
 
-const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned)
+const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned,
+                            const json_t *spared)
 {
     const char *resource;
     json_t *before;
     json_object_foreach(cleaned, resource, before)
     {
         /* After a newer failure the count is a new one too. */
-        const struct failure_mark now = failure_mark_read(snapshot, resource);
+        const struct failure_mark now = read_failures_except(snapshot, resource, spared);
         if (now.last_time == NO_FAILURE ? now.count > 0
                                         : now.last_time <= json_integer_value(before))
             return resource;

@@ -32,7 +32,8 @@ bool cleanup_reaches_all(const struct cluster_snapshot *snapshot, const struct c
 
 /* Records in *cleaned, which may be NULL at first, that the resource is about to be cleaned up. */
 void cleanup_note(const struct cluster_snapshot *snapshot, const char *resource, json_t **cleaned);
-/* Returns one of these resources whose old failure is still in the CIB, or NULL. */
-const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned);
+/* Returns one of these resources whose old failure is still in the CIB, or NULL. The keys of `spared` name nodes that do not count. */
+const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cleaned,
+                            const json_t *spared);
 
 #endif

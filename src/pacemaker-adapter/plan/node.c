@@ -8,6 +8,7 @@
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 
 /* A drained node is in standby: Pacemaker moves everything away. pause.c has the node that keeps its groups. */
@@ -200,6 +201,8 @@ void plan_resume(struct plan *p)
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_DRAIN_TARGET, NULL);
     cib_edit_option(&p->edit, n, PARAMETERS, CIB_CLOSED, NULL);
     plan_open_node(p, o->node);
+    if ((o->node->standby || o->node->closed) && !p->ends_standby)
+        plan_warn_of_replicas_on(p, o->node);
 }
 
 /* ---- a node that leaves permanently ---- */

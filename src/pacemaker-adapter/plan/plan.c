@@ -216,6 +216,8 @@ void plan_fini(struct plan *p)
     json_decref(p->tools);
     if (p->warning)
         g_string_free(p->warning, TRUE);
+    json_decref(p->spared);
+    g_free(p->named_node);
     g_free(p->fails);
     free(p->move);
     free(p->moves_from);

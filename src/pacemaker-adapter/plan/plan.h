@@ -15,12 +15,14 @@ struct plan {
     const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
     struct cib_edit edit;
-    json_t *tools;                /* array of runs, each a program and its arguments; may be NULL */
-    bool evicts;                  /* the request is done when the node is gone */
-    bool ends_standby;            /* the cleanups in `tools` end the standby of a node */
-    bool must_clean_up;           /* the cleanups in `tools` are the request's purpose */
-    GString *warning;             /* names the failures that are left alone, or NULL */
-    char *fails;                  /* id of the resource that `tools` make fail, or NULL */
+    json_t *tools;      /* array of runs, each a program and its arguments; may be NULL */
+    bool evicts;        /* the request is done when the node is gone */
+    bool ends_standby;  /* the cleanups in `tools` end the standby of a node */
+    bool must_clean_up; /* the cleanups in `tools` are the request's purpose */
+    char *named_node;   /* node of the instance that such a request names, or NULL */
+    json_t *spared;     /* its keys are the nodes whose failures of replicas stay; may be NULL */
+    GString *warning;   /* names those failures, and replicas that may have old data; or NULL */
+    char *fails;        /* id of the resource that `tools` make fail, or NULL */
     struct failure_mark failures; /* its failures before that */
     char *move;                   /* id of the constraint that moves groups; NULL if none moves */
     char *moves_from;             /* name of the node that the group leaves */

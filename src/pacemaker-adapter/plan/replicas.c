@@ -52,6 +52,8 @@ static void warn_of_kept_failure(struct plan *p, const char *id, const struct ci
     const bool is_paused = n->on_fail == ON_FAIL_STANDBY && g_strcmp0(n->failed_resource, id) == 0;
     g_autofree char *own = g_strdup_printf("the failure of %s on %s is not cleared%s; ", id,
                                            n->name, is_paused ? ", so that node stays paused" : "");
+    p->spared = p->spared ? p->spared : json_must(json_object());
+    json_set_value(p->spared, n->name, json_true());
     if (!p->warning)
         p->warning = g_string_new(
             "no healthy primary runs, so 'clusport resource cleanup' could promote old data: first "
@@ -74,7 +76,7 @@ static void add_harmless_cleanups(struct plan *p, const char *id, const char *no
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
         if (node ? strcmp(n->name, node) != 0 : !cleanup_finds_failure(p->snapshot, id, n))
             continue;
-        if (json_object_get(last, n->name))
+        if (json_object_get(last, n->name) || g_strcmp0(p->named_node, n->name) == 0)
             plan_add_tool(p, "--cleanup", id, n->name);
         else
             warn_of_kept_failure(p, id, n);
@@ -83,7 +85,7 @@ static void add_harmless_cleanups(struct plan *p, const char *id, const char *no
 
 bool plan_keep_failures_of_replicas(struct plan *p)
 {
-    if (json_array_size(p->tools) == 0 || !plan_prepares_start(p))
+    if (json_array_size(p->tools) == 0 || !(plan_prepares_start(p) || p->named_node))
         return false;
     json_auto_t *planned = TAKE_PTR(p->tools);
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
@@ -94,4 +96,21 @@ bool plan_keep_failures_of_replicas(struct plan *p)
                               json_string_value(json_array_get(run, 5)));
     }
     return !json_equal(planned, p->tools);
+}
+
+void plan_warn_of_replicas_on(struct plan *p, const struct cib_node *n)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    for (const struct cib_group *g = s->groups; !p->warning && g < s->groups + s->group_count;
+         g++) {
+        json_t *last = json_object_get(p->snapshot->last_primaries, g->id);
+        if (json_object_size(last) == 0 || json_object_get(last, n->name) ||
+            !(g->wanted || g->awaits_instances) || has_healthy_primary(p->snapshot, g->id))
+            continue;
+        p->warning = g_string_new(NULL);
+        g_string_printf(p->warning,
+                        "%s has no healthy primary, and may now be promoted on %s with old data; "
+                        "its last primary ran on %s",
+                        g->id, n->name, json_object_iter_key(json_object_iter(last)));
+    }
 }

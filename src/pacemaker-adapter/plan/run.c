@@ -584,16 +584,24 @@ static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
             plan_add_tool(p, "--cleanup", r->id, s->nodes[i].name);
 }
 
+static char *copy_node_of_instance(const char *name)
+{
+    const char *at = strchr(name, '@');
+    return at ? g_strdup(at + 1) : NULL;
+}
+
 void plan_cleanup(struct plan *p)
 {
     const char *instance;
     p->must_clean_up = true;
     if (objects_find_stopped_instance(p->snapshot->objects, plan_text(p, "object"), &instance)) {
         g_autofree char *id = g_strndup(instance, strcspn(instance, "@"));
+        p->named_node = copy_node_of_instance(instance);
         clean_up_everywhere(p, &(struct cib_resource){.id = id});
         return;
     }
     const struct cib_object *o = plan_any(p, "object");
+    p->named_node = o && o->resource ? copy_node_of_instance(o->resource->name) : NULL;
     RESOURCES_FOREACH(r, p->snapshot)
     {
         if (o && (o->resource == r || (o->group && plan_contains(p, o->group->id, r))))

@@ -116,20 +116,41 @@ static void compare_active_resource(const struct placement_comparison *c,
         add_preview_action(c, "restart", was, now, false);
 }
 
-/* No request asks for old data, not even one that names the instance. */
+/* Adds a verdict to the last action. No request asks for old data, not even one that names the instance. */
+static void mark_standby(const struct placement_comparison *c, struct standby standby,
+                         bool happens_anyway)
+{
+    json_t *entry = json_array_get(c->actions, json_array_size(c->actions) - 1);
+    json_set_text(entry, standby_is_old(standby) ? "old_data" : "unchecked", standby.why);
+    json_set_value(entry, "unasked", json_boolean(standby_is_old(standby) && !happens_anyway));
+}
+
 static void add_promotion(const struct placement_comparison *c, const struct placed_resource *r)
 {
     const struct cluster_state *s = c->intent->snapshot->state;
     const struct standby standby = standby_judge(s, r->clone_id, r->node);
     const struct placed_resource *anyway = placement_find(c->baseline, r->name);
     add_preview_action(c, "promote", NULL, r, false);
-    if (r->is_fence_device || standby.data == STANDBY_CURRENT ||
-        !standby_find_primary(s, r->clone_id))
+    if (!r->is_fence_device && standby.data != STANDBY_CURRENT &&
+        standby_find_primary(s, r->clone_id))
+        mark_standby(c, standby, anyway && anyway->is_promoted);
+}
+
+/* The scheduler cannot foresee the promotion of a replica that has yet to start, so a start without the last primary counts as one. */
+static void add_start(const struct placement_comparison *c, const struct placed_resource *r)
+{
+    const struct cluster_snapshot *real = c->intent->snapshot;
+    const json_t *last = json_object_get(real->last_primaries, r->group);
+    add_preview_action(c, "start", NULL, r, false);
+    if (r->is_fence_device || !r->may_have_data || json_object_size(last) == 0 ||
+        standby_find_primary(real->state, r->clone_id))
         return;
-    json_t *entry = json_array_get(c->actions, json_array_size(c->actions) - 1);
-    json_set_text(entry, standby_is_old(standby) ? "old_data" : "unchecked", standby.why);
-    json_set_value(entry, "unasked",
-                   json_boolean(standby_is_old(standby) && !(anyway && anyway->is_promoted)));
+    for (const struct placed_resource *o = c->after->resources;
+         o < c->after->resources + c->after->count; o++)
+        if (strcmp(o->clone_id, r->clone_id) == 0 && json_object_get(last, o->node))
+            return;
+    mark_standby(c, (struct standby){STANDBY_BEHIND, "the last primary would not run"},
+                 placement_find(c->baseline, r->name) != NULL);
 }
 
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
@@ -145,7 +166,7 @@ json_t *preview_list_actions(const struct request_intent *intent, const struct p
         const struct placed_resource *now = &after->resources[i];
         const struct placed_resource *was = placement_find(before, now->name);
         if (!was)
-            add_preview_action(&c, "start", NULL, now, false);
+            add_start(&c, now);
         if (now->is_promoted && !(was && was->is_promoted))
             add_promotion(&c, now);
     }

@@ -7,6 +7,7 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/risk/standby.h"
 
 /* Returns a table from each node and resource id to the <lrm_resource>. It stays incomplete if memory runs out. */
 static struct cib_table index_histories(const struct cluster_state *s, struct cib_arena **memory)
@@ -52,6 +53,7 @@ static void add_placed_resource(struct placement *p, const struct cib_resource *
         .activation = g_string_chunk_insert(p->texts, activation),
         .is_instance = r->is_instance,
         .is_promoted = r->role == CIB_PROMOTED,
+        .may_have_data = standby_find_agent(r)->replication != REPLICATION_NONE,
         .is_fence_device = obstacle_is_fence_device(r),
     };
     g_hash_table_insert(p->by_name, (void *)placed->name, placed);

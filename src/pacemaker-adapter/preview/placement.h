@@ -15,6 +15,7 @@ struct placed_resource {
     const char *node;
     const char *activation; /* changes when the resource is restarted on its node */
     bool is_instance, is_promoted, is_fence_device;
+    bool may_have_data; /* false if its agent is known to keep none */
 };
 
 struct placement {

@@ -382,6 +382,12 @@ static void add_down_entry(const struct assessment *a, const struct risk_group *
     json_t *reasons = json_must(json_array());
     g_ptr_array_add(members, (void *)&stuck->resource);
     explain_other_nodes(&loss, members, stuck->is_promoted, reasons);
+    const struct cluster_state *s = a->view.state;
+    const json_t *last = json_object_get(a->q->snapshot->last_primaries, g->group->id);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (json_object_get(last, n->name) && !n->internal)
+            reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n},
+                       "the last primary ran there");
     keep_worse_entry(a, g, FATE_DOWN,
                      json_must(json_pack("{s:s, s:b, s:n, s:s, s:[], s:o}", "node", "", "promoted",
                                          stuck->is_promoted, "would_run_on", "summary", summary,

@@ -93,6 +93,7 @@ static bool lacks_drbd_peer(const struct cib_resource *r)
     const struct cluster_state *s = r->state;
     int64_t absent =
         cib_number(obstacle_read_meta(s, xmlDocGetRootElement(r->xml->doc), r, "clone-max"), 2);
+    absent = MIN(absent, (int64_t)s->node_count);
     for (const struct cib_resource *peer = s->resources; peer < s->resources + s->resource_count;
          peer++)
         absent -=
