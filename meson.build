@@ -161,6 +161,9 @@ subdir('python')
 subdir('docs/man')
 if builds['clusportd']
   subdir('src/notify')
+  if builds['clusport']
+    subdir('src/lab')
+  endif
   subdir('packaging')
 else
   meson.add_install_script('packaging/after-install', skip_if_destdir: true)

@@ -1,0 +1,174 @@
+#!/bin/bash
+# SPDX-License-Identifier: MIT
+# Has what runs in the namespaces: the first processes of the lab and of a node, the fence agent, and the start of the daemons.
+# shellcheck disable=SC2154 # clusport-lab sets the variables
+
+# The first process of the lab: does what the nodes' fence agent asks for.
+run_lab() {
+    local pid asker reply action node fencing result
+    read -r pid _ </proc/self/stat # its number outside, because this is still the /proc of outside
+    mount -t proc proc /proc
+    chown -R hacluster:haclient "$lab"/node*/{lib,log}/pacemaker
+    ip link add lan address 02:00:00:00:00:fe type bridge # otherwise it borrows the address of a node, and loses it with that
+    ip address add 10.0.0.254/24 dev lan
+    ip link set lan up
+    nft -f - <<'NFT'
+table bridge lab {
+    set cut { type ifname . ifname; }
+    chain forward { type filter hook forward priority 0; iifname . oifname @cut drop; }
+}
+NFT
+    mkfifo "$lab/power"
+    exec 3<>"$lab/power"
+    echo "$pid" >"$lab/pid"
+    echo ready
+    exec >>"$lab/log" 2>&1
+    while read -r asker reply action node <&3; do
+        is_off "$lab/$asker" && continue # switched off while it waited
+        read -r fencing <"$lab/fencing"
+        result=1
+        case $fencing in
+        hang) result='no answer' ;;
+        fail) ;;
+        *) if (power "$action" "$node") 3>&-; then result=0; fi ;;
+        esac
+        echo "$(date +%FT%T.%3N%:z) $asker: $action $node: $result"
+        case $fencing in
+        hang) ;;
+        late) (sleep 15 && answer "$reply" "$result") 3>&- & ;;
+        *) answer "$reply" "$result" ;;
+        esac
+    done
+}
+power() { # action node
+    case $1 in
+    off) switch_off "$2" ;;
+    on) boot "$2" ;;
+    reboot) switch_off "$2" && boot "$2" ;;
+    *) return 1 ;;
+    esac
+}
+answer() { # fifo result; the agent may have given up
+    [ ! -p "$lab/$1" ] || echo "$2" 1<>"$lab/$1"
+}
+
+# The fence agent, in a node. Pacemaker writes NAME=VALUE lines to it.
+fence_agent() {
+    local line action='' node='' reply result
+    while read -r line; do
+        case $line in
+        action=*) action=${line#*=} ;;
+        nodename=*) node=${line#*=} ;;
+        esac
+    done
+    case $action in
+    metadata)
+        cat <<'XML'
+<?xml version="1.0"?>
+<resource-agent name="fence_lab" shortdesc="Switches nodes of clusport-lab off and on">
+  <longdesc>Asks the lab, outside the nodes, to kill or start a node.</longdesc>
+  <parameters/>
+  <actions>
+    <action name="off"/>
+    <action name="on" automatic="0"/>
+    <action name="reboot"/>
+    <action name="monitor"/>
+    <action name="metadata"/>
+  </actions>
+</resource-agent>
+XML
+        ;;
+    monitor) [ -p /run/lab/power ] ;;
+    *)
+        reply=reply.$HOSTNAME.$$
+        cd /run/lab || return
+        [ "$(<timing)" != cloud ] || sleep 60
+        mkfifo "$reply"
+        exec 3<>"$reply" # before the lab answers
+        echo "$HOSTNAME $reply $action ${node%%-*}" 1<>power # the lab knows nodes by their host names
+        read -r result <&3
+        rm "$reply"
+        return "$result"
+        ;;
+    esac
+}
+
+# The first process of a node.
+run_node() { # folder
+    local pid folder
+    read -r pid _ </proc/self/stat
+    mount -t proc proc /proc
+    hostname "${1##*/}"
+    mount -t tmpfs tmpfs /run
+    mount -t tmpfs tmpfs /dev/shm
+    for folder in etc/{corosync,pacemaker} lib/{corosync,pacemaker,pcsd}; do
+        if [ -d "/${folder/#lib/var/lib}" ]; then mount --bind "$1/$folder" "/${folder/#lib/var/lib}"; fi
+    done
+    mount --bind "$1/log" /var/log
+    mount -t overlay -o "lowerdir=$lab/sbin:/usr/sbin" overlay /usr/sbin # Pacemaker looks for fence agents only there
+    mount -t overlay -o "lowerdir=$lab/agents:/usr/lib/ocf/resource.d" overlay /usr/lib/ocf/resource.d
+    ln -s "$lab" /run/lab
+    mkdir /run/lock /run/resource-agents
+    install -d -o hacluster -g haclient /run/crm
+    echo "$pid"
+    exec >>"$1/log/boot" 2>&1
+    mkfifo /run/init
+    read -r _ <>/run/init # no process writes to it; bash reaps the orphans meanwhile
+}
+
+# Nodes have no systemd. This is what pcs asks of it.
+systemctl() { # command unit
+    case $1:${2-} in
+    is-active:pacemaker.service) pgrep -x pacemakerd >/dev/null ;;
+    is-active:corosync.service) pgrep -x corosync >/dev/null ;;
+    stop:pacemaker.service) stop_daemon pacemakerd ;;
+    stop:corosync.service) stop_daemon corosync ;;
+    is-*) return 1 ;;
+    esac
+}
+stop_daemon() { # name
+    pkill -TERM -x "$1" || return 0
+    wait_until 60 eval "! pgrep -x $1 >/dev/null"
+}
+
+# As after `pcs host auth`, which needs the password of a user.
+run_pcsd() {
+    local node hosts=''
+    [ ! -S /run/pcsd.socket ] || return 0
+    for node in $(cd "$lab" && echo node*); do
+        hosts+="${hosts:+,}\"$(name_in_cluster "$node")\":{\"dest_list\":[{\"addr\":\"10.0.0.${node#node}\",\"port\":2224}],\"token\":\"lab\"}"
+    done
+    echo "{\"format_version\":1,\"data_version\":1,\"known_hosts\":{$hosts}}" >/var/lib/pcsd/known-hosts
+    echo '[{"username":"hacluster","token":"lab","creation_date":""}]' >/var/lib/pcsd/pcs_users.conf
+    mount --bind "$self" /bin/systemctl
+    set -a
+    . /etc/default/pcsd
+    setsid /usr/share/pcsd/pcsd </dev/null >>/var/log/boot 2>&1 &
+    setsid pcsd </dev/null >>/var/log/boot 2>&1 &
+    wait_until 90 curl --silent --insecure --output /dev/null https://127.0.0.1:2224/
+}
+
+run_daemons() {
+    # The others fence a node that gets no CPU time for some seconds: what else runs here is to wait.
+    renice -n -10 $$ >/dev/null 2>&1 || true
+    ip link set lo up
+    ip address replace "10.0.0.${HOSTNAME#node}/24" dev eth0
+    ip link set eth0 up
+    pgrep -x corosync >/dev/null || corosync >>/var/log/boot 2>&1
+    wait_until 30 corosync-cfgtool -s >/dev/null 2>&1
+    if [ -e "$lab/qdevice" ] && ! pgrep -x corosync-qdevic >/dev/null; then # the kernel shortens the name
+        mkdir -p /run/corosync-qdevice
+        setsid corosync-qdevice -f </dev/null >>/var/log/boot 2>&1 &
+    fi
+    if ! pgrep -x pacemakerd >/dev/null; then
+        PCMK_logfacility=none setsid pacemakerd </dev/null >>/var/log/boot 2>&1 &
+    fi
+    if ! pgrep -x clusportd >/dev/null; then
+        build=$lab/$HOSTNAME/build
+        # shellcheck disable=SC2086 # the options are words
+        setsid "$build/src/service/clusportd" --engine pacemaker --adapter "$build/src/pacemaker-adapter/clusport-pacemaker" \
+            --corosync "$build/src/replication/clusport-corosync.so" --types "$lab/types" \
+            --state "$lab/$HOSTNAME/clusport" --socket "$CLUSPORT_SOCKET" ${CLUSPORT_LAB_OPTIONS-} </dev/null >>/var/log/clusportd 2>&1 &
+    fi
+    [ ! -x "$lab/on-start" ] || "$lab/on-start" </dev/null >>/var/log/boot 2>&1
+}
