@@ -18,13 +18,14 @@ from ._answers import Forecast, Gap, GroupForecast, GroupHealth, Incident, Obsta
 from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
 from ._events import Event, kinds
+from ._lab import Lab
 from ._objects import Group, Info, Node, Resource
 from ._position import Position
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
 __all__ = ["AsyncWatch", "Cluster", "Error", "Event", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
-           "Info", "Node", "NotFound", "Obstacle", "Outage", "Position", "Resource", "Status", "Step", "Timeout", "Value", "Watch",
-           "kinds", "watch", "watch_async"]
+           "Info", "Lab", "Node", "NotFound", "Obstacle", "Outage", "Position", "Resource", "Status", "Step", "Timeout", "Value",
+           "Watch", "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new

@@ -117,6 +117,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "DeleteClusterResource": (DWORD, c_void_p),
     "OnlineClusterResource": (DWORD, c_void_p),
     "OfflineClusterResource": (DWORD, c_void_p),
+    "FailClusterResource": (DWORD, c_void_p),
     "AddClusterResourceDependency": (DWORD, c_void_p, c_void_p),
     "ClusterResourceControl": (DWORD, *_control),
     "GetClusterKey": (c_void_p, c_void_p, DWORD),

@@ -302,6 +302,11 @@ class Resource(_Configured):
         """Stops the resource, after those that depend on it."""
         self._request(lib.OfflineClusterResource, "stop", "Offline", wait, timeout)
 
+    def fail(self) -> None:
+        """Makes the cluster act as if the running resource had failed. Its policy decides between restart and failover."""
+        with self._opened() as handle:
+            check_code(lib.FailClusterResource(handle), f"cannot fail resource '{self.name}'")
+
     def depend_on(self, other: Resource) -> None:
         """Lets the resource run only while `other` does. Both must be in the same group."""
         with self._opened() as handle, other._opened() as provider:
