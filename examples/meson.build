@@ -6,3 +6,9 @@ disk_example = executable('physical_disk', 'physical_disk.c', c_args: ['-UCLUSAP
 if has_cpp
   sample_example = executable('sample', 'sample.cpp', dependencies: clusapi_dep)
 endif
+failover_example = executable('failover_test', 'failover_test.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
+  dependencies: clusapi_dep)
+if builds['clusportd'] and builds['clusport']
+  # Container images leave out /usr/share/doc.
+  install_data('failover_test.c', 'test_failover.py', install_dir: get_option('datadir') / 'clusport-lab')
+endif

@@ -4,6 +4,9 @@ foreach command : command_pages
   pages += 'clusport-@0@.1'.format(command[0])
   index += ['.TP', '.BR clusport\\-@0@ (1)'.format(command[0]), command[1]]
 endforeach
+if builds['clusportd'] and builds['clusport']
+  pages += 'clusport-lab.1'
+endif
 if builds['clusport-remote']
   pages += 'clusport-remote.8'
 endif
