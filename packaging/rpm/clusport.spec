@@ -123,6 +123,20 @@ With it the command clusport explains the outages of a Pacemaker cluster from
 that cluster's own files, on a node or on any other machine. It installs no
 service, and needs neither root nor a running cluster.
 
+%package lab
+Summary:        Temporary clusters for tests
+BuildArch:      noarch
+Requires:       %{name} = %{version}-%{release}
+Requires:       procps
+Requires:       util-linux
+Recommends:     nftables
+Suggests:       %{name}-pacemaker
+
+%description lab
+The command clusport-lab runs a test or a shell on a temporary cluster, without
+root. Tests can kill its nodes, cut its network and make its fencing fail.
+Several nodes need the package clusport-pacemaker.
+
 %package remote
 Summary:        Lets other machines reach the cluster service
 Requires:       %{name}%{?_isa} = %{version}-%{release}
@@ -319,6 +333,7 @@ fi
 %dir %{_datadir}/bash-completion/completions
 %{_datadir}/bash-completion/completions/clusport
 %{_mandir}/man1/clusport*.1*
+%exclude %{_mandir}/man1/clusport-lab.1*
 %{_mandir}/man7/clusport-*.7*
 
 %files pacemaker
@@ -330,6 +345,13 @@ fi
 %dir %{_libexecdir}/clusport
 %{_libexecdir}/clusport/clusport-replay
 %{_libexecdir}/clusport/clusport-replayd
+
+%files lab
+%{_bindir}/clusport-lab
+%dir %{_libexecdir}/clusport
+%{_libexecdir}/clusport/lab/
+%{_datadir}/clusport-lab/
+%{_mandir}/man1/clusport-lab.1*
 
 %files remote
 %dir %{_sysconfdir}/clusport
