@@ -10,7 +10,6 @@ import unittest
 
 from files import shell
 from harness import BUILD, LIMIT, SOURCE, main
-from namespaces import why_no_namespaces
 
 SHOWN = ["GROUP_ADDED.*storage", "the port was closed by another thread", "RESOURCE_STATE.*app", "the watcher ended with exit code 0",
          "Why: +app ", "nothing stays behind"]
@@ -30,16 +29,10 @@ class Demo(unittest.TestCase):
             self.assertRegex(said, pattern)
         self.assert_nothing_is_left(folder)
 
-        # The commands that the demo proposes at its end work as printed. They run in a network of this test's own.
-        if reason := why_no_namespaces("--net"):
-            self.skipTest(f"the proposed commands need a network: {reason}")
-        commands = [re.search(r"(?ms)^export PATH.*?^clusport status.*?$", said)[0],
-                    """clusport status app --format json | grep -q '"state": "Online"' """,
-                    'application=$(pgrep -fx "tail -f /dev/null --pid=$service")',
-                    *re.findall(r"(?m)^kill .*", said),
-                    'timeout 30 tail -f /dev/null --pid="$application"']
-        subprocess.run(["unshare", "--net", "bash", "-ec", "\n".join(commands)], timeout=LIMIT, check=True)
-        self.assert_nothing_is_left(folder)
+        # The command that the demo proposes at its end works as printed.
+        typed = subprocess.run(["bash", "-c", re.search(r"(?m)^.*/lab run$", said)[0]], input="clusport group create mine", text=True,
+                               stdout=subprocess.PIPE, env={**os.environ, "SHELL": "sh"}, timeout=LIMIT, check=True)
+        self.assertEqual(typed.stdout, "mine created\n")
 
 
 if __name__ == "__main__":
