@@ -17,7 +17,7 @@ BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
 # These measures are scripts in bench/; the others are part of one program.
-BENCH_SCRIPTS = alerts growth incidents readers replay
+BENCH_SCRIPTS = alerts growth incidents lab readers replay
 
 # ---- The usual targets ----
 
@@ -33,7 +33,7 @@ demo-report:     ## explains a support report of Pacemaker, without a cluster
 	@$(BUILD_COMMAND) src/cli/clusport src/replay/clusport-replay src/service/clusport-replayd
 	@tools/demo-report $(BUILD)
 
-demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one loses its power (root)
+demo-cluster:    ## a failover, live: three Pacemaker nodes on this machine, one loses its power
 	@tools/setup pacemaker
 	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents src/pacemaker-adapter/clusport-pacemaker \
 		src/replication/clusport-corosync.so
@@ -113,6 +113,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_site.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))
 	@tests/cluster/test_lab
+	@tests/install/test_lab.py $(abspath $(BUILD))
 	@tools/demo-cluster $(BUILD)
 
 check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)

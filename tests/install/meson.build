@@ -6,6 +6,8 @@ test('install-subproject', files('test_subproject.py'), args: meson.project_buil
 test('install-libraries', files('test_libraries.py'), args: meson.project_build_root(),
   env: {'VERSION': meson.project_version(), 'CC': ' '.join(example_cc)},
   depends: [resutils_lib, resutils_w16_lib, wmain_lib, wmain_w16_lib], suite: 'plain', timeout: 120)
+test('install-lab', files('test_lab.py'), args: [meson.project_build_root(), 'Embedded', 'Nodes'],
+  depends: [clusport, clusportd], suite: 'plain', timeout: 400)
 test('install-pip', files('test_pip.py'), args: meson.project_build_root(), env: {'VERSION': meson.project_version()},
   depends: clusapi_lib, suite: 'plain', timeout: 120)
 

@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""An ordinary user runs the installed clusport-lab: test_lab.py BUILD [TEST...]. tests/cluster has labs of root."""
+
+import os
+import random
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+
+from files import shell, write
+from harness import BUILD, LIMIT, SOURCE, main, need, skip, until
+from namespaces import enter_namespaces
+
+USER = {"user": "daemon", "group": "daemon", "extra_groups": [], "umask": 0o002, "cwd": "/", "text": True}
+ENVIRONMENT = {"PATH": "/usr/bin:/bin", "CLUSPORT_CLUSTER": "real.invalid", "CLUSPORT_SOCKET": "/nowhere"}
+NAME = f"user-{random.getrandbits(32)}"
+IDS = "daemon:200000:65536\n"
+APPLICATION = """clusport group create mine
+clusport resource create app --group mine --type 'Generic Application' CommandLine='clusport watch'
+clusport group online mine --wait
+"""
+DISK = """/mnt/physical_disk | {
+    read -r waiting
+    clusport group create storage
+    clusport resource create data --group storage --type 'Physical Disk' Device=/dev/none Directory=/srv/data
+    clusport wait --for state=online resource data --timeout 60s || :
+    pkill -P $$ -x physical_disk
+    cat
+}
+"""
+
+
+def setUpModule():
+    root = unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="clusport-installed-"))
+    shell(f"meson install -C {BUILD} --no-rebuild --quiet --destdir {root}")
+    if not os.path.exists(root + "/usr/bin/clusport-lab"):
+        skip("this build is not for /usr")
+    for name in "physical_disk.c", "failover_test.c", "test_failover.py":
+        shutil.copy(f"{SOURCE}/examples/{name}", root)
+    write(root + "/ids", IDS)
+    shell(f"""chmod a+rX {root} {root}/*; mount -t overlay -o lowerdir={root}/usr:/usr overlay /usr; mount --bind {root} /mnt; cd /mnt
+              mount --bind ids /etc/subuid; mount --bind ids /etc/subgid
+              for each in physical_disk failover_test; do cc $each.c -o $each $(pkg-config --cflags --libs clusapi); done""")
+
+
+def spawn(*arguments, **options):
+    return subprocess.Popen(["clusport-lab", *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                            start_new_session=True, **{**USER, "env": ENVIRONMENT, **options})
+
+
+def outcome(*arguments, **options):
+    with spawn(*arguments, **options) as process:
+        said = process.communicate(timeout=6 * LIMIT)[0]
+    return process.returncode, said
+
+
+def list_remains():
+    """This test has process ids of its own, so all processes of other users are those of its labs."""
+    return shell(f"ps -N -u root -o stat=,args= | sed /^Z/d; find /tmp /dev/shm -maxdepth 1 -user daemon -name '*{NAME}*'").splitlines()
+
+
+class LabTest(unittest.TestCase):
+    def tearDown(self):
+        until(lambda: not list_remains(), lambda: f"the end of {list_remains()}")
+
+    def run_script(self, script, *options, code=0):
+        result, said = outcome("--name", NAME, "run", *options, "--", "sh", "-ec", script)
+        self.assertEqual(result, code, said)
+        self.assertEqual(list_remains(), [])
+        return said
+
+
+class Embedded(LabTest):
+    def test_status_of_the_command(self):
+        self.assertIn("mine Online", self.run_script(APPLICATION + "clusport-lab kill node1; clusport-lab start node1\n"
+                                                     "setsid env -i sleep 1000 & exit 7", code=7))
+        self.run_script("kill -KILL $$", code=137)
+        self.assertEqual(outcome("run", "no-such-program")[0], 127)
+
+    def test_resources_find_the_lab(self):
+        self.run_script(APPLICATION + "timeout 60 sh -c 'until clusport ports --format json | grep -q pid; do :; done'")
+
+    def test_loop_of_the_example(self):
+        self.assertRegex(self.run_script(DISK), "(?s)stand-in.*data online.*data is a disk")
+
+    def test_any_signal_ends_all(self):
+        def kill_keeper(pid, number):
+            os.kill(int(shell(f"pgrep -P {pid}")), number)
+        for kill, number in ((os.kill, signal.SIGTERM), (os.kill, signal.SIGKILL), (os.killpg, signal.SIGKILL), (kill_keeper, signal.SIGKILL)):
+            with spawn("--name", NAME, "run", "sh", "-c", APPLICATION + "echo ready; sleep 1000") as process:
+                self.assertIn("ready\n", process.stdout)
+                kill(process.pid, number)
+                self.assertIn(process.wait(LIMIT), (128 + number, -number))
+                self.tearDown()
+
+    def test_planted_folder_is_refused(self):
+        own, link = self.enterContext(tempfile.TemporaryDirectory()), f"/tmp/clusport-lab-{NAME}"
+        shutil.chown(own, "daemon")
+        for plant, remove in (lambda: os.symlink(own, link), os.remove), (lambda: os.mkdir(link), os.rmdir):
+            plant()
+            said = [outcome("--name", NAME, *command)[1] for command in (["run", "true"], ["down"], ["node1", "true"])]
+            remove(link)
+            self.assertEqual([text for text in said if "not a private folder of yours" not in text], [])
+
+    def test_what_is_missing_is_named(self):
+        self.assertIn("need --nodes", self.run_script("true", "--timing", "cloud", code=125))
+        self.addCleanup(write, "/mnt/ids", IDS)
+        write("/mnt/ids", "")
+        self.assertIn("usermod --add-subuids", self.run_script("true", "--nodes", "3", code=125))
+        write("/mnt/ids", IDS)
+        shell("mount --bind /bin/false /usr/bin/newuidmap")
+        self.addCleanup(shell, "umount /usr/bin/newuidmap")
+        self.assertIn("nodes need namespaces", self.run_script("true", "--nodes", "3", code=125))
+
+
+class Nodes(LabTest):
+    def test_examples_in_c(self):
+        self.assertIn("data online", self.run_script(DISK + "/mnt/failover_test", "--nodes", "3"))
+
+    def test_example_in_python(self):
+        subprocess.run(["python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "/mnt/test_failover.py"], env=ENVIRONMENT, check=True,
+                       timeout=4 * LIMIT, **USER)
+
+
+class Long(LabTest):
+    def test_timings(self):
+        for timing, token, end in ("default", 3000, "clusport-lab status | grep 'node2 is off'"), ("cloud", 30000, "await up"):
+            self.assertIn(f"= {token}\n", self.run_script(f"""clusport-lab node1 corosync-cmapctl -g runtime.config.totem.token
+                await() {{ clusport wait --for state=$1 node node2 --timeout 200s; }}
+                clusport-lab kill node2; await down; {end}""", "--nodes", "2", "--timing", timing))
+
+    def test_many_side_by_side(self):
+        def run_one(number):
+            """Every third run is killed after some lines, which may be during its start."""
+            with spawn("--name", f"{NAME}-{number}", "run", *(["--nodes", "3"] if number % 5 else []), "sh", "-ec", APPLICATION) as process:
+                if number % 3:
+                    said = process.communicate()[0]
+                    return said if process.returncode else None
+                for _ in range(number % 7 + 1):
+                    process.stdout.readline()
+                (os.kill if number % 2 else os.killpg)(process.pid, signal.SIGKILL)
+        with ThreadPoolExecutor(4) as pool:
+            self.assertEqual(list(filter(None, pool.map(run_one, range(50)))), [])
+
+
+if __name__ == "__main__":
+    need("pacemakerd")
+    need("newuidmap")
+    for variable in "LD_PRELOAD", "LD_LIBRARY_PATH":  # they name the build, which the user does not have
+        os.environ.pop(variable, None)
+    enter_namespaces("--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
+    main()
