@@ -99,7 +99,7 @@ boot() { # node
     if is_off "$lab/$1"; then
         read -r pid < <(exec </dev/null 2>>"$log" \
             setsid unshare --mount --uts --ipc --net --pid --fork "$self" run-node "$lab/$1") ||
-            fail "$1 does not start; $log says why"
+            fail "$1 does not start: $(tail -n 5 "$log")"
         ip link add "$1" type veth peer name eth0 netns "$pid"
         ip link set "$1" master lan up
         echo "$pid" >"$lab/$1/pid"
@@ -142,7 +142,8 @@ start() { # node...
     switch_on "$@"
     for node; do
         wait_until $limit is_member "$node" ||
-            fail "$node is not in a cluster with quorum after $SECONDS s; see 'clusport-lab status' and $lab/$node/log"
+            fail "$node is not in a cluster with quorum after $SECONDS s; its logs end with:"$'\n'"$(
+                tail -n 5 "$lab/$node"/log/{boot,clusportd,corosync/corosync.log,pacemaker/pacemaker.log} 2>&1)"
         echo "$node is a member"
     done
 }
