@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -54,7 +55,8 @@ static double cold_wake_ns(const void *word, unsigned count)
 
 struct ring {
     struct feed_writer *writer;
-    struct feed *feed;
+    struct feed_wake_word *word;
+    struct feed *feed; /* only in the process of the sleepers, which inherits no mapping */
     struct buffer record;
     uint64_t revision;
 };
@@ -62,24 +64,27 @@ struct ring {
 static void ring_create(struct ring *r)
 {
     event_encode(0, &r->record);
-    struct feed_wake_word *word;
+    r->feed = NULL;
     if (feed_writer_create(FEED_DEFAULT_SIZE, &r->writer) < 0 ||
-        feed_wake_word_open(r->writer, 0, &word) < 0 ||
-        feed_open(feed_writer_fd(r->writer), feed_wake_word_fd(word), &r->feed) < 0)
+        feed_wake_word_open(r->writer, 0, &r->word) < 0)
         fail("no feed");
 }
 
 static void ring_destroy(struct ring *r)
 {
-    feed_unref(r->feed);
     feed_writer_destroy(r->writer);
     buffer_fini(&r->record);
 }
 
 static void sleep_on_feed(void *context, unsigned index)
 {
+    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
     struct ring *r = context;
     (void)index;
+    pthread_mutex_lock(&lock);
+    if (!r->feed && feed_open(feed_writer_fd(r->writer), feed_wake_word_fd(r->word), &r->feed) < 0)
+        fail("no feed");
+    pthread_mutex_unlock(&lock);
     for (;;)
         feed_wait(r->feed, feed_ticket(r->feed), feed_bits_of_kind(CHANGE_NODE_STATE), NULL);
 }
