@@ -10,6 +10,7 @@ import time
 
 LAB = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../tools/lab")
 ROUNDS = 5
+FORMS: list[tuple[str, list[str], int]] = [("one embedded node", [], 1), ("three Pacemaker nodes", ["--nodes", "3"], 10)]
 
 
 def measure_start(options: list[str]) -> float:
@@ -20,7 +21,7 @@ def measure_start(options: list[str]) -> float:
 
 
 def main() -> None:
-    for name, options, target_s in ("one embedded node", [], 1), ("three Pacemaker nodes", ["--nodes", "3"], 10):
+    for name, options, target_s in FORMS:
         try:
             times = [measure_start(options) for _ in range(ROUNDS)]
         except subprocess.CalledProcessError as error:

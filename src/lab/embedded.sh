@@ -19,6 +19,7 @@ up() {
 switch_on() {
     local node=$lab/node1
     is_off "$node/clusport" || return 0
+    rm -f "$node/paused"
     install -d -m 700 "$node/clusport"
     # shellcheck disable=SC2086 # the options are words
     DBUS_SYSTEM_BUS_ADDRESS=unix:path=$lab/no-bus CLUSPORT_SOCKET=$node/clusport.sock \
@@ -45,12 +46,21 @@ switch_off() {
 signal_node() { # signal
     kill "-$1" "$(pid_of "$lab/node1/clusport")" 2>/dev/null || fail "node1 is off; 'clusport-lab start node1' starts it"
 }
-status() { in_node node1 clusport status; }
+status() {
+    if is_off "$lab/node1/clusport"; then
+        echo "node1 is off"
+    elif [ -e "$lab/node1/paused" ]; then
+        echo "node1 is paused"
+    else
+        in_node node1 clusport status
+    fi
+}
 
 # Root's mounts and addresses are those of the machine, and would outlast the processes.
 stop_resources() {
     local group
-    [ "$EUID" -eq 0 ] || return 0
+    [ "$EUID" -eq 0 ] && [ ! -e "$lab/stopped" ] || return 0
+    touch "$lab/stopped"
     is_off "$lab/node1/clusport" || signal_node CONT
     start
     while IFS= read -r group; do
@@ -60,7 +70,7 @@ stop_resources() {
 }
 
 down() {
-    is_off "$lab/node1/clusport" || stop_resources
+    (stop_resources) || true
     switch_off
     rm -rf --one-file-system /run/clusport-agents/*"-tmp-clusport=2Dlab=2D${name//-/=2D}-node1-clusport" # root's, on btrfs
     rm -rf --one-file-system "$lab"

@@ -12,6 +12,7 @@ run_lab() {
     ip link add lan address 02:00:00:00:00:fe type bridge # otherwise it borrows the address of a node, and loses it with that
     ip address add 10.0.0.254/24 dev lan
     ip link set lan up
+    ip link set lo up
     nft -f - <<'NFT'
 table bridge lab {
     set cut { type ifname . ifname; }

@@ -13,11 +13,12 @@ as_root=()
 # Runs a command in the namespaces of a process, and in its root folder: in a container the machine's own may be
 # another one. The command ends when its caller is killed.
 enter() { # pid command...
-    local kind kinds=()
+    local kind kinds=() folder=$PWD
+    [ -d "/proc/$1/root$folder" ] || folder=/
     for kind in user uts ipc; do # an ordinary user may not enter those of the machine, not even from within
         [ "/proc/$1/ns/$kind" -ef "/proc/self/ns/$kind" ] || kinds+=("--$kind")
     done
-    exec nsenter --target "$1" "${kinds[@]}" --preserve-credentials --mount --net --pid --root --wdns="$PWD" \
+    exec nsenter --target "$1" "${kinds[@]}" --preserve-credentials --mount --net --pid --root --wdns="$folder" \
         setpriv --pdeathsig TERM "${@:2}"
 }
 in_node() { # node command...
@@ -100,6 +101,7 @@ boot() { # node
         read -r pid < <(exec </dev/null 2>>"$log" \
             setsid unshare --mount --uts --ipc --net --pid --fork "$self" run-node "$lab/$1") ||
             fail "$1 does not start: $(tail -n 5 "$log")"
+        rm -f "$lab/$1/paused"
         ip link add "$1" type veth peer name eth0 netns "$pid"
         ip link set "$1" master lan up
         echo "$pid" >"$lab/$1/pid"
@@ -174,7 +176,14 @@ qdevice() { # on|off
 status() {
     local node asked=''
     for node in $nodes; do
-        if is_off "$lab/$node"; then echo "$node is off"; else echo "$node runs"; asked=${asked:-$node}; fi
+        if is_off "$lab/$node"; then
+            echo "$node is off"
+        elif [ -e "$lab/$node/paused" ]; then
+            echo "$node is paused"
+        else
+            echo "$node runs"
+            asked=${asked:-$node}
+        fi
     done
     nft list set bridge lab cut | tr , '\n' | awk -F '"' '$2 < $4 { print "the network is cut between " $2 " and " $4 }'
     echo "fencing: $(cat "$lab/fencing")"

@@ -79,7 +79,22 @@ class Embedded(LabTest):
         self.assertIn("mine Online", self.run_script(APPLICATION + "clusport-lab kill node1; clusport-lab start node1\n"
                                                      "setsid env -i sleep 1000 & exit 7", code=7))
         self.run_script("kill -KILL $$", code=137)
-        self.assertEqual(outcome("run", "no-such-program")[0], 127)
+        self.run_script("kill -INT $$", code=-signal.SIGINT)
+        self.assertEqual([outcome("run", "--", program, umask=0o277)[0] for program in ("no-such-program", "a=b", "")], [127] * 3)
+
+    def test_slips_leave_the_lab_alone(self):
+        self.assertIn("node1 is paused", self.run_script("clusport-lab down --help; clusport-lab down node1 || clusport-lab pause node1\n"
+                                                         "clusport-lab status"))
+
+    def test_mounts_of_root_end_with_the_lab(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        shell("mount -t tmpfs tmpfs /run")  # the stock agent writes there
+        self.addCleanup(shell, "umount /run")
+        for end in "true", "clusport-lab kill node1; clusport-lab down":
+            code, said = outcome("run", "sh", "-ec", f"""clusport group create storage
+                clusport resource create data --group storage --type 'Physical Disk' Device=tmpfs FSType=tmpfs Directory={folder}
+                clusport group online storage --wait; mountpoint {folder}; {end}""", user=None, group=None)
+            self.assertEqual((code, os.path.ismount(folder)), (0, False), said)
 
     def test_resources_find_the_lab(self):
         self.run_script(APPLICATION + "timeout 60 sh -c 'until clusport ports --format json | grep -q pid; do :; done'")
