@@ -43,6 +43,8 @@ def setUpModule():
         shutil.copy(f"{SOURCE}/examples/{name}", root)
     write(root + "/ids", IDS)
     shell(f"""chmod a+rX {root} {root}/*; mount -t overlay -o lowerdir={root}/usr:/usr overlay /usr; mount --bind {root} /mnt; cd /mnt
+              # Nodes put overlays on these two. In a container that would be the third in a stack, which Linux refuses.
+              for each in /usr/sbin /usr/lib/ocf; do cp -a $each .; mount --bind $(basename $each) $each; done
               mount --bind ids /etc/subuid; mount --bind ids /etc/subgid
               for each in physical_disk failover_test; do cc $each.c -o $each $(pkg-config --cflags --libs clusapi); done""")
 
