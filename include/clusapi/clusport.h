@@ -37,7 +37,7 @@ CLUSAPI_FUNCTION const char *WINAPI ClusportVersion(void);
 /* Returns why this thread's last call to the service failed, beyond its error code. The reason is one human-readable line
  * of UTF-8, such as "only root and members of the group wheel may change this cluster" or "the type 'Physical Disk' has
  * no property 'Devcie'; it has Device, Directory, FSType and Options". It is "" if nothing more is known, or if the call
- * succeeded. But a start, restart or resume that has left a replica's failure alone has a warning here.
+ * succeeded. But a start, restart, cleanup or resume can leave a warning here about a replica with old data.
  * It is never NULL, and stays valid until the thread's next call. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportGetReason(void);
 
@@ -290,7 +290,8 @@ typedef enum CLUSPORT_REQUEST {
  *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1", "to": "node2", "unasked": false}]}
  * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
  * it leaves something stopped, or without a promoted instance, that the request did not ask to stop. So is the promotion of a
- * standby that is behind, whose "old_data" says why. A promotion has the text "unchecked" if that is unknown.
+ * standby that is behind, or its start without the last primary; "old_data" then says why.
+ * A promotion has the text "unchecked" if that is unknown.
  * With Pacemaker, a service newer than 1.1 may add "cleanups": [{"resource": "app", "node": "node2"}], the failures that the
  * request would clear, and a "warning" about those that it would keep because a replica may have old data.
  *   hObject    the group, resource or node
