@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_CLUSTER_TIMING_H
+#define BASE_CLUSTER_TIMING_H
+
+#include <stdint.h>
+
+/* The times that follow from a cluster's settings. The adapter reads them from Corosync and the CIB, and the replay from its
+ * files. All are 0 on a single machine. */
+struct cluster_timing {
+    int64_t token_ms;      /* Corosync tolerates a silence of this length */
+    int64_t membership_ms; /* from a node's silence to the new membership: token and consensus */
+    int64_t fencing_ms;    /* the longest fencing, with its delays */
+    int64_t reaction_ms;   /* transition-delay */
+};
+
+#endif
