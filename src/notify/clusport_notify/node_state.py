@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: MIT
+"""Keeps what a node must still know after a reboot, even if its service does not answer."""
+
+import json
+import os
+import tempfile
+from typing import Any, Dict
+
+from .log import complain_once
+from .machine import DEFAULT_SOCKET
+
+DIRECTORY = "/var/lib/clusport-notify"
+unsaved: Dict[str, Dict[str, Any]] = {}
+
+
+def path_of(name: str) -> str:
+    """Each cluster that this machine can reach has its own files."""
+    socket = (os.environ.get("CLUSPORT_SOCKET") or DEFAULT_SOCKET).split(":")[0]
+    name += os.environ.get("CLUSPORT_CLUSTER", "").replace("/", "_")
+    return f"{DIRECTORY}/{name}" if socket == DEFAULT_SOCKET else os.path.abspath(f"{socket}.{name}")
+
+
+def load(name: str) -> Dict[str, Any]:
+    if name in unsaved:
+        return unsaved[name]
+    try:
+        with open(path_of(name), encoding="utf-8") as file:
+            return dict(json.load(file))
+    except (OSError, ValueError, TypeError):
+        return {}
+
+
+def save(name: str, value: Dict[str, Any]) -> bool:
+    """Returns False if only this process has the value."""
+    path, unsaved[name] = path_of(name), value
+    try:
+        os.makedirs(os.path.dirname(path), exist_ok=True)
+        with tempfile.TemporaryDirectory(dir=os.path.dirname(path)) as directory, open(f"{directory}/new", "w", encoding="utf-8") as file:
+            print(json.dumps(value), file=file, flush=True)
+            os.fsync(file.fileno())
+            os.rename(file.name, path)
+        parent = os.open(os.path.dirname(path), os.O_RDONLY)
+        os.fsync(parent)  # the node may be fenced at any moment
+        os.close(parent)
+        del unsaved[name]
+    except OSError as error:
+        complain_once(path, f"cannot write {path}: {error.strerror}")
+    return name not in unsaved

@@ -1,0 +1,64 @@
+# SPDX-License-Identifier: MIT
+"""Mutes the cluster's messages for a time. The registry has the silence, src/cli/silence.c puts it into the status, and each node
+keeps a copy of its end for the times without a status."""
+
+import getpass
+import json
+import os
+import re
+import time
+from typing import Any, Dict, Optional
+
+from . import commands, node_state
+from .library import CallFailed, Library
+from .settings import BadSettings
+from .text import moment, plain, seconds_of
+
+NAME = "silence"
+UNITS_S = {"s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400}
+LONGEST_S = 7 * UNITS_S["d"]
+FURTHEST_S = LONGEST_S + 3600  # a later end comes from a wrong clock, and mutes nothing
+ERROR_ACCESS_DENIED = 5
+
+
+def is_on(status: Optional[Dict[str, Any]], is_clear: bool) -> bool:
+    """In the copy, `shared` is the end that the cluster has. `until` differs from it after a command without a majority."""
+    copy = old = {"shared": 0.0, "until": 0.0, **node_state.load(NAME)}
+    if status:
+        until = seconds_of(status["silence"]["until"]) if status.get("silence") else 0
+        if is_clear or until != (old["shared"] if old["shared"] > time.time() else 0):
+            copy = {"shared": until, "until": until}
+    if copy != old:
+        node_state.save(NAME, copy)
+    return bool(0 < copy["until"] - time.time() <= FURTHEST_S)
+
+
+def parse_length(text: str) -> int:
+    part = r"([0-9]{1,9}) ?(min|[smhd]) ?"
+    seconds = sum(int(number) * UNITS_S[unit] for number, unit in re.findall(part, text))
+    if not re.fullmatch(f"({part})+", text) or not 0 < seconds <= LONGEST_S:
+        raise BadSettings("silence needs a time of at most 7 days, such as 30m, 2h or 1d, or else 'off'")
+    return seconds
+
+
+def change(clusport: str, length: str, reason: str) -> str:
+    """Begins, replaces or ends the silence. Returns the answer for the user."""
+    until = 0 if length == "off" else int(time.time()) + parse_length(length)
+    state = f"silenced until {moment(until)}" if until else "no longer silenced"
+    status = commands.read_status(clusport)
+    if not status or status["stale"]:
+        is_on(status, False)
+        if not node_state.save(NAME, {**node_state.load(NAME), "until": until}):
+            raise BadSettings("this node cannot see the cluster, so only root can change its silence")
+        return f"This node cannot see the cluster. Only its own messages are {state}, and only until it sees the cluster again."
+    try:
+        user = os.environ.get("SUDO_USER") or getpass.getuser()
+    except (KeyError, OSError):
+        user = f"uid {os.getuid()}"
+    value = {"until": time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(until)), "by": plain(user), "reason": plain(reason)}
+    try:
+        Library(clusport).write(NAME, json.dumps(value).encode())
+    except CallFailed as error:
+        raise BadSettings("a silence needs permission to change the cluster" if error.code == ERROR_ACCESS_DENIED else
+                          f"the cluster has not confirmed the change: {error}; check 'clusport status', and try again") from None
+    return f"The messages of cluster {plain(status['cluster'])} are {state}."
