@@ -5,9 +5,11 @@ import json
 import re
 import subprocess
 import time
-from typing import Any, List, Optional
+from typing import Any, Callable, List, Optional
 
+from .alertmanager import encode
 from .commands import find_program
+from .courier import Attempt
 from .outbox import Result
 from .text import ZERO_WIDTH, code_block, plain, without_mentions
 
@@ -15,7 +17,25 @@ ANSWER_S = 15  # the longest silence of an HTTP server
 NO_SENDMAIL = "there is no program sendmail; install a mail server, or a client such as msmtp"
 NO_APPRISE = "the Python library Apprise is not installed; its package is apprise or python3-apprise"
 # These services interpret markup although Apprise sends them plain text.
-CHATS = ("discord", "guilded", "mattermost", "rocket", "slack", "teams", "zulip", "google chat", "ryver", "gitter")
+CHATS = ("discord", "guilded", "mattermost", "rocket", "slack", "teams", "zulip", "google chat", "ryver", "gitter", "webex")
+# Each message opens an incident at these services. The numbers limit the bytes, where Apprise would allow more.
+PAGERS = {"pagerduty": 1024, "opsgenie": 15000, "pagertree": 15000, "splunk": 15000}
+APPRISE_TYPES = {"critical": "failure", "warning": "warning", "ok": "success"}
+WEBHOOK_BYTES = 4000  # Slack splits a longer text, and Google Chat refuses it
+DISCORD_BYTES = 2000  # its webhook takes our body at an address that ends with /slack
+
+
+def fit(lines: List[str], most_bytes: int, render: Callable[[str], str]) -> str:
+    """Returns as much of the beginning as fits once it is rendered. The last line says what to do, so it stays if the first does."""
+    text, tail = "\n".join(lines), "..."
+    if len(render(text).encode()) <= most_bytes:
+        return render(text)
+    if len(lines) > 2 and len(render(f"{lines[0]}\n...\n{lines[-1]}").encode()) <= most_bytes:
+        text, tail = "\n".join(lines[:-1]), f"...\n{lines[-1]}"
+    text = text[:most_bytes]
+    while text and len(render(text + tail).encode()) > most_bytes:
+        text = text[:max(text.rfind(" ", -40, -1), text.rfind("\n", -40, -1)) + 1 or -1]  # half a name could be another name
+    return render(text + tail)
 
 
 def describe_reason(text: str, secret: str) -> str:
@@ -66,12 +86,14 @@ def request(name: str, url: str, body: Optional[bytes]) -> Result:
 
 
 def send_to_webhook(url: str, lines: List[str]) -> Result:
-    # Slack reads <...> even in a block of code.
-    text = without_mentions("\n".join(lines).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;"))
-    return request("the webhook", url, json.dumps({"text": code_block(text)}).encode())
+    def render(text: str) -> str:
+        """Slack reads <...> even in a block of code."""
+        return code_block(without_mentions(text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")))
+    text = fit(lines, DISCORD_BYTES if url.endswith("/slack") else WEBHOOK_BYTES, render)
+    return request("the webhook", url, json.dumps({"text": text}).encode())
 
 
-def send_mail(recipient: str, everybody: List[str], lines: List[str]) -> Result:
+def send_mail(recipient: str, everybody: List[str], lines: List[str], severity: str) -> Result:
     """Each recipient gets a mail of their own, because some programs give up at the first address that is refused."""
     import email.header
     import email.utils
@@ -83,10 +105,10 @@ def send_mail(recipient: str, everybody: List[str], lines: List[str]) -> Result:
     if not sendmail:
         return Result(NO_SENDMAIL)
     is_literal = re.fullmatch("[ -~]*", lines[0]) and "=?" not in lines[0]  # a reader would decode "=?...?="
-    subject = email.header.Header(lines[0][:250], "us-ascii" if is_literal else "utf-8", header_name="Subject").encode()
+    subject = email.header.Header(fit(lines[:1], 250, str), "us-ascii" if is_literal else "utf-8", header_name="Subject").encode()
     head = [f"To: {', '.join(everybody)}", f"Subject: {subject}", f"Date: {email.utils.formatdate()}",
             "Auto-Submitted: auto-generated", "MIME-Version: 1.0", "Content-Type: text/plain; charset=utf-8",
-            "Content-Transfer-Encoding: 8bit"]
+            "Content-Transfer-Encoding: 8bit", f"X-ClusPort-Severity: {severity}"] + ["Importance: high"] * (severity == "critical")
     body = [textwrap.fill(line, 240) for line in lines]  # a line of a mail has at most 998 bytes
     with tempfile.TemporaryFile() as log:  # a pipe would stay open while a child of sendmail delivers in the background
         code = subprocess.run([sendmail, "-oi", "--", recipient.encode()], input="\n".join([*head, "", *body, ""]).encode(),
@@ -97,7 +119,7 @@ def send_mail(recipient: str, everybody: List[str], lines: List[str]) -> Result:
     return Result(error, code in (os.EX_DATAERR, os.EX_NOUSER, os.EX_UNAVAILABLE, os.EX_NOPERM))
 
 
-def send_with_apprise(url: str, lines: List[str], is_alarm: bool) -> Result:
+def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> Result:
     import importlib
     import io
     import logging
@@ -111,19 +133,30 @@ def send_with_apprise(url: str, lines: List[str], is_alarm: bool) -> Result:
     name, services = f"Apprise's service {url.partition(':')[0]}", apprise.Apprise()
     if not services.add(url):
         return Result(f"Apprise does not accept the URL that begins with {url.partition(':')[0]}://")
-    text = without_mentions("\n".join(lines)).replace("<", "<" + ZERO_WIDTH)
-    service = services[0]
-    if service.notify_format == "markdown" or any(chat in str(service.service_name).lower() for chat in CHATS):
-        text = code_block(text[:max(service.body_maxlen - 50, 100)])  # Apprise would cut off the end of the block
-    # Services interpret titles in many ways, so the title has none of the users' strings. Apprise escapes the body for HTML.
-    if services.notify(body=text, title="ClusPort", notify_type="failure" if is_alarm else "success", body_format="text"):
+    service, kind = services[0], str(services[0].service_name).lower()
+    pager_limits = [limit for pager, limit in PAGERS.items() if pager in kind.replace(" ", "")]
+    if pager_limits and severity in ("ok", "info"):
+        return Result()
+
+    def render(text: str) -> str:
+        text = without_mentions(text).replace("<", "<" + ZERO_WIDTH)
+        return code_block(text) if service.notify_format == "markdown" or any(chat in kind for chat in CHATS) else text
+    # Services interpret titles in many ways, so a title has no character of any markup. Without titles, the first line serves as one.
+    title = " ".join(re.sub(r"[^\w.,:;-]|\b_+|_+\b", " ", title or lines[0]).split())
+    title = fit([title], min(service.title_maxlen, 100, service.body_maxlen // 4), str) if service.title_maxlen > 0 else ""
+    # Some services count the title as a part of the body. Apprise escapes the body for HTML.
+    text = fit(lines, min([service.body_maxlen, *pager_limits]) - len(f"# {title}\r\n".encode()), render)
+    if services.notify(body=text, title=title, notify_type=APPRISE_TYPES.get(severity, "info"), body_format="text"):
         return Result()
     return Result(f"{name} has not accepted the message{describe_reason(log.getvalue(), url)}", True)
 
 
-def attempt(channel: str, recipient: str, everybody: List[str], lines: List[str], is_alarm: bool) -> Result:
+def deliver(attempt: Attempt) -> Result:
+    channel, recipient, everybody, lines, severity, title, alerts = attempt
     if channel == "heartbeat":
         return request("the heartbeat's address", recipient, None)
+    if channel == "alertmanager":
+        return request("Alertmanager", re.sub("(/api/v2/alerts)?/*$", "", recipient) + "/api/v2/alerts", encode(alerts))
     if channel == "apprise":
-        return send_with_apprise(recipient, lines, is_alarm)
-    return send_mail(recipient, everybody, lines) if channel == "mail" else send_to_webhook(recipient, lines)
+        return send_with_apprise(recipient, lines, severity, title)
+    return send_mail(recipient, everybody, lines, severity) if channel == "mail" else send_to_webhook(recipient, lines)

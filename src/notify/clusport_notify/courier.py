@@ -8,7 +8,7 @@ import signal
 import subprocess
 import sys
 import threading
-from typing import Dict, List, NamedTuple, Tuple
+from typing import Any, Dict, List, NamedTuple, Tuple
 
 from .outbox import Result
 from .settings import PROXY_VARIABLES
@@ -21,7 +21,9 @@ class Attempt(NamedTuple):
     recipient: str
     everybody: List[str] = []
     lines: List[str] = []
-    is_alarm: bool = False
+    severity: str = "test"  # an alarm is critical or warning, an ending ok, and other news info
+    title: str = ""
+    alerts: List[Dict[str, Any]] = []  # Alertmanager gets these in place of lines
 
 
 def run_attempt(program: str, attempt: Attempt, proxies: Dict[str, str]) -> Result:

@@ -10,7 +10,7 @@ import signal
 import sys
 from typing import Dict
 
-from . import channels, commands, machine
+from . import alertmanager, channels, commands, machine, silence
 from .courier import Attempt, run_attempt
 from .log import complain
 from .settings import CONFIGURATION, BadSettings, Settings, read_settings, select_proxies
@@ -34,7 +34,9 @@ def find_test_proxies(channel: str, path: str, settings: Settings) -> Dict[str, 
 
 def send_test(program: str, channel: str, path: str, settings: Settings) -> int:
     lines, proxies = [f"This is a test of clusport-notify on {plain(os.uname().nodename)}"], find_test_proxies(channel, path, settings)
-    attempts = [Attempt(channel, recipient, settings.recipients, lines) for recipient in settings.recipients]
+    alert = {"labels": {"alertname": "ClusPort", "problem": "test", "severity": "warning"}, "annotations": {"summary": lines[0]},
+             "startsAt": alertmanager.timestamp(), "endsAt": alertmanager.timestamp(300)}
+    attempts = [Attempt(channel, recipient, settings.recipients, lines, alerts=[alert]) for recipient in settings.recipients]
     attempts += [Attempt("heartbeat", settings.heartbeat)] * bool(settings.heartbeat)
     errors = [run_attempt(program, attempt, proxies).error for attempt in attempts] + settings.warnings
     for error in filter(None, errors):
@@ -51,6 +53,26 @@ def check_requirements(channel: str, path: str, settings: Settings) -> None:
         raise BadSettings(channels.NO_APPRISE)
 
 
+def require_clusport(program: str) -> str:
+    clusport = commands.find_clusport(program)
+    if not clusport:
+        raise BadSettings("there is no program clusport")
+    return clusport
+
+
+def run_silence(program: str) -> int:
+    parser = argparse.ArgumentParser(prog="clusport-notify silence", description="Mutes the messages of the whole cluster for a time.")
+    parser.add_argument("length", metavar="TIME|off", help="such as 30m, 2h or 1d; at most 7 days")
+    parser.add_argument("--reason", default="", metavar="TEXT", help="appears in 'clusport status'")
+    options = parser.parse_args(sys.argv[2:])
+    try:
+        print(silence.change(require_clusport(program), options.length, options.reason))
+    except (BadSettings, OSError) as error:
+        complain(str(error))
+        return 1
+    return 0
+
+
 def run(program: str, options: argparse.Namespace) -> int:
     path = os.path.abspath(options.config)
     settings = read_settings(path, options.channel)
@@ -58,15 +80,12 @@ def run(program: str, options: argparse.Namespace) -> int:
         check_requirements(options.channel, path, settings)
     if options.test:
         return send_test(program, options.channel, path, settings)
-    clusport = commands.find_clusport(program)
-    if not clusport:
-        raise BadSettings("there is no program clusport")
     # A notifier of release 1.0 that runs on after an upgrade calls this program for each event.
     revision = (commands.parse_json(sys.stdin.buffer.read()) or {}).get("revision") if options.event else None
     if options.event == "late" or (options.event and not revision):
         return 0
     from .notifier import Notifier
-    notifier = Notifier(program, clusport, options.channel, path, settings, revision and revision - 1)
+    notifier = Notifier(program, require_clusport(program), options.channel, path, settings, revision and revision - 1)
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores it
             signal.signal(number, lambda *_: setattr(notifier, "must_stop", True))
@@ -85,17 +104,19 @@ def reset_inherited_signals() -> None:
 
 def main(program: str) -> int:
     reset_inherited_signals()
-    parser = argparse.ArgumentParser(prog="clusport-notify",
+    if sys.argv[1:2] == ["silence"]:
+        return run_silence(program)
+    parser = argparse.ArgumentParser(prog="clusport-notify", epilog="'clusport-notify silence TIME|off [--reason TEXT]' mutes the messages.",
                                      description="Alerts the person on call to problems in the cluster. See clusport-notify(8).")
-    parser.add_argument("channel", choices=["webhook", "mail", "apprise"])
+    parser.add_argument("channel", choices=["webhook", "mail", "apprise", "alertmanager"])
     parser.add_argument("--config", default=CONFIGURATION, metavar="FILE",
-                        help=f"has WEBHOOK=URL, MAIL=ADDRESS or APPRISE=URL ({CONFIGURATION})")
+                        help=f"has WEBHOOK=URL, MAIL=ADDRESS, APPRISE=URL or ALERTMANAGER=URL ({CONFIGURATION})")
     parser.add_argument("--test", action="store_true", help="sends one message, and exits")
     parser.add_argument("--event", choices=["now", "late"], help=argparse.SUPPRESS)
     parser.add_argument("--attempt", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     if options.attempt:
-        print(json.dumps(channels.attempt(*json.loads(sys.stdin.buffer.read().decode()))))
+        print(json.dumps(channels.deliver(Attempt(*json.loads(sys.stdin.buffer.read().decode())))))
         return 0
     try:
         return run(program, options)

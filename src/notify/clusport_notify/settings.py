@@ -43,6 +43,8 @@ def parse_recipients(path: str, channel: str, value: str) -> List[str]:
         example = "MAIL=oncall@example.org, with only addresses and commas"
     elif channel == "apprise":
         words, form, example = value.split(), r"\w+://\S*", "APPRISE=discord://ID/TOKEN, with spaces between the URLs"
+    elif channel == "alertmanager":
+        words, form, example = value.replace(",", " ").split(), URL, "ALERTMANAGER=http://alerts.example.org:9093, with spaces between the URLs"
     else:
         words, form, example = [value], URL, "WEBHOOK=https://chat.example.org/hooks/KEY"
     if not words or not all(re.fullmatch(form, word) for word in words):
