@@ -5,7 +5,7 @@
 
 # The first process of the lab: does what the nodes' fence agent asks for.
 run_lab() {
-    local pid asker reply action node fencing result
+    local pid asker reply action node fencing result asked
     read -r pid _ </proc/self/stat # its number outside, because this is still the /proc of outside
     mount -t proc proc /proc
     chown -R hacluster:haclient "$lab"/node*/{lib,log}/pacemaker
@@ -27,13 +27,13 @@ NFT
     while read -r asker reply action node <&3; do
         is_off "$lab/$asker" && continue # switched off while it waited
         read -r fencing <"$lab/fencing"
-        result=1
+        result=1 asked=$(date +%FT%T.%3N%:z)
         case $fencing in
         hang) result='no answer' ;;
         fail) ;;
         *) if (power "$action" "$node") 3>&-; then result=0; fi ;;
         esac
-        echo "$(date +%FT%T.%3N%:z) $asker: $action $node: $result"
+        echo "$asked $asker: $action $node: $result"
         case $fencing in
         hang) ;;
         late) (sleep 15 && answer "$reply" "$result") 3>&- & ;;

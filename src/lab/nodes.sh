@@ -5,7 +5,7 @@
 # A lab is a process with its own process ids, mounts and network: it is the nodes' switch and the power switch that their
 # fence agent asks. Each node is such a process inside it. So killing one process ends a node, or the lab, with all it has.
 # An ordinary user is root in a user namespace around all that, where subordinate ids give Pacemaker its own user.
-# shellcheck disable=SC2154 # clusport-lab sets the variables
+# shellcheck disable=SC2154,SC2034 # the variables are those of clusport-lab
 
 as_root=()
 [ "$EUID" -eq 0 ] || as_root=(--map-root-user --map-auto)
@@ -140,8 +140,8 @@ switch_on() { # node...
 
 start() { # node...
     local node limit=90
-    [ "$(<"$lab/timing")" != cloud ] || limit=400 # a new membership and a fencing may come first
     switch_on "$@"
+    [ "$(<"$lab/timing")" = fast ] || local limit=400 period=2 # the wait for a DC, a new membership and a fencing may come first
     for node; do
         wait_until $limit is_member "$node" ||
             fail "$node is not in a cluster with quorum after $SECONDS s; its logs end with:"$'\n'"$(

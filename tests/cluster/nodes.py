@@ -19,7 +19,7 @@ from harness import BUILD, CLUSPORT, LIMIT, SOURCE, need, skip, until
 
 NODES = ["node1", "node2", "node3"]
 JOURNAL_DUMP = os.path.join(BUILD, "tests/unit/journal/journal_dump")
-NAME = f"test-{os.getpid()}"
+NAME = f"{os.environ.get('CLUSPORT_LAB', 'test')}-{os.getpid()}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
 LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
 UNTHROTTLED = {"load-threshold": "10000%", "node-action-limit": "10"}  # the load of this machine is not that of one node

@@ -2,23 +2,23 @@
 # SPDX-License-Identifier: MIT
 """The history and the alerts are true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
 
-Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the one in CLUSPORT_PLAN. Scenarios has the plans that once failed.
-Accounts plays as many plans with one fault, which the node itself should name.
-A failure keeps its record and the nodes' logs. With CLUSPORT_KEEP, a directory, they are kept there, and so are all other records."""
+Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the lines of CLUSPORT_PLAN: plans, or names of scenarios. Scenarios and
+SlowScenarios have the plans that once failed. Accounts plays plans with one fault, which the node itself should name.
 
-import contextlib
-import json
+  CLUSPORT_TIMING=cloud    fast, default or cloud for all drawn plans; otherwise the seed decides
+  CLUSPORT_JOBS=8          so many runs at once
+  CLUSPORT_KEEP=DIRECTORY  keeps the record, the files and the logs of each run there; otherwise only a failure keeps them
+  CLUSPORT_RECONSTRUCT=no  leaves out the histories from Pacemaker's files"""
+
 import os
 import random
 import shutil
 import sys
 import unittest
 
-from files import write
-from harness import CLUSPORT, until
-from judge import accounts, alerts, plans, reconstruction, report, steps, verdict
-from judge.site import Site
-from nodes import FOLDER, main
+from judge import accounts, batch, plans, report, verdict
+from judge.batch import Job
+from nodes import main
 
 # The judge accepts the cause `unknown`, so each scenario also names a cause that its history must have.
 SCENARIOS = {
@@ -56,46 +56,44 @@ SCENARIOS = {
     "paused_node_returns_unfenced": (None, "qdevice db=node2: fail-fencing for 16; pause primary for 12"),
     "only_one_node_reaches_receiver": ("resource-failed", "two: mute node1 for 40; crash app web"),
     "only_other_node_reaches_receiver": ("resource-failed", "two: mute node2 for 40; crash app web"),
+    "clone_serves_through_shutdown": (None, "two web=node2 db=node1: mute node1 for 24; power web for 12; "
+                                            "+0.2 kill pacemaker-controld primary for 1; +3 shutdown all for 5"),
+    "fenced_node_is_quickly_back": ("fenced", "three failback=no: fence web"),
 }
+SLOW_SCENARIOS = {
+    "harmless_blip": (None, "two timing=cloud: cut node1 for 15; idle for 50"),
+    "tolerated_pauses": (None, "two timing=cloud: pause follower for 20; +40 pause leader for 20; +40 cut node1 for 20"),
+    "node_is_lost_in_cloud": ("node-lost", "two timing=cloud web=node2 failback=no: power primary for 130"),
+    "cut_off_node_serves_until_fenced": ("node-lost", "two timing=cloud fencing-delay=30 failback=no: cut node1 for 130"),
+    "node_is_lost_after_blips": ("node-lost", "two timing=cloud web=node2 failback=no: cut node1 for 20; +60 cut node1 for 20; "
+                                              "+60 fail-fencing for 180; power node2 for 185"),
+    "node_reboots_within_long_token": ("node-lost", "three timing=cloud: power web for 10"),
+    "fenced_dc_is_quickly_back": (None, "three timing=default: fence dc"),
+    "slow_failback": ("rebalance", "three timing=default db.start=75 app.stop=65: leave web for 5"),
+    "move_waits_for_notifications": ("request", "two timing=default db.notify=12 failback=no: switch-over primary for 30; +2 move web"),
+    "hang_between_rare_monitors": ("resource-failed", "two timing=default monitor=60: hang app web"),
+}
+
+
+def scenario_job(name):
+    cause, plan = (SCENARIOS | SLOW_SCENARIOS)[name]
+    return Job(name, plan, expected_cause=cause)
 
 
 class Judged(unittest.TestCase):
     records = []
 
-    @staticmethod
-    def await_alarms(site, record):
-        """The time for an alarm can outlast the run."""
-        def are_heard():
-            record["messages"] = site.messages()
-            return not any(alerts.outages_are_heard(verdict.Case(record)))
-        with contextlib.suppress(TimeoutError):
-            until(are_heard, limit=alerts.PROMISED_WITHOUT_MAJORITY)
-
-    def play(self, name, text, seed=None, cause=None):
-        """Each plan gets new nodes. They cost no more than a thorough repair, and no incident continues one of the previous plan."""
-        print(f"{name}: {text}", file=sys.stderr)
-        site = Site(plans.Plan(text))
-        if site.plan.site == "qdevice" and not shutil.which("corosync-qnetd"):
+    def play(self, jobs, at_once=1):
+        if any(job.plan.startswith("qdevice") for job in jobs) and not shutil.which("corosync-qnetd"):
             self.skipTest("corosync-qnetd is missing; 'tools/setup cluster' installs it")
-        kept = f"{os.environ['CLUSPORT_KEEP']}/{name}" if "CLUSPORT_KEEP" in os.environ else f"{FOLDER}-{name}"
-        try:
-            site.start()
-            record = {"seed": seed, "expected_cause": cause, **steps.play(site)}
-            self.await_alarms(site, record)
-            files = site.collect_report()
-            record["reconstructions"] = reconstruction.reconstruct(CLUSPORT, files, site.nodes)
+        for job, record in batch.play_all(jobs, at_once):
             self.records.append(record)
-            complaints = verdict.judge(record)
-            if complaints or "CLUSPORT_KEEP" in os.environ:
-                os.makedirs(kept, exist_ok=True)
-                write(f"{kept}/record.json", json.dumps(record))
-                shutil.copytree(files, f"{kept}/report", dirs_exist_ok=True)
-            if complaints:
-                site.keep_logs(kept)
-                print(report.describe(record), file=sys.stderr)
-                self.fail(f"{report.describe_complaints(record)}\nThe record and the nodes' logs are in {kept}")
-        finally:
-            site.stop()
+            with self.subTest(job.name):
+                if verdict.judge(record):
+                    print(report.describe(record), file=sys.stderr)
+                    self.fail(f"{report.describe_complaints(record)}\nThe record and the nodes' logs are in {batch.folder_of(job)}")
+                if "CLUSPORT_KEEP" not in os.environ:
+                    shutil.rmtree(batch.folder_of(job))
 
 
 class Scenarios(Judged):
@@ -103,19 +101,24 @@ class Scenarios(Judged):
 
 
 for scenario in SCENARIOS:
-    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario: self.play(name, SCENARIOS[name][1], cause=SCENARIOS[name][0]))
+    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario: self.play([scenario_job(name)]))
+
+
+class SlowScenarios(Judged):
+    def test_all(self):
+        self.play(list(map(scenario_job, SLOW_SCENARIOS)), at_once=6)
 
 
 class Seeds(Judged):
     def test_plans(self):
         if "CLUSPORT_PLAN" in os.environ:
-            self.play(f"plan-{os.getpid()}", os.environ["CLUSPORT_PLAN"])
+            self.play([Job(f"plan-{os.getpid()}-{i}", line) if ":" in line else scenario_job(line)
+                       for i, line in enumerate(os.environ["CLUSPORT_PLAN"].splitlines())])
             return
         is_long = "CLUSPORT_LONG_RUN" in os.environ
         first = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 3))
-        for seed in range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1))):
-            with self.subTest(seed=seed):
-                self.play(f"seed-{seed}", plans.draw(seed), seed)
+        seeds = range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1)))
+        self.play([Job(f"seed-{seed}", plans.draw(seed, os.environ.get("CLUSPORT_TIMING")), seed) for seed in seeds], at_once=4)
         found, known = report.count_reconstructed_causes(self.records)
         if known >= 100:
             self.assertGreaterEqual(found, 0.9 * known, "the files must give nine in ten of the known causes")
@@ -125,9 +128,7 @@ class Accounts(Judged):
     def test_faults(self):
         first, earlier = int(os.environ.get("CLUSPORT_SEED", 0)), len(self.records)
         rounds = int(os.environ.get("CLUSPORT_ROUNDS", len(plans.FAULTS)))
-        for seed in range(first, first + rounds):
-            with self.subTest(seed=seed):
-                self.play(f"fault-{seed}", plans.draw_fault(seed))
+        self.play([Job(f"fault-{seed}", plans.draw_fault(seed)) for seed in range(first, first + rounds)])
         for fault, (own, tries) in accounts.count_own_accounts(map(verdict.Case, self.records[earlier:])).items():
             self.assertLessEqual(tries - own, max(tries // 10, 1), f"{fault} has got its own account in {own} of {tries} tries")
 

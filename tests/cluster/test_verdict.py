@@ -65,30 +65,6 @@ class Verdict(unittest.TestCase):
             off["summary"] = f"it stopped running between 1970-01-01 00:03:0{second} UTC and 1970-01-01 00:03:09 UTC"
             self.assertEqual([name for name, _ in judge(self.record)].count("account"), count, account)
 
-    def test_alerts(self):
-        def message(time, subject, group="web"):
-            return {"time": time, "node": "node1", "text": f"Cluster c: {subject}\n{group} (incident 1): began"}
-        began, ended = message(18, "incident of web began"), message(28, "incident of web ended after 10 s")
-        for messages, names in (([began, ended], []), ([], ["heard"]), ([ended], ["heard"]), ([{**began, "time": 29}], ["heard"]),
-                                ([message(18, "incident of db began", "db")], ["heard"]),
-                                ([message(18, "node1 cannot see the cluster", "")], []), ([{**began, "time": 5}, began], ["silent"])):
-            self.record["messages"] = messages
-            self.assert_fails(*names)
-        self.record["steps"].append({**step("mute", None, "node1", 0), "nodes": NODES, "undone": 50})
-        for time, names in (60, []), (80, ["heard"]):
-            self.record["messages"] = [{**began, "time": time}]
-            self.assert_fails(*names)
-        self.record["steps"].pop()
-        self.record["messages"] = [began, ended, message(103, "incident of web began")]
-        self.assert_fails("silent")
-
-    def test_an_alarm_after_clean_stops_needs_a_loss_of_quorum(self):
-        self.record["nodes"] = [*NODES, "node3"]
-        self.record["messages"] = [{"time": 152, "node": "node3", "text": "Cluster c: the cluster lost quorum\nweb (incident 3): began"}]
-        for node, is_explained in ("node1", False), ("node2", True):
-            self.record["steps"].append(step("leave", None, node, 150))
-            self.assertEqual("silent" not in dict(judge(self.record)), is_explained)
-
     def test_an_outage_is_missing(self):
         self.history["incidents"].remove(self.hang)
         self.assert_fails("told", "unplanned")

@@ -6,7 +6,7 @@ import datetime
 import re
 
 from judge.spans import touches, widen
-from judge.truth import AFTERMATH, NOTICE, OURS
+from judge.truth import OURS
 
 NO_REASON = (None, "awaited", "none", "missing")
 OWN_ACCOUNT = {"power": "stopped", "pause": "paused", "cut": "cut-off", "unplug": "no-carrier", "segfault": "corosync-ended",
@@ -33,7 +33,7 @@ def fitting_accounts(case, outage):
     earliest = min([began, *(gap[0] for gap in case.gaps if touches(gap, [(began - 1, began + 1)]))])
     found = set()
     for step in truth.steps:
-        if not touches((step["began"], step["undone"] + AFTERMATH), [(earliest, began + NOTICE)]):
+        if not touches((step["began"], step["undone"] + truth.timing.aftermath), [(earliest, began + truth.timing.notice)]):
             continue
         if node in step["nodes"]:
             found.add(own_account(step))
@@ -45,7 +45,7 @@ def fitting_accounts(case, outage):
         elif step["name"] == "cut" and len(truth.nodes) == 2:
             found.add("cut-off")
     # A fencing can end a node in a gap, or one that has just rejoined, without being a step of its outage.
-    fenced = (earliest - NOTICE if outage["has_gap"] else began - 2, began + 2)
+    fenced = (earliest - truth.timing.notice if outage["has_gap"] else began - 2, began + 2)
     if any(each["node"] == node and each["is_done"] and fenced[0] < each["time"] < fenced[1] for each in truth.fencings):
         found.add("stopped")
     if any(last - first > 1 and touches((first, last), [widen((began, began), 5)]) for first, last in case.record["stalls"]):

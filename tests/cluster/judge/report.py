@@ -31,6 +31,8 @@ def describe_history(case):
 
 def describe(record):
     """Returns the complaints, the truth as one timeline, and the history. Times are in seconds since the first step."""
+    if "steps" not in record:
+        return describe_complaints(record)
     case, began = Case(record), record["began"]
     timeline = [(each["time"], f"fence  {each['by']} fences {each['node']}{'' if each['is_done'] else ', in vain'}")
                 for each in record["fencings"]]
@@ -67,10 +69,11 @@ def count_reconstructed_causes(records):
 def tally(records):
     verdicts = [{name for name, _ in judge(record)} for record in records]
     failures = collections.Counter(name for names in verdicts for name in names)
+    records = [each for each in records if not each["error"]]
     incidents = [each for record in records for each in Case(record).incidents]
     widths = [each["most"] - each["least"] for each in incidents if each["most"]]
     accounts = [f"{fault} {own} of {tries}" for fault, (own, tries) in count_own_accounts(map(Case, records)).items()]
-    return (f"{len(records)} sequences, {sum(map(bool, verdicts))} failed"
+    return (f"{len(verdicts)} sequences, {sum(map(bool, verdicts))} failed"
             f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
             f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
             f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "

@@ -4,6 +4,7 @@
 import contextlib
 import datetime
 import json
+import mmap
 import os
 import re
 import shutil
@@ -11,23 +12,26 @@ import subprocess
 import time
 
 from files import read, write, write_script
-from harness import BUILD, CLUSPORT, LIMIT, until
+from harness import BUILD, CLUSPORT, LIMIT
 from nodes import FOLDER, LAB, UNTHROTTLED, Nodes, lab
 from webhook import NOTIFY
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS, EVERY_NODE = "10.0.0.100", "10.0.0.255"
 RECEIVER, RECEIVER_PORT = "10.0.0.254", "8080"
-MONITOR_TIMEOUT, TIMEOUT = 3, 6  # seconds; the second is that of all other operations
-# The verdict reads this from the record. `interval` is that of the slowest monitor.
-GROUPS = {"web": {"resources": ["address", "app"], "interval": 2, "is_promotable": False},
-          "db-clone": {"resources": ["db"], "interval": 4, "is_promotable": True},
-          "cache-clone": {"resources": ["cache"], "interval": 2, "is_promotable": False}}
+ZONE = datetime.timezone(datetime.timedelta(hours=5.5))  # that of an untidy lab
 CLIENTS = [f"web={ADDRESS}:8000", f"db-clone={EVERY_NODE}:8001", f"cache-clone={EVERY_NODE}:8002"]
 
 
 def name_of(node):
     return f"{node}-hb.example.com"
+
+
+def groups(timing):
+    """The verdict reads this from the record. `interval` is that of the slowest monitor."""
+    return {"web": {"resources": ["address", "app"], "interval": timing.monitor, "is_promotable": False},
+            "db-clone": {"resources": ["db"], "interval": timing.monitor + 2, "is_promotable": True},
+            "cache-clone": {"resources": ["cache"], "interval": timing.monitor, "is_promotable": False}}
 
 
 def pairs(tag, owner, values):
@@ -36,24 +40,30 @@ def pairs(tag, owner, values):
 
 
 def resource(name, monitors, **parameters):
-    operations = "".join(f'<op id="{name}-monitor{i}" name="monitor" timeout="{MONITOR_TIMEOUT}s" {each}/>'
-                         for i, each in enumerate(monitors))
+    operations = "".join(f'<op id="{name}-monitor{i}" name="monitor" {each}/>' for i, each in enumerate(monitors))
     return (f'<primitive id="{name}" class="ocf" provider="judge" type="agent">{pairs("instance_attributes", name, parameters)}'
             f"<operations>{operations}</operations></primitive>")
 
 
-def configuration(options):
+def configuration(options, timing):
     """ClusPort can watch the processes of app and db, which name their pid files. Only its monitor notices the end of cache."""
-    often = ['interval="2s"']
-    by_role = ['interval="3s" role="Promoted"', 'interval="4s" role="Unpromoted"']
-    return f"""<configuration><crm_config>{pairs("cluster_property_set", "site", UNTHROTTLED)}</crm_config><resources>
+    def every(seconds):
+        return f'interval="{seconds}s" timeout="{timing.monitor_timeout}s"'
+    often = [every(timing.monitor)]
+    by_role = [f'{every(timing.monitor + 1)} role="Promoted"', f'{every(timing.monitor + 2)} role="Unpromoted"']
+    cluster, db = dict(UNTHROTTLED), {"promotable": "true", "notify": str("db.notify" in timing.slow).lower()}
+    if "fencing-delay" in options:
+        cluster["priority-fencing-delay"], db["priority"] = options["fencing-delay"], 10
+    if timing.reaction:
+        cluster["transition-delay"] = f"{timing.reaction}s"
+    return f"""<configuration><crm_config>{pairs("cluster_property_set", "site", cluster)}</crm_config><resources>
         <group id="web">{pairs("meta_attributes", "web", {"resource-stickiness": 0 if options["failback"] == "yes" else 1000})}
             {resource("address", often, ip=ADDRESS)}{resource("app", often, port=8000, pidfile="/run/app.pid")}</group>
-        <clone id="db-clone">{pairs("meta_attributes", "db-clone", {"promotable": "true"})}
+        <clone id="db-clone">{pairs("meta_attributes", "db-clone", db)}
             {resource("db", by_role, port=8001, pidfile="/run/db.pid", first=options["db"])}</clone>
         <clone id="cache-clone">{resource("cache", often, port=8002)}</clone></resources>
         <constraints><rsc_location id="home" rsc="web" node="{name_of(options["web"])}" score="100"/></constraints>
-        <op_defaults>{pairs("meta_attributes", "operations", {"timeout": f"{TIMEOUT}s"})}</op_defaults></configuration>"""
+        <op_defaults>{pairs("meta_attributes", "operations", {"timeout": f"{timing.timeout}s"})}</op_defaults></configuration>"""
 
 
 def whole_lines(path):
@@ -62,12 +72,15 @@ def whole_lines(path):
 
 class Site:
     def __init__(self, plan):
-        self.plan, self.nodes = plan, plan.nodes
+        self.plan, self.nodes, self.timing, self.groups = plan, plan.nodes, plan.timing, groups(plan.timing)
         self.client = self.receiver = None
         self.cgroups = []  # those that steps have created
 
     def start(self):
-        lab("up", str(len(self.nodes)), "--untidy", *["--qdevice"] * (self.plan.site == "qdevice"), check=True, capture_output=True)
+        with contextlib.suppress(PermissionError):  # with the priority of the nodes, a step takes effect at its time
+            os.setpriority(os.PRIO_PROCESS, 0, -10)
+        lab("up", str(len(self.nodes)), "--untidy", "--timing", self.timing.name, *["--qdevice"] * (self.plan.site == "qdevice"),
+            check=True, stdout=subprocess.DEVNULL)
         os.mkdir(f"{FOLDER}/agents/judge")
         shutil.copy(f"{HERE}/agent", f"{FOLDER}/agents/judge")
         shutil.copy(f"{HERE}/server.py", FOLDER)
@@ -76,26 +89,31 @@ class Site:
         # Requests for the address go to all nodes, and the one that has it answers. So no ARP cache prolongs an outage.
         lab("outside", "ip", "neighbour", "add", ADDRESS, "lladdr", "ff:ff:ff:ff:ff:ff", "dev", "lan", check=True)
         with open(f"{FOLDER}/answers", "w", encoding="utf-8") as log:
-            self.client = subprocess.Popen([*LAB, "outside", "nice", "-n", "-10", "python3", "-IS", f"{HERE}/client.py", *CLIENTS],
+            self.client = subprocess.Popen([*LAB, "outside", "python3", "-IS", f"{HERE}/client.py", *CLIENTS],
                                            stdin=subprocess.DEVNULL, stdout=log)
         lab("node1", "sh", "-ec", 'cibadmin --upgrade --force; cibadmin --modify --allow-create --scope configuration --xml-text "$0"',
-            configuration(self.plan.options), check=True, capture_output=True)
-        until(self.is_whole, "the first start of the applications")
+            configuration(self.plan.options, self.timing), check=True, capture_output=True)
+        self.wait(self.is_whole, "the first start of the applications")
         # The scheduler saves the state at rest within a quarter of an hour. This makes it do so now.
         self.lab("node1", "attrd_updater", "--name", "started", "--update", "1")
         self.start_notifiers()
-        self.await_rest(1.5)
+        self.wait(lambda: self.rests(1.5), "the agents to rest")
+        self.slow_down(True)
+
+    def slow_down(self, is_slow):
+        for name, seconds in self.timing.slow.items():
+            os.rename(write(f"{FOLDER}/slow", f"{seconds * is_slow}\n"), f"{FOLDER}/slow.{name}")
 
     def start_notifiers(self):
         with open(f"{FOLDER}/messages", "w", encoding="utf-8") as log:
-            self.receiver = subprocess.Popen([*LAB, "outside", "nice", "-n", "-10", "python3", "-IS", f"{HERE}/receiver.py", RECEIVER,
+            self.receiver = subprocess.Popen([*LAB, "outside", "python3", "-IS", f"{HERE}/receiver.py", RECEIVER,
                                               RECEIVER_PORT, FOLDER], stdin=subprocess.DEVNULL, stdout=log)
         os.chmod(write(f"{FOLDER}/notify", f"WEBHOOK=http://{RECEIVER}:{RECEIVER_PORT}/\nno_proxy=*\n"), 0o600)
         write_script(f"{FOLDER}/on-start", f"setsid -f flock -n /run/notify {NOTIFY} webhook --config {FOLDER}/notify >>/var/log/notify 2>&1")
         for node in self.nodes:
             self.lab(node, f"{FOLDER}/on-start")
-        until(lambda: all("incident.began" in (self.clusport(node, "ports") or "") for node in self.nodes) and
-              self.clusport("node1", "registry", "get", "ClusPort\\Notify", "webhook"), "the notifiers")
+        self.wait(lambda: all("incident.began" in (self.clusport(node, "ports") or "") for node in self.nodes) and
+                  self.clusport("node1", "registry", "get", "ClusPort\\Notify", "webhook"), "the notifiers")
 
     def stop(self):
         lab("down", check=True)
@@ -119,14 +137,21 @@ class Site:
             return None
 
     def lab(self, *arguments, limit=30):
-        """The command gets the priority of the nodes, so that a step takes effect at its time."""
-        return self.attempt("nice", "-n", "-10", *LAB, *arguments, limit=limit, env={**os.environ, "BUILD": BUILD})
+        return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": BUILD})
 
     def clusport(self, node, *arguments, limit=30):
         return self.attempt(CLUSPORT, *arguments, limit=limit, env=Nodes.environment(node))
 
-    def is_on(self, node):
-        return lab(node, "true", capture_output=True).returncode == 0
+    @staticmethod
+    def is_on(node):
+        """Waits ask this often, so it starts no program."""
+        outer, inner = (read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}"))
+        return os.path.exists(f"/proc/{outer}/root/proc/{inner}/exe")
+
+    def statuses(self, moment):
+        """Returns what each node that is on says now. A status is None if the command fails."""
+        return [{"moment": moment, "node": node, "time": time.time(),
+                 "status": json.loads(self.clusport(node, "status", "--format", "json") or "null")} for node in self.nodes if self.is_on(node)]
 
     # ---- the logs ----
 
@@ -140,7 +165,7 @@ class Site:
 
     def answers(self):
         """Returns who answers now: group → node → whether it is promoted."""
-        return next((line["answers"] for line in reversed(self.client_log()) if "answers" in line), dict.fromkeys(GROUPS, {}))
+        return next((line["answers"] for line in reversed(self.client_log()) if "answers" in line), dict.fromkeys(self.groups, {}))
 
     @staticmethod
     def operations():
@@ -156,8 +181,31 @@ class Site:
 
     @staticmethod
     def fencings():
-        return [{"time": datetime.datetime.fromisoformat(when).timestamp(), "by": asker, "node": node, "is_done": result == "0"}
-                for when, asker, node, result in re.findall(r"^(\S+) (node\d): off (node\d): (.*)", read(f"{FOLDER}/log"), re.M)]
+        return [{"time": datetime.datetime.fromisoformat(when).timestamp(), "by": asker, "node": node, "is_done": result == "0",
+                 "reboots": action == "reboot"} for when, asker, action, node, result in
+                re.findall(r"^(\S+) (node\d): (off|reboot) (node\d): (.*)", read(f"{FOLDER}/log"), re.M)]
+
+    def logged(self, program, pattern):
+        """Returns the time, the node and the groups of each such line in the logs of corosync or pacemaker."""
+        now, found, pattern = datetime.datetime.now(ZONE), [], re.compile(pattern)
+        for node in self.nodes:
+            for line in whole_lines(f"{FOLDER}/{node}/log/{program}/{program}.log"):
+                if match := pattern.search(line):
+                    year = now.year - (line.startswith("Dec") and now.month == 1)
+                    when = datetime.datetime.strptime(f"{year} {line[:19]}", "%Y %b %d %H:%M:%S.%f").replace(tzinfo=ZONE)
+                    found.append((when.timestamp(), node, *match.groups("")))
+        return sorted(found)
+
+    def memberships(self):
+        """Returns each membership that Corosync has formed on each node. In an untidy lab, node1 has the id 2."""
+        def named(ids):
+            return [self.nodes[int(each) - 2] for each in ids.split()]
+        return [{"time": when, "node": node, "joined": named(joined), "left": named(left)} for when, node, joined, left in
+                self.logged("corosync", r"was formed\. Members(?: joined:((?: \d+)+))?(?: left:((?: \d+)+))?")]
+
+    def controller_states(self):
+        return [{"time": when, "node": node, "state": state}
+                for when, node, state in self.logged("pacemaker", r"State transition \w+ -> S_(\w+)")]
 
     def lost_results(self):
         """Returns the operations that Pacemaker has counted as failed because no result came. The agent cannot know that."""
@@ -168,22 +216,40 @@ class Site:
 
     # ---- waiting ----
 
+    def comes_true(self, condition, limit, period=None):
+        """Unlike until(), this asks seldom enough for twenty sites on one machine."""
+        end = time.monotonic() + limit
+        while not condition():
+            if time.monotonic() > end:
+                return False
+            time.sleep(period or min(self.timing.token / 4, 2))
+        return True
+
+    def wait(self, condition, what, limit=LIMIT):
+        if not self.comes_true(condition, limit):
+            raise TimeoutError(f"waited {limit} s in vain for {what}")
+
     def is_whole(self):
         answers = self.answers()
         return (len(answers["web"]) == 1 and sum(answers["db-clone"].values()) == 1 and
                 len(answers["db-clone"]) == len(answers["cache-clone"]) == len(self.nodes))
 
-    def await_rest(self, seconds, since=0, limit=LIMIT):
-        """Waits until the agent has only monitored for that long."""
-        def rests():
-            ends = [each["ended"] or each["began"] + TIMEOUT for each in self.operations() if each["action"] != "monitor"]
-            return time.time() - max([since, *ends]) > seconds
-        until(rests, "the agents to rest", limit)
+    def is_busy(self, node):
+        """Returns whether the node's controller is joining or has work to do, such as a fencing."""
+        with open(f"{FOLDER}/{node}/log/pacemaker/pacemaker.log", "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as log:
+            last = log.rfind(b"State transition S_")
+            return self.is_on(node) and not re.search(b"-> S_(IDLE|NOT_DC|STOPPING|TERMINATE)", log[last:last + 60])
+
+    def rests(self, seconds):
+        """Returns whether Pacemaker is idle, and the agent has only monitored for that long."""
+        return not any(map(self.is_busy, self.nodes)) and all(
+            time.time() - (each["ended"] or each["began"]) > seconds + self.timing.reaction
+            for each in self.operations() if each["action"] != "monitor")
 
     def await_silence(self, seconds):
         """Waits until no message has come for that long, because only time shows that none is on its way."""
         since = time.time()
-        until(lambda: time.time() - max([since, *(each["time"] for each in self.messages())]) > seconds, "the last message")
+        self.wait(lambda: time.time() - max([since, *(each["time"] for each in self.messages())]) > seconds, "the last message")
 
     def histories(self):
         """Returns each node's history, or None for it. Nodes get a moment to end their incidents and to catch up."""
@@ -194,8 +260,7 @@ class Site:
                 found[node] = json.loads(self.clusport(node, "history", "--format", "json") or "null")
             first = found["node1"]
             return first and all(each == first for each in found.values()) and all(each["ended"] for each in first["incidents"])
-        with contextlib.suppress(TimeoutError):
-            until(are_final, limit=15)
+        self.comes_true(are_final, 15)
         return found
 
     def collect_report(self):

@@ -2,7 +2,7 @@
 """Does to a site what a plan says, repairs it, and returns the record of the run."""
 
 import concurrent.futures
-import contextlib
+import dataclasses
 import json
 import os
 import re
@@ -10,8 +10,8 @@ import threading
 import time
 
 from files import read, write
-from harness import until
-from judge.site import ADDRESS, GROUPS, MONITOR_TIMEOUT, TIMEOUT, name_of
+from harness import LIMIT, until
+from judge.site import ADDRESS, name_of
 from nodes import FOLDER
 
 # Planned work, and what undoes it. {0} is the first argument, and {node} the name of the node.
@@ -28,9 +28,8 @@ WORK = {
 }
 # For the cluster these faults are the same as a plainer one, under whose name they are logged. Only the node can tell them apart.
 VARIANTS = {"unplug": "cut", "segfault": "kill", "freeze": "kill", "fill-disk": "kill", "starve": "kill"}
-WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing"}
+WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing", "idle"}
 TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
-REST = max(group["interval"] for group in GROUPS.values()) + MONITOR_TIMEOUT  # by then a monitor has noticed any fault
 SILENCE = 7  # seconds; a notifier has sent by then what it knows
 
 
@@ -38,7 +37,9 @@ class Run:
     """Each step has a thread, so that a command that hangs delays no other step."""
 
     def __init__(self, site):
-        self.site = site
+        self.site, self.timing = site, site.timing
+        self.patience = self.timing.aftermath + 10  # for a command
+        self.statuses = []
         self.log = []
         self.is_over = threading.Event()
         self.undoings = []  # commands that undo planned work
@@ -48,7 +49,7 @@ class Run:
 
     def reachable(self):
         """Returns a node on which an administrator would work now."""
-        away = {node for step in self.log if step["name"] in ("power", "cut", "pause", "shutdown", "leave", "kill") and
+        away = {node for step in self.log if step["name"] in ("power", "cut", "pause", "shutdown", "leave", "kill", "fence") and
                 not step["undone"] for node in step["nodes"]} | {each["node"] for each in self.site.fencings() if each["is_done"]}
         return min(self.site.nodes, key=lambda node: node in away)
 
@@ -56,6 +57,8 @@ class Run:
         site = self.site
         if role == "all" or role in site.nodes:
             return site.nodes if role == "all" else [role]
+        if role == "follower":
+            return [max(set(site.nodes) - set(self.find("leader")))]
         answers = site.answers()
         seen = {"web": list(answers["web"]), "primary": [node for node, is_promoted in answers["db-clone"].items() if is_promoted]}
         if role == "dc":
@@ -71,11 +74,12 @@ class Run:
 
     def administer(self, command):
         node, words = self.reachable(), command.split()
-        return (self.site.clusport(node, *words[1:]) if words[0] == "clusport" else self.site.lab(node, *words)) is not None
+        run, words = (self.site.clusport, words[1:]) if words[0] == "clusport" else (self.site.lab, words)
+        return run(node, *words, limit=self.patience) is not None
 
     def at_once(self, commands):
         with concurrent.futures.ThreadPoolExecutor(len(commands)) as pool:
-            return None not in list(pool.map(lambda command: self.site.lab(*command), commands))
+            return None not in list(pool.map(lambda command: self.site.lab(*command, limit=self.patience), commands))
 
     def in_each(self, nodes, script):
         return self.at_once([(node, "sh", "-c", script) for node in nodes])
@@ -93,8 +97,9 @@ class Run:
 
     def stop_cleanly(self, name, _, nodes):
         """`leave` is `pcs cluster stop`. `shutdown` stops the machine, whose clusportd outlasts Pacemaker."""
-        daemons = ["pacemakerd", *["clusportd"] * (name == "shutdown"), "'corosync(-qdevic)?'"]
-        has_worked = all(self.in_each(nodes, f"pkill -x {each}; while pgrep -x {each}; do sleep 0.2; done") for each in daemons)
+        daemons = ["pacemakerd", *["clusportd"] * (name == "shutdown"), *["corosync-qdevic"] * (self.site.plan.site == "qdevice"), "corosync"]
+        has_worked = all(self.in_each(nodes, f"for pid in $(pgrep -x {each}); do kill $pid; tail -f -s 0.1 --pid $pid /dev/null; done")
+                         for each in daemons)
         if name == "shutdown" and has_worked:
             self.site.lab("kill", *nodes)
         return has_worked, lambda: self.site.lab("on", *nodes)
@@ -148,6 +153,13 @@ class Run:
     def pause(self, _, __, nodes):
         return self.site.lab("pause", *nodes) is not None, lambda: self.site.lab("resume", *nodes)
 
+    def fence(self, _, __, nodes):
+        """An administrator tests the fencing."""
+        return self.administer(f"stonith_admin --reboot {name_of(nodes[0])}"), None
+
+    def idle(self, *_):
+        return True, lambda: None
+
     def fail_fencing(self, *_):
         return self.site.lab("fencing", "fail") is not None, lambda: self.site.lab("fencing", "works")
 
@@ -162,7 +174,7 @@ class Run:
         return {"shutdown": self.stop_cleanly, "leave": self.stop_cleanly, "crash": self.crash, "hang": self.hang, "kill": self.kill,
                 "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing, "mute": self.mute,
                 "unplug": self.unplug, "segfault": self.signal, "freeze": self.signal, "fill-disk": self.fill_disk,
-                "starve": self.starve}[name]
+                "starve": self.starve, "fence": self.fence, "idle": self.idle}[name]
 
     # ---- the run ----
 
@@ -183,9 +195,23 @@ class Run:
             undo()
         entry["undone"] = time.time()
 
+    def is_noticed(self, step):
+        """Returns whether Pacemaker has had the time to learn of a step and of its undoing."""
+        timing, done = self.timing, step["done"] or time.time()
+        known = step["undone"] or done
+        if step["name"] in ("crash", "hang") and step["has_worked"]:
+            known = min([done + timing.monitor + timing.monitor_timeout, *(
+                each["began"] for each in self.site.operations() if each["action"] in ("stop", "probe") and each["began"] > done and
+                each["resource"] == step["what"] and each["node"] in step["nodes"])])
+        elif step["name"] in ("power", "cut", "pause") and step["undone"]:
+            known += timing.token / 3  # the links take a while to come up
+        elif step["name"] in ("power", "cut", "pause") or step["what"] == "corosync":
+            known += timing.membership
+        return time.time() > known + timing.reaction + 5
+
     def await_rest(self):
-        with contextlib.suppress(TimeoutError):  # a trap can keep Pacemaker trying for ever
-            self.site.await_rest(3, since=max(each["done"] or each["began"] for each in self.log) + REST - 3, limit=25)
+        """Returns whether the site has come to rest. A trap can keep Pacemaker trying for ever."""
+        return self.site.comes_true(lambda: all(map(self.is_noticed, self.log)) and self.site.rests(3), self.timing.aftermath + self.timing.monitor)
 
     def disturb(self):
         self.find("primary")
@@ -204,7 +230,8 @@ class Run:
                     if TRAP.fullmatch(step.name) or step.name in ("fail-fencing", "mute"):
                         until(lambda: entry["done"], "the trap")
                 concurrent.futures.wait([job for job, step in zip(jobs, self.site.plan.steps) if step.seconds])
-                self.await_rest()
+                if self.await_rest():
+                    self.statuses += self.site.statuses("disturbed")
             finally:
                 self.is_over.set()
         for job in jobs:
@@ -218,12 +245,17 @@ class Run:
             if role and role.strip() == "Stopped":
                 step["undoing"] = step["undone"] = time.time()
 
+    def await_pacemaker(self):
+        limit = round(self.timing.fencing + self.timing.transition) + 2
+        return self.site.lab("node1", "crm_resource", "--wait", "--timeout", str(limit), limit=limit + 20) is not None
+
     def repair(self):
         """Does what an administrator would, and no more: each of these commands could excuse an incident."""
         site = self.site
+        site.slow_down(False)
         for attempt in range(4):
-            if site.is_whole() and site.lab("node1", "crm_resource", "--wait", "--timeout", "10") is not None and site.is_whole():
-                return site.await_rest(1)
+            if site.is_whole() and self.await_pacemaker() and site.is_whole():
+                return site.wait(lambda: site.rests(1), "the agents to rest", LIMIT + self.patience)
             if attempt == 3:
                 break
             if attempt == 2:  # Pacemaker 2.1.5 may wait for ever before it respawns a daemon
@@ -234,15 +266,14 @@ class Run:
                 entry["undone"] = time.time()
             entry = self.note("repair", None, [node for node in site.nodes if not site.is_on(node)])
             self.note_lost_undoings()
-            site.lab("start", *site.nodes, limit=120)
+            site.lab("start", *site.nodes, limit=90 + self.patience)
             if self.undoings:  # a node may have brought planned work back, and Pacemaker acts on that before an administrator does
-                site.lab("node1", "crm_resource", "--wait", "--timeout", "10")
+                self.await_pacemaker()
             for command in self.undoings:  # a node may have taken the first attempt with it
                 self.administer(command)
             site.lab("node1", "crm_resource", "--cleanup")
             entry.update(has_worked=True, done=time.time(), undone=time.time())
-            with contextlib.suppress(TimeoutError):
-                until(site.is_whole, limit=25)
+            site.comes_true(site.is_whole, self.patience)
         raise TimeoutError(f"the site was not repaired: {site.answers()}")
 
 
@@ -257,9 +288,11 @@ def play(site):
     site.histories()
     site.await_silence(SILENCE)
     histories = site.histories()  # an incident is listed only when it has its cause
+    statuses = run.statuses + site.statuses("repaired")
     clients = site.client_log()
-    return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": GROUPS, "load": os.getloadavg()[0],
-            "monitor_timeout": MONITOR_TIMEOUT, "timeout": TIMEOUT, "began": began, "ended": time.time(), "error": error,
+    return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": site.groups, "load": os.getloadavg()[0],
+            "timing": dataclasses.asdict(site.timing), "began": began, "ended": time.time(), "error": error,
             "steps": run.log, "operations": site.operations(), "fencings": site.fencings(), "lost_results": site.lost_results(),
             "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
-            "histories": histories, "messages": site.messages()}
+            "memberships": site.memberships(), "controller_states": site.controller_states(),
+            "histories": histories, "statuses": statuses, "messages": site.messages()}

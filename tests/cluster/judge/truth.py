@@ -4,11 +4,9 @@
 import collections
 
 from judge.spans import length, touches, unite, widen, within, without
+from judge.timing import Timing
 
-# A node's loss is known after the token timeout and the consensus (3.6 s), the quorum device's vote (6 s) and an election of a DC.
-NOTICE = 12
-# The consequences of an event have begun after this time: the notice, and an operation that has to time out first.
-AFTERMATH = NOTICE + 8
+NOTICE = 12  # Timing.notice of a fast site
 OURS = ("clusportd", "clusport-pacemaker")
 CLEAN_STOPS = ("shutdown", "leave")
 # The causes that planned work may have, and those of its undoing.
@@ -25,27 +23,27 @@ Failure = collections.namedtuple("Failure", "span group text needs_incident", de
 
 class Truth:
     def __init__(self, record):
-        self.record = record
+        self.record, self.timing = record, Timing.of_record(record)
         self.groups, self.nodes, self.fencings = record["groups"], record["nodes"], record["fencings"]
         self.run = (record["began"], record["ended"])
         # A step that found nothing to harm excuses nothing. Any other that failed may have acted all the same.
         self.steps = [step for step in record["steps"] if step["has_worked"] or step["name"] not in ("crash", "hang")]
         self.operations = [{**each, "group": self.group_of(each["resource"]), "span": self.span_of(each)}
-                           for each in record["operations"]]
+                           for each in record["operations"] if each["action"] != "notify"]
         self.failed = [each for each in self.operations if self.has_failed(each)]
 
     def group_of(self, name):
         return next(group for group, about in self.groups.items() if name in (group, *about["resources"]))
 
     def span_of(self, operation):
-        timeout = self.record["monitor_timeout" if operation["action"] == "monitor" else "timeout"]
+        timeout = self.timing.monitor_timeout if operation["action"] == "monitor" else self.timing.timeout
         return operation["began"], operation["ended"] or operation["began"] + timeout
 
     def has_failed(self, operation):
         """An operation that its node's pause has made late may have timed out, whatever the agent returns."""
         good = {"monitor": (0, 8), "probe": (0, 7, 8)}.get(operation["action"], (0,))
         return operation["code"] not in good or (operation["action"] == "monitor" and
-                                                 length([operation["span"]]) > self.record["monitor_timeout"] - 0.5)
+                                                 length([operation["span"]]) > self.timing.monitor_timeout - 0.5)
 
     def named(self, *names):
         return [step for step in self.steps if step["name"] in names]
@@ -55,7 +53,7 @@ class Truth:
 
     def blind_time(self, group):
         """Returns how long a fault can last before a monitor reports it."""
-        return self.groups[group]["interval"] + self.record["monitor_timeout"]
+        return self.groups[group]["interval"] + self.timing.monitor_timeout
 
     def slack(self, span):
         """Returns by how much clients and Pacemaker may differ about a span: a second, and the time without CPU in it."""
@@ -110,7 +108,7 @@ class Truth:
         for attempt in attempts:
             reasons = [step["began"] for step in self.named("cut", "pause") + self.kills(False) if attempt in self.fencings_during(step)]
             end = next((each["time"] for each in attempts if each["is_done"] and each["time"] >= attempt["time"]), self.run[1])
-            found.append((min(reasons, default=attempt["time"] - NOTICE), end))
+            found.append((min(reasons, default=attempt["time"] - self.timing.fencing - self.timing.notice), end))
         for each in self.failed:  # the server may have been slow only, or the agent's result is lost
             if (each["group"], each["node"]) == (group, node) and (stop := self.next_stop(each)):
                 found.append((each["began"], stop["began"]))
@@ -119,7 +117,7 @@ class Truth:
     # ---- what the cluster did ----
 
     def fencings_during(self, step):
-        return [each for each in self.fencings if step["began"] <= each["time"] <= step["undone"] + AFTERMATH]
+        return [each for each in self.fencings if step["began"] <= each["time"] <= step["undone"] + self.timing.aftermath]
 
     def next_stop(self, operation):
         return next((each for each in self.operations if each["action"] in ("stop", "demote") and each["began"] > operation["began"] and
@@ -132,13 +130,13 @@ class Truth:
         if touches(widen(operation["span"], 0, 1), self.absences(operation["node"])):
             return False
         if operation["action"] == "stop":
-            return any(each["node"] == operation["node"] and 0 < each["time"] - ended < NOTICE for each in self.fencings)
+            return any(each["node"] == operation["node"] and 0 < each["time"] - ended < self.timing.notice for each in self.fencings)
         stop = self.next_stop(operation)
-        return bool(stop) and -0.1 < stop["began"] - ended < NOTICE
+        return bool(stop) and -0.1 < stop["began"] - ended < self.timing.notice
 
     def absences(self, node):
         """Returns when a node may have been unable to report to the others. Of two nodes, either can be the one that a cut leaves out."""
-        return [(step["began"], step["undone"] + NOTICE) for step in self.named("power", "cut", "pause") + self.kills(False)
+        return [(step["began"], step["undone"] + self.timing.notice) for step in self.named("power", "cut", "pause") + self.kills(False)
                 if node in step["nodes"] or (step["name"] == "cut" and len(self.nodes) == 2 and
                                              any(each["node"] == node and each["is_done"] for each in self.fencings_during(step)))]
 
@@ -151,10 +149,10 @@ class Truth:
         away = collections.defaultdict(list)
         for step in self.named("power", "cut", "pause", *CLEAN_STOPS) + self.kills(False):
             for node in step["nodes"]:
-                away[node].append((step["began"], step["undone"] + NOTICE))
+                away[node].append((step["began"], step["undone"] + self.timing.notice))
         for each in self.fencings:
-            away[each["node"]].append((each["time"] - NOTICE, self.run[1]))
-        return unite([(step["began"], step["undone"] + NOTICE) for step in self.named("cut", "pause")] +
+            away[each["node"]].append((each["time"] - self.timing.fencing - self.timing.notice, self.run[1]))
+        return unite([(step["began"], step["undone"] + self.timing.notice) for step in self.named("cut", "pause")] +
                      [span for one in away for other in away if one < other for span in within(away[one], away[other])])
 
     def outages_without_substitute(self, group, time):
@@ -165,11 +163,11 @@ class Truth:
         return [outage for outage in outages if not any(abs(outage[1] - ended) < 0.5 for ended in starts)]
 
     def failures(self):
-        found = [Failure(widen(each["span"], 0, NOTICE if self.kills(False) or self.named("power", "cut", "pause") else 2), each["group"],
+        found = [Failure(widen(each["span"], 0, self.timing.notice if self.kills(False) or self.named("power", "cut", "pause") else 2), each["group"],
                          f"the {each['action']} of {each['resource']} on {each['node']} failed")
                  for each in self.failed if each["action"] != "probe" and self.was_acted_on(each) and
                  (each["action"] != "monitor" or each["code"] not in (0, 8))]
-        losses = [((step["began"], step["done"] + NOTICE), step["done"], node) for step in self.named("power") for node in step["nodes"]]
+        losses = [((step["began"], step["done"] + self.timing.notice), step["done"], node) for step in self.named("power") for node in step["nodes"]]
         losses += [((each["time"] - 0.5, each["time"] + 2), each["time"], each["node"]) for each in self.fencings if each["is_done"]]
         for span, lost, node in losses:
             found += [Failure(span, group, f"{node} was lost while it served {group}",
@@ -184,7 +182,7 @@ class Truth:
         everything, found = set(self.groups), []
 
         def add(began, ended, causes, is_planned, groups=everything, nodes=()):
-            found.append(Event((began, ended + AFTERMATH), groups, causes, is_planned, set(nodes)))
+            found.append(Event((began, ended + self.timing.aftermath), groups, causes, is_planned, set(nodes)))
         for step in self.steps:
             name, began, undone = step["name"], step["began"], step["undone"]
             if name in WORK:
@@ -201,7 +199,7 @@ class Truth:
             elif name == "repair":  # it clears failures, and repeats the undoing of planned work
                 add(began, undone, {"rebalance", "configuration", "attribute"}.union(*(WORK[each["name"]] for each in self.named(*WORK))), None)
             # A shutdown right after a kill on its node passes for systemd's answer to a lack of memory.
-            if name in CLEAN_STOPS and any(abs(began - each["began"]) < NOTICE for each in self.named("crash") + self.kills(False)):
+            if name in CLEAN_STOPS and any(abs(began - each["began"]) < self.timing.notice for each in self.named("crash") + self.kills(False)):
                 add(began, undone, WORK[name], False, nodes=step["nodes"])
             if name in ("power", "cut", "pause") or step in self.kills(False):
                 add(step["undoing"], undone, {"rebalance"}, None)
@@ -213,7 +211,7 @@ class Truth:
             add(each["time"], each["time"], {"resource-failed"}, False, {self.group_of(each["resource"])})
         for each in self.fencings:
             is_off = any(each["node"] in step["nodes"] and step["began"] < each["time"] < step["undoing"] for step in self.named("power"))
-            add(each["time"] - NOTICE, each["time"], {"node-lost"} if is_off else {"node-lost", "fenced"}, False, nodes=[each["node"]])
+            add(each["time"] - self.timing.fencing - self.timing.notice, each["time"], {"node-lost"} if is_off else {"node-lost", "fenced"}, False, nodes=[each["node"]])
             add(each["time"], self.run[1], {"rebalance"}, None)
         for span in self.times_without_quorum():
             # An administrator who stops the majority has planned the rest too, or has not.
@@ -225,14 +223,14 @@ class Truth:
     def planned_outages(self, group):
         """Returns the outages that planned work alone has caused, from their beginning to their end, while ClusPort ran."""
         # A resource's failure is over sooner than a node's: each further failed operation is an event of its own.
-        trouble = [widen(each.span, 0, self.blind_time(group) - AFTERMATH) if each.causes == {"resource-failed"} else each.span
+        trouble = [widen(each.span, 0, self.blind_time(group) - self.timing.aftermath) if each.causes == {"resource-failed"} else each.span
                    for each in self.events() if group in each.groups and (each.is_planned is False or "quorum-lost" in each.causes)]
-        trouble += [(step["began"], step["undone"] + NOTICE) for step in self.kills(True)]
+        trouble += [(step["began"], step["undone"] + self.timing.notice) for step in self.kills(True)]
         # The failback to a node that was fenced is no planned work, whichever step has switched it on.
-        trouble += [(step["undoing"] or step["began"], step["undone"] + AFTERMATH) for step in self.named("repair", *CLEAN_STOPS)
+        trouble += [(step["undoing"] or step["began"], step["undone"] + self.timing.aftermath) for step in self.named("repair", *CLEAN_STOPS)
                     if any(each["is_done"] and each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings)]
         # Neither is the failback after a cleanup.
-        trouble += [(step["began"], step["undone"] + AFTERMATH) for step in self.named("repair")
+        trouble += [(step["began"], step["undone"] + self.timing.aftermath) for step in self.named("repair")
                     if any((each["group"], each["action"]) == (group, "start") for each in self.failed)]
         work = [each.span for each in self.events() if each.is_planned and group in each.groups]
         return [outage for outage in self.outages(group) if touches(outage, work) and not touches(outage, trouble) and

@@ -8,7 +8,7 @@ from judge.accounts import accounts_fit
 from judge.alerts import outages_are_heard, planned_work_is_silent
 from judge.reconstruction import as_record, disclaimed_time, pauses, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
-from judge.truth import NOTICE, Truth
+from judge.truth import Truth
 
 
 def seconds(text):
@@ -70,7 +70,7 @@ def outages_are_told(case):
                 yield f"{group} was down from {case.show(outage)}; nothing is told of {', '.join(map(case.show, untold))}"
             # An incident in which the group has served for longer than any recovery takes is about something else. Only a crash
             # loop continues it.
-            before = (outage[0] - NOTICE, outage[0] - 0.1)
+            before = (outage[0] - case.truth.timing.notice, outage[0] - 0.1)
             if length(within([outage], case.truth.surely_down(group))) > 1 and not touches(before, case.truth.maybe_down(group) + case.gaps):
                 for each in case.of(group):
                     if each["span"][0] < before[0] and each["span"][1] > outage[1] - 1 and each.get("count", 1) == 1:
@@ -82,7 +82,7 @@ def nothing_is_invented(case):
     truth, used = case.truth, []
     for incident in case.incidents:
         # A new leader may learn of an operation late, so only the incident's time counts, and not the step's.
-        group, span = incident["group"], widen(case.reach(incident), NOTICE if incident["has_gap"] else 0, 0)
+        group, span = incident["group"], widen(case.reach(incident), case.truth.timing.notice if incident["has_gap"] else 0, 0)
         for step in incident["steps"]:
             node, resource = node_of(step["node"]), re.split("[@:]", step["resource"] or "")[0]
             if step["kind"] in ("start", "stop", "promote", "demote"):
