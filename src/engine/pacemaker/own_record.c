@@ -36,6 +36,7 @@ struct own_record {
     struct daemons *daemons;
     char local[16]; /* this node's id in reports */
     struct own_link links[MAX_OWN_LINKS];
+    json_t *nodes;         /* the last reported state and detail of each node, by its id */
     unsigned wanted_ticks; /* for how long the leader has wanted the record */
 };
 
@@ -113,6 +114,24 @@ static void read_own_links(struct own_record *o, const json_t *report)
     node_recorder_set(o->recorder, FACT_CUT_OFF, NULL, has_link && !is_any_up, 0);
 }
 
+/* Returns whether more than attributes have changed, which some agents write every few seconds. */
+static bool note_node_states(struct own_record *o, const json_t *report)
+{
+    const json_t *each;
+    size_t k;
+    bool has_changed = false;
+    o->nodes = o->nodes ? o->nodes : json_object();
+    json_array_foreach(json_object_get(report, "nodes"), k, each)
+    {
+        const char *id = reported_text(each, "id");
+        json_t *now =
+            json_pack("[ss]", reported_text(each, "state"), reported_text(each, "detail"));
+        has_changed |= !json_equal(now, json_object_get(o->nodes, id));
+        json_object_set_new(o->nodes, id, now ? now : json_null());
+    }
+    return has_changed;
+}
+
 void own_record_read_report(struct own_record *o, const json_t *report)
 {
     const char *kind = reported_text(report, "report");
@@ -133,9 +152,10 @@ void own_record_read_report(struct own_record *o, const json_t *report)
         process_end_lacks_memory())
         causes_tell_kill(o->options, NULL, NULL);
     /* When this node sees others go, they may see it go. */
-    if (is_state && !json_is_true(json_object_get(report, "whole")) &&
-        (json_array_size(json_object_get(report, "nodes")) > 0 ||
-         json_array_size(json_object_get(report, "interfaces")) > 0)) {
+    if (is_state &&
+        (note_node_states(o, report) ||
+         json_array_size(json_object_get(report, "interfaces")) > 0) &&
+        !json_is_true(json_object_get(report, "whole"))) {
         node_recorder_alert(o->recorder);
         own_record_offer(o);
     }
@@ -224,5 +244,6 @@ void own_record_destroy(struct own_record *o)
         return;
     daemons_destroy(o->daemons);
     node_recorder_destroy(o->recorder);
+    json_decref(o->nodes);
     free(o);
 }
