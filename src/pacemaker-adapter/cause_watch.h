@@ -9,8 +9,9 @@
 struct cause_watch;
 
 struct cause_surroundings {
-    void (*report)(void *context, json_t *line);                  /* takes the reference */
-    int64_t (*estimate_silence_ms)(void *context, bool had_link); /* as in corosync_timeouts.h */
+    void (*report)(void *context, json_t *line); /* takes the reference */
+    /* Returns how long a node had been silent when Corosync gave it up, with a link to it shown as up or not; 0 if that is unknown. */
+    int64_t (*estimate_silence_ms)(void *context, bool had_link);
     void *context;
 };
 

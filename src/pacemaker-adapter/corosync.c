@@ -232,6 +232,42 @@ static void follow_links(struct corosync_monitor *c)
     cmap_iter_finalize(c->statistics, i);
 }
 
+/* ---- timeouts ---- */
+
+/* The keys "runtime" have the defaults and token_coefficient applied. */
+static void read_corosync_timing(const struct corosync_monitor *c)
+{
+    uint32_t token, consensus, device = DEFAULT_QUORUM_DEVICE_MS;
+    if (cmap_get_uint32(c->config, "runtime.config.totem.token", &token) != CS_OK ||
+        cmap_get_uint32(c->config, "runtime.config.totem.consensus", &consensus) != CS_OK)
+        return;
+    cmap_get_uint32(c->config, "quorum.device.sync_timeout", &device);
+    _cleanup_free_ char *model = corosync_read_text(c->config, "quorum.device.model");
+    _cleanup_free_ char *transport = corosync_read_text(c->config, "totem.transport");
+    c->external->has_knet = !transport || strcmp(transport, "knet") == 0;
+    c->external->timing = (struct cluster_timing){.token_ms = token,
+                                                  .membership_ms = (int64_t)token + consensus,
+                                                  .device_ms = model ? device : 0};
+    c->changed(c->context);
+}
+
+static void on_timing_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
+                              const char *key, struct cmap_notify_value now,
+                              struct cmap_notify_value before, void *corosync)
+{
+    (void)map, (void)track, (void)event, (void)key, (void)now, (void)before;
+    read_corosync_timing(corosync);
+}
+
+static void follow_corosync_timing(struct corosync_monitor *c)
+{
+    const int32_t all = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX;
+    cmap_track_handle_t track;
+    cmap_track_add(c->config, "runtime.config.totem.", all, on_timing_changed, c, &track);
+    cmap_track_add(c->config, "quorum.device.", all, on_timing_changed, c, &track);
+    read_corosync_timing(c);
+}
+
 /* ---- members and quorum ---- */
 
 static void report_quorum(struct corosync_monitor *c, bool quorate)
@@ -437,6 +473,7 @@ static gboolean on_corosync_retry(void *corosync)
         return G_SOURCE_CONTINUE;
     }
     c->retry = 0;
+    follow_corosync_timing(c);
     follow_links(c);
     read_corosync_links(c);
     return G_SOURCE_REMOVE;

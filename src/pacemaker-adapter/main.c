@@ -15,7 +15,6 @@
 #include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/corosync.h"
-#include "pacemaker-adapter/corosync_timeouts.h"
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
 #include "pacemaker-adapter/heartbeat.h"
@@ -174,9 +173,11 @@ static void on_cause_reported(void *adapter, json_t *line)
     report_output_line(a->output, line);
 }
 
-static int64_t on_silence_asked(_unused_ void *adapter, bool had_link)
+/* knet notices a silence before Corosync gives the node up, so a node whose link still worked has announced its departure. */
+static int64_t on_silence_asked(void *adapter, bool had_link)
 {
-    return corosync_estimate_silence_ms(had_link);
+    const struct external_state *external = &((const struct adapter *)adapter)->snapshot.external;
+    return external->has_knet && had_link ? 0 : external->timing.membership_ms;
 }
 
 /* ---- the program ---- */

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/signals.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "replay/files/corosync_conf.h"
 #include "replay/outlook.h"
 #include "replay/source.h"
 
@@ -104,6 +105,8 @@ static json_t *replay_inputs(const struct replay_options *o, const struct inputs
                                    .scrutiny = scrutiny_create(&o->selection),
                                    .lacks_scheduler = trouble,
                                    .has_quorum = sequence_at(sequence, 0)->input->has_quorum};
+    if (in->corosync_conf)
+        parts.timing = corosync_conf_read_timing(in->corosync_conf, (unsigned)last->node_count);
     struct player *player = NULL;
     struct replay_result played;
     do {

@@ -296,6 +296,7 @@ struct player *player_create(const struct player_options *options)
     p->snapshot.objects = objects_create();
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
                                                    .is_quorate = options->has_quorum,
+                                                   .timing = options->timing,
                                                    .heard = json_must(json_object()),
                                                    .fenced = json_must(json_object())};
     p->causes = cause_watch_create(

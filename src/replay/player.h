@@ -15,6 +15,7 @@ struct player_options {
     const char *cluster; /* the ids of all objects follow from this name */
     struct recording *recording;
     struct scrutiny *scrutiny;
+    struct cluster_timing timing; /* Corosync's times; 0 without its configuration */
     bool lacks_scheduler;
     bool has_quorum; /* the CIBs have it, or ignore the lack of it */
 };

@@ -2,7 +2,6 @@
 #include "replay/replay.h"
 
 #include "pacemaker-adapter/cib/xml.h"
-#include "replay/files/corosync_conf.h"
 #include "replay/opening.h"
 #include "replay/restart.h"
 #include "replay/step.h"
@@ -218,12 +217,11 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
                                      struct player *player, replay_progress *progress)
 {
     const guint count = sequence->links->len;
-    const int64_t silence_ms = corosync_conf_silence_ms(
-        in->corosync_conf, (unsigned)sequence_at(sequence, count - 1)->input->node_count);
+    const int64_t silence_ms = player_snapshot(player)->external.timing.membership_ms;
     struct replay_run r = {.in = in,
                            .sequence = sequence,
                            .player = player,
-                           .least_silence_ms = in->corosync_conf ? silence_ms : 0,
+                           .least_silence_ms = silence_ms,
                            .most_silence_ms = in->corosync_conf ? silence_ms : LONGEST_SILENCE_MS};
     for (guint k = 0; k < count; k++) {
         const struct link *l = sequence_at(sequence, k);

@@ -24,7 +24,7 @@ static void read_fuzzed_votes(const char *conf)
                                               .external.members = members};
     CHECK(corosync_conf_read_votes(conf, &snapshot, &votes, &assumption));
     CHECK(votes.needed > 0 && votes.count <= MAX_VOTERS);
-    CHECK(corosync_conf_silence_ms(conf, 2) >= 0);
+    CHECK(corosync_conf_read_timing(conf, 2).membership_ms >= 0);
 }
 
 static void on_fuzzed_file_found(const struct found_file *file, void *context)

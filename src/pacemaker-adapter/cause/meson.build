@@ -11,6 +11,7 @@ cause_sources = files(
   'scope.c',
   'search.c',
   'timeline.c',
-  'replay.c')
+  'replay.c',
+  '../report/timing.c')
 cause_watch_source = files('../cause_watch.c')
-cause_io_sources = cause_watch_source + files('../corosync_timeouts.c')
+cause_io_sources = cause_watch_source

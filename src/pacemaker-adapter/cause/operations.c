@@ -103,13 +103,14 @@ json_t *operations_list(const struct operations *all, const struct timeline *t, 
             if (resource &&
                 json_array_append_new(
                     list,
-                    json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:b, s:o*, s:o*}", "id",
+                    json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:b, s:o*, s:o*, s:o*}", "id",
                               (json_int_t)o->id, "kind", o->result, "resource", resource, "node",
                               o->node, "ago_ms",
                               (json_int_t)(adapter_now_ms() - find_operation_end(t, n, o)),
                               "duration_ms", (json_int_t)o->duration_ms, "repeated", n <= reported,
                               "unanswered", o->is_unanswered ? json_true() : NULL, "migration",
-                              o->is_migration ? json_true() : NULL)) < 0)
+                              o->is_migration ? json_true() : NULL, "timed_out",
+                              o->has_timed_out ? json_true() : NULL)) < 0)
                 abort();
         }
     }

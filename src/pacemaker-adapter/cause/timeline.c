@@ -94,9 +94,8 @@ static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode
                                    const xmlNode *record, const struct timeline_operation *o)
 {
     const int64_t late_s = e->time - MAX(cib_number(cib_attribute(record, "last-rc-change"), 0), 0);
-    const bool has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT;
     const int64_t late_ms = late_s > 0 && late_s <= MAX_DELAY_S ? late_s * 1000 : 0;
-    if (has_timed_out)
+    if (o->has_timed_out)
         return monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
     return late_s > 1 ? late_ms : 0;
 }
@@ -156,6 +155,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .id = g_str_hash(key ? key : e->version),
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
         .has_failed = has_failed,
+        .has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT,
         .is_migration = !has_failed && cib_has(record, "operation", "migrate_from"),
         .is_unanswered = has_failed && (cib_has(record, "call-id", "-1") ||
                                         cib_number(cib_attribute(record, "op-status"), 0) ==

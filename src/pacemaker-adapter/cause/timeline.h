@@ -26,7 +26,7 @@ struct timeline_operation {
     /* "start", "stop", "promote", "demote" or "fail" if the operation has ended just now; otherwise NULL. */
     const char *result;
     uint32_t id; /* the same on all nodes */
-    bool is_pending, has_failed, is_migration;
+    bool is_pending, has_failed, has_timed_out, is_migration;
     bool is_first_run;  /* it is a monitor that has failed before it has ever succeeded */
     bool is_unanswered; /* a controller has made up the failure, because no result has come */
 };

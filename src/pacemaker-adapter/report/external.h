@@ -5,13 +5,16 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+#include "base/cluster_timing.h"
 #include "pacemaker-adapter/cib/state.h"
 
 /* Facts from Corosync and the fencer that the CIB lacks, or has only later. */
 struct external_state {
-    char *cluster;   /* name of the cluster; NULL while Corosync does not answer */
-    char *local;     /* id of this node */
-    bool is_quorate; /* valid only if `cluster` is set */
+    char *cluster;                /* name of the cluster; NULL while Corosync does not answer */
+    char *local;                  /* id of this node */
+    bool is_quorate;              /* valid only if `cluster` is set */
+    struct cluster_timing timing; /* only Corosync's times; objects_timing() has all */
+    bool has_knet;                /* other transports show every link as up */
     /* The keys of this object are the ids of the members. One that has joined while this node had quorum has the time of that. */
     json_t *members;    /* NULL if unknown */
     int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */

@@ -53,6 +53,7 @@ struct reported_object {
 
 struct reported_objects {
     GHashTable *by_id;
+    struct cluster_timing timing;
     bool is_whole;              /* the next report names everything */
     int64_t epoch, admin_epoch; /* version of the configuration */
     int64_t rules_until;        /* time at which other parts of it may apply */

@@ -57,6 +57,11 @@ const struct cib_object *objects_find(const struct reported_objects *all, const 
     return e && e->is_there && (e->o.kind != OBJECT_RESOURCE || e->o.resource) ? &e->o : NULL;
 }
 
+const struct cluster_timing *objects_timing(const struct reported_objects *all)
+{
+    return &all->timing;
+}
+
 bool objects_recovers(const struct reported_objects *all, const struct cluster_state *s,
                       const struct cib_resource *r)
 {

@@ -10,6 +10,7 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/report/text.h"
+#include "pacemaker-adapter/report/timing.h"
 
 /* ---- nodes ---- */
 
@@ -73,6 +74,8 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     const char *fencing = json_field_text(b->external->fenced, n->name);
     bool is_down = strcmp(state, "Down") == 0;
     bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
+    const bool lacks_pacemaker =
+        is_down && !*fencing && !n->unclean && n->pending && !report_is_lost(b, n);
     e->is_stopping = !is_down && (n->stopping || (e->is_stopping && n->is_erased));
     if (e->is_stopping)
         add_note(notes, "shutting down");
@@ -81,10 +84,10 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     if (!is_down)
         config_note_health(notes, n);
     if (is_down)
-        add_note(notes, *fencing                              ? fencing
-                        : n->unclean                          ? "not yet fenced"
-                        : n->pending && !report_is_lost(b, n) ? "Pacemaker does not run there"
-                                                              : "");
+        add_note(notes, *fencing          ? fencing
+                        : n->unclean      ? "not yet fenced"
+                        : lacks_pacemaker ? "Pacemaker does not run there"
+                                          : "");
     note_node_failure(e, notes, n, is_down);
     if (is_down && e->last && !was_down && e->departure == DEPARTURE_NONE)
         b->has_failover = true;
@@ -94,6 +97,10 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     json_t *o = json_must(json_pack("{s:s, s:s, s:s, s:s, s:o}", "id", report_node_id(n), "name",
                                     n->name, "state", state, "detail", notes->str, "settings",
                                     config_node_settings(n)));
+    if (e->is_stopping)
+        json_set_value(o, "stopping", json_true());
+    if (lacks_pacemaker)
+        json_set_value(o, "lacks_pacemaker", json_true());
     if (n->standby)
         json_set_text(o, "drains_to", n->drain_target ? n->drain_target : "");
     report_show(b, "nodes", (struct cib_object){.kind = OBJECT_NODE, .node = n}, o);
@@ -219,6 +226,12 @@ static void report_cluster(struct report_builder *b)
                             id, "local", external->local ? external->local : "", "quorate",
                             external->cluster ? external->is_quorate : b->state->has_quorum,
                             "detail", warning, "settings", settings));
+    const struct cluster_timing t = b->all->timing = timing_derive(b->state, b->cib, external);
+    json_set_value(j, "timing",
+                   json_pack("{s:I, s:I, s:I, s:I, s:I}", "token_ms", (json_int_t)t.token_ms,
+                             "membership_ms", (json_int_t)t.membership_ms, "device_ms",
+                             (json_int_t)t.device_ms, "fencing_ms", (json_int_t)t.fencing_ms,
+                             "reaction_ms", (json_int_t)t.reaction_ms));
     e->is_there = true;
     bool is_known = e->last && json_equal(e->last, j);
     json_decref(e->last);

@@ -84,7 +84,7 @@ static uint32_t read_conf_number(const struct corosync_conf *conf, const char *k
     return parse_conf_number(read_conf_text(conf, key), MAX_CONF_NUMBER, otherwise);
 }
 
-int64_t corosync_conf_silence_ms(const char *text, unsigned node_count)
+struct cluster_timing corosync_conf_read_timing(const char *text, unsigned node_count)
 {
     _cleanup_(corosync_conf_clear) struct corosync_conf conf = parse_corosync_conf(text);
     /* The coefficient applies only to a nodelist. */
@@ -93,7 +93,12 @@ int64_t corosync_conf_silence_ms(const char *text, unsigned node_count)
                           MAX(nodes - 2, 0) * read_conf_number(&conf, "totem.token_coefficient",
                                                                DEFAULT_TOKEN_COEFFICIENT_MS);
     const int64_t consensus = read_conf_number(&conf, "totem.consensus", 0);
-    return token + (consensus > 0 ? consensus : token * 6 / 5);
+    const int64_t device =
+        read_conf_number(&conf, "quorum.device.sync_timeout", DEFAULT_QUORUM_DEVICE_MS);
+    return (struct cluster_timing){
+        .token_ms = token,
+        .membership_ms = token + (consensus > 0 ? consensus : token * 6 / 5),
+        .device_ms = read_conf_text(&conf, "quorum.device.model") ? device : 0};
 }
 
 /* ---- votes ---- */

@@ -9,8 +9,8 @@
 
 /* Reads corosync.conf. A text of NULL stands for the defaults. */
 
-/* Returns how long Corosync waits for a silent node: the token timeout and the consensus. */
-int64_t corosync_conf_silence_ms(const char *text, unsigned node_count);
+/* Returns Corosync's times. */
+struct cluster_timing corosync_conf_read_timing(const char *text, unsigned node_count);
 
 /* Computes the votes of the snapshot's nodes, and returns whether they are known. It always sets *ret_assumption: to a sentence for
  * g_free() that says what it has assumed, or to NULL. */

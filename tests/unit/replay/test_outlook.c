@@ -94,18 +94,26 @@ static void assert_says(const char *sentence, const char *part)
     "# a comment {\nquorum {\n provider: corosync_votequorum\n" quorum "}\nnodelist {\n" nodes "}" \
     "\n"
 
+static int64_t read_membership_ms(const char *text, unsigned node_count)
+{
+    return corosync_conf_read_timing(text, node_count).membership_ms;
+}
+
 static void test_silence_of_corosync(void **state)
 {
     (void)state;
-    assert_int_equal(corosync_conf_silence_ms(NULL, 2), 3000 + 3600);
-    assert_int_equal(corosync_conf_silence_ms(NULL, 3), 3650 + 4380);
-    assert_int_equal(corosync_conf_silence_ms(CONF("", NODES_4), 2), 4300 + 5160);
-    assert_int_equal(corosync_conf_silence_ms("totem {\ntoken: 1000\n}", 5), 1000 + 1200);
+    assert_int_equal(read_membership_ms(NULL, 2), 3000 + 3600);
+    assert_int_equal(read_membership_ms(NULL, 3), 3650 + 4380);
+    assert_int_equal(read_membership_ms(CONF("", NODES_4), 2), 4300 + 5160);
+    assert_int_equal(read_membership_ms("totem {\ntoken: 1000\n}", 5), 1000 + 1200);
     assert_int_equal(
-        corosync_conf_silence_ms(
+        read_membership_ms(
             "totem {\ntoken: 5000\ntoken_coefficient: 10\nconsensus: 9000\n}\n" CONF("", NODES_3),
             3),
         5010 + 9000);
+    assert_int_equal(corosync_conf_read_timing(CONF("", NODES_3), 3).device_ms, 0);
+    assert_int_equal(corosync_conf_read_timing("quorum {\ndevice {\nmodel: net\n}\n}", 2).device_ms,
+                     30000);
 }
 
 static void test_votes_of_corosync_conf(void **state)
