@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "service/explain.h"
 #include "service/request.h"
 
 /* Named readers, each held by one program in the whole cluster. The model has their state. This file names their holders: a
@@ -43,9 +44,12 @@ static uint32_t finish_claiming_reader(struct request *r, uint32_t result)
     struct private_ClaimReader *a = r->args;
     const struct cluster_reader *reader = result ? NULL : model_reader(request_model(r), a->name);
     a->revision = reader ? (int64_t)reader->revision : 0;
+    r->client->awaits_reader = result == ERR_SHARING_VIOLATION;
     return result;
 }
 
+/* A program that waits for a reader asks again and again, and each answer of the leader costs a sync on all nodes. So this node
+ * repeats the refusal. Only the leader grants or confirms a claim. */
 PRIVATE_OPERATION(ClaimReader)
 {
     command->kind = COMMAND_CLAIM_READER;
@@ -53,7 +57,13 @@ PRIVATE_OPERATION(ClaimReader)
     command->object_id = holder_of_client(r);
     command->revision = (uint64_t)a->since;
     r->finish = finish_claiming_reader;
-    return ERR_SUCCESS;
+    const struct cluster_reader *reader = model_reader(request_model(r), a->name);
+    if (!r->client->awaits_reader || !pipeline_knows_states(r->service->pipeline) || !reader ||
+        !*reader->holder || strcmp(reader->holder, r->client->holder) == 0)
+        return ERR_SUCCESS;
+    _cleanup_free_ char *reason = explain_refusal(request_model(r), command, ERR_SHARING_VIOLATION);
+    rpc_call_explain(r->call, reason);
+    return ERR_SHARING_VIOLATION;
 }
 
 PRIVATE_OPERATION(SaveReader)
