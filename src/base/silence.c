@@ -6,10 +6,10 @@
 bool silence_tick(struct silence *s, pid_t pid)
 {
     struct proc_stat stat = {0};
-    const bool is_known = proc_read_stat(pid, &stat);
+    /* A healthy process never gets beyond the first tick, so that one reads nothing. */
     const bool may_work =
-        !is_known ||
-        (s->ticks > 0 && (stat.cpu_ticks != s->cpu_ticks || proc_has_active_thread(pid)));
+        s->ticks > 0 && (!proc_read_stat(pid, &stat) || proc_has_active_thread(pid) ||
+                         (s->ticks > 1 && stat.cpu_ticks != s->cpu_ticks));
     s->cpu_ticks = stat.cpu_ticks;
     s->ticks++;
     s->idle_ticks = may_work ? 0 : s->idle_ticks + 1;
