@@ -11,6 +11,7 @@
 #include "base/process_end.h"
 #include "base/worker.h"
 #include "engine/node_recorder.h"
+#include "engine/pacemaker/own_record.h"
 #include "support/frozen_clock.h"
 #include "support/test.h"
 #include "support/wrap.h"
@@ -163,6 +164,32 @@ static void it_writes_seldom_unless_something_happens(_unused_ void **state)
     assert_int_equal(the.syncs, 72 + 10);
 }
 
+/* Returns the number of syncs that the report causes at once. */
+static unsigned count_syncs_of_report(struct own_record *o, bool is_whole, const char *detail,
+                                      const char *load)
+{
+    const unsigned before = the.syncs;
+    json_auto_t *report =
+        json_pack("{ss sb s[{ss ss ss s{ss}}]}", "report", "state", "whole", is_whole, "nodes",
+                  "id", "2", "state", "Up", "detail", detail, "settings", "load", load);
+    own_record_read_report(o, report);
+    finish_record_jobs();
+    return the.syncs - before;
+}
+
+static void a_node_attribute_alone_is_no_reason_to_write(_unused_ void **state)
+{
+    const struct engine_options options = {.loop = the.loop, .state_dir = "."};
+    struct own_record *o;
+    assert_int_equal(own_record_create(&options, on_test_pause, NULL, &o), 0);
+    run_for_seconds(1);
+    assert_int_equal(count_syncs_of_report(o, true, "", "1"), 0);
+    assert_int_equal(count_syncs_of_report(o, false, "", "2"), 0);
+    assert_int_equal(count_syncs_of_report(o, false, "shutting down", "2"), 1);
+    clock_thaw_system();
+    own_record_destroy(o);
+}
+
 static void only_a_boot_without_a_clean_stop_is_a_fact(_unused_ void **state)
 {
     run_for_seconds(15);
@@ -244,6 +271,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(it_writes_seldom_unless_something_happens),
+        TEST(a_node_attribute_alone_is_no_reason_to_write),
         TEST(only_a_boot_without_a_clean_stop_is_a_fact),
         TEST(pauses_and_pressure_are_noted_while_the_disk_hangs),
         TEST(a_lack_of_memory_needs_sigkill_and_a_fresh_count),
