@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/inert.h"
 #include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/cib/recovery.h"
 #include "pacemaker-adapter/executor.h"
@@ -291,13 +292,8 @@ void running_reread(struct running *r)
 
 void running_touch(struct running *r, const xmlNode *patch)
 {
-    if (r->is_outdated || !r->snapshot->external.local)
-        return;
-    g_autofree char *own = g_strdup_printf("/node_state[@id='%s']", r->snapshot->external.local);
     CIB_FOREACH (change, patch, "change") {
-        const char *path = cib_attribute(change, "path");
-        if (!path || strstr(path, own) || !strstr(path, "/node_state["))
-            r->is_outdated = true;
+        r->is_outdated = r->is_outdated || !cib_change_is_inert(change, r->snapshot->tree);
     }
 }
 

@@ -289,7 +289,11 @@ static int index_ids(struct cib *c, xmlNode *parent)
             c->rules_until = MIN(c->rules_until, cib_date_changes(e, c->now));
         if (cib_is(e, "rule") && cib_is(parent, "instance_attributes"))
             c->has_ruled_parameters = true;
-        r = r < 0 ? r : cib_put(&c->ids, NULL, cib_attribute(e, "id"), e);
+        const char *id = cib_attribute(e, "id");
+        /* The state outlives the patch of a node attribute, which replaces all texts of its pair. */
+        if (id && cib_is(parent->parent, "node") && !(id = cib_copy(&c->memory, id)))
+            return -ENOMEM;
+        r = r < 0 ? r : cib_put(&c->ids, NULL, id, e);
         r = r < 0 ? r : index_ids(c, e);
     }
     return r;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "pacemaker-adapter/cib/inert.h"
 #include "pacemaker-adapter/cib/internal.h"
 
 /* Most changes of a CIB are one operation of one resource, or an attribute of a node. Then only the resource and its group, or
@@ -10,21 +11,6 @@
 /* Each update keeps some memory until the state is recreated. */
 #define MAX_UPDATES 1000
 #define ID_SIZE 256
-
-/* Returns whether the change concerns only attributes of <cib> on which no state depends. */
-static bool changes_only_counters(const xmlNode *change)
-{
-    static const char *const counters[] = {"num_updates", "cib-last-written", "update-origin",
-                                           "update-client", "update-user"};
-    CIB_FOREACH (a, cib_first(change, "change-list"), "change-attr") {
-        bool is_counter = false;
-        for (size_t i = 0; i < ARRAY_SIZE(counters); i++)
-            is_counter = is_counter || text_is(cib_attribute(a, "name"), counters[i]);
-        if (!is_counter)
-            return false;
-    }
-    return true;
-}
 
 /* Copies the id of the first element `name` in the path. Returns what follows it, or NULL if there is none. */
 static const char *read_id(const char *path, const char *name, char id[static ID_SIZE])
@@ -56,9 +42,13 @@ static struct machine *find_touched_node(const struct cib *c, const xmlNode *cha
     static const char *const decisive[] = {"standby",   "maintenance", "shutdown",
                                            "terminate", "fail-count",  "last-failure"};
     char node[ID_SIZE], pair[ID_SIZE];
-    const char *rest = read_id(cib_attribute(change, "path"), "/cib/status/node_state[@id='", node);
+    const char *path = cib_attribute(change, "path");
+    const char *rest = read_id(path, "/cib/status/node_state[@id='", node);
     const xmlNode *created = cib_first(change, "nvpair");
     const char *name = cib_attribute(created, "name");
+    if (read_id(path, "/cib/configuration/nodes/node[@id='", node) &&
+        cib_change_is_inert(change, c->configuration->parent))
+        return cib_get(&c->names, NULL, node);
     if (!rest || strncmp(rest, "/transient_attributes[", 22) != 0)
         return NULL;
     if (!created) /* the pair's id ends with its name */
@@ -80,7 +70,8 @@ bool cib_state_touch(struct cluster_state *s, const xmlNode *patch)
     if (c->is_tied || !text_is(cib_attribute(patch, "format"), "2"))
         return false;
     CIB_FOREACH (change, patch, "change") {
-        if (text_is(cib_attribute(change, "path"), "/cib") && changes_only_counters(change))
+        if (cib_has(change, "path", "/cib") &&
+            cib_change_is_inert(change, c->configuration->parent))
             continue;
         struct machine *m = c->has_ruled_parameters ? NULL : find_touched_node(c, change);
         if (m) {

@@ -7,6 +7,7 @@
 
 #include <glib.h>
 
+#include "pacemaker-adapter/cib/inert.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
@@ -15,48 +16,17 @@
 
 /* ---- the scheduler ---- */
 
-/* Returns whether the configuration reads the node attribute. A name with "%" is built from a resource's id. */
-static bool reads_attribute(const xmlNode *parent, const char *name)
-{
-    static const char *const fields[] = {"attribute", "score-attribute", "node-attribute",
-                                         "target-attribute"};
-    CIB_FOREACH (n, parent, NULL) {
-        for (size_t i = 0; !cib_is(n, "nvpair") && i < ARRAY_SIZE(fields); i++) {
-            const char *read = cib_attribute(n, fields[i]);
-            if (read && (strcmp(read, name) == 0 || strchr(read, '%')))
-                return true;
-        }
-        if ((cib_has(n, "name", "reader_attribute") && cib_has(n, "value", name)) ||
-            reads_attribute(n, name))
-            return true;
-    }
-    return false;
-}
-
-static bool is_deciding_attribute(const xmlNode *cib, const char *name)
-{
-    static const char *const prefixes[] = {
-        "#",        "clusapi-", "fail-count-", "last-failure-", "maintenance",
-        "master-",  "shutdown", "site-name",   "standby",       "resource-discovery-enabled",
-        "terminate"};
-    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
-        if (g_str_has_prefix(name, prefixes[i]))
-            return true;
-    /* standby.c reads these two, and what the parameter reader_attribute names. */
-    return strcmp(name, "readable") == 0 || g_str_has_suffix(name, "_sync_state") ||
-           reads_attribute(cib_first(cib, "configuration"), name);
-}
-
 static bool is_deciding_change(const xmlNode *change, const xmlNode *cib)
 {
     const char *path = cib_attribute(change, "path");
     const xmlNode *result = cib_first(cib_first(change, "change-result"), NULL);
+    const char *name = cib_attribute(result, "name");
     if (cib_is(result, "cib"))
         return g_strcmp0(cib_attribute(result, "have-quorum"), cib_attribute(cib, "have-quorum"));
-    if (!path || !strstr(path, "/transient_attributes") || !cib_is(result, "nvpair"))
-        return true;
-    const char *name = cib_attribute(result, "name");
-    return !name || is_deciding_attribute(cib, name);
+    /* The newer agents of SAP HANA keep their time stamp among the cluster's options. */
+    if (path && name && g_str_has_prefix(path, "/cib/configuration/crm_config/"))
+        return !g_pattern_match_simple("hana_*_site_lpt_*", name);
+    return !cib_change_is_inert(change, cib);
 }
 
 bool patch_concerns_scheduler(const xmlNode *patch, const xmlNode *cib)

@@ -10,8 +10,7 @@
 
 /* Reads what a patch (a <diff>) means for the forecast. */
 
-/* Returns whether the patch, which is not applied to `cib` yet, can change a decision of the scheduler. Some agents write a node
- * attribute with each monitor operation, and an idle cluster is to cost nothing. */
+/* Returns whether the patch, which is not applied to `cib` yet, can change a decision of the scheduler. */
 bool patch_concerns_scheduler(const xmlNode *patch, const xmlNode *cib);
 
 /* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"author": AUTHOR, "time": SECONDS}}}. */

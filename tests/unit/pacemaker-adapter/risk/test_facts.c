@@ -64,11 +64,15 @@ static xmlDoc *parse_facts(const char *text)
 
 #define FACTS_CIB                                                                                  \
     "<cib have-quorum='1'><configuration><constraints><rsc_location id='kept' score='-1'><rule>"   \
-    "<expression attribute='ping'/></rule></rsc_location></constraints></configuration></cib>"
+    "<expression attribute='ping'/></rule></rsc_location></constraints>"                           \
+    "<resources><nvpair id-ref='shared'/></resources></configuration></cib>"
 #define CHANGED(path, result)                                                                      \
     "<diff><change operation='modify' path='" path "'><change-result>" result                      \
     "</change-result></change></diff>"
 #define ATTRIBUTE(name) CHANGED("/cib/status/n/transient_attributes/p", "<nvpair name='" name "'/>")
+#define NODE_PATH "/cib/configuration/nodes/n/"
+#define PERMANENT(name) CHANGED(NODE_PATH "instance_attributes/p", "<nvpair name='" name "'/>")
+#define CLUSTER_OPTION(name) CHANGED("/cib/configuration/crm_config/p", "<nvpair name='" name "'/>")
 
 static void test_only_deciding_changes_count(void **state)
 {
@@ -79,6 +83,23 @@ static void test_only_deciding_changes_count(void **state)
         {ATTRIBUTE("timestamp"), false},
         {ATTRIBUTE("ping"), true},
         {ATTRIBUTE("master-db"), true},
+        {PERMANENT("lpa_prd_lpt"), false},
+        {PERMANENT("ping"), true},
+        {PERMANENT("master-db"), true},
+        {PERMANENT("standby"), true},
+        {PERMANENT("#health-disk"), true},
+        {PERMANENT("db-data-status"), true},
+        {PERMANENT("hana_prd_site"), true},
+        {PERMANENT("hana_prd_sync_state"), true},
+        {PERMANENT("hana_prd_site_srHook_A"), true},
+        {CHANGED(NODE_PATH "utilization/p", "<nvpair name='cpu'/>"), true},
+        {CHANGED(NODE_PATH "instance_attributes/shared", "<nvpair name='a'/>"), true},
+        {"<diff><change operation='modify' path='" NODE_PATH "instance_attributes/p'><change-list>"
+         "<change-attr name='name'/></change-list><change-result><nvpair name='renamed'/>"
+         "</change-result></change></diff>",
+         true},
+        {CLUSTER_OPTION("hana_prd_site_lpt_A"), false},
+        {CLUSTER_OPTION("hana_prd_site_srHook_A"), true},
         {CHANGED("/cib", "<cib have-quorum='1' num_updates='2'/>"), false},
         {CHANGED("/cib", "<cib have-quorum='0'/>"), true},
         {CHANGED("/cib/configuration/p", "<nvpair name='timestamp'/>"), true},
