@@ -89,7 +89,10 @@ class Judged(unittest.TestCase):
         for job, record in batch.play_all(jobs, at_once):
             self.records.append(record)
             with self.subTest(job.name):
-                if verdict.judge(record):
+                complaints = dict(verdict.judge(record))
+                if "starved" in complaints:
+                    self.skipTest(complaints["starved"])
+                if complaints:
                     print(report.describe(record), file=sys.stderr)
                     self.fail(f"{report.describe_complaints(record)}\nThe record and the nodes' logs are in {batch.folder_of(job)}")
                 if "CLUSPORT_KEEP" not in os.environ:

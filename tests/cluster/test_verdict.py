@@ -7,6 +7,8 @@ import unittest
 
 from harness import main
 from judge import plans
+from judge.accounts import accounts_fit
+from judge.case import Case
 from judge.verdict import judge
 
 NODES = ["node1", "node2"]
@@ -39,8 +41,8 @@ class Verdict(unittest.TestCase):
         self.history = {"incidents": [self.hang, self.standby], "gaps": []}
         serving = [(0, ["node1"]), (10, []), (25, ["node1"]), (100, []), (104, ["node2"])]
         self.record = {
-            "nodes": NODES, "groups": {"web": {"resources": ["app"], "interval": 2, "is_promotable": False}}, "monitor_timeout": 3,
-            "timeout": 6, "began": 0, "ended": 200, "error": None, "fencings": [], "stalls": [],
+            "nodes": NODES, "groups": {"web": {"resources": ["app"], "interval": 2, "is_promotable": False}},
+            "began": 0, "ended": 200, "error": None, "fencings": [], "stalls": [],
             "steps": [step("hang", "app", "node1", 10), step("standby", None, "node1", 100)],
             "operations": [operation("start", "node1", -9, -8), operation("monitor", "node1", 12, None, None),
                            operation("stop", "node1", 15, 20), operation("start", "node1", 20, 25),
@@ -63,12 +65,14 @@ class Verdict(unittest.TestCase):
         for account, second, count in ("no-carrier", 0, 0), ("none", 0, 0), ("cut-off", 0, 1), ("stopped", 0, 1), ("no-carrier", 5, 1):
             unplugged["account"] = account
             off["summary"] = f"it stopped running between 1970-01-01 00:03:0{second} UTC and 1970-01-01 00:03:09 UTC"
-            self.assertEqual([name for name, _ in judge(self.record)].count("account"), count, account)
+            self.assertEqual(len(list(accounts_fit(Case(self.record)))), count, account)
 
     def test_an_outage_is_missing(self):
         self.history["incidents"].remove(self.hang)
-        self.assert_fails("told", "unplanned")
-        self.history["gaps"].append({"began": told(12), "ended": told(30)})
+        self.assert_fails("missed outage", "failure called planned")
+        self.history["gaps"].append({"began": told(12), "ended": told(30), "text": ""})
+        self.assert_fails("gap")
+        self.record["steps"].append({**step("kill", "clusportd", "node1", 12), "undone": 28})
         self.assert_fails()
 
     def test_an_old_incident_swallows_an_outage(self):
@@ -87,38 +91,62 @@ class Verdict(unittest.TestCase):
 
     def test_planned_work_is_called_a_failure(self):
         self.standby.update(planned=False, cause="unknown")
-        self.assert_fails("planned")
+        self.assert_fails("work called unplanned", "unknown cause")
 
     def test_planned_work_fails(self):
         self.record["operations"][-2]["code"] = 1
         self.record["fencings"].append({"time": 102.5, "by": "node2", "node": "node1", "is_done": True})
         self.standby["steps"].pop(0)
-        self.assert_fails("unplanned")
+        self.assert_fails("failure called planned", "missed outage")
 
     def test_the_cause_was_not_injected(self):
         self.hang["cause"] = "node-lost"
-        self.assert_fails("cause")
+        self.assert_fails("wrong cause")
         self.hang["cause"] = "unknown"
-        self.assert_fails()
+        self.assert_fails("unknown cause")
 
     def test_the_upper_bound_is_too_low(self):
         del self.hang["max_downtime_ms"]
-        self.assert_fails("bounds")
+        self.assert_fails("bound off")
 
     def test_the_lower_bound_is_too_high(self):
         self.standby["downtime_ms"] = 5500
-        self.assert_fails("bounds")
+        self.assert_fails("bound off")
 
     def test_a_group_that_is_offline_on_request_needs_no_incident(self):
         self.record["steps"][1] = {**step("offline", "web", None, 100), "undoing": 150, "undone": 150}
         self.record["operations"][-1].update(began=150, ended=152)
         self.record["answers"][-1]["time"] = 152
-        self.standby.update(cause="request", outcome="offline", steps=[])
+        self.standby.update(cause="request", outcome="offline", by="root", reason=None, steps=[])
         self.assert_fails()
+
+    def test_a_starved_run_has_no_verdict(self):
+        self.hang["cause"] = "node-lost"
+        for key in "stalls", "corosync_stalls":
+            for seconds, kind in (3, "starved"), (1, "wrong cause"):
+                self.record[key] = [[150, 150 + seconds]]
+                self.assert_fails(kind)
+
+    def test_a_freeze_that_corosync_tolerates(self):
+        self.record["memberships"] = []
+        self.record["steps"].append({**step("pause", None, "node2", 150), "undoing": 170, "undone": 170})
+        self.record["answers"] += [{"time": 150, "answers": {"web": {}}}, {**self.record["answers"][-1], "time": 170}]
+        self.assert_fails("missed outage")
+        gap = {"began": told(150), "ended": told(170), "text": "", "reason": "pause", "node": "node2"}
+        for change in {}, {"node": "node1"}, {"reason": "no-majority"}, {"ended": told(190)}:
+            self.history["gaps"] = [gap | change]
+            self.assert_fails(*["gap"] * bool(change))
+
+    def test_a_shutdown_is_unplanned_only_right_after_a_kill_on_its_node(self):
+        self.record["steps"][1]["name"] = "shutdown"
+        self.standby["planned"] = False
+        for node, time, is_right in ("node1", 97, True), ("node2", 97, False), ("node1", 92, False), ("node1", 103, False):
+            self.record["steps"][2:] = [step("crash", "app", node, time)]
+            self.assertEqual("wrong cause" not in dict(judge(self.record)), is_right, (node, time))
 
     def test_a_node_tells_another_history(self):
         self.record["histories"]["node2"] = {**self.history, "incidents": [self.hang]}
-        self.assert_fails("agree")
+        self.assert_fails("nodes disagree")
 
 
 class Plans(unittest.TestCase):

@@ -1,13 +1,19 @@
 # SPDX-License-Identifier: MIT
 """Judges the history of incidents and the alerts by a truth that does not come from ClusPort.
 
-  plans.py    draws a plan from a seed, and reads its text
-  site.py     runs the nodes with their agent, servers and clients, and collects what these have logged
-  steps.py    does to the site what a plan says, and returns the record of the run
-  truth.py    derives from a record what really happened, as sets of time (spans.py)
-  verdict.py  compares the history in a record with that
-  alerts.py   compares the messages of clusport-notify with that; receiver.py has logged them
-  accounts.py compares the nodes' own accounts with the faults
-  report.py   prints records and their verdicts; `python3 -m judge.report RECORD...` judges kept ones again
+  plans.py           draws a plan from a seed, and reads its text; timing.py has the times of its site
+  site.py            runs the nodes with their agent, servers and clients, and collects what these have logged
+  steps.py           does to the site what a plan says, and returns the record of the run
+  run.py, batch.py   play one plan in a process, and several of those at once
 
-The last five need no nodes."""
+The others need no nodes:
+
+  presence.py        derives from a record what really happened to the nodes, as sets of time (spans.py)
+  truth.py           adds what happened to the groups, and what can have caused it
+  case.py            puts a history beside that
+  verdict.py         judges its incidents and causes, and lists all assertions
+  outages.py         judges its gaps and its outages of nodes, and accounts.py the nodes' own accounts
+  alerts.py          judges the messages of clusport-notify; receiver.py has logged them
+  reconstruction.py  gets the histories from Pacemaker's files
+  forgeries.py       falsifies histories, to test the verdict
+  report.py          prints records and their verdicts; `python3 -m judge.report RECORD...` judges kept ones again"""

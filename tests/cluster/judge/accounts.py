@@ -5,8 +5,8 @@ import collections
 import datetime
 import re
 
+from judge.presence import OURS
 from judge.spans import touches, widen
-from judge.truth import OURS
 
 NO_REASON = (None, "awaited", "none", "missing")
 OWN_ACCOUNT = {"power": "stopped", "pause": "paused", "cut": "cut-off", "unplug": "no-carrier", "segfault": "corosync-ended",
@@ -21,11 +21,6 @@ def own_account(step):
     if fault_of(step) == "kill" and step["what"] not in OURS:
         return "corosync-ended" if step["what"] == "corosync" else "pacemaker-ended"
     return None if step["name"] == "crash" else OWN_ACCOUNT.get(fault_of(step))
-
-
-def outages_of(case):
-    return [{**each, "span": case.span_of(each), "host": each["node"].split("-")[0]}
-            for each in case.history.get("outages", []) if case.span_of(each)[1] > case.record["began"]]
 
 
 def fitting_accounts(case, outage):
@@ -55,7 +50,7 @@ def fitting_accounts(case, outage):
 
 def times_of_stops(truth, node):
     return ([(step["began"], step["done"]) for step in truth.named("power", "pause", "shutdown", "kill") if node in step["nodes"]] +
-            [(each["time"] - 1, each["time"]) for each in truth.fencings if each["node"] == node and each["is_done"]])
+            [(each["time"] - 1, each["time"] + 1) for each in truth.fencings if each["node"] == node and each["is_done"]])
 
 
 def tells_lack_of_memory(incident):
@@ -64,7 +59,7 @@ def tells_lack_of_memory(incident):
 
 def accounts_fit(case):
     """An account is that of a fault on its node, a stop lies between the times that are told, and so does a lack of memory."""
-    for outage in outages_of(case):
+    for outage in case.outages:
         if outage.get("account") in NO_REASON:
             continue
         fitting = fitting_accounts(case, outage)
@@ -87,7 +82,7 @@ def count_own_accounts(cases):
         if len(faults) != 1 or len(faults[0]["nodes"]) != 1 or case.record["error"]:
             continue
         step = faults[0]
-        told = [each.get("account") == own_account(step) for each in outages_of(case) if each["host"] in step["nodes"] and own_account(step)]
+        told = [each.get("account") == own_account(step) for each in case.outages if each["host"] in step["nodes"] and own_account(step)]
         if (fault_of(step), step["name"]) == ("starve", "crash"):
             told = [any("lack of memory" in each["summary"] for each in case.incidents)]
         if told:

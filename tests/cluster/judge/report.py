@@ -2,15 +2,14 @@
 """Prints runs and their verdicts. `python3 -m judge.report [--brief | --all] RECORD...` judges kept records again, and describes those that
 fail, or only their complaints, or all."""
 
-import collections
 import json
 import statistics
 import sys
 
-from judge.accounts import count_own_accounts, fault_of, outages_of
+from judge.accounts import count_own_accounts, fault_of
 from judge.alerts import messages_per_fault
 from judge.reconstruction import count_found_causes
-from judge.verdict import Case, judge, reconstructed_case
+from judge.verdict import ASSERTIONS, OF_HISTORY, Case, judge, reconstructed_case
 
 
 def describe_complaints(record):
@@ -36,6 +35,8 @@ def describe(record):
     case, began = Case(record), record["began"]
     timeline = [(each["time"], f"fence  {each['by']} fences {each['node']}{'' if each['is_done'] else ', in vain'}")
                 for each in record["fencings"]]
+    timeline += [(each["time"], f"member {each['node']} loses {' '.join(each['left'])}") for each in record.get("memberships", []) if each["left"]]
+    timeline += [(each.back, f"member {each.node} is back") for each in case.truth.departures]
     for step in record["steps"]:
         text = " ".join([fault_of(step), *filter(None, [step["what"]]), *step["nodes"]])
         timeline.append((step["began"], f"STEP   {text}{'' if step['has_worked'] else ' (failed)'}"))
@@ -51,7 +52,7 @@ def describe(record):
     lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
     lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
     lines += ["  The history:", *describe_history(case)]
-    for each in outages_of(case):
+    for each in case.outages:
         lines.append(f"    outage {each['id']} from {case.show(each['span'])}, {each['cause']}, {each.get('account')}: {each['summary']}")
         lines += [f"      {each['span'][0] - began + step['offset_ms'] / 1000:6.1f} +{step['duration_ms'] / 1000:.1f} {step['text']}"
                   for step in each["steps"]]
@@ -67,19 +68,23 @@ def count_reconstructed_causes(records):
 
 
 def tally(records):
-    verdicts = [{name for name, _ in judge(record)} for record in records]
-    failures = collections.Counter(name for names in verdicts for name in names)
-    records = [each for each in records if not each["error"]]
-    incidents = [each for record in records for each in Case(record).incidents]
-    widths = [each["most"] - each["least"] for each in incidents if each["most"]]
-    accounts = [f"{fault} {own} of {tries}" for fault, (own, tries) in count_own_accounts(map(Case, records)).items()]
-    return (f"{len(verdicts)} sequences, {sum(map(bool, verdicts))} failed"
-            f" ({', '.join(f'{name} {count}' for name, count in failures.most_common()) or 'no assertion'}); "
-            f"{sum(each['cause'] == 'unknown' for each in incidents)} of {len(incidents)} causes unknown; "
-            f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "
-            f"at most {max(map(messages_per_fault, records), default=0)} messages per fault; "
-            f"the files give {' of '.join(map(str, count_reconstructed_causes(records)))} known causes"
-            f"{'; own accounts: ' * bool(accounts)}{', '.join(accounts)}")
+    """Returns the runs that have each kind of complaint, and the figures of those that have a verdict."""
+    verdicts = [(record, {kind for kind, _ in judge(record)}) for record in records]
+    cases = [Case(record) for record, kinds in verdicts if not kinds & {"lab", "starved"}]
+    wrong = sum(bool(kinds & OF_HISTORY.keys()) for _, kinds in verdicts)
+    lines = [f"{len(records)} runs, {len(cases)} with a verdict, {wrong} with a complaint about the live history"]
+    for kind in *ASSERTIONS, "starved", "lab":
+        names = sorted(record.get("name", "?") for record, kinds in verdicts if kind in kinds)
+        lines.append(f"  {kind:24}{len(names):3}  {' '.join(names)}".rstrip())
+    causes = [each["cause"] for case in cases for each in case.incidents + case.outages]
+    widths = [each["most"] - each["least"] for case in cases for each in case.incidents if each["most"]]
+    judged = [case.record for case in cases]
+    accounts = [f"{fault} {own} of {tries}" for fault, (own, tries) in count_own_accounts(cases).items()]
+    return "\n".join([*lines, f"{causes.count('unknown')} of {len(causes)} causes unknown; "
+                      f"median width of the bounds {statistics.median(widths or [0]):.1f} s; "
+                      f"at most {max(map(messages_per_fault, judged), default=0)} messages per fault; "
+                      f"the files give {' of '.join(map(str, count_reconstructed_causes(judged)))} known causes"
+                      f"{'; own accounts: ' * bool(accounts)}{', '.join(accounts)}"])
 
 
 def main():

@@ -203,6 +203,9 @@ class Site:
         return [{"time": when, "node": node, "joined": named(joined), "left": named(left)} for when, node, joined, left in
                 self.logged("corosync", r"was formed\. Members(?: joined:((?: \d+)+))?(?: left:((?: \d+)+))?")]
 
+    def corosync_stalls(self):
+        return [(when - float(ms) / 1000, when) for when, _, ms in self.logged("corosync", r"was not scheduled.* for ([\d.]+) ms")]
+
     def controller_states(self):
         return [{"time": when, "node": node, "state": state}
                 for when, node, state in self.logged("pacemaker", r"State transition \w+ -> S_(\w+)")]

@@ -30,6 +30,7 @@ WORK = {
 VARIANTS = {"unplug": "cut", "segfault": "kill", "freeze": "kill", "fill-disk": "kill", "starve": "kill"}
 WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing", "idle"}
 TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
+REASON = "rehearsal"  # of each request to ClusPort
 SILENCE = 7  # seconds; a notifier has sent by then what it knows
 
 
@@ -74,7 +75,7 @@ class Run:
 
     def administer(self, command):
         node, words = self.reachable(), command.split()
-        run, words = (self.site.clusport, words[1:]) if words[0] == "clusport" else (self.site.lab, words)
+        run, words = (self.site.clusport, [*words[1:], "--reason", REASON]) if words[0] == "clusport" else (self.site.lab, words)
         return run(node, *words, limit=self.patience) is not None
 
     def at_once(self, commands):
@@ -294,5 +295,5 @@ def play(site):
             "timing": dataclasses.asdict(site.timing), "began": began, "ended": time.time(), "error": error,
             "steps": run.log, "operations": site.operations(), "fencings": site.fencings(), "lost_results": site.lost_results(),
             "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
-            "memberships": site.memberships(), "controller_states": site.controller_states(),
-            "histories": histories, "statuses": statuses, "messages": site.messages()}
+            "memberships": site.memberships(), "controller_states": site.controller_states(), "corosync_stalls": site.corosync_stalls(),
+            "reason": REASON, "histories": histories, "statuses": statuses, "messages": site.messages()}

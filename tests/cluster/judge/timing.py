@@ -39,6 +39,11 @@ class Timing:
         return cls(**record["timing"]) if "timing" in record else cls.of_site({}, len(record["nodes"]))
 
     @property
+    def estimate(self):
+        """The history promises to tell a node's loss of power this closely."""
+        return self.token + 5
+
+    @property
     def notice(self):
         """Pacemaker knows of a node's loss after this time."""
         return self.membership + VOTE

@@ -2,13 +2,14 @@
 """Derives what really happened from the logs of the clients, the agent, the fence device and the steps. It reads no history."""
 
 import collections
+import itertools
 
+from judge.presence import CLEAN_STOPS, HEARTBEAT, TAKEOVER, Presence
 from judge.spans import length, touches, unite, widen, within, without
 from judge.timing import Timing
 
 NOTICE = 12  # Timing.notice of a fast site
-OURS = ("clusportd", "clusport-pacemaker")
-CLEAN_STOPS = ("shutdown", "leave")
+OOM_POLICY = 5  # a shutdown so soon after a kill on its node passes for systemd's answer to a lack of memory: clusport-failures(7)
 # The causes that planned work may have, and those of its undoing.
 WORK = {"move": {"request"}, "restart": {"request"}, "offline": {"request"}, "drain": {"standby", "request", "rebalance"},
         "standby": {"standby", "rebalance"}, "ban": {"configuration"}, "switch-over": {"configuration"},
@@ -21,16 +22,14 @@ Event = collections.namedtuple("Event", "span groups causes is_planned nodes")
 Failure = collections.namedtuple("Failure", "span group text needs_incident", defaults=[True])
 
 
-class Truth:
+class Truth(Presence):
     def __init__(self, record):
-        self.record, self.timing = record, Timing.of_record(record)
-        self.groups, self.nodes, self.fencings = record["groups"], record["nodes"], record["fencings"]
-        self.run = (record["began"], record["ended"])
-        # A step that found nothing to harm excuses nothing. Any other that failed may have acted all the same.
-        self.steps = [step for step in record["steps"] if step["has_worked"] or step["name"] not in ("crash", "hang")]
+        super().__init__(record, Timing.of_record(record))
+        self.groups = record["groups"]
         self.operations = [{**each, "group": self.group_of(each["resource"]), "span": self.span_of(each)}
                            for each in record["operations"] if each["action"] != "notify"]
         self.failed = [each for each in self.operations if self.has_failed(each)]
+        self.known_events = [*self.events_of_work(), *self.events_of_resources(), *self.events_of_nodes()]
 
     def group_of(self, name):
         return next(group for group, about in self.groups.items() if name in (group, *about["resources"]))
@@ -44,12 +43,6 @@ class Truth:
         good = {"monitor": (0, 8), "probe": (0, 7, 8)}.get(operation["action"], (0,))
         return operation["code"] not in good or (operation["action"] == "monitor" and
                                                  length([operation["span"]]) > self.timing.monitor_timeout - 0.5)
-
-    def named(self, *names):
-        return [step for step in self.steps if step["name"] in names]
-
-    def kills(self, are_ours):
-        return [step for step in self.named("kill") if (step["what"] in OURS) == are_ours]
 
     def blind_time(self, group):
         """Returns how long a fault can last before a monitor reports it."""
@@ -83,11 +76,11 @@ class Truth:
         return found
 
     def surely_down(self, group):
-        """Returns the outages without the time offline on request, and without what no monitor can have reported: a short pause of a
-        node, and the first seconds of a crash or hang if the resource was stopped for another reason, or lost its node, before
+        """Returns the outages without the time offline on request, and without what no monitor can have reported: a pause until Corosync
+        gives up, and the first seconds of a crash or hang if the resource was stopped for another reason, or lost its node, before
         Pacemaker acted on it."""
-        hidden = [(step["began"], min(step["undone"], step["began"] + self.blind_time(group))) for step in self.named("pause")
-                  if not self.fencings_during(step)]
+        hidden = [(step["began"], min(step["undone"], step["done"] + self.timing.membership)) for step in self.named("pause")
+                  if not any(each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings_during(step))]
         for step in self.named("crash", "hang"):
             if self.group_of(step["what"]) == group and not any(
                     each["resource"] == step["what"] and each["node"] in step["nodes"] and each["action"] == "monitor" and
@@ -96,28 +89,43 @@ class Truth:
                 hidden.append((step["began"], step["done"] + self.blind_time(group)))
         return without(self.outages(group), hidden + self.offline_on_request(group))
 
-    def maybe_down(self, group):
-        """Returns the outages, and the time in which only a node answered that the cluster had to give up. Nobody inside can know
-        that such a node still serves."""
+    def maybe_down(self, group, has_accounts=True):
+        """Returns the outages, and the time in which only instances answered that count as down."""
         return without([self.run], [span for node in self.nodes
-                                    for span in without(self.answered(group, node), self.doubts(group, node))])
+                                    for span in without(self.answered(group, node), self.doubts(group, node, has_accounts))])
 
-    def doubts(self, group, node):
-        attempts = [each for each in self.fencings if each["node"] == node]
-        found = []
-        for attempt in attempts:
-            reasons = [step["began"] for step in self.named("cut", "pause") + self.kills(False) if attempt in self.fencings_during(step)]
-            end = next((each["time"] for each in attempts if each["is_done"] and each["time"] >= attempt["time"]), self.run[1])
-            found.append((min(reasons, default=attempt["time"] - self.timing.fencing - self.timing.notice), end))
-        for each in self.failed:  # the server may have been slow only, or the agent's result is lost
-            if (each["group"], each["node"]) == (group, node) and (stop := self.next_stop(each)):
-                found.append((each["began"], stop["began"]))
+    def doubts(self, group, node, has_accounts):
+        """Returns when an instance counts as down even if it answers: from a failed operation to its stop, and on a lost node
+        as far as that has no record of its own which shows that it kept running."""
+        found = [(each["began"], stop["began"]) for each in self.failed if (each["group"], each["node"]) == (group, node) and
+                 (stop := self.next_stop(each)) and not touches((each["began"], stop["began"]), [span for span, _ in self.stops_of(node)])]
+        for began, ended in self.times_given_up(node):
+            is_recorded = has_accounts and not any(node in step["nodes"] and touches((step["began"], step["undone"]), [(began, ended)])
+                                                   for step in self.kills(True))
+            found.append((max(began, ended - HEARTBEAT) if is_recorded else began, ended))
         return found
 
-    # ---- what the cluster did ----
+    def times_given_up(self, node):
+        """Returns the times from the reason for a node's fencing until the node has stopped."""
+        found = []
+        for attempt in (each for each in self.fencings if each["node"] == node):
+            reasons = [step["began"] for step in self.losses + self.named("fence") if attempt in self.fencings_during(step)]
+            began = min(reasons, default=attempt["time"] - self.timing.fencing - self.timing.notice)
+            found.append((began, next((span[1] for span, _ in self.stops_of(node) if span[1] >= began), self.run[1])))
+        return found
 
-    def fencings_during(self, step):
-        return [each for each in self.fencings if step["began"] <= each["time"] <= step["undone"] + self.timing.aftermath]
+    def uncertainties(self, group):
+        """Returns the times in which nobody in the cluster can know whether a group serves. Only these and gaps widen the bounds."""
+        timing, blind = self.timing, self.blind_time(group)
+        found = [(each["span"][1] - blind, each["span"][1]) for each in self.failed if each["group"] == group and each["action"] in ("monitor", "probe")]
+        found += [widen((step["began"], step["done"]), 0, blind) for step in self.named("crash", "hang") if self.group_of(step["what"]) == group]
+        found += [widen((each.span[1], each.span[1]), timing.estimate / 2) for each in self.departures if each.kind != "shutdown"]
+        found += [span for node in self.nodes for span in self.times_given_up(node)]
+        # What runs on a node that returns without a fencing is known only after its probes.
+        return found + [(step["began"] - timing.token, self.recovery(step, node) + timing.transition) for step in self.losses
+                        for node in self.struck(step) if step["name"] != "power" or step["undoing"] < step["done"] + timing.membership]
+
+    # ---- what the cluster did ----
 
     def next_stop(self, operation):
         return next((each for each in self.operations if each["action"] in ("stop", "demote") and each["began"] > operation["began"] and
@@ -130,13 +138,14 @@ class Truth:
         if touches(widen(operation["span"], 0, 1), self.absences(operation["node"])):
             return False
         if operation["action"] == "stop":
-            return any(each["node"] == operation["node"] and 0 < each["time"] - ended < self.timing.notice for each in self.fencings)
+            return any(each["node"] == operation["node"] and 0 < each["time"] - ended < self.timing.fencing + self.timing.notice
+                       for each in self.fencings)
         stop = self.next_stop(operation)
         return bool(stop) and -0.1 < stop["began"] - ended < self.timing.notice
 
     def absences(self, node):
         """Returns when a node may have been unable to report to the others. Of two nodes, either can be the one that a cut leaves out."""
-        return [(step["began"], step["undone"] + self.timing.notice) for step in self.named("power", "cut", "pause") + self.kills(False)
+        return [(step["began"], step["undone"] + self.timing.notice) for step in self.losses
                 if node in step["nodes"] or (step["name"] == "cut" and len(self.nodes) == 2 and
                                              any(each["node"] == node and each["is_done"] for each in self.fencings_during(step)))]
 
@@ -146,14 +155,9 @@ class Truth:
 
     def times_without_quorum(self):
         """Returns when some node may have lacked quorum. Two nodes without a quorum device lack it only after a start."""
-        away = collections.defaultdict(list)
-        for step in self.named("power", "cut", "pause", *CLEAN_STOPS) + self.kills(False):
-            for node in step["nodes"]:
-                away[node].append((step["began"], step["undone"] + self.timing.notice))
-        for each in self.fencings:
-            away[each["node"]].append((each["time"] - self.timing.fencing - self.timing.notice, self.run[1]))
-        return unite([(step["began"], step["undone"] + self.timing.notice) for step in self.named("cut", "pause")] +
-                     [span for one in away for other in away if one < other for span in within(away[one], away[other])])
+        away = [[widen(span, 0, self.timing.notice) for span in self.times_away(node)] for node in self.nodes]
+        return unite([(step["began"], step["undone"] + self.timing.notice) for step in self.losses if step["name"] in ("cut", "pause")] +
+                     [span for pair in itertools.combinations(away, 2) for span in within(*pair)])
 
     def outages_without_substitute(self, group, time):
         """Leaves out an outage of a clone that a start has ended before a node's loss at that time could be noticed."""
@@ -163,7 +167,7 @@ class Truth:
         return [outage for outage in outages if not any(abs(outage[1] - ended) < 0.5 for ended in starts)]
 
     def failures(self):
-        found = [Failure(widen(each["span"], 0, self.timing.notice if self.kills(False) or self.named("power", "cut", "pause") else 2), each["group"],
+        found = [Failure(widen(each["span"], 0, self.timing.notice if self.losses or self.named("cut", "pause") else 2), each["group"],
                          f"the {each['action']} of {each['resource']} on {each['node']} failed")
                  for each in self.failed if each["action"] != "probe" and self.was_acted_on(each) and
                  (each["action"] != "monitor" or each["code"] not in (0, 8))]
@@ -179,59 +183,74 @@ class Truth:
     # ---- what can have caused an incident ----
 
     def events(self):
-        everything, found = set(self.groups), []
+        return self.known_events
 
-        def add(began, ended, causes, is_planned, groups=everything, nodes=()):
-            found.append(Event((began, ended + self.timing.aftermath), groups, causes, is_planned, set(nodes)))
-        for step in self.steps:
-            name, began, undone = step["name"], step["began"], step["undone"]
-            if name in WORK:
-                group = {"move": "web", "ban": "web", "switch-over": "db-clone"}.get(name) or step["what"]
-                add(began, undone, WORK[name], True, {self.group_of(group)} if group else everything)
-            elif name in ("crash", "hang"):
-                add(began, undone, {"resource-failed"}, False, {self.group_of(step["what"])})
-            elif name in ("power", "pause") or (name == "cut" and (step["nodes"] != self.nodes or self.record["site"] == "two")):
-                # Each of two nodes loses the other in a cut. Without a quorum device, cutting off both is the same as cutting off one.
-                add(began, undone, {"node-lost"}, False, nodes=self.nodes if name == "cut" and len(self.nodes) == 2 else step["nodes"])
-            elif step in self.kills(False):
-                # Operations that were under way fail, and the node loses its attributes, with the promotion score.
-                add(began, undone, {"node-lost", "resource-failed", "attribute"}, False, nodes=step["nodes"])
-            elif name == "repair":  # it clears failures, and repeats the undoing of planned work
-                add(began, undone, {"rebalance", "configuration", "attribute"}.union(*(WORK[each["name"]] for each in self.named(*WORK))), None)
-            # A shutdown right after a kill on its node passes for systemd's answer to a lack of memory.
-            if name in CLEAN_STOPS and any(abs(began - each["began"]) < self.timing.notice for each in self.named("crash") + self.kills(False)):
-                add(began, undone, WORK[name], False, nodes=step["nodes"])
-            if name in ("power", "cut", "pause") or step in self.kills(False):
-                add(step["undoing"], undone, {"rebalance"}, None)
-        for each in self.failed:
-            add(*each["span"], {"resource-failed"}, False, {each["group"]})
-            if each["action"] == "stop":  # Pacemaker gives the node up at once, even if the power fails before the fencing
-                add(*each["span"], {"fenced"}, False, nodes=[each["node"]])
+    def event(self, began, ended, causes, is_planned, group=None, nodes=None):
+        """Pacemaker acts with its next transition, unless it has to wait for a node."""
+        timing = self.timing
+        waits = self.times_of_trouble() + [(step["began"], step["undone"]) for step in self.named("cut", "pause", "fence")]
+        waits += [span for node in self.nodes for span in self.times_given_up(node)]
+        ended += timing.aftermath if touches((began, ended + timing.transition), waits) else timing.transition
+        return Event((began, ended), {self.group_of(group)} if group else set(self.groups), causes, is_planned, set(nodes or self.nodes))
+
+    def follows_kill(self, shutdown, node):
+        watched = [step for step in self.named("crash") if step["what"] in ("app", "db")]
+        return any(node in kill["nodes"] and touches((kill["began"], kill["done"] + OOM_POLICY), [widen((shutdown["began"],) * 2, 0, 1)])
+                   for kill in watched + self.kills(False))
+
+    def events_of_work(self):
+        for step in self.named(*WORK):
+            name, nodes = step["name"], None if step["name"] == "move" else step["nodes"]
+            group = {"move": "web", "ban": "web", "switch-over": "db-clone"}.get(name) or step["what"]
+            yield self.event(step["began"], step["undone"], WORK[name] - {"rebalance"}, True, group, nodes)
+            if name in CLEAN_STOPS:
+                for node in nodes:
+                    yield self.event(step["undoing"], self.back(node, step["undoing"]), {"rebalance"}, True, nodes=[node])
+                    if self.follows_kill(step, node):
+                        yield self.event(step["began"], self.back(node, step["undoing"]), WORK[name], False, nodes=[node])
+            elif step["undoing"]:
+                yield self.event(step["undoing"], step["undone"], WORK[name], True, group, nodes)
+                for repair in self.named("repair"):  # it undoes the work once more, which a node may have brought back
+                    yield self.event(repair["began"], repair["undone"], WORK[name] | {"configuration"}, None, group, nodes)
+
+    def events_of_resources(self):
+        for step in self.named("crash", "hang"):
+            yield self.event(step["began"], step["undone"], {"resource-failed"}, False, step["what"], step["nodes"])
         for each in self.record.get("lost_results", []):
-            add(each["time"], each["time"], {"resource-failed"}, False, {self.group_of(each["resource"])})
+            yield self.event(each["time"], each["time"] + self.timing.timeout, {"resource-failed"}, False, each["resource"])
+        for each in self.failed:
+            yield self.event(*each["span"], {"resource-failed"}, False, each["group"], [each["node"]])
+            if each["action"] == "stop":  # Pacemaker gives the node up at once, even if the power fails before the fencing
+                yield self.event(*each["span"], {"fenced"}, False, nodes=[each["node"]])
+            for repair in self.named("repair"):  # it clears the failure
+                yield self.event(repair["began"], repair["undone"], {"attribute"}, None, each["group"])
+
+    def events_of_nodes(self):
+        for step in self.losses:
+            # If all are cut off, only two nodes can go on. The others lose their quorum, and no node.
+            if step["name"] != "cut" or step["nodes"] != self.nodes or len(self.nodes) == 2:
+                # After a kill, operations that were under way fail, and the node loses its attributes, with the promotion score.
+                causes = {"node-lost", "resource-failed", "attribute"} if step["name"] == "kill" else {"node-lost"}
+                yield self.event(step["began"], step["undone"], causes, False, nodes=self.losers(step))
+            for node in self.losers(step):
+                yield self.event(step["undoing"], self.recovery(step, node), {"rebalance"}, False, nodes=[node])
         for each in self.fencings:
-            is_off = any(each["node"] in step["nodes"] and step["began"] < each["time"] < step["undoing"] for step in self.named("power"))
-            add(each["time"] - self.timing.fencing - self.timing.notice, each["time"], {"node-lost"} if is_off else {"node-lost", "fenced"}, False, nodes=[each["node"]])
-            add(each["time"], self.run[1], {"rebalance"}, None)
-        for span in self.times_without_quorum():
-            # An administrator who stops the majority has planned the rest too, or has not.
-            is_all_clean = not self.fencings and not self.named("power", "cut", "pause") and not self.kills(False)
-            if not (is_all_clean and any(step["nodes"] == self.nodes for step in self.named(*CLEAN_STOPS))):
-                add(*span, {"quorum-lost"}, None if self.named(*CLEAN_STOPS) else False)
-        return found
+            node, time = each["node"], each["time"]
+            is_off = any(node in step["nodes"] and step["began"] < time < step["undoing"] for step in self.named("power"))
+            is_asked_for = any(node in step["nodes"] and each in self.fencings_during(step) for step in self.named("fence"))
+            causes = {"fenced"} if is_asked_for or not self.losses else {"node-lost"} if is_off else {"node-lost", "fenced"}
+            yield self.event(time - self.timing.fencing - self.timing.notice, time, causes, False, nodes=[node])
+            yield self.event(time, self.back(node, time + 1), {"rebalance"}, False, nodes=[node])
+        # An administrator who stops the majority has planned the rest too, or has not.
+        stops = self.named(*CLEAN_STOPS)
+        if self.fencings or self.losses or all(step["nodes"] != self.nodes for step in stops):
+            yield from (self.event(*span, {"quorum-lost"}, None if stops else False) for span in self.times_without_quorum())
 
     def planned_outages(self, group):
         """Returns the outages that planned work alone has caused, from their beginning to their end, while ClusPort ran."""
-        # A resource's failure is over sooner than a node's: each further failed operation is an event of its own.
-        trouble = [widen(each.span, 0, self.blind_time(group) - self.timing.aftermath) if each.causes == {"resource-failed"} else each.span
-                   for each in self.events() if group in each.groups and (each.is_planned is False or "quorum-lost" in each.causes)]
-        trouble += [(step["began"], step["undone"] + self.timing.notice) for step in self.kills(True)]
-        # The failback to a node that was fenced is no planned work, whichever step has switched it on.
-        trouble += [(step["undoing"] or step["began"], step["undone"] + self.timing.aftermath) for step in self.named("repair", *CLEAN_STOPS)
-                    if any(each["is_done"] and each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings)]
-        # Neither is the failback after a cleanup.
-        trouble += [(step["began"], step["undone"] + self.timing.aftermath) for step in self.named("repair")
-                    if any((each["group"], each["action"]) == (group, "start") for each in self.failed)]
-        work = [each.span for each in self.events() if each.is_planned and group in each.groups]
+        events = [each for each in self.events() if group in each.groups]
+        trouble = [each.span for each in events if not each.is_planned]
+        trouble += [(step["began"], step["undone"] + TAKEOVER) for step in self.kills(True) + self.named("pause")]
+        work = [each.span for each in events if each.is_planned]
         return [outage for outage in self.outages(group) if touches(outage, work) and not touches(outage, trouble) and
                 any(self.has_done(action, group, None, widen((outage[0], outage[0]), 0.3)) for action in ("stop", "demote"))]

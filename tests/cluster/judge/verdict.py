@@ -1,80 +1,47 @@
 # SPDX-License-Identifier: MIT
 """Compares the history in a record with the truth. Each assertion is a function that yields its complaints."""
 
-import datetime
 import re
 
+from judge import alerts, outages
 from judge.accounts import accounts_fit
-from judge.alerts import outages_are_heard, planned_work_is_silent
+from judge.case import Case, node_of
 from judge.reconstruction import as_record, disclaimed_time, pauses, unknown_times
 from judge.spans import length, touches, unite, widen, within, without
-from judge.truth import Truth
 
-
-def seconds(text):
-    return datetime.datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
-
-
-def node_of(name):
-    return name and name.split("-")[0]
-
-
-class Case:
-    """The truth, and what the first node that answered has told about the time of the run."""
-
-    def __init__(self, record):
-        self.record, self.truth = record, Truth(record)
-        self.history = next((each for each in record["histories"].values() if each), {"incidents": [], "gaps": []})
-        self.gaps = unite(self.span_of(each) for each in self.history["gaps"])
-        self.incidents = [{**each, "span": self.span_of(each), "least": (each["downtime_ms"] or 0) / 1000,
-                           "most": (each.get("max_downtime_ms", each["downtime_ms"]) or 0) / 1000}
-                          for each in self.history["incidents"] if self.span_of(each)[1] > record["began"]]
-
-    def span_of(self, told):
-        return seconds(told["began"]), seconds(told["ended"]) if told["ended"] else self.record["ended"]
-
-    def meanings(self, incident):
-        """Returns the causes that an incident's can stand for. The files of Pacemaker 3 do not name the program that has changed the
-        configuration, so there a request is such a change."""
-        is_open = "reconstructed" in self.history and incident["cause"] == "configuration"
-        return {incident["cause"], *["request"] * is_open}
-
-    def of(self, group):
-        return [each for each in self.incidents if each["group"] == group]
-
-    @staticmethod
-    def own_time(incident):
-        """Returns the time of an incident, with what its upper bound adds."""
-        return widen(incident["span"], incident["most"] - incident["least"], 0)
-
-    def reach(self, incident):
-        """Returns the time that an incident can speak of: its own, and the gaps beside it."""
-        span = self.own_time(incident)
-        span = widen(span, self.truth.slack(span))
-        return unite([span, *(gap for gap in self.gaps if touches(gap, [span]))])[0]
-
-    def show(self, span):
-        return f"{span[0] - self.record['began']:.1f} to {span[1] - self.record['began']:.1f}"
+LONGEST_STALL = 2  # seconds; the tolerances grow with shorter ones
 
 
 def outages_are_told(case):
-    """Each outage that outlasted a monitor's interval and timeout lies in an incident of its own, or in a gap."""
+    """Each outage that the cluster can have noticed lies in an incident of its own, or in a gap."""
     for group in case.truth.groups:
-        blind = case.truth.blind_time(group)
-        told = [case.reach(each) for each in case.of(group)] + case.gaps + case.truth.offline_on_request(group)
-        told += pauses(case) if "reconstructed" in case.history else []
+        told = [case.reach(each) for each in case.of(group)] + case.gaps + ([] if case.is_live else pauses(case))
         for outage in case.truth.outages(group):
             # How much of its first seconds an incident must own up to is a matter of the bounds.
-            untold = without([(outage[0] + blind, outage[1])], told)
+            first = case.truth.blind_time(group) if touches(outage, told) or not case.is_live else 0
+            untold = without(within([(outage[0] + first, outage[1])], case.truth.surely_down(group)), told)
             if length(untold) > case.truth.slack(outage):
                 yield f"{group} was down from {case.show(outage)}; nothing is told of {', '.join(map(case.show, untold))}"
             # An incident in which the group has served for longer than any recovery takes is about something else. Only a crash
             # loop continues it.
-            before = (outage[0] - case.truth.timing.notice, outage[0] - 0.1)
-            if length(within([outage], case.truth.surely_down(group))) > 1 and not touches(before, case.truth.maybe_down(group) + case.gaps):
+            before = (outage[0] - max(case.truth.timing.notice, case.truth.timing.transition), outage[0] - 0.1)
+            busy = case.truth.maybe_down(group, has_accounts=False) + case.gaps
+            if length(within([outage], case.truth.surely_down(group))) > 1 and not touches(before, busy):
                 for each in case.of(group):
                     if each["span"][0] < before[0] and each["span"][1] > outage[1] - 1 and each.get("count", 1) == 1:
                         yield f"#{each['id']} swallows the later outage of {group} from {case.show(outage)}"
+
+
+def stops_are_told(case):
+    """The stop of an instance that served lies in an incident or a gap, even if the rest of its clone served on. The others do not
+    see what a lost node does."""
+    truth = case.truth
+    for group in truth.groups:
+        told = [case.reach(each) for each in case.of(group)] + case.gaps
+        for stop in truth.has_done("stop", group, None, truth.run):
+            node, span = stop["node"], stop["span"]
+            if touches(widen(span, 0.3), truth.answered(group, node, in_any_role=True)) and not touches(span, told + truth.absences(node)):
+                yield f"{stop['resource']} was stopped on {node} from {case.show(span)}, but {group} has no incident then"
 
 
 def nothing_is_invented(case):
@@ -128,30 +95,67 @@ def planned_work_is_planned(case):
             rest = without([outage], planned + case.gaps + truth.offline_on_request(group))
             if not touches(widen(outage, 1), planned) or length(rest) > truth.slack(outage):
                 yield f"planned work kept {group} down from {case.show(outage)}, which planned incidents do not cover"
+    for each in case.incidents:  # a new leader does not know the request
+        if each["cause"] == "request" and not touches(case.beginning(each), truth.times_of_trouble() + [b.span for b in truth.blindnesses()]):
+            if each["by"] != "root" or each["reason"] != case.record.get("reason"):
+                yield f"{each['name']} has lost the user or the reason of its request: {each['by']}, {each['reason']}"
+
+
+def misfits(case, told, events):
+    """Yields what is wrong with the cause of an incident or outage, which one of these events has brought about."""
+    name, cause = told["name"], told["cause"]
+    fitting = [each for each in events if cause == "unknown" or case.meanings(told) & each.causes]
+    named = re.findall(r"node\d", told["summary"] or "")[:1]
+    on_node = [each for each in fitting if each.nodes.issuperset(named)]
+    if not fitting:
+        yield f"{name} has the cause {cause}; possible are: {', '.join(sorted({c for e in events for c in e.causes})) or 'none'}"
+    elif not on_node:
+        yield f"{name} names the wrong node: {told['summary']}"
+    elif (cause != "unknown" or told["planned"]) and not any(each.is_planned in (None, told["planned"]) for each in on_node):
+        yield f"{name} has planned={told['planned']}, which does not fit what has caused it: {told['summary']}"
 
 
 def causes_were_injected(case):
-    """The cause, and the node that it blames, were injected, or the cause is unknown."""
-    truth, expected = case.truth, case.record.get("expected_cause")
+    """The cause of each incident, and the node that it names, were injected, or the cause is unknown."""
+    expected = case.record.get("expected_cause")
     if expected and all(each["cause"] != expected for each in case.incidents):
         yield f"no incident has the cause {expected}"
     for incident in case.incidents:
-        began, cause = incident["span"][0], incident["cause"]
-        # The beginning may be an estimate, or the beginning of a gap.
-        latest = max([began + truth.blind_time(incident["group"]), *(gap[1] for gap in case.gaps if touches(gap, [(began - 1, began + 1)]))])
-        earliest = min([began, *(gap[0] for gap in case.gaps if touches(gap, [(began - 1, began + 1)]))])
+        earliest, latest = case.beginning(incident)
         # A group that has not recovered can begin an incident long after the cause, when it supersedes another.
-        if any(abs(each["span"][1] - began) < 1 for each in case.of(incident["group"]) if each is not incident):
+        if any(abs(each["span"][1] - incident["span"][0]) < 1 for each in case.of(incident["group"]) if each is not incident):
             earliest = case.record["began"]
-        events = [each for each in truth.events() if incident["group"] in each.groups and touches(each.span, [(earliest, latest)])]
-        fitting = [each for each in events if cause == "unknown" or case.meanings(incident) & set(each.causes)]
-        blamed = set(re.findall(r"node\d", incident["summary"] or ""))
-        if not fitting:
-            yield f"#{incident['id']} has the cause {cause}; possible are: {', '.join(sorted({c for e in events for c in e.causes})) or 'none'}"
-        elif cause in ("node-lost", "fenced") and blamed and not any(blamed & each.nodes for each in fitting):
-            yield f"#{incident['id']} blames a node that was not lost: {incident['summary']}"
-        elif cause != "unknown" and not any(each.is_planned in (None, incident["planned"]) for each in fitting):
-            yield f"#{incident['id']} has planned={incident['planned']}, which does not fit what has caused it: {incident['summary']}"
+        yield from misfits(case, incident, [each for each in case.truth.events()
+                                            if incident["group"] in each.groups and touches(each.span, [(earliest, latest)])])
+
+
+def outages_have_their_causes(case):
+    for outage in case.outages:
+        yield from misfits(case, outage, [
+            each._replace(causes=causes, nodes={outage["host"]}) for each in case.truth.events()
+            if (causes := each.causes & {"node-lost", "fenced", "standby", "quorum-lost"}) and outage["host"] in each.nodes and
+            touches(each.span, [case.beginning(outage)])])
+
+
+def causes_are_known(case):
+    """A cause is unknown only if ClusPort has missed something: in a gap, or because a daemon was killed. And most of a run's are known."""
+    everything = case.incidents + case.outages
+    unknown = [each for each in everything if each["cause"] == "unknown"]
+    missed = case.gaps + [(step["began"], step["undone"] + case.truth.timing.notice) for step in case.truth.named("kill")]
+    for each in unknown:
+        if not touches(case.beginning(each), missed):
+            yield f"{each['name']} has no cause, though nothing was missed then: {each['summary']}"
+    if len(unknown) > max(len(everything) / 2, 1):
+        yield f"{len(unknown)} of {len(everything)} causes are unknown"
+
+
+def bounds_are_close(case):
+    """The bounds differ by no more than the time in which nobody could know."""
+    for each in case.incidents:
+        reach = case.reach(each)
+        unknowable = length(span for span in case.truth.uncertainties(each["group"]) + case.gaps if touches(span, [reach]))
+        if each["most"] - each["least"] > unknowable + case.truth.slack(reach):
+            yield f"{each['name']} has the bounds {each['least']:.1f} to {each['most']:.1f} s, but only {unknowable:.1f} s were uncertain"
 
 
 def downtime_is_within_bounds(case):
@@ -159,10 +163,10 @@ def downtime_is_within_bounds(case):
     compared as a whole, because the rules say where one incident ends and the next begins, and clients cannot."""
     truth = case.truth
     for group in truth.groups:
-        incidents, outages = case.of(group), truth.outages(group)
-        for episode in unite([widen(each, 0.5) for each in outages + [each["span"] for each in incidents]]):
+        incidents, down = case.of(group), truth.outages(group)
+        for episode in unite([widen(each, 0.5) for each in down + [each["span"] for each in incidents]]):
             told = [each for each in incidents if touches(each["span"], [episode])]
-            surely, maybe = (within(spans, [episode]) for spans in (truth.surely_down(group), truth.maybe_down(group)))
+            surely, maybe = (within(spans, [episode]) for spans in (truth.surely_down(group), truth.maybe_down(group, case.is_live)))
             surely = without(surely, disclaimed_time(case, group))
             least, most = (sum(each[bound] for each in told) for bound in ("least", "most"))
             slack = truth.slack(episode) + max(len(maybe), len(surely), 1) - 1  # a second for each outage
@@ -170,8 +174,7 @@ def downtime_is_within_bounds(case):
             if least > length(maybe) + slack:
                 yield f"{names}: {group} is said to be down for at least {least:.1f} s, but was for at most {length(maybe):.1f} s"
             # Files can end between a hang and its discovery. The outage then lies in their gap, and in no incident.
-            is_unseen = ("reconstructed" in case.history and touches(episode, case.gaps) and
-                         not any(each["has_gap"] for each in told))
+            is_unseen = not case.is_live and touches(episode, case.gaps) and not any(each["has_gap"] for each in told)
             if told and most < length(surely) - slack and not is_unseen:
                 yield f"{names}: {group} is said to be down for at most {most:.1f} s, but was for at least {length(surely):.1f} s"
         for each in incidents:
@@ -181,7 +184,7 @@ def downtime_is_within_bounds(case):
                 yield f"#{each['id']} has a lower bound above its upper bound"
             for other in incidents:
                 twice = within([each["span"]], [other["span"]])
-                if each["id"] < other["id"] and each["least"] and other["least"] and length(within(twice, outages)) > 1:
+                if each["id"] < other["id"] and each["least"] and other["least"] and length(within(twice, down)) > 1:
                     yield f"#{each['id']} and #{other['id']} both count the time from {case.show(twice[0])}"
 
 
@@ -212,14 +215,36 @@ def files_tell_nothing_wrong(case):
                 yield f"from the files of {name}: {complaint}"
 
 
-ASSERTIONS = {"told": outages_are_told, "invented": nothing_is_invented, "unplanned": failures_are_unplanned,
-              "planned": planned_work_is_planned, "cause": causes_were_injected, "bounds": downtime_is_within_bounds, "agree": nodes_agree,
-              "heard": outages_are_heard, "silent": planned_work_is_silent, "files": files_tell_nothing_wrong, "account": accounts_fit}
+OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.departures_are_outages, outages.freezes_are_told],
+              "wrong cause": [causes_were_injected, outages_have_their_causes, accounts_fit],
+              "failure called planned": [failures_are_unplanned, outages.losses_are_unplanned],
+              "work called unplanned": [planned_work_is_planned],
+              "bound off": [downtime_is_within_bounds],
+              "wide bounds": [bounds_are_close],
+              "unknown cause": [causes_are_known],
+              "invented": [nothing_is_invented, outages.outages_have_happened],
+              "gap": [outages.gaps_were_injected],
+              "nodes disagree": [nodes_agree]}
+ASSERTIONS = {**OF_HISTORY, "messages": [alerts.outages_are_heard, alerts.planned_work_is_silent], "files": [files_tell_nothing_wrong]}
+
+
+def complaints(case, assertions):
+    return ((kind, text) for kind, functions in assertions.items() for assertion in functions for text in assertion(case))
+
+
+def reasons_against_verdict(record):
+    """A run proves nothing if its site did not recover, or if the clients or a Corosync that nobody had paused got no CPU."""
+    if record["error"]:
+        return [("lab", record["error"])]
+    run = [(record["began"], record["ended"])]
+    paused = [(step["began"], step["undone"]) for step in record["steps"] if step["name"] == "pause" or step["what"] == "corosync"]
+    stalls = within(record["stalls"] + [span for span in record.get("corosync_stalls", []) if not touches(span, paused)], run)
+    longest = max((ended - began for began, ended in stalls), default=0)
+    if longest > LONGEST_STALL or length(stalls) > length(run) / 5:
+        return [("starved", f"the site got no CPU for {length(stalls):.1f} s, and for {longest:.1f} s at once; lower CLUSPORT_JOBS")]
+    return []
 
 
 def judge(record):
-    """Returns the complaints, each with the name of its assertion. A run whose site did not recover has no verdict but "lab"."""
-    if record["error"]:
-        return [("lab", record["error"])]
-    case = Case(record)
-    return [(name, complaint) for name, assertion in ASSERTIONS.items() for complaint in assertion(case)]
+    """Returns the complaints, each with its kind."""
+    return reasons_against_verdict(record) or list(complaints(Case(record), ASSERTIONS))

@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: MIT
+"""Compares the outages of nodes and the gaps in a history with the truth."""
+
+from judge.case import node_of
+from judge.presence import HEARTBEAT, TAKEOVER
+from judge.spans import length, touches, widen, within, without
+
+
+def outages_for(case, departure):
+    return [each for each in case.outages if each["host"] == departure.node and
+            touches(case.with_gaps(each["span"]), [(departure.span[0], departure.back)])]
+
+
+def departures_are_outages(case):
+    """Each loss of power, fencing and shutdown is an outage of its node, however soon that is back, and even in a gap."""
+    for departure in case.truth.departures:
+        told = [case.with_gaps(each["span"]) for each in outages_for(case, departure)]
+        what = f"the {departure.kind} of {departure.node} ({case.show((departure.span[0], departure.back))})"
+        if not told:
+            yield f"{what} is no outage"
+        elif min(told)[0] > departure.span[1] + case.truth.timing.estimate:
+            yield f"{what} is an outage only from {case.show(min(told))}"
+
+
+def outages_have_happened(case):
+    """A node has an outage only while it is away, or while nobody can tell."""
+    truth = case.truth
+    for outage in case.outages:
+        possible = [widen(span, truth.timing.estimate, TAKEOVER) for span in truth.times_away(outage["host"]) + case.gaps]
+        if rest := without([outage["span"]], possible):
+            yield f"{outage['name']} includes {case.show(rest[0])}, when {outage['host']} was a member"
+        elif not outage["ended"]:
+            yield f"{outage['name']} has not ended, though {outage['host']} is back"
+
+
+def losses_are_unplanned(case):
+    for departure in case.truth.departures:
+        told = outages_for(case, departure)
+        if departure.kind != "shutdown" and told and all(each["planned"] for each in told):
+            yield f"{told[0]['name']} is planned, despite the {departure.kind} of {departure.node} ({case.show(departure.span)})"
+
+
+def gaps_were_injected(case):
+    """Each gap has a reason that was injected, and is no longer than that explains."""
+    blindnesses = case.truth.blindnesses()
+    for gap in case.history["gaps"]:
+        span, reason, node = case.span_of(gap), gap.get("reason"), node_of(gap.get("node"))
+        if span[1] < case.record["began"]:
+            continue
+        if rest := without([span], [each.span for each in blindnesses]):
+            yield f"nothing explains {case.show(rest[0])} of the gap from {case.show(span)}: {gap['text']}"
+        elif reason and not touches(span, [each.span for each in blindnesses if reason in each.reasons and node in (None, *each.nodes)]):
+            yield f"the gap from {case.show(span)} has the reason {reason}, which was not injected: {gap['text']}"
+
+
+def freezes_are_told(case):
+    """A pause that clients have felt lies in an incident or a gap, even if Corosync has tolerated it."""
+    for step in case.truth.named("pause"):
+        for group in case.truth.groups:
+            felt = within(case.truth.outages(group), [(step["done"], step["undoing"])])
+            untold = without(felt, [case.reach(each) for each in case.of(group)] + case.gaps + case.truth.offline_on_request(group))
+            if length(untold) > HEARTBEAT:
+                yield f"{group} was frozen with {step['nodes'][0]}; nothing is told of {', '.join(map(case.show, untold))}"
