@@ -20,6 +20,7 @@ Json = Dict[str, Any]
 Alerts = Dict[str, Json]  # by severity and key; only those that are over have "endsAt"
 
 NAME = "alerts"
+OWN_KEYS = ("sight", "failure")  # all other problems are the sender's
 DISTANT_S = 365 * 86400
 REPEAT_S, RETRY_S = 60, 4
 
@@ -90,16 +91,19 @@ class Feed:
         if shared is not None:
             self.update_shared([] if is_silenced else shared, not is_silenced)
         old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
-        self.own = follow_problems(self.without_delivered_ends(old), [] if is_silenced else own, labels, is_clear and not is_silenced)
+        own = [each for each in own if each["key"] in OWN_KEYS and not is_silenced]
+        self.own = follow_problems(self.without_delivered_ends(old), own, labels, is_clear and not is_silenced)
         if outline(self.own) != outline(old):
             node_state.save(NAME, self.own)
 
     def due(self, recipients: List[str]) -> List[Attempt]:
         """The sender posts even an empty list, because its heartbeat says that alerts would arrive."""
         alerts = [*self.own.values(), *(self.shared.values() if self.is_sender else [])]
-        self.accepted = {each: self.accepted.get(each, []) for each in recipients}
-        return [Attempt("alertmanager", each, alerts=alerts) for each in recipients if (alerts or self.is_sender) and
-                (time.monotonic() >= self.due_at.get(each, 0) or (each not in self.failing_since and alerts != self.accepted[each]))]
+        self.accepted = {recipient: [each for each in self.accepted.get(recipient, []) if each in alerts] for recipient in recipients}
+        return [Attempt("alertmanager", recipient, alerts=[each for each in alerts if "endsAt" not in each or each not in accepted])
+                for recipient, accepted in self.accepted.items() if (alerts or self.is_sender) and
+                (time.monotonic() >= self.due_at.get(recipient, 0) or
+                 (recipient not in self.failing_since and any(each not in accepted for each in alerts)))]
 
     def note_result(self, attempt: Attempt, result: Result) -> None:
         self.due_at[attempt.recipient] = time.monotonic() + (RETRY_S if result.error else REPEAT_S)
@@ -107,7 +111,7 @@ class Feed:
             self.failing_since.setdefault(attempt.recipient, time.monotonic())
         else:
             self.failing_since.pop(attempt.recipient, None)
-            self.accepted[attempt.recipient] = attempt.alerts
+            self.accepted[attempt.recipient] = attempt.alerts + [each for each in self.accepted.get(attempt.recipient, []) if "endsAt" in each]
 
     def failing_s(self) -> float:
         """Returns for how long no Alertmanager has accepted the alerts."""

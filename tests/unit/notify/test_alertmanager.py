@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The alerts that Alertmanager gets, and a node's copy of the silence. system/cli/test_notify_channels.py has the real programs."""
+
+import os
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+from harness import SOURCE, main
+
+sys.path.insert(0, f"{SOURCE}/src/notify")
+from clusport_notify import alertmanager, silence
+from clusport_notify.library import CallFailed
+from clusport_notify.outbox import Result
+
+
+class Registry(dict):
+    is_full = False
+
+    def read(self, name):
+        return self.get(name, b"")
+
+    def write(self, name, data):
+        if self.is_full:
+            raise CallFailed("the disk is full")
+        self[name] = data
+
+
+class Node(unittest.TestCase):
+    def setUp(self):
+        os.environ["CLUSPORT_SOCKET"] = self.enterContext(tempfile.TemporaryDirectory()) + "/socket"
+        self.registry = Registry()
+        self.feed = alertmanager.Feed(self.registry)
+
+    def post(self, is_sender=True, is_silenced=False, failing="", **severities):
+        """Returns what the first of two Alertmanagers gets, a minute after the last time."""
+        problems = [{"key": key, "severity": severity, "summary": severity} for key, severity in severities.items()]
+        self.feed.update({"cluster": "prod"}, problems if is_sender else None, [] if is_sender else problems, is_sender, is_silenced)
+        self.feed.due_at.clear()
+        attempts = self.feed.due(["first", "second"])
+        for attempt in attempts:
+            self.feed.note_result(attempt, Result("no answer" * (attempt.recipient in failing)))
+        self.assertEqual(self.feed.due(["first", "second"]), [])
+        return sorted("{problem} {severity}".format(**each["labels"]) + " ended" * ("endsAt" in each)
+                      for attempt in attempts[:1] for each in attempt.alerts)
+
+    def test_only_a_higher_severity_fires_again(self):
+        self.assertEqual(self.post(a="warning", b="critical"), ["a warning", "b critical"])
+        self.assertEqual(self.post(a="critical", b="warning"), ["a critical", "a warning", "b critical"])
+        self.assertEqual(self.post(b="critical"), ["a critical ended", "a warning ended", "b critical"])
+        self.assertEqual(self.post(a="warning"), ["a warning", "b critical ended"])
+
+    def test_each_recipient_gets_an_end_once(self):
+        self.post(a="warning")
+        self.assertEqual([self.post(failing=each) for each in ("first", "first", "", "")], [["a warning ended"]] * 3 + [[]])
+        self.post(a="warning")
+        self.assertEqual([self.post(failing="second") for _ in range(3)], [["a warning ended"], [], []])
+        self.assertEqual(self.feed.failing_s(), 0)
+        self.post(failing="first second")
+        self.assertGreater(self.feed.failing_s(), 0)
+
+    def test_a_former_sender_fires_nothing_again(self):
+        self.post(a="critical")
+        self.assertEqual(self.post(is_sender=False), [])
+        former, self.feed = self.feed, alertmanager.Feed(self.registry)
+        self.assertEqual([self.post(), self.post()], [["a critical ended"], []])
+        self.feed = former
+        self.assertEqual(self.post(), [])
+
+    def test_neither_a_restore_nor_a_full_disk_loses_an_end(self):
+        self.post(a="critical")
+        self.registry.clear()
+        self.registry.is_full = True
+        self.assertEqual(self.post(b="warning"), ["a critical ended", "b warning"])
+        self.assertEqual(self.post(), ["b warning ended"])
+
+    def test_a_silence_changes_no_alert(self):
+        self.post(a="critical")
+        self.assertEqual(self.post(is_silenced=True, b="critical"), ["a critical"])
+
+    def test_only_sight_ends_the_alert_of_a_blind_node(self):
+        self.post(is_sender=False, sight="critical")
+        self.feed = alertmanager.Feed(self.registry)
+        self.assertEqual(self.post(is_sender=False), ["sight critical"])
+        self.assertEqual(self.post(), ["sight critical ended"])
+
+    def test_the_copy_of_a_silence_expires(self):
+        status = {"silence": {"until": "1970-02-01T00:00:00.000Z"}}
+        for day, seen, is_on in (30, status, True), (30, None, True), (31, None, False), (1, None, False), (30, {"stale": True}, False):
+            with mock.patch("time.time", return_value=day * 86400):
+                self.assertEqual(silence.is_on(seen, False), is_on, (day, seen))
+
+
+if __name__ == "__main__":
+    main()
