@@ -1,4 +1,4 @@
-install_data('clusport.rules.yml', 'clusport-dashboard.json', install_dir: pkgdatadir / 'monitoring')
+install_data('clusport.rules.yml', 'clusport-dashboard.json', 'alertmanager.yml', install_dir: pkgdatadir / 'monitoring')
 
 if get_option('tests')
   promtool = find_program('promtool', required: false, disabler: true) # `make check` does without it
