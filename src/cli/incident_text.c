@@ -12,6 +12,7 @@
 #include "cli/times.h"
 
 #define SHORTEST_WAIT_MS 100 /* a shorter time between two steps gets no row */
+#define MAX_UNFOLDED 4       /* more incidents that are alike share a row */
 #define MAX_TOTALS 3         /* `history NAME` has the total of any other group */
 
 static int64_t incident_began_ms(const json_t *incident)
@@ -187,7 +188,8 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
     json_array_foreach(incidents, i, each)
     {
         char *cause = formatted_text("%lld", (long long)json_number_field(each, "cause_id"));
-        add_gap_rows(by_cause, gaps, &next_gap, incident_began_ms(each));
+        if (!json_object_get(by_cause, cause))
+            add_gap_rows(by_cause, gaps, &next_gap, incident_began_ms(each));
         add_row_under(by_cause, cause, incident_row(each));
     }
     add_gap_rows(by_cause, gaps, &next_gap, INT64_MAX);
@@ -195,6 +197,53 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
     json_object_foreach(by_cause, key, each) json_array_extend(rows, each);
     json_decref(by_cause);
     return rows;
+}
+
+/* Returns an incident that stands for all of these. Its bounds hold for each of them. */
+static json_t *merge_incidents(const json_t *alike)
+{
+    json_t *merged = or_exit(json_copy(json_array_get(alike, 0)));
+    int64_t least_ms = INT64_MAX, most_ms = 0;
+    const json_t *each;
+    size_t i;
+    json_array_foreach(alike, i, each)
+    {
+        least_ms = MIN(least_ms, json_number_field(each, "downtime_ms"));
+        most_ms = MAX(most_ms, incident_max_downtime_ms(each));
+        if (json_is_true(json_object_get(each, "has_gap")))
+            json_object_set_new(merged, "has_gap", json_true());
+    }
+    json_object_set_new(merged, "downtime_ms", json_integer(least_ms));
+    json_object_set_new(merged, "max_downtime_ms", json_integer(most_ms));
+    json_object_set_new(
+        merged, "group",
+        json_take_text(formatted_text("%s and %zu more", json_text_field(merged, "group"),
+                                      json_array_size(alike) - 1)));
+    return merged;
+}
+
+json_t *fold_incidents(const json_t *incidents)
+{
+    json_auto_t *kinds = or_exit(json_object());
+    json_t *folded = or_exit(json_array()), *each;
+    const char *key;
+    size_t i;
+    json_array_foreach(incidents, i, each)
+    {
+        _cleanup_free_ char *what = incident_what(each);
+        add_row_under(kinds,
+                      formatted_text("%lld %s %s", (long long)json_number_field(each, "cause_id"),
+                                     json_text_field(each, "cause"), what),
+                      json_incref(each));
+    }
+    json_object_foreach(kinds, key, each)
+    {
+        if (json_array_size(each) > MAX_UNFOLDED)
+            json_array_append_new(folded, merge_incidents(each));
+        else
+            json_array_extend(folded, each);
+    }
+    return folded;
 }
 
 json_t *outage_rows(const json_t *outages)

@@ -19,6 +19,8 @@ char *outage_lack_of_account(const json_t *outage);
 /* Returns an array with a row of the first four for each incident, and its "id" and "group". Incidents with the same cause follow
  * the first of them. The gaps of fetch_history() get rows in their place; `gaps` may be NULL. */
 json_t *incident_rows(const json_t *incidents, const json_t *gaps);
+/* Returns a new array in which one incident, "web and 199 more", stands for many with the same cause and outcome. */
+json_t *fold_incidents(const json_t *incidents);
 /* Returns such rows for outages, with "node" and the number of "affected" incidents. */
 json_t *outage_rows(const json_t *outages);
 /* Returns the upper bound of the downtime. The records of release 1.0 have only one value. */

@@ -96,8 +96,9 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
         free(warning);
     }
     note_present_health(cli->cluster, incidents);
+    json_auto_t *folded = fold_incidents(incidents);
     if (json_array_size(incidents) + json_array_size(gaps) > 0)
-        print_list(cli, "incidents", incident_rows(incidents, gaps),
+        print_list(cli, "incidents", incident_rows(folded, gaps),
                    (struct column[]){{"ID", "id"},
                                      {"WHEN", "when"},
                                      {"GROUP", "group"},
@@ -107,6 +108,8 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
                                      {NULL, NULL}});
     if (json_array_size(incidents) > 0) {
         print_history_totals(incidents);
+        if (json_array_size(folded) < json_array_size(incidents))
+            printf("`clusport why ID%s` lists all groups of a row.\n", same_files());
     } else {
         char *text = formatted_text("%s%sno %sincidents%s", name ? name : "", name ? " has " : "",
                                     json_array_size(gaps) > 0 ? "recorded " : "",

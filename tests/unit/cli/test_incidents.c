@@ -150,6 +150,36 @@ static json_t *rows_without_gaps(const json_t *incidents)
     return incident_rows(incidents, NULL);
 }
 
+static json_t *folded_rows(const json_t *incidents)
+{
+    json_auto_t *folded = fold_incidents(incidents);
+    return incident_rows(folded, NULL);
+}
+
+#define HIT(group, cause_id, outcome, more)                                                        \
+    "{'group': '" group "', 'cause_id': " #cause_id                                                \
+    ", 'began': '2020-07-01T10:00:00Z', 'outcome': '" outcome "', 'summary': 'lost', " more "}"
+#define RESTARTED(group) HIT(group, 1, "restarted", "'downtime_ms': 20000") ","
+#define FOUR_RESTARTED RESTARTED("a") RESTARTED("b") RESTARTED("c") RESTARTED("d")
+
+static void test_many_incidents_that_are_alike_share_a_row(void **state)
+{
+    (void)state;
+    assert_rows(folded_rows,
+                "[" FOUR_RESTARTED HIT("e", 2, "restarted", "'downtime_ms': 20000") "]",
+                "a|2020-07-01 12:00:00|restarted|20 s|lost\n"
+                "b|2020-07-01 12:00:00|restarted|20 s|lost\n"
+                "c|2020-07-01 12:00:00|restarted|20 s|lost\n"
+                "d|2020-07-01 12:00:00|restarted|20 s|lost\n"
+                "e|2020-07-01 12:00:00|restarted|20 s|lost");
+    assert_rows(folded_rows,
+                "[" FOUR_RESTARTED HIT("e", 1, "ongoing", "'downtime_ms': 99000") "," HIT(
+                    "f", 1, "restarted",
+                    "'downtime_ms': 10000, 'max_downtime_ms': 50000, 'has_gap': true") "]",
+                "a and 4 more|2020-07-01 12:00:00|restarted|10 s to 50 s?|lost\n"
+                "e|2020-07-01 12:00:00|ONGOING|99 s|lost");
+}
+
 static void test_bounds_are_shown_if_they_differ_much(void **state)
 {
     (void)state;
@@ -211,6 +241,7 @@ int main(void)
         cmocka_unit_test(test_totals_count_no_second_twice),
         cmocka_unit_test(test_only_a_group_that_is_down_is_said_to_be),
         cmocka_unit_test(test_rows_of_one_cause_stand_together),
+        cmocka_unit_test(test_many_incidents_that_are_alike_share_a_row),
         cmocka_unit_test(test_bounds_are_shown_if_they_differ_much),
         cmocka_unit_test(test_timeline_says_what_each_wait_was_for),
         cmocka_unit_test(test_timeline_of_a_move_names_the_nodes),
