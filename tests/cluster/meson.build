@@ -1,3 +1,5 @@
+subdir('tape')
+
 # Real Pacemaker nodes. `make check-cluster` has the long tests too. These wait longer than all other tests, so the first set
 # starts first. The second one starts last, because its tests run Pacemaker's scheduler and need a share of the CPUs.
 if has_adapter and has_corosync

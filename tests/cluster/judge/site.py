@@ -13,9 +13,11 @@ import time
 
 from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT
+from judge.tapes import taping_build
 from nodes import FOLDER, LAB, UNTHROTTLED, Nodes, lab
 from webhook import NOTIFY
 
+TAPING_BUILD = taping_build(BUILD)
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS, EVERY_NODE = "10.0.0.100", "10.0.0.255"
 RECEIVER, RECEIVER_PORT = "10.0.0.254", "8080"
@@ -80,6 +82,7 @@ class Site:
         with contextlib.suppress(PermissionError):  # with the priority of the nodes, a step takes effect at its time
             os.setpriority(os.PRIO_PROCESS, 0, -10)
         lab("up", str(len(self.nodes)), "--untidy", "--timing", self.timing.name, *["--qdevice"] * (self.plan.site == "qdevice"),
+            build=TAPING_BUILD,
             check=True, stdout=subprocess.DEVNULL)
         os.mkdir(f"{FOLDER}/agents/judge")
         shutil.copy(f"{HERE}/agent", f"{FOLDER}/agents/judge")
@@ -137,7 +140,7 @@ class Site:
             return None
 
     def lab(self, *arguments, limit=30):
-        return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": BUILD})
+        return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": TAPING_BUILD})
 
     def clusport(self, node, *arguments, limit=30):
         return self.attempt(CLUSPORT, *arguments, limit=limit, env=Nodes.environment(node))
