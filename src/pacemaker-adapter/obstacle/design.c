@@ -76,15 +76,32 @@ static bool is_kept_unpromoted(const struct obstacle_search *s)
     return false;
 }
 
+/* crm_ticket, which booth calls too, writes last-granted, and leaves it when the ticket is revoked. */
+static bool was_ticket_held(const xmlNode *state)
+{
+    return cib_attribute(state, "last-granted") || cib_true(cib_attribute(state, "granted"), false);
+}
+
+const char *obstacle_withdrawn_ticket(const struct cluster_state *state, const xmlNode *cib,
+                                      const struct obstacle_need *need)
+{
+    struct obstacle_search s = obstacle_search_for(state, cib, &need->resource);
+    const xmlNode *ticket = NULL;
+    s.is_for_promotion = need->is_promoted;
+    const char *name = obstacle_find_ticket(&s, &ticket);
+    return was_ticket_held(ticket) ? name : NULL;
+}
+
 enum obstacle_design obstacle_find_design(const struct cluster_state *state, const xmlNode *cib,
                                           const struct obstacle_need *need)
 {
     const struct cib_resource *r = &need->resource;
     struct obstacle_search s = obstacle_search_for(state, cib, r);
     s.is_for_promotion = need->is_promoted;
-    _cleanup_free_ char *ticket = obstacle_explain_ticket(&s);
+    const xmlNode *ticket = NULL;
+    const bool is_other_site = obstacle_find_ticket(&s, &ticket) && !was_ticket_held(ticket);
     _cleanup_free_ char *lock = obstacle_explain_shutdown_lock(&s);
-    if (!r->wanted || ticket || lock || (need->is_promoted && is_kept_unpromoted(&s)))
+    if (!r->wanted || is_other_site || lock || (need->is_promoted && is_kept_unpromoted(&s)))
         return DESIGN_INTENDED;
     if (r->in && r->in->has_anchor && obstacle_is_switched_off(&s, r->in->xml))
         return DESIGN_INTENDED;

@@ -102,8 +102,7 @@ size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie
 
 /* ---- text.c ---- */
 
-/* These return a malloc'ed reason if a ticket or a lock keeps the resource stopped, or NULL. */
-char *obstacle_explain_ticket(const struct obstacle_search *s);
+/* Returns a malloc'ed reason if a lock keeps the resource stopped, or NULL. */
 char *obstacle_explain_shutdown_lock(const struct obstacle_search *s);
 
 /* ---- obstacle.c ---- */
@@ -116,5 +115,7 @@ struct obstacle obstacle_find(const struct obstacle_search *s);
 /* Returns whether a part of the element cannot run on the node, wherever other resources run. */
 bool obstacle_hinders(const struct obstacle_search *s, const xmlNode *element,
                       const struct cib_node *n);
+/* Returns a ticket that the resource needs and lacks, or NULL. *ret_state is its <ticket_state>, or NULL. */
+const char *obstacle_find_ticket(const struct obstacle_search *s, const xmlNode **ret_state);
 
 #endif

@@ -39,11 +39,15 @@ GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
 enum obstacle_design {
     DESIGN_NONE,
     DESIGN_SUSPENDED, /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */
-    DESIGN_INTENDED, /* its target role, a ticket or a time rule says that it should not */
+    DESIGN_INTENDED, /* its target role, a time rule or a ticket that the site never held says that it should not */
 };
 /* The dependencies of the resource are not examined. */
 enum obstacle_design obstacle_find_design(const struct cluster_state *s, const xmlNode *cib,
                                           const struct obstacle_need *need);
+
+/* Returns the ticket that the resource lacks, if the site has held it before; otherwise NULL. */
+const char *obstacle_withdrawn_ticket(const struct cluster_state *s, const xmlNode *cib,
+                                      const struct obstacle_need *need);
 
 /* Returns a meta attribute of a resource, which may be inherited, or NULL. */
 const char *obstacle_read_meta(const struct cluster_state *s, const xmlNode *cib,

@@ -147,7 +147,7 @@ static char *explain_cluster_obstacle(const struct obstacle_search *s)
     return NULL;
 }
 
-char *obstacle_explain_ticket(const struct obstacle_search *s)
+const char *obstacle_find_ticket(const struct obstacle_search *s, const xmlNode **ret_state)
 {
     const xmlNode *tickets = cib_first(cib_first(s->cib, "status"), "tickets");
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_ticket") {
@@ -157,13 +157,23 @@ char *obstacle_explain_ticket(const struct obstacle_search *s)
             continue;
         while (state && !cib_has(state, "id", ticket))
             state = cib_next(state, "ticket_state");
-        if (!cib_true(cib_attribute(state, "granted"), false))
-            return text_format("needs the ticket '%s', which is not granted to this cluster",
-                               ticket);
-        if (cib_true(cib_attribute(state, "standby"), false))
-            return text_format("needs the ticket '%s', which is in standby", ticket);
+        if (!cib_true(cib_attribute(state, "granted"), false) ||
+            cib_true(cib_attribute(state, "standby"), false)) {
+            *ret_state = state;
+            return ticket;
+        }
     }
     return NULL;
+}
+
+static char *obstacle_explain_ticket(const struct obstacle_search *s)
+{
+    const xmlNode *state = NULL;
+    const char *ticket = obstacle_find_ticket(s, &state);
+    const bool is_granted = cib_true(cib_attribute(state, "granted"), false);
+    return ticket ? text_format("needs the ticket '%s', which is %s", ticket,
+                                is_granted ? "in standby" : "not granted to this cluster")
+                  : NULL;
 }
 
 /* With shutdown-lock, resources stay stopped while their node is shut down. */

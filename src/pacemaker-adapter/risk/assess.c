@@ -6,6 +6,7 @@
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/risk/devices.h"
 #include "pacemaker-adapter/risk/explain.h"
@@ -446,7 +447,7 @@ static void add_cluster_warnings(const struct assessment *a)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
                    "fencing is off: what ran on a lost node may run twice, and destroy its data");
     else if (devices_can_race(&a->view))
-        reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
+        reason_add(a->warnings, (struct risk_reason){.kind = "fencing", .is_hint = true},
                    "if their link fails, the two nodes may fence each other at the same moment; "
                    "set pcmk_delay_max on the fence devices");
     for (size_t i = 0; a->view.state->fencing && i < a->view.state->node_count; i++)
@@ -454,6 +455,19 @@ static void add_cluster_warnings(const struct assessment *a)
     if (!a->q->votes)
         reason_add(a->warnings, (struct risk_reason){.kind = "quorum"},
                    "Corosync does not report its votes, so the forecast assumes that quorum stays");
+    for (unsigned i = 0; a->q->votes && a->q->votes->has_device && i < a->q->votes->count; i++)
+        if (a->q->votes->voters[i].is_member && !a->q->votes->voters[i].has_device_vote)
+            reason_add(a->warnings, (struct risk_reason){.kind = "quorum-device"},
+                       "a vote of the quorum device is missing");
+    /* Bad health is reported even if node-health-strategy tolerates it. */
+    for (size_t i = 0; i < a->view.state->node_count; i++) {
+        const struct cib_node *n = &a->view.state->nodes[i];
+        g_autoptr(GString) notes = g_string_new(NULL);
+        config_note_health(notes, n);
+        if (n->online && !n->internal && notes->len > 0)
+            reason_add(a->warnings, (struct risk_reason){.kind = "health", .node = n}, "%s",
+                       notes->str);
+    }
 }
 
 static void append_id_if(json_t *ids, const char *id, bool applies)

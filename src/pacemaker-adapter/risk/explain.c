@@ -32,7 +32,7 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
     if (has_instance_on(after->state, r, n) && !cib_is(r->xml->parent, "bundle") &&
         cib_number(cib_node_attribute(n, attribute), -1) < 0)
         reason_add(
-            reasons, (struct risk_reason){.kind = "promotion", .node = n},
+            reasons, (struct risk_reason){.kind = "promotion", .node = n, .group = r->in},
             "the agent of %s does not offer this instance for promotion (%s); its data may be old",
             r->id, attribute);
 }
@@ -221,6 +221,12 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     {
         if (!loss->node && !need->resource.managed && !need->resource.blocked)
             reason_add_unmanaged(reasons, after, &need->resource);
+        const char *ticket = loss->node ? NULL : obstacle_withdrawn_ticket(s, after->cib, need);
+        if (ticket)
+            reason_add(
+                reasons, (struct risk_reason){.kind = "ticket"},
+                "ticket %s was withdrawn; if another site has it now, take the group offline here",
+                ticket);
         if (need->needed_by)
             reason_add(reasons, (struct risk_reason){.kind = "dependency"},
                        "%s must %s %s, which would not %s", need->needed_by,

@@ -22,6 +22,10 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
     json_auto_t *added = json_must(json_pack("{s:s, s:s?, s:s, s:s?, s:s?}", "kind", reason.kind,
                                              "node", reason.node ? reason.node->name : NULL, "text",
                                              text, "time", time, "remedy", reason.remedy));
+    if (reason.group && reason.group->xml)
+        json_set_text(added, "group", obstacle_element_name(reason.group->xml));
+    if (reason.is_hint)
+        json_set_value(added, "hint", json_true());
     for (size_t i = 0; i < json_array_size(reasons); i++)
         if (json_equal(json_array_get(reasons, i), added))
             return;
@@ -100,7 +104,7 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
     g_autofree char *remedy = command_to_clean_up(view, r, n);
     const struct cib_failures f = cib_read_failures(n->state, r->id);
     const struct risk_reason reason = {
-        .kind = "failures", .node = n, .time = f.last_time, .remedy = remedy};
+        .kind = "failures", .node = n, .time = f.last_time, .remedy = remedy, .group = r->in};
     /* An agent's own message may contain a secret, which only the service can hide. */
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
@@ -144,7 +148,7 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
     const char *name = whole ? obstacle_element_name(whole) : obstacle_resource_name(r),
                *user = json_field_text(json_object_get(origin, "author"), "user");
     g_autofree char *remedy = command_to_delete(view, id);
-    struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy};
+    struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy, .group = r->in};
     g_autoptr(GString) remarks = g_string_new(NULL);
     describe_rule_inputs(ban, n, remarks);
     if (cib_attribute(ban, "rsc-pattern") || cib_first(ban, "resource_set"))

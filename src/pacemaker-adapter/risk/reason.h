@@ -24,6 +24,8 @@ struct risk_reason {
     const struct cib_node *node;
     int64_t time; /* seconds since 1970 */
     const char *remedy;
+    const struct cib_group *group; /* group of the resource that has the obstacle */
+    bool is_hint;                  /* a setting could be better, but nothing is broken */
 };
 
 /* Appends a reason to an array, unless it is there. */
