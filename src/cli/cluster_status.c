@@ -11,13 +11,17 @@
 
 #include <clusport.h>
 
+#include "base/clock.h"
+#include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/diagnostics.h"
 #include "cli/names.h"
 #include "cli/own_program.h"
+#include "cli/problems/problems.h"
 #include "cli/properties.h"
 #include "cli/reconstruction.h"
 #include "cli/risks.h"
+#include "cli/silence.h"
 #include "cli/text.h"
 
 /* This file reads the states of all objects, from the service or from its database. */
@@ -145,10 +149,11 @@ static json_t *status_row(const json_t *names, const json_t *o, const char *type
                             json_string(name_by_id(names, "group", json_text_field(o, "parent"))));
         json_object_set_new(row, "type", json_string(json_text_field(o, "resource_type")));
     }
-    if (strcmp(type, "netinterface") == 0)
-        json_object_set_new(
-            row, "network",
-            json_string(name_by_id(names, "network", json_text_field(o, "parent"))));
+    if (strcmp(type, "netinterface") == 0) {
+        json_put(row, "network",
+                 json_string(name_by_id(names, "network", json_text_field(o, "parent"))));
+        json_put(row, "node", json_string(name_by_id(names, "node", json_text_field(o, "node"))));
+    }
     return row;
 }
 
@@ -247,6 +252,90 @@ const char *status_name_lack(const json_t *summary)
                : "WITHOUT QUORUM: ClusPort accepts no requests here";
 }
 
+static void set_listed_properties(json_t *by_id, const WCHAR *id, const void *list, DWORD size)
+{
+    char *key = text_from_wide(id);
+    json_auto_t *properties = properties_to_json(list, size);
+    json_object_update(properties, json_object_get(by_id, key));
+    json_object_set(by_id, key, properties);
+    free(key);
+}
+
+json_t *read_status_properties(HCLUSTER cluster)
+{
+    static const WCHAR names[] = L"PersistentState\0",
+                       read_only[] = L"LastCheck\0StatusInformation\0";
+    json_t *by_id = or_exit(json_object());
+    HGROUPENUMEX groups = ClusterGroupOpenEnumEx(cluster, names, sizeof(names), NULL, 0, 0);
+    for (DWORD i = 0, size = 0; ClusterGroupEnumEx(groups, i, NULL, &size) == ERROR_MORE_DATA;
+         i++) {
+        CLUSTER_GROUP_ENUM_ITEM *item = or_exit(malloc(size));
+        if (ClusterGroupEnumEx(groups, i, item, &size) == ERROR_SUCCESS)
+            set_listed_properties(by_id, item->lpszId, item->pProperties, item->cbProperties);
+        free(item);
+    }
+    ClusterGroupCloseEnumEx(groups);
+    HRESENUMEX all =
+        ClusterResourceOpenEnumEx(cluster, names, sizeof(names), read_only, sizeof(read_only), 0);
+    for (DWORD i = 0, size = 0; ClusterResourceEnumEx(all, i, NULL, &size) == ERROR_MORE_DATA;
+         i++) {
+        CLUSTER_RESOURCE_ENUM_ITEM *item = or_exit(malloc(size));
+        if (ClusterResourceEnumEx(all, i, item, &size) == ERROR_SUCCESS) {
+            set_listed_properties(by_id, item->lpszId, item->pProperties, item->cbProperties);
+            set_listed_properties(by_id, item->lpszId, item->pRoProperties, item->cbRoProperties);
+        }
+        free(item);
+    }
+    ClusterResourceCloseEnumEx(all);
+    return by_id;
+}
+
+/* The first incident of a cause may have ended while others still last. Returns problem_facts.causes. */
+static json_t *read_first_causes(HCLUSTER cluster, const json_t *incidents)
+{
+    json_t *by_group = or_exit(json_object());
+    json_auto_t *by_id = or_exit(json_object());
+    JSON_FOREACH (incident, incidents) {
+        const json_int_t id = json_number_field(incident, "cause_id");
+        char key[24];
+        DWORD error;
+        snprintf(key, sizeof(key), "%lld", (long long)id);
+        if (!json_object_get(by_id, key)) {
+            const CLUSPORT_INCIDENT_FILTER filter = {.ullId = (ULONGLONG)id, .dwNewest = 1};
+            json_auto_t *found = id == json_number_field(incident, "id")
+                                     ? NULL
+                                     : fetch_incidents(cluster, filter, NULL, &error);
+            json_put(by_id, key,
+                     json_incref(json_array_size(found) ? json_array_get(found, 0) : incident));
+        }
+        json_put(by_group, json_text_field(incident, "group"),
+                 json_incref(json_object_get(by_id, key)));
+    }
+    return by_group;
+}
+
+/* A sound cluster costs no further calls. Only a single machine has resources that need a restart, and they have a note. */
+static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecast)
+{
+    bool is_hurt = json_is_set(status, "stale"), lacks_node = false, has_note = false;
+    JSON_FOREACH (row, json_object_get(status, "groups"))
+        is_hurt |= !group_has_health(row, "whole") && !group_has_health(row, "offline");
+    JSON_FOREACH (row, json_object_get(status, "nodes"))
+        lacks_node |= !json_has_text(row, "state", "Up") && !json_has_text(row, "state", "Paused");
+    JSON_FOREACH (row,
+                  json_object_get(status, "forecast") ? NULL : json_object_get(status, "resources"))
+        has_note |= *json_text_field(row, "detail") != '\0';
+    const CLUSPORT_INCIDENT_FILTER ongoing = {.llSince = INT64_MAX / 2};
+    DWORD error;
+    json_auto_t *history =
+                    is_hurt || lacks_node ? fetch_history(cluster, ongoing, NULL, &error) : NULL,
+                *causes = read_first_causes(cluster, json_object_get(history, "incidents")),
+                *properties = is_hurt || has_note ? read_status_properties(cluster) : NULL;
+    const struct problem_facts facts = {
+        status, forecast, history, causes, properties, clock_now_ns(CLOCK_REALTIME) / NS_PER_MS};
+    json_put(status, "problems", problems_derive(&facts));
+}
+
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
 {
     /* Quorum is read before and after the snapshot, because it may be regained in between. */
@@ -258,15 +347,23 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_t *summary = build_status(objects, was_lost || json_is_false(quorate), quorate,
                                    read_maintenance(cluster));
     json_decref(objects);
-    json_object_set_new(summary, "journals",
-                        reconstruction() ? json_null() : read_journals(cluster));
+    json_t *journals = reconstruction() ? json_null() : read_journals(cluster);
+    json_put(summary, "journals", journals);
+    json_object_set(summary, "timing", json_object_get(journals, "timing"));
+    json_object_set(summary, "corosync_wait", json_object_get(journals, "corosync_wait"));
+    if (json_object_get(journals, "corosync_wait"))
+        json_put(summary, "stale", json_true());
     add_service_warning(summary);
     json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
     json_object_set_new(summary, "watch_resources",
                         json_string(property_text(settings, "WatchResources")));
     json_decref(settings);
-    status_add_risks(summary, cluster);
+    json_object_set_new(summary, "silence", silence_read(cluster));
+    DWORD ignored;
+    json_auto_t *forecast = fetch_forecast(cluster, 0, &ignored);
+    status_add_risks(summary, forecast);
     drop_live_advice(summary);
+    add_problems(summary, cluster, forecast);
     return summary;
 }
 
@@ -292,6 +389,8 @@ json_t *stored_cluster_status(const char *state)
     json_t *objects = read_stored_objects(state);
     json_t *summary = objects ? build_status(objects, true, json_null(), json_null()) : NULL;
     status_add_health(summary, NULL);
+    if (summary)
+        json_put(summary, "problems", problems_derive(&(struct problem_facts){.status = summary}));
     json_decref(objects);
     return summary;
 }

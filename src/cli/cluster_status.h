@@ -12,6 +12,8 @@
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
 /* Returns the last known status from the database in the directory `state`, or NULL after printing the error. */
 json_t *stored_cluster_status(const char *state);
+/* Returns PersistentState, LastCheck and StatusInformation of all groups and resources by their ids, or those that can be read. */
+json_t *read_status_properties(HCLUSTER cluster);
 /* Returns whether a row of "resources" is a fence device. */
 bool status_is_fence_device(const json_t *resource);
 /* Counts the fence devices of a group, or its other resources. */

@@ -4,11 +4,12 @@ cli_sources = command_sources + files(
   'object_verbs.c', 'options.c', 'outages.c', 'output.c', 'overtaken.c', 'own_program.c', 'properties.c', 'property_scope.c', 'quantity.c',
   'reasons.c', 'reconstruction.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'silence.c', 'suggest.c', 'text.c', 'times.c',
   'type_definition.c', 'utf8.c', 'waiting.c', 'workroom.c',
-  'commands/check_answer.c', 'commands/check_failure.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
+  'commands/check_answer.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',
   'commands/watch_stored_events.c', 'commands/why_lookup.c')
 cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c',
   'serve/metrics_incidents.c')
+cli_sources += files('problems/groups.c', 'problems/list.c', 'problems/problems.c')
 cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h', depfile: 'page.h.d',
   command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@', '@DEPFILE@'])
 cli_openapi = custom_target('openapi.h', input: '../change/kinds.def', output: 'openapi.h',

@@ -91,10 +91,8 @@ bool group_has_health(const json_t *group, const char *health)
     return strcmp(json_text_field(group, "health"), health) == 0;
 }
 
-void status_add_risks(json_t *status, HCLUSTER cluster)
+void status_add_risks(json_t *status, const json_t *forecast)
 {
-    DWORD error;
-    json_t *forecast = fetch_forecast(cluster, 0, &error);
     status_add_health(status, forecast);
     if (forecast && !json_is_true(json_object_get(forecast, "single_machine"))) {
         add_group_risks(json_object_get(status, "groups"), forecast);
@@ -102,7 +100,6 @@ void status_add_risks(json_t *status, HCLUSTER cluster)
                             json_pack("{s:s, s:s}", "state", json_text_field(forecast, "state"),
                                       "detail", json_text_field(forecast, "detail")));
     }
-    json_decref(forecast);
 }
 
 bool status_has_doubtful_forecast(const json_t *status)

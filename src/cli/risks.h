@@ -12,7 +12,7 @@
 /* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that
  * should run, and "stopped_by_design" marks one whose stopped resources should not.
  * On a single machine, or if the service is too old, it only calls status_add_health(). */
-void status_add_risks(json_t *status, HCLUSTER cluster);
+void status_add_risks(json_t *status, const json_t *forecast);
 /* Adds "health" to each group. It is "unknown" if the status is stale, or if the forecast is NULL or does not tell. */
 void status_add_health(json_t *status, const json_t *forecast);
 /* Calls incident_note_health() for each ongoing incident of the array. */

@@ -137,3 +137,64 @@ json_t *json_take_text(char *text)
     free(text);
     return j;
 }
+
+char *join_some(const json_t *names, size_t max)
+{
+    const size_t count = json_array_size(names);
+    char *some = or_exit(strdup("")), more[32];
+    for (size_t i = 0; i < count && i < max; i++)
+        append_piece(&some, ", ", json_string_value(json_array_get(names, i)));
+    snprintf(more, sizeof(more), "%zu more", count - max);
+    if (count > max)
+        append_piece(&some, " and ", more);
+    return some;
+}
+
+bool json_has_text(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(json_text_field(object, key), text) == 0;
+}
+
+bool json_is_set(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+void json_put(json_t *object, const char *key, json_t *value)
+{
+    or_exit(json_object_set_new(object, key, value) == 0 ? object : NULL);
+}
+
+void json_push(json_t *array, json_t *value)
+{
+    or_exit(json_array_append_new(array, value) == 0 ? array : NULL);
+}
+
+json_t *json_find(const json_t *rows, const char *key, const char *text)
+{
+    JSON_FOREACH (row, rows) {
+        if (json_has_text(row, key, text))
+            return row;
+    }
+    return NULL;
+}
+
+json_t *json_index_by(const json_t *rows, const char *key)
+{
+    json_t *index = or_exit(json_object());
+    JSON_FOREACH (row, rows)
+        json_put(index, json_text_field(row, key), json_incref(row));
+    return index;
+}
+
+json_t *json_group_by(const json_t *rows, const char *key)
+{
+    json_t *index = or_exit(json_object());
+    JSON_FOREACH (row, rows) {
+        const char *text = json_text_field(row, key);
+        if (!json_object_get(index, text))
+            json_put(index, text, json_array());
+        json_push(json_object_get(index, text), json_incref(row));
+    }
+    return index;
+}

@@ -20,6 +20,7 @@ char *shortened_text(const char *text, size_t max_size);
 void append_piece(char **text, const char *between, const char *piece);
 char *join_arguments(int count, char **texts); /* with ", " between them */
 char *join_texts(const json_t *array, const char *between);
+char *join_some(const json_t *names, size_t max); /* "a, b and 3 more" */
 char *formatted_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *vformatted_text(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
 /* Returns the result of quote_for_terminal(). All names, properties and messages are printed through
@@ -34,5 +35,20 @@ json_int_t json_number_field(const json_t *object, const char *key); /* 0 if the
 json_t *json_take_text(char *text);                                  /* frees the malloc'ed text */
 /* Returns malloc'ed JSON in which control characters are escaped. */
 char *json_text(const json_t *j, size_t flags);
+bool json_has_text(const json_t *object, const char *key, const char *text);
+bool json_is_set(const json_t *object, const char *key); /* whether the field is true */
+/* Both take the reference to the value. */
+void json_put(json_t *object, const char *key, json_t *value);
+void json_push(json_t *array, json_t *value);
+
+/* These search an array of objects, which may be NULL, by a string field. */
+json_t *json_find(const json_t *rows, const char *key, const char *text); /* borrowed, or NULL */
+json_t *json_index_by(const json_t *rows, const char *key); /* maps each string to its last row */
+json_t *json_group_by(const json_t *rows, const char *key); /* maps each string to all its rows */
+
+/* `break` does not leave this loop. */
+#define JSON_FOREACH(each, array)                                                                  \
+    for (size_t each##_at = 0; each##_at < json_array_size(array); each##_at++)                    \
+        for (json_t *each = json_array_get(array, each##_at); each; each = NULL)
 
 #endif

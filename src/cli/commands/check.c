@@ -13,7 +13,6 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/check_answer.h"
-#include "cli/commands/check_failure.h"
 #include "cli/commands/check_wait.h"
 #include "cli/connection.h"
 #include "cli/deadline.h"
@@ -33,29 +32,17 @@
 #define CHECK_AGAIN (-1)
 #define CHECK_AGAIN_MS 2000 /* no event announces the end of a warning */
 #define MAX_NAMED 8         /* JSON has the names of the other resources */
+#define MAX_UNFOLDED 3      /* more groups with one cause share a row */
 #define MAX_INDENT 24       /* with longer names the reasons begin further left than their column */
 #define LINE_WIDTH 100      /* longest line with a remedy, also if the output is not a terminal */
-
-static bool has_true_field(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
 
 /* SingleNode excuses the loss of a node, but no outage. */
 static bool fails_check(const json_t *group)
 {
-    return has_true_field(group, "at_risk") || forecast_has_outcome(group, "down");
+    return json_is_set(group, "at_risk") || forecast_has_outcome(group, "down");
 }
 
 /* ---- reasons and their remedies ---- */
-
-static bool has_reason_of_kind(const json_t *reasons, const char *kind)
-{
-    for (size_t i = 0; i < json_array_size(reasons); i++)
-        if (strcmp(json_text_field(json_array_get(reasons, i), "kind"), kind) == 0)
-            return true;
-    return false;
-}
 
 /* Returns a malloc'ed, printable "node2: app failed twice on Dec 3". */
 static char *describe_risk_reason(const json_t *reason)
@@ -117,7 +104,7 @@ void print_risk_reasons(const json_t *reasons, int indent, const char *prefix)
 static char *describe_group_fate(const json_t *group)
 {
     const char *next = json_text_field(group, "would_run_on");
-    const bool is_promoted = has_true_field(group, "promoted");
+    const bool is_promoted = json_is_set(group, "promoted");
     if (forecast_has_outcome(group, "down"))
         return join_two("IS DOWN ALREADY", ": ", json_text_field(group, "summary"));
     if (forecast_has_outcome(group, "old-data"))
@@ -128,7 +115,7 @@ static char *describe_group_fate(const json_t *group)
         return or_exit(strdup(json_text_field(group, "summary")));
     if (*next)
         return join_two(is_promoted ? "is promoted on" : "moves to", " ", next);
-    if (has_true_field(group, "single_node"))
+    if (json_is_set(group, "single_node"))
         return or_exit(strdup("stays down, as intended (SingleNode)"));
     char *text = or_exit(strdup(is_promoted ? "NO INSTANCE IS PROMOTED" : "STAYS DOWN"));
     if (*json_text_field(group, "summary"))
@@ -150,21 +137,66 @@ static void print_group_forecast(const struct cli *cli, const json_t *group, int
     free(fate);
 
     /* The reason on a single machine only repeats the summary. */
-    if (!has_reason_of_kind(json_object_get(group, "reasons"), "no-other-node") &&
-        (is_at_risk || !has_true_field(group, "single_node")))
+    if (!json_find(json_object_get(group, "reasons"), "kind", "no-other-node") &&
+        (is_at_risk || !json_is_set(group, "single_node")))
         print_risk_reasons(json_object_get(group, "reasons"), indent, "");
 }
 
-static void print_forecast_table(const struct cli *cli, const json_t *groups)
+/* Maps the name of each group to the key of its problem; only of those with this effect, unless that is NULL. */
+static json_t *index_affected_groups(const json_t *forecast, const char *effect)
 {
+    json_t *keys = or_exit(json_object());
+    JSON_FOREACH (p, json_object_get(forecast, "problems")) {
+        JSON_FOREACH (each, json_object_get(p, "affects")) {
+            if (json_has_text(each, "type", "group") &&
+                (!effect || json_has_text(each, "effect", effect)))
+                json_object_set(keys, json_text_field(each, "name"), json_object_get(p, "key"));
+        }
+    }
+    return keys;
+}
+
+/* Gives the same "fold" to the groups that fail the check in the same way, and for one cause. Returns them by that. */
+static json_t *fold_forecast_groups(const json_t *forecast)
+{
+    json_auto_t *keys = index_affected_groups(forecast, NULL);
+    JSON_FOREACH (group, json_object_get(forecast, "groups")) {
+        const char *key = json_text_field(keys, json_text_field(group, "name"));
+        json_put(group, "fold",
+                 json_sprintf("%s %s %s", json_text_field(group, "outcome"),
+                              json_text_field(group, "node"),
+                              *key && fails_check(group) ? key : json_text_field(group, "id")));
+    }
+    return json_group_by(json_object_get(forecast, "groups"), "fold");
+}
+
+static void print_folded_groups(const json_t *alike)
+{
+    json_auto_t *names = or_exit(json_array());
+    for (size_t i = 1; i < json_array_size(alike); i++)
+        json_array_append(names, json_object_get(json_array_get(alike, i), "name"));
+    _cleanup_free_ char *some = join_some(names, MAX_NAMED);
+    print_sentence(some, printf("  likewise, for the same cause: "), 4);
+}
+
+static void print_forecast_table(const struct cli *cli, const json_t *forecast)
+{
+    const json_t *groups = json_object_get(forecast, "groups");
+    json_auto_t *folds = fold_forecast_groups(forecast);
     const int name_width = widest_field(groups, "name", "GROUP");
     const int node_width = widest_field(groups, "node", "ON");
-    const json_t *group;
-    size_t i;
     print_cell("GROUP", name_width);
     print_cell("ON", node_width);
     puts("IF THAT NODE FAILS");
-    json_array_foreach(groups, i, group) print_group_forecast(cli, group, name_width, node_width);
+    JSON_FOREACH (group, groups) {
+        const json_t *alike = json_object_get(folds, json_text_field(group, "fold"));
+        const bool is_folded = json_array_size(alike) > MAX_UNFOLDED;
+        if (is_folded && group != json_array_get(alike, 0))
+            continue;
+        print_group_forecast(cli, group, name_width, node_width);
+        if (is_folded)
+            print_folded_groups(alike);
+    }
 }
 
 /* ---- the verdict ---- */
@@ -182,10 +214,10 @@ static struct check_counts count_outcomes(const json_t *groups, const json_t *fa
         const json_t *group = json_array_get(groups, i);
         if (forecast_has_outcome(group, "down"))
             counts.down++;
-        else if ((has_true_field(group, "single_node") && !fails_check(group)) ||
+        else if ((json_is_set(group, "single_node") && !fails_check(group)) ||
                  json_object_get(failed, json_text_field(group, "name")))
             continue;
-        else if (has_true_field(group, "at_risk"))
+        else if (json_is_set(group, "at_risk"))
             counts.at_risk++;
         else if (forecast_has_outcome(group, "unknown"))
             counts.unknown++;
@@ -238,10 +270,23 @@ static json_t *list_groups_with_health(const json_t *forecast, const char *healt
     return names;
 }
 
+/* Returns those of the names whose groups are not just on their way, as the keys of an object. */
+static json_t *find_failed_groups(const json_t *forecast, const json_t *names)
+{
+    json_auto_t *down = index_affected_groups(forecast, "down");
+    json_t *failed = or_exit(json_object());
+    JSON_FOREACH (name, names) {
+        if (!json_object_get(forecast, "problems") ||
+            json_object_get(down, json_string_value(name)))
+            json_put(failed, json_string_value(name), json_true());
+    }
+    return failed;
+}
+
 static void print_groups_with_health(const json_t *forecast, const char *health, const char *label)
 {
     json_auto_t *groups = list_groups_with_health(forecast, health);
-    char *names = join_texts(groups, ", ");
+    char *names = join_some(groups, MAX_NAMED);
     char *text = formatted_text("%s: %s; see `clusport status%s`", label, names, same_files());
     if (*names)
         print_sentence(text, 0, 2);
@@ -255,7 +300,7 @@ static void print_other_stops(const json_t *by_node)
     const json_t *groups;
     json_object_foreach((json_t *)by_node, node, groups)
     {
-        char *names = join_texts(groups, ", ");
+        char *names = join_some(groups, MAX_NAMED);
         char *text = formatted_text("if %s fails, groups on other nodes STOP too: %s", node, names);
         print_sentence(text, 0, 2);
         free(text);
@@ -265,22 +310,16 @@ static void print_other_stops(const json_t *by_node)
 
 static void print_recovery_hint(const json_t *names)
 {
-    const size_t count = json_array_size(names);
-    if (count == 0)
+    if (json_array_size(names) == 0)
         return;
-    char *some = or_exit(strdup(""));
-    for (size_t i = 0; i < MIN(count, (size_t)MAX_NAMED); i++)
-        append_piece(&some, ", ", json_string_value(json_array_get(names, i)));
-    char *more = count > MAX_NAMED ? formatted_text(" and %zu more", count - MAX_NAMED) : NULL;
-    char *text =
-        formatted_text("Crashes of %s%s are only reported, if at all: Pacemaker acts at the "
-                       "next monitor. To enable immediate recovery (read "
-                       "clusport-cluster(1) first):",
-                       some, more ? more : "");
+    char *some = join_some(names, MAX_NAMED);
+    char *text = formatted_text("Crashes of %s are only reported, if at all: Pacemaker acts at the "
+                                "next monitor. To enable immediate recovery (read "
+                                "clusport-cluster(1) first):",
+                                some);
     print_sentence(text, 0, 0);
     puts("    clusport cluster set WatchResources=all");
     free(text);
-    free(more);
     free(some);
 }
 
@@ -289,9 +328,9 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
                            const char *only)
 {
     const json_t *groups = json_object_get(forecast, "groups");
-    const bool is_single_machine = has_true_field(forecast, "single_machine");
+    const bool is_single_machine = json_is_set(forecast, "single_machine");
     if (json_array_size(groups) > 0)
-        print_forecast_table(cli, groups);
+        print_forecast_table(cli, forecast);
     print_risk_reasons(json_object_get(forecast, "warnings"), 0, "warning: ");
     print_other_stops(json_object_get(forecast, "other_stops"));
     if (json_array_size(groups) + json_object_size(failed) > 0) {
@@ -341,19 +380,19 @@ static int check_groups_once(struct cli *cli, const char *only, const struct che
     const json_t *groups = json_object_get(forecast, "groups");
     const bool is_current = strcmp(json_text_field(forecast, "state"), "current") == 0;
     json_auto_t *also_down = list_groups_with_health(forecast, "down"),
-                *failed = find_failed_groups(cli->cluster, also_down);
+                *failed = find_failed_groups(forecast, also_down);
     const struct check_counts counts = count_outcomes(groups, failed);
     /* After planned work, Pacemaker is about to start such a group. On a single machine no forecast says that. */
     const size_t failures =
         counts.down + counts.at_risk +
-        (has_true_field(forecast, "single_machine") ? json_array_size(also_down) : 0);
+        (json_is_set(forecast, "single_machine") ? json_array_size(also_down) : 0);
     const size_t doubts = counts.unknown + json_array_size(also_down) +
                           json_array_size(json_object_get(forecast, "warnings")) +
                           json_object_size(json_object_get(forecast, "other_stops"));
     int exit_code = failures > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
     const bool is_awaited =
         o->waits && (exit_code != EXIT_DONE || !is_current ||
-                     has_reason_of_kind(json_object_get(forecast, "warnings"), "replication"));
+                     json_find(json_object_get(forecast, "warnings"), "kind", "replication"));
     if (is_awaited && deadline_left(&o->deadline) > 0) {
         json_decref(forecast);
         return CHECK_AGAIN;
@@ -364,7 +403,7 @@ static int check_groups_once(struct cli *cli, const char *only, const struct che
         print_forecast(cli, forecast, failed, only);
     } else if (json_array_size(groups) > 0) {
         puts("OUTDATED: this is the last known answer");
-        print_forecast_table(cli, groups);
+        print_forecast_table(cli, forecast);
     }
     if (!is_current) {
         char *doubt = describe_forecast_doubt(forecast);

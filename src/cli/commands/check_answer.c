@@ -46,13 +46,20 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
         keep_entry_of(json_object_get(forecast, "health"), only);
     }
     DWORD ignored;
-    json_t *status = json_is_true(json_object_get(forecast, "single_machine")) || reconstruction()
-                         ? NULL
-                         : cluster_status(cluster, &ignored);
+    json_t *status = cluster_status(cluster, &ignored);
+    const bool can_recover = !json_is_set(forecast, "single_machine") && !reconstruction();
+    json_object_set(forecast, "problems", json_object_get(status, "problems"));
+    JSON_FOREACH (p, json_object_get(status, "problems")) {
+        if (json_has_text(p, "kind", "link") && json_has_text(p, "severity", "warning"))
+            json_push(json_object_get(forecast, "warnings"),
+                      json_pack("{s:s, s:n, s:s, s:n, s:n}", "kind", "link", "node", "text",
+                                json_text_field(p, "summary"), "time", "remedy"));
+    }
     json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
     json_object_update(whole, forecast);
-    json_object_set_new(whole, "only_reported",
-                        resources_without_recovery(cluster, status, forecast, only));
+    json_object_set_new(
+        whole, "only_reported",
+        resources_without_recovery(cluster, can_recover ? status : NULL, forecast, only));
     json_decref(status);
     json_decref(forecast);
     return with_reconstruction(whole);

@@ -19,17 +19,30 @@
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/reconstruction.h"
-#include "cli/risks.h"
 #include "cli/text.h"
 
 #define DEFAULT_STATE "/var/lib/clusport"
 
-/* Keeps only the objects with that name and those that belong to that group, node or network. Returns their number. */
+/* Keeps the problems of the whole cluster, and those that concern one of the names. */
+static void filter_problems(json_t *problems, const json_t *names)
+{
+    for (size_t i = json_array_size(problems); i > 0; i--) {
+        const json_t *p = json_array_get(problems, i - 1);
+        bool is_wanted = strncmp(json_text_field(p, "key"), "cluster:", strlen("cluster:")) == 0 ||
+                         json_object_get(names, json_text_field(p, "name"));
+        JSON_FOREACH (each, json_object_get(p, "affects"))
+            is_wanted = is_wanted || json_object_get(names, json_text_field(each, "name"));
+        if (!is_wanted)
+            json_array_remove(problems, i - 1);
+    }
+}
+
+/* Keeps only the objects with that name and those that belong to that group, node or network. Returns 0 if none is left. */
 static size_t filter_status(json_t *summary, const char *name)
 {
     static const char *const parts[] = {"nodes", "networks", "interfaces", "groups", "resources"};
     static const char *const keys[] = {"name", "group", "owner", "network"};
-    size_t kept = 0;
+    json_auto_t *kept = or_exit(json_object());
     for (size_t p = 0; p < sizeof(parts) / sizeof(parts[0]); p++) {
         json_t *rows = json_object_get(summary, parts[p]);
         for (size_t i = json_array_size(rows); i > 0; i--) {
@@ -40,9 +53,13 @@ static size_t filter_status(json_t *summary, const char *name)
             if (!wanted)
                 json_array_remove(rows, i - 1);
         }
-        kept += json_array_size(rows);
+        JSON_FOREACH (row, rows)
+            json_put(kept, json_text_field(row, "name"), json_true());
     }
-    return kept;
+    JSON_FOREACH (row, json_object_get(summary, "resources"))
+        json_put(kept, json_text_field(row, "group"), json_true());
+    filter_problems(json_object_get(summary, "problems"), kept);
+    return json_object_size(kept);
 }
 
 static void print_status_table(struct cli *cli, json_t *summary, const char *key,
@@ -92,16 +109,6 @@ static void print_watching(const json_t *summary)
     free(names);
 }
 
-/* Prints a line if the forecast is not current, unless the head has said that of the whole status. */
-static void print_forecast_doubt(const json_t *summary)
-{
-    if (!status_has_doubtful_forecast(summary) || json_is_true(json_object_get(summary, "stale")))
-        return;
-    char *doubt = describe_forecast_doubt(json_object_get(summary, "forecast"));
-    print_sentence(doubt, 0, 2);
-    free(doubt);
-}
-
 /* Names the node whose view the status is, if the user has not chosen one. */
 static void print_answering_node(const struct cli *cli)
 {
@@ -113,7 +120,7 @@ static void print_answering_node(const struct cli *cli)
 }
 
 /* Prints the summary, the problems, and how current the status is. `only` is the NAME of the command, or NULL. */
-static void print_status_head(const struct cli *cli, const json_t *summary, const char *only)
+static void print_status_head(const json_t *summary, const char *only)
 {
     const json_t *quorate = json_object_get(summary, "quorate");
     const bool is_stale = json_is_true(json_object_get(summary, "stale"));
@@ -127,12 +134,7 @@ static void print_status_head(const struct cli *cli, const json_t *summary, cons
     putchar('\n');
     free(counts);
     free(name);
-    print_status_problems(cli->cluster, summary);
-    if (*json_text_field(summary, "warning")) {
-        char *warning = escape_controls(json_text_field(summary, "warning"), "");
-        printf("warning: %s\n", warning);
-        free(warning);
-    }
+    print_status_problems(summary);
     if (reconstruction() && json_is_true(quorate))
         puts("with quorum");
     if (!reconstruction())
@@ -167,10 +169,9 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
 {
     if (cli->json)
         return print_object(cli, with_reconstruction(summary));
-    print_status_head(cli, summary, only);
+    print_status_head(summary, only);
     mark_stale_states(summary);
     print_answering_node(cli);
-    print_forecast_doubt(summary);
     if (!reconstruction())
         print_watching(summary);
     print_journals(cli, summary);

@@ -5,26 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <clusport.h>
-
 #include "base/macro.h"
-#include "cli/cli.h"
-#include "cli/object.h"
 #include "cli/output.h"
-#include "cli/overtaken.h"
-#include "cli/reconstruction.h"
-#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
 /* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
 
-#define MAX_PROBLEMS 10 /* the tables have the others */
-
-static bool row_has_state(const json_t *row, const char *state)
-{
-    return strcmp(json_text_field(row, "state"), state) == 0;
-}
+#define MAX_PROBLEMS 10 /* the tables and JSON have the others */
+#define MAX_EFFECTS 3
 
 char *status_counts(const json_t *status)
 {
@@ -37,7 +26,7 @@ char *status_counts(const json_t *status)
         size_t i, count = 0;
         json_t *row;
         json_array_foreach(json_object_get(status, "resources"), i, row) count +=
-            row_has_state(row, states[k][0]);
+            json_has_text(row, "state", states[k][0]);
         char *piece = formatted_text("%zu %s", count, states[k][1]);
         if (count > 0)
             append_piece(&text, ", ", piece);
@@ -48,142 +37,69 @@ char *status_counts(const json_t *status)
     return text;
 }
 
-/* Returns an object that has the rows by the string in one of their fields; only those with this state, unless that is NULL. */
-static json_t *index_status_rows(const json_t *rows, const char *key, const char *state)
+char *describe_problem(const json_t *problem)
 {
-    json_t *index = or_exit(json_object()), *row;
-    size_t i;
-    json_array_foreach(rows, i, row)
-    {
-        if (!state || row_has_state(row, state))
-            or_exit(json_object_set(index, json_text_field(row, key), row) == 0 ? row : NULL);
-    }
-    return index;
+    _cleanup_free_ char *summary = with_local_times(json_text_field(problem, "summary"));
+    return join_two(json_text_field(problem, "severity"), ": ", summary);
 }
 
-/* A group that is whole or offline misses none of its stopped resources. */
-static bool is_offline_by_design(const json_t *groups, const json_t *resource)
+char *describe_silence(const json_t *status)
 {
-    const json_t *group = json_object_get(groups, json_text_field(resource, "group"));
-    return group_has_health(group, "whole") || group_has_health(group, "offline");
+    const json_t *silence = json_object_get(status, "silence");
+    const char *reason = json_text_field(silence, "reason");
+    int64_t until_ms;
+    if (!parse_json_time(json_text_field(silence, "until"), &until_ms))
+        return or_exit(strdup(""));
+    _cleanup_free_ char *until = local_time_text((time_t)(until_ms / 1000));
+    return formatted_text("messages are silenced until %s by %s%s%s", until,
+                          json_text_field(silence, "by"), *reason ? ": " : "", reason);
 }
 
-static bool is_wanted_online(HCLUSTER cluster, enum cli_object_type type, const char *name)
+/* Advice is never wrapped, because people paste it. */
+static void print_problem_lines(const char *text, bool is_advice)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cluster, type, name);
-    return has_persistent_state(&o, true);
-}
-
-/* Returns whether a resource with a note is online with a problem, or offline against the last request. */
-static bool is_note_a_problem(HCLUSTER cluster, const json_t *groups, const json_t *row)
-{
-    const char *note = json_text_field(row, "detail");
-    if (!cluster || !*note)
-        return false;
-    if (row_has_state(row, "Online")) {
-        const json_int_t bits =
-            read_number_property(cluster, CLI_RESOURCE, row, "StatusInformation");
-        return bits > 0 &&
-               bits & (json_int_t)(CLUSPORT_STATUS_DEGRADED | CLUSPORT_STATUS_NEEDS_RESTART);
-    }
-    return row_has_state(row, "Offline") && !is_offline_by_design(groups, row) &&
-           is_wanted_online(cluster, CLI_RESOURCE, json_text_field(row, "name")) &&
-           is_wanted_online(cluster, CLI_GROUP, json_text_field(row, "group"));
-}
-
-static void add_problem(json_t *problems, const json_t *status, const char *type, const json_t *row)
-{
-    const char *note = json_text_field(row, "detail");
-    json_array_append_new(
-        problems, or_exit(json_sprintf("%s '%s' is %s%s%s%s", type, json_text_field(row, "name"),
-                                       json_text_field(row, "state"),
-                                       json_is_true(json_object_get(status, "stale")) ? "?" : "",
-                                       *note ? ": " : "", note)));
-}
-
-/* A failed resource implies that its group is down, unless that is called degraded.
- * A group that is on its way up is no problem, unless the forecast says that it is stuck. */
-static void add_group_problem(json_t *problems, const json_t *status, const json_t *group,
-                              const json_t *failures)
-{
-    const char *name = json_text_field(group, "name");
-    const bool has_failure = json_object_get(failures, name);
-    if (row_has_state(group, "Failed")) {
-        if (!has_failure)
-            add_problem(problems, status, "group", group);
-    } else if (json_object_get(group, "down")) {
-        json_array_append_new(
-            problems,
-            or_exit(json_sprintf("group '%s' is down%s: %s; see `clusport check%s`", name,
-                                 status_has_doubtful_forecast(status) ? " (outdated)" : "",
-                                 json_text_field(group, "down"), same_files())));
-    } else if (!row_has_state(group, "Pending") &&
-               ((group_has_health(group, "down") && !has_failure) ||
-                group_has_health(group, "degraded"))) {
-        json_array_append_new(problems, or_exit(json_sprintf("group '%s' is %s", name,
-                                                             json_text_field(group, "health"))));
+    _cleanup_free_ char *local = with_local_times(text);
+    for (char *rest = local, *line; (line = strsep(&rest, "\n")) && *line;) {
+        _cleanup_free_ char *safe = escape_controls(line, "");
+        if (is_advice)
+            printf("  to do: %s\n", safe);
+        else
+            print_sentence(line, printf("  "), 4);
     }
 }
 
-static void add_risk_problem(json_t *problems, const json_t *status, const json_t *group)
+/* The summary has named the groups. */
+static void print_problem(const json_t *problem)
 {
-    const char *risk = json_text_field(group, "risk");
-    json_array_append_new(
-        problems, or_exit(json_sprintf(
-                      "group '%s' is at risk%s if its node fails%s%s; see `clusport check%s`",
-                      json_text_field(group, "name"),
-                      status_has_doubtful_forecast(status) ? " (outdated)" : "", *risk ? ": " : "",
-                      risk, same_files())));
+    _cleanup_free_ char *head = describe_problem(problem);
+    size_t count = 0;
+    int64_t since_ms;
+    print_sentence(head, 0, 4);
+    if (parse_json_time(json_text_field(problem, "since"), &since_ms) &&
+        !json_has_text(problem, "kind", "corosync")) {
+        _cleanup_free_ char *since = local_moment_text(since_ms);
+        printf("  since %s\n", since);
+    }
+    if (!json_has_text(problem, "kind", "quorum")) /* the line "away" has it */
+        print_problem_lines(json_text_field(problem, "why"), false);
+    JSON_FOREACH (each, json_object_get(problem, "affects")) {
+        _cleanup_free_ char *text = with_local_times(json_text_field(each, "text"));
+        if (!json_has_text(each, "type", "group") && count++ < MAX_EFFECTS)
+            print_sentence(text, printf("  "), 4);
+    }
+    if (count > MAX_EFFECTS)
+        printf("  and %zu more\n", count - MAX_EFFECTS);
+    print_problem_lines(json_text_field(problem, "advice"), true);
 }
 
-/* Returns a sentence for each problem, the worst ones first. */
-static json_t *collect_problems(HCLUSTER cluster, const json_t *status)
+void print_status_problems(const json_t *status)
 {
-    json_t *problems = or_exit(json_array()), *row;
-    const json_t *resources = json_object_get(status, "resources");
-    json_auto_t *groups = index_status_rows(json_object_get(status, "groups"), "name", NULL);
-    json_auto_t *failures = index_status_rows(resources, "group", "Failed");
-    size_t i;
-    json_array_foreach(json_object_get(status, "nodes"), i, row)
-    {
-        if (!row_has_state(row, "Up"))
-            add_problem(problems, status, "node", row);
-    }
-    json_array_foreach(resources, i, row)
-    {
-        if (row_has_state(row, "Failed"))
-            add_problem(problems, status, "resource", row);
-    }
-    json_array_foreach(json_object_get(status, "groups"), i, row)
-    {
-        add_group_problem(problems, status, row, failures);
-    }
-    json_array_foreach(json_object_get(status, "groups"), i, row)
-    {
-        if (json_is_true(json_object_get(row, "at_risk")) && !json_object_get(row, "down"))
-            add_risk_problem(problems, status, row);
-    }
-    json_array_foreach(resources, i, row)
-    {
-        if (is_note_a_problem(cluster, groups, row))
-            add_problem(problems, status, "resource", row);
-    }
-    return problems;
-}
-
-void print_status_problems(HCLUSTER cluster, const json_t *status)
-{
-    json_t *problems = collect_problems(cluster, status);
-    const size_t count = json_array_size(problems);
-    for (size_t i = 0; i < MIN(count, (size_t)MAX_PROBLEMS); i++) {
-        char *local = with_local_times(json_string_value(json_array_get(problems, i))),
-             *safe = escape_controls(local, "");
-        print_wrapped(safe, printf("  "), 4);
-        putchar('\n');
-        free(safe);
-        free(local);
-    }
-    if (count > MAX_PROBLEMS)
-        printf("  and %zu more\n", count - MAX_PROBLEMS);
-    json_decref(problems);
+    const json_t *problems = json_object_get(status, "problems");
+    _cleanup_free_ char *silence = describe_silence(status);
+    for (size_t i = 0; i < MIN(json_array_size(problems), (size_t)MAX_PROBLEMS); i++)
+        print_problem(json_array_get(problems, i));
+    if (json_array_size(problems) > MAX_PROBLEMS)
+        printf("and %zu more\n", json_array_size(problems) - MAX_PROBLEMS);
+    if (*silence)
+        print_sentence(silence, 0, 2);
 }

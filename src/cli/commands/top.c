@@ -20,6 +20,7 @@
 #include "cli/cli.h"
 #include "cli/cluster_status.h"
 #include "cli/commands.h"
+#include "cli/commands/status_summary.h"
 #include "cli/connection.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
@@ -27,7 +28,6 @@
 #include "cli/incident_text.h"
 #include "cli/known_names.h"
 #include "cli/names.h"
-#include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/risks.h"
@@ -42,6 +42,8 @@
 #define REST                                                                                       \
     5 /* the pause is this many times the drawing time, so a large cluster leaves the CPU idle */
 #define RETRY_MS 1000 /* pause after the cluster could not be read */
+#define IDLE_MS 2000  /* pause without events, on Pacemaker */
+#define MAX_PROBLEMS 4
 #define MAX_EVENTS 200
 #define OLD_EVENTS 50 /* number of changes before the start that are shown too */
 #define MAX_INCIDENTS 50
@@ -167,7 +169,6 @@ struct top {
     struct cli *cli;
     HCHANGE port;
     json_t *status;
-    char *degraded;    /* the line about online resources with a problem, or NULL */
     json_t *incidents; /* rows of incident_rows(), or NULL if they cannot be read */
     bool shows_events; /* single events take the place of the incidents */
     struct known_names names;
@@ -183,48 +184,6 @@ static bool row_has_failed(const json_t *row)
 {
     return strcmp(json_text_field(row, "state"), "Failed") == 0 ||
            strcmp(json_text_field(row, "state"), "Down") == 0;
-}
-
-/* Returns a malloc'ed line that names the online resources with a problem, or NULL. Only those with a note can have one. */
-static char *describe_degraded(HCLUSTER cluster, const json_t *status)
-{
-    char *names = or_exit(strdup("")), *line = NULL;
-    const json_t *row;
-    size_t i;
-    json_array_foreach(json_object_get(status, "resources"), i, row)
-    {
-        if (strcmp(json_text_field(row, "state"), "Online") != 0 ||
-            !*json_text_field(row, "detail"))
-            continue;
-        const json_int_t bits =
-            read_number_property(cluster, CLI_RESOURCE, row, "StatusInformation");
-        if (bits > 0 && bits & (json_int_t)CLUSPORT_STATUS_DEGRADED)
-            append_piece(&names, ", ", json_text_field(row, "name"));
-    }
-    if (*names)
-        line = join_two("ONLINE WITH A PROBLEM", ": ", names);
-    free(names);
-    return line;
-}
-
-/* Returns the resources of each group, in lists by the group's name. */
-static json_t *resources_by_group(const json_t *resources)
-{
-    json_t *by_group = or_exit(json_object()), *r;
-    size_t i;
-    json_array_foreach(resources, i, r)
-    {
-        const char *group = json_text_field(r, "group");
-        json_t *list = json_object_get(by_group, group);
-        if (!list) {
-            list = or_exit(json_array());
-            if (json_object_set_new(by_group, group, list) < 0)
-                or_exit(NULL);
-        }
-        if (json_array_append(list, r) < 0)
-            or_exit(NULL);
-    }
-    return by_group;
 }
 
 static bool has_failures(const json_t *group, const json_t *resources)
@@ -279,7 +238,7 @@ static void add_tree(const struct top *t, struct picture *p)
     int width = MAX(widest_name(nodes, 0), MAX(widest_name(groups, 0), widest_name(resources, 2)));
     width = MIN(MAX(width, 16), MAX(p->width - STATE_WIDTH - TYPE_WIDTH - 4, 10));
     size_t i, k;
-    json_t *row, *resource, *by_group = resources_by_group(resources);
+    json_t *row, *resource, *by_group = json_group_by(resources, "group");
     add_titles(p, "NODE", width, "");
     json_array_foreach(nodes, i, row) add_row(t, p, row, 0, width, "");
     add_titles(p, "GROUP, RESOURCE", width, "OWNER, TYPE");
@@ -296,72 +255,28 @@ static void add_tree(const struct top *t, struct picture *p)
     json_decref(by_group);
 }
 
-/* Returns the names of the failed nodes and resources, malloc'ed. They stay on the screen when the tree is scrolled. */
-static char *failed_names(const json_t *status, size_t *ret_count)
+/* The problems stay on the screen when the tree is scrolled. */
+static void add_problem_lines(const struct top *t, struct picture *p)
 {
-    static const char *const parts[] = {"nodes", "resources"};
-    char *all = or_exit(strdup(""));
-    *ret_count = 0;
-    for (size_t part = 0; part < ARRAY_SIZE(parts); part++) {
-        size_t i;
-        json_t *row;
-        json_array_foreach(json_object_get(status, parts[part]), i, row)
-        {
-            if (!row_has_failed(row))
-                continue;
-            append_piece(&all, ", ", json_text_field(row, "name"));
-            ++*ret_count;
-        }
+    const json_t *problems = json_object_get(t->status, "problems");
+    const size_t count = json_array_size(problems);
+    if (count == 0)
+        add_line(p, "", t->is_away ? "no problems (last known)" : "no problems");
+    for (size_t i = 0; i < MIN(count, (size_t)MAX_PROBLEMS + 1); i++) {
+        const json_t *problem = json_array_get(problems, i);
+        _cleanup_free_ char *line = i < MAX_PROBLEMS ? describe_problem(problem)
+                                                     : formatted_text("and %zu more", count - i);
+        add_line(p,
+                 json_has_text(problem, "severity", "info") ? "" : color_of_state(t->cli, "Failed"),
+                 line);
     }
-    return all;
-}
-
-/* The line before it has the failures. */
-static void add_down_line(const struct top *t, struct picture *p)
-{
-    json_auto_t *by_group = resources_by_group(json_object_get(t->status, "resources"));
-    char *names = or_exit(strdup(""));
-    const json_t *group;
-    size_t i;
-    json_array_foreach(json_object_get(t->status, "groups"), i, group)
-    {
-        if (group_has_health(group, "down") &&
-            !has_failures(group, json_object_get(by_group, json_text_field(group, "name"))))
-            append_piece(&names, ", ", json_text_field(group, "name"));
-    }
-    char *line = join_two("DOWN", ": ", names);
-    if (*names)
-        add_line(p, color_of_state(t->cli, "Failed"), line);
-    free(line);
-    free(names);
-}
-
-static void add_risk_lines(const struct top *t, struct picture *p)
-{
-    const bool is_doubtful = status_has_doubtful_forecast(t->status);
-    char *names = or_exit(strdup(""));
-    const json_t *group;
-    size_t i;
-    json_array_foreach(json_object_get(t->status, "groups"), i, group)
-    {
-        if (json_is_true(json_object_get(group, "at_risk")))
-            append_piece(&names, ", ", json_text_field(group, "name"));
-    }
-    char *line = *names ? join_two(is_doubtful ? "AT RISK (outdated)" : "AT RISK", ": ", names)
-                 : is_doubtful ? describe_forecast_doubt(json_object_get(t->status, "forecast"))
-                               : NULL;
-    if (line)
-        add_line(p, *names ? color_of_state(t->cli, "Failed") : "", line);
-    free(line);
-    free(names);
 }
 
 static void add_head(const struct top *t, struct picture *p)
 {
     const json_t *quorate = json_object_get(t->status, "quorate");
     const char *red = color_of_state(t->cli, "Failed");
-    size_t count;
-    char *names = failed_names(t->status, &count), *line = NULL;
+    _cleanup_free_ char *silence = describe_silence(t->status);
     begin_line(p);
     picture_put(p, "", "cluster ", p->width);
     picture_put(p, "", json_text_field(t->status, "cluster"), 30);
@@ -374,19 +289,9 @@ static void add_head(const struct top *t, struct picture *p)
         picture_put(p, "", ", with quorum", p->width);
     }
     end_line(p);
-    if (asprintf(&line, "%zu FAILED: %s", count, names) < 0)
-        or_exit(NULL);
-    if (count || !t->degraded)
-        add_line(p, count ? red : "", count ? line : "nothing has failed");
-    if (t->degraded)
-        add_line(p, red, t->degraded);
-    add_down_line(t, p);
-    add_risk_lines(t, p);
+    add_problem_lines(t, p);
     add_wrapped(p, 0, t->away_reason);
-    if (*json_text_field(t->status, "warning"))
-        add_line(p, red, json_text_field(t->status, "warning"));
-    free(line);
-    free(names);
+    add_wrapped(p, 0, silence);
 }
 
 /* Adds the latest `max` events, the newest last. */
@@ -529,8 +434,6 @@ static bool refresh_top_status(struct top *t, DWORD *ret_error)
     free(t->away_reason);
     t->away_reason = or_exit(strdup(status ? "" : ClusportGetReason()));
     if (status) {
-        free(t->degraded);
-        t->degraded = describe_degraded(cluster, status);
         json_decref(t->incidents);
         t->incidents = read_incident_rows(cluster);
     }
@@ -685,8 +588,8 @@ static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
         }
         /* Events wait in the port until they can be drawn. */
         fds[1].fd = is_stale ? -1 : port_fd;
-        /* No event tells that the forecast is current again. */
-        const int idle_ms = status_has_doubtful_forecast(t->status) ? RETRY_MS : -1;
+        /* No event tells that the forecast has changed, or that Corosync is waiting. */
+        const int idle_ms = json_object_get(t->status, "forecast") ? IDLE_MS : -1;
         const int ready =
             poll(fds, ARRAY_SIZE(fds), is_stale ? (int)deadline_left(&next) : idle_ms);
         is_stale = is_stale || ready == 0;
@@ -778,7 +681,6 @@ static int verb_top(struct cli *cli, int argc, char **argv)
     json_decref(t.status);
     json_decref(t.incidents);
     free(t.away_reason);
-    free(t.degraded);
     return exit_code;
 }
 

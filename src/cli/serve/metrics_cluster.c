@@ -20,60 +20,12 @@
 
 /* This file reads the cluster's states from the service, and writes them as metrics. */
 
-/* ---- properties that the status lacks ---- */
-
-static void set_listed_properties(json_t *by_id, const WCHAR *id, const void *list, DWORD size)
-{
-    char *key = text_from_wide(id);
-    json_object_set_new(by_id, key, properties_to_json(list, size));
-    free(key);
-}
-
-/* Returns properties of all groups by their ids, with one call to the service. On failure the object is empty. */
-static json_t *read_all_group_properties(HCLUSTER cluster)
-{
-    static const WCHAR names[] = L"PersistentState\0";
-    json_t *by_id = or_exit(json_object());
-    HGROUPENUMEX all = ClusterGroupOpenEnumEx(cluster, names, sizeof(names), NULL, 0, 0);
-    if (!all)
-        return by_id;
-    for (DWORD i = 0, size = 0; ClusterGroupEnumEx(all, i, NULL, &size) == ERROR_MORE_DATA; i++) {
-        CLUSTER_GROUP_ENUM_ITEM *item = or_exit(malloc(size));
-        if (ClusterGroupEnumEx(all, i, item, &size) == ERROR_SUCCESS)
-            set_listed_properties(by_id, item->lpszId, item->pProperties, item->cbProperties);
-        free(item);
-    }
-    ClusterGroupCloseEnumEx(all);
-    return by_id;
-}
-
-/* Works as read_all_group_properties(). */
-static json_t *read_all_resource_properties(HCLUSTER cluster)
-{
-    static const WCHAR names[] = L"LastCheck\0StatusInformation\0";
-    json_t *by_id = or_exit(json_object());
-    HRESENUMEX all = ClusterResourceOpenEnumEx(cluster, NULL, 0, names, sizeof(names), 0);
-    if (!all)
-        return by_id;
-    for (DWORD i = 0, size = 0; ClusterResourceEnumEx(all, i, NULL, &size) == ERROR_MORE_DATA;
-         i++) {
-        CLUSTER_RESOURCE_ENUM_ITEM *item = or_exit(malloc(size));
-        if (ClusterResourceEnumEx(all, i, item, &size) == ERROR_SUCCESS)
-            set_listed_properties(by_id, item->lpszId, item->pRoProperties, item->cbRoProperties);
-        free(item);
-    }
-    ClusterResourceCloseEnumEx(all);
-    return by_id;
-}
-
 /* Returns a property of the object in a row of the status, or -1 if it is unknown. */
 static json_int_t number_of_row(const json_t *by_id, const json_t *row, const char *key)
 {
     const json_t *value = json_object_get(json_object_get(by_id, json_text_field(row, "id")), key);
     return value ? json_integer_value(value) : -1;
 }
-
-/* ---- metrics ---- */
 
 /* Writes a sample for each object and state: 1 for the current state, 0 for the others. */
 static void put_state_metrics(const struct metrics_page *p, const char *object, const json_t *rows)
@@ -235,16 +187,13 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster, c
     metrics_put_sample(p, "clusport_maintenance",
                        json_is_true(json_object_get(status, "maintenance")), NULL);
     if (!is_stale) {
-        json_t *of_groups = read_all_group_properties(cluster);
-        json_t *of_resources = read_all_resource_properties(cluster);
+        json_auto_t *properties = read_status_properties(cluster);
         put_state_metrics(p, "node", json_object_get(status, "nodes"));
         metrics_put_outages(p, cluster, json_object_get(status, "nodes"));
-        put_group_metrics(p, of_groups, json_object_get(status, "groups"));
+        put_group_metrics(p, properties, json_object_get(status, "groups"));
         put_risk_metrics(p, status);
-        put_resource_metrics(p, of_resources, json_object_get(status, "resources"));
-        put_promoted(p, of_resources, json_object_get(status, "resources"));
-        json_decref(of_resources);
-        json_decref(of_groups);
+        put_resource_metrics(p, properties, json_object_get(status, "resources"));
+        put_promoted(p, properties, json_object_get(status, "resources"));
     }
     metrics_put_incidents(p, cluster, json_object_get(status, "groups"), is_stale);
     metrics_put_fencings(p, json_object_get(status, "nodes"));
