@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
+#include "base/corosync_wait.h"
 #include "model/model.h"
 
 /* An engine decides, or follows Pacemaker's decisions, and acts. Only the engine writes the model. It passes the
@@ -82,9 +83,10 @@ struct engine_options {
     const char *networks;
     /* When the engine begins to lead, incidents have been recorded until this time: see incidents_resume(). */
     int64_t recorded_until_ns;
-    bool keeps_record;             /* the engine observes the machine: node_recorder.h */
-    bool follows;                  /* the engine leads only after lead() */
-    bool has_ended_without_quorum; /* the files of a replayed journal end so */
+    struct corosync_wait corosync_wait; /* the current or last one; all 0 before the first */
+    bool keeps_record;                  /* the engine observes the machine: node_recorder.h */
+    bool follows;                       /* the engine leads only after lead() */
+    bool has_ended_without_quorum;      /* the files of a replayed journal end so */
 };
 
 struct engine_methods {
@@ -128,6 +130,8 @@ struct engine_methods {
     void (*watch_node)(struct engine *e, uint32_t node);
     /* Returns whether this node's previous boot ended without a shutdown. */
     bool (*follows_crash)(const struct engine *e);
+    /* Tells on each node that options->corosync_wait has ended. */
+    void (*waited)(struct engine *e);
 };
 
 struct engine {

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
+#include "base/corosync_wait.h"
 #include "base/error.h"
 #include "journal/journal.h"
 #include "model/model.h"
@@ -19,7 +20,7 @@
  * answered().
  *
  * On a single node the replication owns the journal from store() to stored(), and the service at all other times. In
- * a cluster the replication always owns it, but the service may read it within load(). */
+ * a cluster the replication always owns it, but the service may read it within load() and stuck(). */
 
 struct replication;
 
@@ -87,6 +88,10 @@ struct replication_host {
     /* Ends the service: it is unknown whether the last write is on disk, the journal is damaged (-EUCLEAN), or the service has to read its journal
      * again. */
     void (*ended)(void *context, int error, enum replication_end end);
+    /* Reports that Corosync waits: every second, and once when that has ended. */
+    void (*waits)(void *context, const struct corosync_wait *wait);
+    /* Reports every second that the batch of store() waits for other nodes. The journal has exactly what is published. */
+    void (*stuck)(void *context);
 };
 
 /* Returns the Win32 code for a result of stored(). */

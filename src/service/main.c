@@ -83,6 +83,7 @@ static void on_pipeline_published(void *context)
 {
     rpc_ports_published(context);
     followers_published(context);
+    forecast_waits_published(context);
 }
 
 /* Makes a node of a cluster start again without its journal. It gets the cluster's from the others. */

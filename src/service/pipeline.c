@@ -368,6 +368,7 @@ static void on_stored(void *context, int result, enum journal_room room)
     const bool has_sought = done.seeks_room, was_test = done.is_test;
     p->in_flight = (struct batch){0};
     p->is_committing = false;
+    model_destroy(TAKE_PTR(p->durable_copy));
     p->room = room;
     if (result < 0) {
         commit_failed(p, &done, result);
@@ -380,6 +381,18 @@ static void on_stored(void *context, int result, enum journal_room room)
     update_refusal(p, has_sought);
     if (was_test && p->phase == PHASE_REFUSING)
         resume_after_test_commit(p);
+}
+
+/* Lets readers see what the other nodes show. After an error they wait for the next call. */
+static void on_commit_stuck(void *context)
+{
+    struct pipeline *p = context;
+    _cleanup_free_ char *damage = NULL;
+    if (p->durable_copy || journal_last_revision(p->journal) == 0 ||
+        load_model(p->journal, &p->durable_copy, &damage) < 0)
+        return;
+    batch_answer(&p->open, PIPELINE_STUCK);
+    batch_answer(&p->in_flight, PIPELINE_STUCK);
 }
 
 static void stop_if_at_rest(struct pipeline *p)
@@ -488,6 +501,8 @@ void pipeline_report_ready(struct pipeline *p)
 static void on_engine_caught_up(struct pipeline_wait *w, uint32_t error)
 {
     struct pipeline *p = container_of(w, struct pipeline, ready_wait);
+    if (error == PIPELINE_STUCK)
+        pipeline_when_durable(p, w);
     if (error)
         return;
     if (p->room == JOURNAL_HAS_ROOM)
@@ -575,7 +590,12 @@ static void on_replication_ended(void *context, int error, enum replication_end 
 
 const struct model *pipeline_model(const struct pipeline *p)
 {
-    return p->model;
+    return p->durable_copy ? p->durable_copy : p->model;
+}
+
+bool pipeline_shows_copy(const struct pipeline *p)
+{
+    return p->durable_copy != NULL;
 }
 
 uint64_t pipeline_history(const struct pipeline *p)
@@ -692,6 +712,8 @@ struct replication_host pipeline_replication_host(struct pipeline *p)
                                      .lead = pipeline_lead,
                                      .committed = pipeline_committed,
                                      .away = pipeline_no_leader,
+                                     .waits = pipeline_note_wait,
+                                     .stuck = on_commit_stuck,
                                      .gone = on_node_gone,
                                      .met = on_node_met,
                                      .serve = on_node_question,

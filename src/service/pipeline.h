@@ -27,6 +27,8 @@ struct pipeline;
 /* A wait ends with this code if an election has made the model uncertain. It means that nothing was done, and the libraries of
  * all releases repeat the call. */
 #define PIPELINE_ELECTING ERR_RPC_S_SERVER_UNAVAILABLE
+/* A wait ends with this code if its batch waits for other nodes, and pipeline_shows_copy() has become true. It may wait again. */
+#define PIPELINE_STUCK UINT32_MAX
 
 /* A wait until the current state of the model is durable. It is embedded in the caller's struct. */
 struct pipeline_wait {
@@ -76,6 +78,10 @@ void pipeline_destroy(struct pipeline *p); /* ends the feed; accepts NULL */
 
 /* Returns the model. The pointer changes whenever the model is reloaded. */
 const struct model *pipeline_model(const struct pipeline *p);
+/* Returns whether pipeline_model() is a copy without the changes that are not durable, so that a reply need not wait. */
+bool pipeline_shows_copy(const struct pipeline *p);
+/* Returns the wait of Corosync, or NULL if there is none and its outcome is known. */
+const struct corosync_wait *pipeline_corosync_wait(const struct pipeline *p);
 uint64_t pipeline_history(const struct pipeline *p);
 /* Returns the revision of the first change after the newest restore, or 0. */
 uint64_t pipeline_restore_revision(const struct pipeline *p);
@@ -91,7 +97,7 @@ void pipeline_reply(struct pipeline *p, uint64_t number, uint32_t code,
                     const struct buffer *answer);
 /* Returns a sentence that says why no node leads the cluster, or NULL if there is a leader. */
 const char *pipeline_no_leader_reason(const struct pipeline *p);
-/* Returns false without quorum: then the model has only the last known states. */
+/* Returns false without quorum, and while Corosync waits: then the model has only the last known states. */
 bool pipeline_knows_states(const struct pipeline *p);
 /* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It applies while
  * pipeline_knows_states() is false. */

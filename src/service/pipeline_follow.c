@@ -133,6 +133,7 @@ static void cease_to_lead(struct pipeline *p)
     model_destroy(TAKE_PTR(p->forming));
     p->options.engine.model = p->model;
     p->is_committing = false;
+    model_destroy(TAKE_PTR(p->durable_copy));
     pipeline_accept_changes(p); /* the next leader decides whether it has room */
     p->engine->methods->lead(p->engine, false);
     struct batch lost = p->in_flight;

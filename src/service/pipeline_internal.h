@@ -43,6 +43,7 @@ struct pipeline {
     uint64_t restore_revision;
     struct replication *replication;
     struct model *model;
+    struct model *durable_copy; /* the model for readers while `in_flight` is stuck, or NULL */
     struct feed_writer *writer;
     struct feed *feed;
     struct engine *engine; /* NULL while REFUSING */
@@ -72,6 +73,7 @@ struct pipeline {
     const char *no_leader_reason; /* a sentence for the user, or NULL if there is a leader */
     char *no_leader_text;         /* its memory; NULL also if the sentence could not be copied */
     enum knowledge knowledge;
+    bool shows_wait;       /* see pipeline_corosync_wait() */
     int64_t knew_until_ns; /* time of the last loss of quorum; 0 if the states were never known */
     struct pipeline_wait check; /* the wait for the leader's answer, while ASKS_LEADER */
     bool is_compared; /* RUNNING: the engine has brought the model up to date with the cluster */
@@ -114,5 +116,7 @@ void pipeline_end_syncs(struct pipeline *p);
 /* Returns why this node cannot continue and what to do, or "" if it can. */
 const char *pipeline_trouble(const struct pipeline *p);
 void pipeline_no_leader(void *context, const char *reason); /* replication_host.away */
+void pipeline_note_wait(void *context,
+                        const struct corosync_wait *wait); /* replication_host.waits */
 
 #endif

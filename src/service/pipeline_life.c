@@ -138,6 +138,7 @@ void pipeline_destroy(struct pipeline *p)
     feed_writer_destroy(p->writer);
     journal_close(p->journal);
     model_destroy(p->model);
+    model_destroy(p->durable_copy);
     model_destroy(p->forming);
     free(p->refusal_reason);
     free(p->no_leader_text);

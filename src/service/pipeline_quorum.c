@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
@@ -88,13 +90,18 @@ bool pipeline_lacks_only_leader(const struct pipeline *p)
 
 bool pipeline_waits_after_crash(const struct pipeline *p)
 {
-    return !pipeline_knows_states(p) && p->engine && p->engine->methods->follows_crash &&
+    return !feed_has_quorum(p->feed) && p->engine && p->engine->methods->follows_crash &&
            p->engine->methods->follows_crash(p->engine);
 }
 
 bool pipeline_knows_states(const struct pipeline *p)
 {
-    return feed_has_quorum(p->feed);
+    return feed_has_quorum(p->feed) && !p->shows_wait;
+}
+
+const struct corosync_wait *pipeline_corosync_wait(const struct pipeline *p)
+{
+    return p->shows_wait ? &p->options.engine.corosync_wait : NULL;
 }
 
 int64_t pipeline_knew_states_until(const struct pipeline *p)
@@ -120,10 +127,16 @@ static bool has_quorum_and_leader(const struct pipeline *p)
     return p->has_quorum && !p->no_leader_reason;
 }
 
+static void forget_ended_wait(struct pipeline *p)
+{
+    p->shows_wait = p->shows_wait && p->options.engine.corosync_wait.ended_ns == 0;
+}
+
 /* After an error pipeline_no_leader() follows. */
 static void on_state_checked(struct pipeline_wait *w, uint32_t error)
 {
     struct pipeline *p = container_of(w, struct pipeline, check);
+    forget_ended_wait(p);
     p->knowledge = !error && has_quorum_and_leader(p) ? KNOWS_PRESENT_STATE : KNOWS_LAST_STATE;
     if (error)
         return;
@@ -167,10 +180,33 @@ void pipeline_show_quorum(struct pipeline *p)
     else
         log_warning("quorum_lost reason=%s consequence=%s", log_quote(pipeline_trouble(p)),
                     log_quote("ClusPort accepts no requests on this node meanwhile"));
-    if (!is_quorate)
+    if (pipeline_knows_states(p))
         p->knew_until_ns = MIN(p->options.engine.recorded_until_ns, clock_now_ns(CLOCK_REALTIME));
+    forget_ended_wait(p);
     feed_set_quorum(p->writer, is_quorate);
     p->options.published(p->options.context);
+}
+
+/* A wait is no loss of quorum. After it the states stay the last known ones until the leader has answered: a node may be lost. */
+void pipeline_note_wait(void *context, const struct corosync_wait *wait)
+{
+    struct pipeline *p = context;
+    const bool has_quorum = feed_has_quorum(p->feed);
+    if (pipeline_knows_states(p)) {
+        log_info("corosync_waits consequence=%s", log_quote("requests wait too"));
+        p->knew_until_ns = wait->since_ns;
+    }
+    p->options.engine.corosync_wait = *wait;
+    /* A wait must not make an earlier loss of quorum look harmless. */
+    p->shows_wait = has_quorum || (wait->is_overdue && wait->ended_ns == 0);
+    p->options.published(p->options.context);
+    if (wait->ended_ns == 0)
+        return;
+    log_info("corosync_waited ms=%" PRId64 " node=%s", wait->length_ms, log_quote(wait->node));
+    if (p->engine && p->engine->methods->waited)
+        p->engine->methods->waited(p->engine);
+    if (has_quorum && p->knowledge != ASKS_LEADER)
+        pipeline_check_state(p);
 }
 
 void pipeline_no_leader(void *context, const char *reason)

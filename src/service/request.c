@@ -137,7 +137,7 @@ static bool is_call_allowed(const struct rpc_call *call, const struct client *c,
 static struct request *request_begin(struct rpc_call *call, void *args)
 {
     const struct rpc_op *op = rpc_call_op(call);
-    struct request *r = rpc_arena_alloc(rpc_call_arena(call), sizeof(*r));
+    struct request *r = rpc_arena_alloc(rpc_call_arena(call), sizeof(*r) + op->args_size);
     struct client *c = client_of_call(call);
     if (!r || !c) {
         refuse_call(call, args, ERR_NOT_ENOUGH_MEMORY);
@@ -158,6 +158,7 @@ static struct request *request_begin(struct rpc_call *call, void *args)
     r->call = call;
     r->op = op;
     r->args = args;
+    memcpy(r->asked, args, op->args_size);
     return r;
 }
 
@@ -184,7 +185,7 @@ uint32_t request_granted(const struct request *r, uint32_t desired, uint32_t *re
 
 uint32_t request_check_states(struct request *r)
 {
-    if (pipeline_knows_states(r->service->pipeline))
+    if (feed_has_quorum(pipeline_feed(r->service->pipeline)))
         return ERR_SUCCESS;
     const char *away = pipeline_no_leader_reason(r->service->pipeline);
     request_explain(r, "%s",
@@ -192,9 +193,30 @@ uint32_t request_check_states(struct request *r)
     return ERR_CLUSTER_NODE_NOT_READY;
 }
 
+/* Answers from the durable copy of the model. Commands, and calls that change a port, cannot be repeated and wait on. */
+static void repeat_stuck_read(struct request *r)
+{
+    const struct rpc_param *first = &r->op->params[0];
+    struct model_command none = {0};
+    if (first->direction == RPC_INOUT && rpc_type_is_context(first->type)) {
+        request_reply(r, r->flight.result); /* a closed handle shows nothing */
+    } else if (first->type == RPC_CONTEXT_NOTIFY || rpc_op_is_command(r->op, r->args)) {
+        pipeline_when_durable(r->service->pipeline, &r->flight.wait);
+    } else {
+        close_opened_handles(r);
+        rpc_call_explain(r->call, NULL);
+        memcpy(r->args, r->asked, r->op->args_size);
+        request_end(r, &none, r->handle(r, &none));
+    }
+}
+
 static void on_read_durable(struct pipeline_wait *w, uint32_t error)
 {
     struct request *r = container_of(w, struct request, flight.wait);
+    if (error == PIPELINE_STUCK) {
+        repeat_stuck_read(r);
+        return;
+    }
     if (error)
         clear_results(r);
     if (error == ERR_CLUSTER_NODE_NOT_READY)
@@ -208,7 +230,10 @@ void request_answer(struct request *r, uint32_t result)
 {
     r->flight.result = result;
     r->flight.wait.done = on_read_durable;
-    pipeline_when_durable(r->service->pipeline, &r->flight.wait);
+    if (pipeline_shows_copy(r->service->pipeline))
+        request_reply(r, result);
+    else
+        pipeline_when_durable(r->service->pipeline, &r->flight.wait);
 }
 
 /* Replies to a command that is done. Opening a handle or sending the reply can still fail, but must not report
@@ -283,6 +308,7 @@ void request_serve(struct rpc_call *call, void *args, request_handler *handle)
     struct request *r = request_begin(call, args);
     if (!r)
         return;
+    r->handle = handle;
     const uint32_t code = handle(r, &command);
     if (code == REQUEST_PENDING) /* a reply may have freed the request */
         return;
@@ -292,7 +318,6 @@ void request_serve(struct rpc_call *call, void *args, request_handler *handle)
     }
     close_opened_handles(r);
     rpc_call_explain(call, NULL);
-    r->handle = handle;
     r->finish = NULL;
     r->flight.wait.done = on_request_synced;
     pipeline_sync(r->service->pipeline, &r->flight.wait);

@@ -62,6 +62,7 @@ struct request {
     char new_id[GUID_TEXT_SIZE];
     unsigned new_kind;
     struct rpc_context *new_handle;
+    uint8_t asked[]; /* `args` before the handler has changed them */
 };
 
 /* A handler returns this if it calls request_answer() or request_reply() itself, now or later. */
@@ -117,7 +118,7 @@ uint32_t request_set_list(const struct request *r, struct model_command *command
                           const struct rpc_context *object, const char *name,
                           const struct buffer *texts);
 const struct model *request_model(const struct request *r);
-/* Returns ERR_CLUSTER_NODE_NOT_READY, with the reason, while this node knows only the last states of the cluster's objects. */
+/* Returns ERR_CLUSTER_NODE_NOT_READY, with the reason, while this node has no quorum. */
 uint32_t request_check_states(struct request *r);
 
 /* Defines OpenX, OpenXEx and CloseX for a type of objects that have a name. */

@@ -52,6 +52,7 @@ struct service {
 /* These answer the calls that wait for new changes on the feed. */
 void rpc_ports_published(struct service *s);
 void followers_published(struct service *s);
+void forecast_waits_published(struct service *s);
 /* Ends the registrations that were made with a context handle. */
 void rpc_ports_handle_closed(struct service *s, uint64_t owner);
 

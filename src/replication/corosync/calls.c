@@ -24,14 +24,6 @@ struct calls {
     sd_event_source *timeout; /* time limit of the oldest call */
 };
 
-static bool calls_has_member(const struct calls *c, uint32_t node)
-{
-    for (size_t i = 0; i < c->member_count; i++)
-        if (c->members[i] == node)
-            return true;
-    return false;
-}
-
 /* ---- questions of this node ---- */
 
 static void calls_finish(struct calls *c, struct replication_call **at, uint32_t code,
@@ -67,7 +59,7 @@ uint32_t calls_ask(struct calls *c, uint32_t node, const void *question, size_t 
 {
     struct buffer message = {0};
     uint64_t now;
-    if (!calls_has_member(c, node))
+    if (!group_lists_node(c->members, c->member_count, node))
         return ERR_HOST_NODE_NOT_AVAILABLE;
     if (size > REPLICATION_CALL_MAX || c->waiting == MAX_WAITING)
         return ERR_NOT_ENOUGH_QUOTA;
@@ -148,7 +140,7 @@ void calls_members(struct calls *c, uint32_t self, const uint32_t *nodes, size_t
     c->member_count = MIN(count, (size_t)GROUP_MAX_NODES);
     memcpy(c->members, nodes, c->member_count * sizeof(*nodes));
     for (struct replication_call **at = &c->first; *at;)
-        if (calls_has_member(c, (*at)->node))
+        if (group_lists_node(c->members, c->member_count, (*at)->node))
             at = &(*at)->next;
         else
             calls_finish(c, at, ERR_HOST_NODE_NOT_AVAILABLE, NULL, 0);

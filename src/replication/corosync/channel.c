@@ -149,6 +149,12 @@ bool channel_send_now(struct channel *c, const struct buffer *message)
     return is_sent;
 }
 
+void channel_probe(struct channel *c)
+{
+    c->owes_receipt = true;
+    send_queued_parts(c);
+}
+
 bool channel_has_bulk(const struct channel *c)
 {
     return c->queues[1].first != NULL;
@@ -217,10 +223,10 @@ static void on_channel_part(void *context, uint32_t node, const void *data, size
     if (place == c->sender_count)
         return;
     backlog_note_delivery(&c->backlog, node, word & PART_RECEIPTS, size);
-    if (backlog_take_receipt(&c->backlog, c->self)) {
-        c->owes_receipt = true;
-        send_queued_parts(c);
-    }
+    if (backlog_take_receipt(&c->backlog, c->self))
+        channel_probe(c);
+    if (c->events.delivered)
+        c->events.delivered(c->events.context);
     struct incoming *in = &c->incoming[place][word & PART_BULK ? 1 : 0];
     if (word & PART_FIRST) {
         buffer_clear(&in->data);

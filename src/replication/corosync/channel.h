@@ -22,6 +22,8 @@ struct channel_events {
     /* All bulk messages have left, and there is room for more. */
     void (*drained)(void *context);
     void *context;
+    void (*delivered)(
+        void *context); /* comes before each part of a message, and each probe; may be NULL */
 };
 
 int channel_create(sd_event *loop, const struct group_methods *methods,
@@ -33,6 +35,8 @@ void channel_destroy(struct channel *c); /* leaves the group cleanly; accepts NU
 void channel_send(struct channel *c, struct buffer *message, bool is_bulk);
 /* Sends a short message from any thread. Returns false if it cannot leave now; then use channel_send(). */
 bool channel_send_now(struct channel *c, const struct buffer *message);
+/* Sends an empty part, which overtakes the waiting messages, and which all releases ignore. */
+void channel_probe(struct channel *c);
 bool channel_has_bulk(const struct channel *c); /* true while bulk messages wait */
 /* Drops the waiting messages, and soon leaves the group and joins it again. */
 void channel_rejoin(struct channel *c);

@@ -152,7 +152,8 @@ static uint32_t corosync_request(struct replication *r, const struct model_comma
     struct corosync_replication *c = corosync_of(r);
     if (c->leader.leadership == LEADER_MISSING)
         return ERR_CLUSTER_NODE_NOT_READY;
-    int e = requests_add(c->requests, command, q, c->leader.leadership == LEADER_KNOWN);
+    int e = requests_add(c->requests, command, q,
+                         c->leader.leadership == LEADER_KNOWN && !is_corosync_waiting(c));
     return e < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
@@ -212,6 +213,7 @@ static void corosync_free(struct replication *r)
     membership_close(c);
     copy_destroy(c->copy);
     worker_destroy(c->jobs.worker);
+    worker_abandon(c->waiting.inspector, 1);
     channel_destroy(c->channel);
     if (c->requests)
         requests_give_up(c->requests, ERR_RPC_S_CALL_FAILED,
@@ -224,6 +226,7 @@ static void corosync_free(struct replication *r)
     sd_event_source_disable_unref(c->leader.timeout);
     sd_event_source_disable_unref(c->heartbeat.tick);
     sd_event_source_disable_unref(c->jobs.apply_soon);
+    sd_event_source_disable_unref(c->waiting.timer);
     free(c);
 }
 
@@ -254,6 +257,7 @@ static int corosync_create_parts(struct corosync_replication *c, const struct gr
                                           .ring = membership_on_ring,
                                           .message = on_group_message,
                                           .drained = on_channel_drained,
+                                          .delivered = waiting_on_delivery,
                                           .context = c};
     sd_event *loop = c->options.loop;
     const struct calls_options calls = {.loop = loop,
@@ -278,6 +282,8 @@ static int corosync_create_parts(struct corosync_replication *c, const struct gr
         r = leader_init(c);
     if (r == 0)
         r = heartbeat_init(c);
+    if (r == 0)
+        r = waiting_init(c);
     return r < 0 ? r : membership_init(c);
 }
 

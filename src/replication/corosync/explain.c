@@ -10,7 +10,7 @@
 
 /* Explains the state of the replication to people, and carries out the administrator's decisions. */
 
-static const char *configured_node_name(const struct corosync_replication *c, uint32_t node)
+const char *configured_node_name(const struct corosync_replication *c, uint32_t node)
 {
     for (size_t i = 0; i < c->membership.configured_count; i++)
         if (c->membership.configured[i].id == node)
@@ -50,10 +50,8 @@ static bool is_voter_missing(const struct corosync_replication *c, const struct 
 static bool lacks_only_service(const struct corosync_replication *c,
                                const struct replica_info *info, uint32_t node)
 {
-    for (size_t i = 0; i < c->membership.ring_count; i++)
-        if (c->membership.ring[i] == node)
-            return !membership_has_node(c, node) && is_voter_missing(c, info, node);
-    return false;
+    return group_lists_node(c->membership.ring, c->membership.ring_count, node) &&
+           !membership_has_node(c, node) && is_voter_missing(c, info, node);
 }
 
 /* Lists the chosen nodes, as in "node2 and node3's former journal". */
@@ -140,6 +138,9 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (!c->replica || c->membership.member_count == 0)
         return text_format("Corosync is not running on this node; start the cluster, for example "
                            "with 'pcs cluster start'");
+    if (is_corosync_waiting(c) && c->waiting.wait.is_overdue)
+        return text_format("Corosync delivers no messages, and a new membership is overdue; check "
+                           "Corosync on this node, and the network");
     replica_get_info(c->replica, &info);
     if (info.is_foreign)
         return text_format("this node's journal belongs to another history, not the cluster's; "
@@ -274,6 +275,9 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
     json_put_text(json, reason ? reason : trouble);
     json_key(json, "format");
     json_put_number(json, info.format);
+    if (c->waiting.timing.token_ms > 0)
+        buffer_printf(json, ",\"timing\":{\"token_ms\":%" PRId64 ",\"membership_ms\":%" PRId64 "}",
+                      c->waiting.timing.token_ms, c->waiting.timing.membership_ms);
     json_key(json, "nodes");
     json_begin(json, '[');
     for (size_t i = 0; i < info.member_count; i++)

@@ -7,6 +7,13 @@
 #include "base/paths.h"
 #include "base/text.h"
 
+static int (*module_inspect)(struct group_view *ret);
+
+int group_inspect(struct group_view *ret)
+{
+    return module_inspect ? module_inspect(ret) : -ENOTSUP;
+}
+
 int group_load(const char *path, const struct group_methods **ret, char **ret_error)
 {
     path = path ? path : DEFAULT_GROUP_MODULE;
@@ -23,6 +30,7 @@ int group_load(const char *path, const struct group_methods **ret, char **ret_er
                                  path);
         return -ELIBBAD;
     }
+    *(void **)&module_inspect = dlsym(module, "clusport_group_inspect");
     *ret = methods;
     return 0;
 }

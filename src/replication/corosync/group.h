@@ -2,9 +2,12 @@
 #ifndef REPLICATION_COROSYNC_GROUP_H
 #define REPLICATION_COROSYNC_GROUP_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>
+
+#include "base/cluster_timing.h"
 
 /* The services of a cluster form a group of Corosync (CPG). The group reports its members, and delivers messages to
  * all of them in the same order. Each node has one service in the group. The methods are in a module that is loaded
@@ -60,5 +63,24 @@ struct group_methods {
 /* Loads the module, or the installed one if path is NULL. It stays loaded. Returns 0 or -errno, and then *ret_error
  * (malloc'ed, may be NULL) says what is wrong and what to do. */
 int group_load(const char *path, const struct group_methods **ret, char **ret_error);
+
+struct group_view {
+    struct cluster_timing
+        timing; /* only the token and the membership, which includes the wait for a quorum device */
+    bool knows_links;                  /* only knet has them */
+    uint32_t reached[GROUP_MAX_NODES]; /* nodes with a connected link */
+    size_t reached_count;
+};
+/* Asks the running Corosync, from any thread, by the module's optional clusport_group_inspect(). Returns 0 or -errno. */
+int group_inspect(struct group_view *ret);
+int clusport_group_inspect(struct group_view *ret);
+
+static inline bool group_lists_node(const uint32_t *nodes, size_t count, uint32_t node)
+{
+    for (size_t i = 0; i < count; i++)
+        if (nodes[i] == node)
+            return true;
+    return false;
+}
 
 #endif

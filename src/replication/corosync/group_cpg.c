@@ -13,6 +13,7 @@
 #include "replication/corosync/group.h"
 
 #define CALLBACKS_PER_DISPATCH 64
+#define DEFAULT_DEVICE_SYNC_MS 30000 /* quorum.device.sync_timeout of corosync-qdevice(8) */
 
 struct group {
     cpg_handle_t cpg;
@@ -51,14 +52,6 @@ static int compare_node_ids(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-static bool is_id_listed(const uint32_t *ids, size_t count, uint32_t id)
-{
-    for (size_t i = 0; i < count; i++)
-        if (ids[i] == id)
-            return true;
-    return false;
-}
-
 /* Collects the node ids of the addresses, in ascending order, each once. A service that has just ended can still be
  * listed beside its successor. */
 static size_t collect_ids(const struct cpg_address *addresses, size_t count,
@@ -66,7 +59,7 @@ static size_t collect_ids(const struct cpg_address *addresses, size_t count,
 {
     size_t n = 0;
     for (size_t i = 0; i < count && n < GROUP_MAX_NODES; i++)
-        if (!is_id_listed(ret, n, addresses[i].nodeid))
+        if (!group_lists_node(ret, n, addresses[i].nodeid))
             ret[n++] = addresses[i].nodeid;
     qsort(ret, n, sizeof(*ret), compare_node_ids);
     return n;
@@ -87,7 +80,7 @@ static void on_cpg_members(cpg_handle_t handle, const struct cpg_name *name,
     size_t count = collect_ids(members, member_count, now);
     for (size_t i = 0; i < left_count && ended_count < GROUP_MAX_NODES; i++)
         if ((left[i].reason == CPG_REASON_LEAVE || left[i].reason == CPG_REASON_PROCDOWN) &&
-            !is_id_listed(now, count, left[i].nodeid))
+            !group_lists_node(now, count, left[i].nodeid))
             ended[ended_count++] = left[i].nodeid;
     g->events->members(g->context, now, count, ended, ended_count);
 }
@@ -261,6 +254,52 @@ static int group_cpg_configured(struct group *g, struct group_node *nodes, size_
     }
     cmap_finalize(map);
     return r;
+}
+
+static void read_reached_nodes(_unused_ struct group_view *view)
+{
+#ifndef LACKS_COROSYNC_3_1
+    static const char prefix[] = "stats.knet.node";
+    char key[CMAP_KEYNAME_MAXLEN + 1];
+    cmap_handle_t map;
+    cmap_iter_handle_t i;
+    if (cmap_initialize_map(&map, CMAP_MAP_STATS) != CS_OK)
+        return;
+    const bool has_keys = cmap_iter_init(map, prefix, &i) == CS_OK;
+    while (has_keys && view->reached_count < GROUP_MAX_NODES &&
+           cmap_iter_next(map, i, key, NULL, NULL) == CS_OK) {
+        uint8_t is_connected = 0;
+        if (!strstr(key, ".connected") || cmap_get_uint8(map, key, &is_connected) != CS_OK)
+            continue;
+        const uint32_t node = (uint32_t)strtoul(key + strlen(prefix), NULL, 10);
+        view->knows_links = true;
+        if (is_connected && !group_lists_node(view->reached, view->reached_count, node))
+            view->reached[view->reached_count++] = node;
+    }
+    cmap_finalize(map); /* also ends the iteration */
+#endif
+}
+
+__attribute__((visibility("default"))) int clusport_group_inspect(struct group_view *ret)
+{
+    cmap_handle_t map;
+    uint32_t token = 0, consensus = 0, device = 0;
+    int r = errno_of_cs_error(cmap_initialize(&map));
+    if (r < 0)
+        return r;
+    r = errno_of_cs_error(cmap_get_uint32(map, "runtime.config.totem.token", &token));
+    if (r == 0)
+        r = errno_of_cs_error(cmap_get_uint32(map, "runtime.config.totem.consensus", &consensus));
+    if (cmap_get(map, "quorum.device.model", NULL, NULL, NULL) == CS_OK &&
+        cmap_get_uint32(map, "quorum.device.sync_timeout", &device) != CS_OK)
+        device = DEFAULT_DEVICE_SYNC_MS;
+    cmap_finalize(map);
+    if (r < 0)
+        return r;
+    *ret = (struct group_view){
+        .timing = {.token_ms = token, .membership_ms = (int64_t)token + consensus + device}};
+    read_reached_nodes(ret);
+    return 0;
 }
 
 extern const struct group_methods clusport_group_methods;

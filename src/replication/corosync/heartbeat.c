@@ -8,15 +8,13 @@
  * A leader of release 1.0.0 sends no heartbeat, so none is expected before the first. Ticks are counted for the reason that
  * base/silence.h gives. */
 
-#define HEARTBEAT_USEC 1000000u
-#define STALE_TICKS 13 /* by then a hung process has been killed, and another node leads */
 #define SILENT_TICKS 3
 #define OFFER_TICKS 5 /* each offer causes an election, which the same node may win */
 
 enum stall heartbeat_lasting_stall(const struct corosync_replication *c)
 {
     const struct heartbeat *h = &c->heartbeat;
-    if (!h->is_expected || h->stalled_ticks < STALE_TICKS)
+    if (!h->is_expected || h->stalled_ticks < TAKEOVER_TICKS)
         return STALL_NONE;
     return h->silent_ticks >= SILENT_TICKS ? STALL_SILENCE : h->stall;
 }
@@ -29,6 +27,10 @@ void heartbeat_send(struct corosync_replication *c)
         return;
     const bool has_same_batch = c->leader.batch && c->leader.batch_count == h->batch_count;
     h->batch_count = c->leader.batch_count;
+    if (has_same_batch && !has_running_job(c) && c->jobs.last_applied == c->jobs.last_published)
+        c->host.stuck(c->host.context);
+    if (is_corosync_waiting(c))
+        return;
     buffer_append_u32(&m, MESSAGE_HEARTBEAT);
     buffer_append_u32(&m, h->engine_lags   ? STALL_ENGINE
                           : has_same_batch ? STALL_COMMIT
@@ -56,7 +58,7 @@ void heartbeat_receive(struct corosync_replication *c, struct reader *in)
     if (is_unable)
         offer_to_lead(c);
     if (!h->is_expected)
-        corosync_start_timer(h->tick, HEARTBEAT_USEC);
+        corosync_start_timer(h->tick, TICK_USEC);
     h->is_expected = true;
     h->silent_ticks = 0;
     h->stall = stall < STALL_SILENCE ? (enum stall)stall : STALL_SILENCE;
@@ -78,11 +80,13 @@ static int on_heartbeat_tick(sd_event_source *source, uint64_t usec, void *conte
     struct corosync_replication *c = context;
     struct heartbeat *h = &c->heartbeat;
     (void)usec;
-    corosync_start_timer(source, HEARTBEAT_USEC);
+    corosync_start_timer(source, TICK_USEC);
     heartbeat_send(c);
+    if (is_corosync_waiting(c))
+        return 0;
     h->silent_ticks++;
     h->offer_ticks -= h->offer_ticks > 0;
-    if (++h->stalled_ticks >= STALE_TICKS && c->leader.leadership == LEADER_KNOWN)
+    if (++h->stalled_ticks >= TAKEOVER_TICKS && c->leader.leadership == LEADER_KNOWN)
         leader_miss(c);
     return 0;
 }
@@ -98,7 +102,7 @@ void heartbeat_end_epoch(struct corosync_replication *c)
 
 bool heartbeat_allows_election(struct corosync_replication *c)
 {
-    return ++c->heartbeat.stalled_ticks < STALE_TICKS;
+    return ++c->heartbeat.stalled_ticks < TAKEOVER_TICKS;
 }
 
 void heartbeat_set_lagging(struct replication *r, bool lags)

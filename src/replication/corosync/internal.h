@@ -3,6 +3,7 @@
 #define REPLICATION_COROSYNC_INTERNAL_H
 
 #include "base/macro.h"
+#include "base/silence.h"
 #include "base/worker.h"
 #include "replication/corosync/calls.h"
 #include "replication/corosync/channel.h"
@@ -27,6 +28,10 @@ enum {
 };
 
 #define TIMER_ACCURACY_USEC 10000u
+#define TICK_MS INT64_C(1000)
+#define TICK_USEC 1000000u
+/* While Corosync delivers, ClusPort needs at most this long to kill a hung leader and to elect another one. */
+#define TAKEOVER_TICKS (SILENCE_IDLE_TICKS + 3)
 
 /* ---- membership.c: whether this node is in the group, and which other nodes are ---- */
 
@@ -81,7 +86,7 @@ struct membership {
  *     └─ 1 s ─► MISSING ─ MESSAGE_LEADS ┘
  *               new requests are refused; those that wait fail after 9 s more. With a majority, EXPECTED lasts up to 13 s
  *
- * heartbeat.c also changes KNOWN to MISSING while the states do not follow the cluster, and back. */
+ * heartbeat.c and waiting.c also change KNOWN to MISSING while the states do not follow the cluster, and back. */
 enum leadership { LEADER_EXPECTED, LEADER_KNOWN, LEADER_MISSING };
 
 /* The role of this node.
@@ -94,6 +99,7 @@ enum role { ROLE_FOLLOWER, ROLE_LEADER, ROLE_PROPOSER };
 
 struct leader {
     enum leadership leadership;
+    bool is_elected;          /* it has been KNOWN in this epoch */
     sd_event_source *timeout; /* ends the waits of `leadership` */
     enum role role;
     struct journal_batch *batch; /* the batch of store() until it is committed, or NULL */
@@ -118,6 +124,21 @@ struct heartbeat {
     unsigned offer_ticks;   /* until this node may offer to lead again */
     uint64_t batch_count;   /* leader.batch_count when the last heartbeat was sent */
     uint64_t published;     /* jobs.last_published when the last one was received */
+};
+
+/* ---- waiting.c: whether Corosync delivers messages ---- */
+
+/*   DELIVERS ── 1.5 s ──► PROBED ── 1 s ──► WAITS   Each delivery leads back to DELIVERS. */
+enum message_flow { FLOW_DELIVERS, FLOW_PROBED, FLOW_WAITS };
+
+struct waiting {
+    enum message_flow flow;
+    sd_event_source *timer; /* runs while this node is a member */
+    int64_t silent_ms;      /* sum of its delays since the last delivery */
+    struct corosync_wait wait;
+    struct cluster_timing timing; /* as of the last wait or change of the members; 0 if unknown */
+    struct worker *inspector;     /* NULL until the first wait */
+    bool is_inspecting;
 };
 
 /* ---- jobs.c: the thread that writes the journal, and the entries on their way to the service ---- */
@@ -178,6 +199,7 @@ struct corosync_replication {
     struct membership membership;
     struct leader leader;
     struct heartbeat heartbeat;
+    struct waiting waiting;
     struct jobs jobs;
     struct catch_up catch_up;
 };
@@ -201,6 +223,11 @@ static inline bool is_leader(const struct corosync_replication *c)
 static inline bool has_running_job(const struct corosync_replication *c)
 {
     return c->jobs.job.kind != JOB_NONE;
+}
+
+static inline bool is_corosync_waiting(const struct corosync_replication *c)
+{
+    return c->waiting.flow == FLOW_WAITS;
 }
 
 /* corosync.c */
@@ -251,6 +278,13 @@ void heartbeat_end_epoch(struct corosync_replication *c);
 void heartbeat_set_lagging(struct replication *r, bool lags);
 enum stall heartbeat_lasting_stall(const struct corosync_replication *c);
 
+/* waiting.c */
+int waiting_init(struct corosync_replication *c);
+void waiting_on_delivery(void *context); /* channel_events.delivered */
+void waiting_note_members(struct corosync_replication *c);
+/* Finds the node of the ring that is not among the reached ones. */
+void waiting_name_node(struct corosync_replication *c, const uint32_t *reached, size_t count);
+
 /* jobs.c */
 int jobs_init(struct corosync_replication *c);
 /* These two are callbacks of struct replica_host. */
@@ -287,6 +321,7 @@ int corosync_test_disk(struct journal *j);
 int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised);
 
 /* explain.c */
+const char *configured_node_name(const struct corosync_replication *c, uint32_t node);
 char *corosync_explain_no_leader(const struct corosync_replication *c); /* malloc'ed, or NULL */
 uint32_t corosync_leader(const struct replication *r);
 char *corosync_needs(const struct replication *r, uint32_t node);

@@ -8,7 +8,8 @@
  * diagrams. */
 
 #define MISSING_AFTER_USEC 1000000u /* a change of the members takes milliseconds */
-#define GIVE_UP_AFTER_USEC 9000000u /* time that requests wait for a missing leader */
+#define REQUEST_PATIENCE_USEC                                                                      \
+    9000000u /* callers wait this long after their node has reported the loss of quorum */
 
 /* ---- the leader, as this node knows it ---- */
 
@@ -17,7 +18,7 @@ void leader_miss(struct corosync_replication *c)
     _cleanup_free_ char *reason = corosync_explain_no_leader(c);
     c->leader.leadership = LEADER_MISSING;
     c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
-    corosync_start_timer(c->leader.timeout, GIVE_UP_AFTER_USEC);
+    corosync_start_timer(c->leader.timeout, REQUEST_PATIENCE_USEC);
 }
 
 static bool is_majority_present(const struct corosync_replication *c)
@@ -37,8 +38,8 @@ static int on_leader_timeout(sd_event_source *source, uint64_t usec, void *conte
 {
     struct corosync_replication *c = context;
     (void)usec;
-    if (c->leader.leadership == LEADER_EXPECTED && is_majority_present(c) &&
-        heartbeat_allows_election(c)) {
+    if (c->leader.leadership == LEADER_EXPECTED &&
+        (is_corosync_waiting(c) || (is_majority_present(c) && heartbeat_allows_election(c)))) {
         corosync_start_timer(source, MISSING_AFTER_USEC);
         return 0;
     }
@@ -58,6 +59,7 @@ void leader_found(struct corosync_replication *c)
     if (c->leader.leadership == LEADER_MISSING)
         c->host.away(c->host.context, NULL);
     c->leader.leadership = LEADER_KNOWN;
+    c->leader.is_elected = true;
     leave_group_on_error(c, requests_send_again(c->requests));
 }
 
@@ -74,6 +76,7 @@ void leader_end_epoch(struct corosync_replication *c)
 {
     if (is_leader(c))
         leader_step_down(c);
+    c->leader.is_elected = false;
     heartbeat_end_epoch(c);
     copy_stop(c->copy);
     catch_up_cancel(c);
@@ -114,10 +117,10 @@ void leader_set_able(struct corosync_replication *c, bool is_able)
     leader_update_offer(c);
 }
 
-/* Causes an election by leaving the group and joining it again. */
+/* Causes an election by leaving the group and joining it again. After a wait of Corosync the heartbeats lead to that. */
 void leader_yield_if_unable(struct corosync_replication *c)
 {
-    if (is_leader(c) && !c->leader.can_lead)
+    if (is_leader(c) && !c->leader.can_lead && !is_corosync_waiting(c))
         channel_rejoin(c->channel);
 }
 
@@ -152,8 +155,9 @@ static bool has_node_rows(const struct journal_batch *b)
 void leader_store(struct corosync_replication *c, struct journal_batch *b)
 {
     c->leader.batch = b;
-    /* A node leaves the group before it is removed from corosync.conf, so only its row shows that its vote ends. */
-    if (has_node_rows(b))
+    /* A node leaves the group before it is removed from corosync.conf, so only its row shows that its vote ends. A frozen Corosync
+     * would block the call. */
+    if (has_node_rows(b) && !is_corosync_waiting(c))
         membership_read_configuration(c);
     leave_group_on_error(c, requests_put_answers(c->requests, b, ++c->leader.batch_count));
 }

@@ -78,10 +78,7 @@ static int on_membership_retry(sd_event_source *source, uint64_t usec, void *con
 
 bool membership_has_node(const struct corosync_replication *c, uint32_t node)
 {
-    for (size_t i = 0; i < c->membership.member_count; i++)
-        if (c->membership.members[i] == node)
-            return true;
-    return false;
+    return group_lists_node(c->membership.members, c->membership.member_count, node);
 }
 
 void membership_read_configuration(struct corosync_replication *c)
@@ -114,6 +111,7 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
     for (size_t i = 0; i < count; i++)
         m->members[i] = nodes[i];
     m->member_count = count;
+    waiting_note_members(c);
     if (count > 0 && m->participation == NODE_REJOINS)
         m->participation = NODE_TAKES_PART;
     calls_members(c->calls, channel_self(c->channel), m->members, count);
@@ -136,6 +134,7 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
 void membership_on_ring(void *context, const uint32_t *nodes, size_t count)
 {
     struct corosync_replication *c = context;
+    waiting_name_node(c, nodes, count);
     c->membership.ring_count = MIN(count, (size_t)GROUP_MAX_NODES);
     for (size_t i = 0; i < c->membership.ring_count; i++)
         c->membership.ring[i] = nodes[i];

@@ -89,6 +89,8 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         return NULL;
     if (pipeline_lacks_only_leader(p))
         doubt = pipeline_no_leader_reason(p);
+    else if (pipeline_corosync_wait(p))
+        doubt = "Corosync is waiting, so this node knows only the last forecast";
     else if (!pipeline_knows_states(p))
         doubt = r->service->options->is_replayed
                     ? "the files end without quorum"
@@ -150,6 +152,12 @@ static void answer_forecast_wait(struct forecast_wait *w, const char *doubt)
         survey_run(r, forecast, reply_with_forecast);
     else
         reply_with_forecast(r, forecast);
+}
+
+void forecast_waits_published(struct service *s)
+{
+    while (s->forecast_waits && pipeline_corosync_wait(s->pipeline))
+        answer_forecast_wait(s->forecast_waits, NULL);
 }
 
 static void on_forecast_wait_gone(_unused_ struct rpc_call *call, void *data)

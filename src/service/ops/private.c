@@ -13,6 +13,7 @@
 #include "base/release.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
+#include "incident/record.h"
 #include "model/json_text.h"
 #include "model/type_format.h"
 #include "port/port_table.h"
@@ -228,6 +229,20 @@ PRIVATE_OPERATION(Sync)
 
 /* The next operations reply at once: programs call them when no change becomes durable. */
 
+static json_t *corosync_wait_to_json(const struct corosync_wait *w)
+{
+    char since[INCIDENT_TIME_SIZE], until[INCIDENT_TIME_SIZE];
+    text_time(w->since_ns, since);
+    text_time(w->until_ns, until);
+    _cleanup_free_ char *text = text_format(
+        "Corosync is waiting%s%s since %s, %s %s", *w->node ? " for " : "", w->node, since,
+        w->is_overdue ? "but a new membership was due by" : "at most until", until);
+    incident_format_time(w->since_ns, since);
+    incident_format_time(w->until_ns, until);
+    return json_pack("{s:s, s:s, s:s?, s:b, s:s}", "since", since, "until", until, "node",
+                     *w->node ? w->node : NULL, "overdue", w->is_overdue, "text", text);
+}
+
 /* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
 {
@@ -237,12 +252,14 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
     const char *warning = mismatch ? mismatch : forgotten_engine_warning(r->service->options);
     const bool lacks_only_leader = pipeline_lacks_only_leader(r->service->pipeline);
     const bool follows_crash = pipeline_waits_after_crash(r->service->pipeline);
-    if (result < 0 || (!warning && !lacks_only_leader && !follows_crash))
+    const struct corosync_wait *wait = pipeline_corosync_wait(r->service->pipeline);
+    if (result < 0 || (!wait && !warning && !lacks_only_leader && !follows_crash))
         return result;
     result = json_text_parse((const char *)json->data, json->size, NULL, &status);
     if (result < 0)
         return result == -ENOMEM ? result : 0;
     if ((warning && json_object_set_new(status, "warning", json_string(warning)) < 0) ||
+        (wait && json_object_set_new(status, "corosync_wait", corosync_wait_to_json(wait)) < 0) ||
         (follows_crash && json_object_set_new(status, "follows_crash", json_true()) < 0) ||
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
         return -1;
