@@ -75,10 +75,10 @@ struct group_view {
 int group_inspect(struct group_view *ret);
 int clusport_group_inspect(struct group_view *ret);
 
-static inline bool group_lists_node(const uint32_t *nodes, size_t count, uint32_t node)
+static inline bool group_lists_node(const uint32_t *ids, size_t count, uint32_t node)
 {
     for (size_t i = 0; i < count; i++)
-        if (nodes[i] == node)
+        if (ids[i] == node)
             return true;
     return false;
 }

@@ -19,6 +19,7 @@ struct test_node nodes[MAX_NODES];
 size_t configured_count;
 static sd_event *loop;
 static struct test_node *starting;
+static atomic_uint silent_id;
 
 /* ---- the group ---- */
 
@@ -36,6 +37,7 @@ struct test_group {
     const struct group_events *events;
     void *context;
     int fd;
+    unsigned held; /* deliveries that wait for a silent node */
     struct delivery *first, **end;
 };
 
@@ -67,8 +69,8 @@ static int join_group(struct test_node *n, const struct group_events *events, vo
     if (error)
         return error;
     struct test_group *g = calloc(1, sizeof(*g));
-    *g = (struct test_group){n,    events,   context, eventfd(0, EFD_NONBLOCK | EFD_SEMAPHORE),
-                             NULL, &g->first};
+    *g = (struct test_group){n, events, context,  eventfd(0, EFD_NONBLOCK | EFD_SEMAPHORE),
+                             0, NULL,   &g->first};
     pthread_mutex_lock(&lock);
     n->group = g;
     *ret = (struct group *)g;
@@ -101,6 +103,10 @@ static int group_dispatch(struct group *handle)
     eventfd_t one;
     if (eventfd_read(g->fd, &one) < 0)
         return 0;
+    if (silent_id) {
+        g->held++;
+        return 0;
+    }
     pthread_mutex_lock(&lock);
     struct delivery *d = g->first;
     g->first = d->next;
@@ -197,6 +203,24 @@ int group_load(const char *path, const struct group_methods **ret, char **ret_er
     (void)path, (void)ret_error;
     *ret = &methods[starting->id - 1];
     return 0;
+}
+
+int group_inspect(struct group_view *ret)
+{
+    *ret = (struct group_view){.timing = {30000, MEMBERSHIP_S * 1000}, .knows_links = true};
+    for (uint32_t id = 1; id <= MAX_NODES; id++)
+        if (id != silent_id)
+            ret->reached[ret->reached_count++] = id;
+    return 0;
+}
+
+void nodes_wait_for(const struct test_node *silent)
+{
+    nodes_settle();
+    silent_id = silent ? silent->id : 0;
+    for (struct test_node *n = nodes; n < nodes + MAX_NODES; n++)
+        for (; n->group && n->group->held > 0; n->group->held--)
+            eventfd_write(n->group->fd, 1);
 }
 
 void node_move(struct test_node *n, unsigned side)
@@ -385,7 +409,21 @@ static void on_away(void *context, const char *reason)
 {
     struct test_node *n = context;
     assert_true(!reason != !n->away[0]);
+    n->was_away = true;
     snprintf(n->away, sizeof(n->away), "%s", reason ? reason : "");
+}
+
+static void on_waits(void *context, const struct corosync_wait *wait)
+{
+    ((struct test_node *)context)->wait = *wait;
+}
+
+static void on_stuck(void *context)
+{
+    struct test_node *n = context;
+    assert_true(n->is_storing);
+    assert_int_equal(journal_last_revision(n->journal), n->revision);
+    n->was_stuck = true;
 }
 
 static void on_gone(void *context, const char *name)
@@ -426,7 +464,7 @@ int node_try_start(struct test_node *n)
 {
     const struct replication_host host = {n,          on_stored, on_lead, on_load, on_committed,
                                           on_execute, on_away,   on_gone, on_met,  on_serve,
-                                          on_ended};
+                                          on_ended,   on_waits,  on_stuck};
     set_journal(n, open_journal(n->path, NULL));
     const struct replication_corosync_options options = {loop, n->journal, n->path, NULL};
     n->revision = journal_last_revision(n->journal);
@@ -507,7 +545,8 @@ static bool run_event(uint64_t usec)
 static bool is_any_node_writing(void)
 {
     for (struct test_node *n = nodes; n < nodes + MAX_NODES; n++)
-        if (n->r && has_running_job(corosync_of(n->r)))
+        if (n->r &&
+            (has_running_job(corosync_of(n->r)) || corosync_of(n->r)->waiting.is_inspecting))
             return true;
     return false;
 }
@@ -637,6 +676,7 @@ int nodes_setup(void **state)
     const struct scratch *s = *state;
     failing_function = NULL;
     failing_error = -EIO;
+    silent_id = 0;
     for (uint32_t i = 0; i < MAX_NODES; i++) {
         nodes[i] = (struct test_node){.id = i + 1, .disk = PTHREAD_MUTEX_INITIALIZER};
         snprintf(nodes[i].path, sizeof(nodes[i].path), "%s/%u.db", s->folder, i + 1);

@@ -11,6 +11,7 @@
  * The clock is frozen. AWAIT() advances it only to timers of a fraction of a second, and nodes_pass_ms() to the others. */
 
 #define MAX_NODES 3
+#define MEMBERSHIP_S 66
 
 struct test_node {
     uint32_t id;
@@ -48,6 +49,8 @@ struct test_node {
     int fatal_error;
     bool must_restart;
     char away[400], gone[64];
+    struct corosync_wait wait;
+    bool was_away, was_stuck;
     uint64_t question; /* number for reply() */
     size_t question_size;
 };
@@ -98,6 +101,8 @@ uint32_t node_request(struct test_node *n, uint32_t size, struct test_request *q
 void node_write(struct test_node *n, uint32_t size);       /* also waits for the answer */
 uint64_t node_applied_revision(const struct test_node *n); /* as a reader of its journal sees it */
 bool node_describes(const struct test_node *n, const char *part);
+/* Makes Corosync hold all messages back, because that node is silent. With NULL it delivers them. */
+void nodes_wait_for(const struct test_node *silent);
 void node_lose_corosync(struct test_node *n);
 void node_report_ring(struct test_node *n); /* Corosync has all configured nodes */
 /* Delivers a message from one node to another only. */

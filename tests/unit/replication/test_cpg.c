@@ -22,7 +22,9 @@ static struct {
     const char *failing; /* the function that returns `error` */
     cs_error_t error;
     uint32_t max_message;
-    unsigned events, nodes;
+    unsigned events, nodes, listed_keys;
+    bool has_device;
+    uint32_t device_ms;
     struct buffer calls; /* the calls that change something, and the module's callbacks */
     struct group *group;
 } the;
@@ -130,6 +132,10 @@ cs_error_t cmap_get_uint32(cmap_handle_t handle, const char *key, uint32_t *ret)
 {
     unsigned position;
     (void)handle;
+    if (!strstr(key, "nodelist.")) {
+        *ret = strstr(key, ".token") ? 3000 : strstr(key, ".consensus") ? 3600 : the.device_ms;
+        return *ret ? result_of(__func__) : CS_ERR_NOT_EXIST;
+    }
     assert_int_equal(sscanf(key, "nodelist.node.%u.nodeid", &position), 1);
     *ret = 10 + position;
     return position < the.nodes ? result_of(__func__) : CS_ERR_NOT_EXIST;
@@ -146,6 +152,47 @@ cs_error_t cmap_get_string(cmap_handle_t handle, const char *key, char **ret)
     if (error != CS_OK)
         free(*ret);
     return error;
+}
+
+cs_error_t cmap_get(cmap_handle_t handle, const char *key, void *value, size_t *size,
+                    cmap_value_types_t *type)
+{
+    (void)handle, (void)key, (void)value, (void)size, (void)type;
+    return the.has_device ? CS_OK : CS_ERR_NOT_EXIST;
+}
+
+#ifndef LACKS_COROSYNC_3_1
+cs_error_t cmap_initialize_map(cmap_handle_t *handle, cmap_map_t map)
+{
+    assert_int_equal(map, CMAP_MAP_STATS);
+    return cmap_initialize(handle);
+}
+#endif
+
+cs_error_t cmap_iter_init(cmap_handle_t handle, const char *prefix, cmap_iter_handle_t *ret)
+{
+    (void)handle, (void)prefix;
+    *ret = the.listed_keys = 0;
+    return CS_OK;
+}
+
+cs_error_t cmap_iter_next(cmap_handle_t handle, cmap_iter_handle_t i, char key[], size_t *size,
+                          cmap_value_types_t *type)
+{
+    static const char *const keys[] = {"12.link0.connected", "12.link1.connected",
+                                       "3.link0.connected", "3.link1.enabled"};
+    (void)handle, (void)i, (void)size, (void)type;
+    if (the.listed_keys == ARRAY_SIZE(keys))
+        return CS_ERR_NO_SECTIONS;
+    snprintf(key, CMAP_KEYNAME_MAXLEN, "stats.knet.node%s", keys[the.listed_keys++]);
+    return CS_OK;
+}
+
+cs_error_t cmap_get_uint8(cmap_handle_t handle, const char *key, uint8_t *ret)
+{
+    (void)handle;
+    *ret = strstr(key, ".link1.") != NULL;
+    return CS_OK;
 }
 
 /* ---- the service ---- */
@@ -290,6 +337,24 @@ static void test_configured_nodes(void **state)
     assert_calls("close map;close map;close map;");
 }
 
+static void test_timing_and_links(void **state)
+{
+    struct group_view view;
+    (void)state;
+    assert_int_equal(clusport_group_inspect(&view), 0);
+    assert_true(view.timing.token_ms == 3000 && view.timing.membership_ms == 6600);
+#ifndef LACKS_COROSYNC_3_1
+    assert_true(view.knows_links && view.reached_count == 1 && view.reached[0] == 12);
+#endif
+    the.has_device = true;
+    assert_true(clusport_group_inspect(&view) == 0 && view.timing.membership_ms == 36600);
+    the.device_ms = 6000;
+    assert_true(clusport_group_inspect(&view) == 0 && view.timing.membership_ms == 12600);
+    the.error = CS_ERR_LIBRARY;
+    the.failing = "cmap_get_uint32";
+    assert_int_equal(clusport_group_inspect(&view), -ENOTCONN);
+}
+
 static int set_up(void **state)
 {
     (void)state;
@@ -309,8 +374,11 @@ static int tear_down(void **state)
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
-    const struct CMUnitTest tests[] = {CASE(test_errors_of_joining), CASE(test_events),
-                                       CASE(test_dispatch_returns_to_the_loop), CASE(test_sending),
-                                       CASE(test_configured_nodes)};
+    const struct CMUnitTest tests[] = {CASE(test_errors_of_joining),
+                                       CASE(test_events),
+                                       CASE(test_dispatch_returns_to_the_loop),
+                                       CASE(test_sending),
+                                       CASE(test_configured_nodes),
+                                       CASE(test_timing_and_links)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -470,9 +470,66 @@ static void states_are_stale_while_the_leader_is_silent(void **state)
     leader->side = 1; /* unlike node_move(), this leaves the members as they are */
     pass_seconds(14);
     assert_non_null(strstr(other->away, "leads, but does not answer"));
+    assert_int_equal(other->wait.since_ns, 0);
     leader->side = 0;
     pass_seconds(1);
     assert_string_equal(other->away, "");
+    node_write(other, 10);
+}
+
+static void requests_outlast_a_wait_of_corosync(void **state)
+{
+    struct test_node *leader = nodes_start(3), *other = node_after(leader);
+    struct test_request early, late;
+    (void)state;
+    node_report_ring(&nodes[0]);
+    nodes_wait_for(&nodes[2]);
+    assert_int_equal(node_request(leader, 10, &early), 0);
+    pass_seconds(3);
+    assert_true(leader->was_stuck && other->wait.since_ns > 0);
+    assert_string_equal(nodes[0].wait.node, "node3");
+    pass_seconds(MEMBERSHIP_S);
+    assert_int_equal(node_request(other, 10, &late), 0);
+    nodes_wait_for(NULL);
+    AWAIT(early.is_answered && late.is_answered);
+    pass_seconds(20);
+    assert_int_equal(leader->executed, 2);
+    for (struct test_node *n = nodes; n < nodes + 3; n++)
+        assert_true(!n->was_away && n->wait.ended_ns > 0 && !n->wait.has_new_members);
+}
+
+static void a_wait_may_end_with_another_leader(void **state)
+{
+    struct test_node *leader = nodes_start(3), *other = node_after(leader);
+    struct test_request q;
+    (void)state;
+    nodes_wait_for(leader);
+    node_move(leader, 1);
+    assert_int_equal(node_request(other, 10, &q), 0);
+    pass_seconds(MEMBERSHIP_S);
+    nodes_wait_for(NULL);
+    AWAIT(q.is_answered);
+    pass_seconds(2);
+    assert_true(!other->was_away && other->wait.has_new_members);
+    assert_non_null(strstr(leader->away, "a majority"));
+}
+
+static void an_overdue_membership_is_a_fault(void **state)
+{
+    struct test_node *leader = nodes_start(2), *other = node_after(leader);
+    struct test_request q;
+    (void)state;
+    nodes_wait_for(leader);
+    assert_int_equal(node_request(other, 10, &q), 0);
+    pass_seconds(MEMBERSHIP_S + 4);
+    assert_false(other->was_away || other->wait.is_overdue);
+    pass_seconds(2);
+    for (struct test_node *n = nodes; n < nodes + 2; n++)
+        assert_true(n->wait.is_overdue && strstr(n->away, "a new membership is overdue"));
+    pass_seconds(9);
+    assert_true(q.has_failed);
+    nodes_wait_for(NULL);
+    nodes_settle();
     node_write(other, 10);
 }
 
@@ -496,6 +553,9 @@ int main(void)
         CASE(the_survivor_of_two_continues_if_corosync_has_the_other),
         CASE(states_are_stale_while_the_leader_lags),
         CASE(states_are_stale_while_the_leader_is_silent),
+        CASE(requests_outlast_a_wait_of_corosync),
+        CASE(a_wait_may_end_with_another_leader),
+        CASE(an_overdue_membership_is_a_fault),
         CASE(too_many_nodes_are_cut),
         CASE(a_removed_node_loses_its_vote),
         CASE(new_disks_wait_for_the_last_journal),

@@ -583,6 +583,13 @@ void play_peers(char **words)
         h->load(h->context);
     } else if (is_word(verb, "away")) {
         h->away(h->context, words[0]);
+    } else if (is_word(verb, "waits")) {
+        h->waits(h->context, &(struct corosync_wait){.since_ns = 1,
+                                                     .node = "n2",
+                                                     .ended_ns = is_word(words[0], "ended"),
+                                                     .is_overdue = is_word(words[0], "overdue")});
+    } else if (is_word(verb, "stuck")) {
+        h->stuck(h->context);
     } else if (is_word(verb, "gone")) {
         h->gone(h->context, words[0]);
     } else if (is_word(verb, "met")) {
