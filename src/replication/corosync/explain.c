@@ -277,7 +277,8 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
     json_put_number(json, info.format);
     if (c->waiting.timing.token_ms > 0)
         buffer_printf(json, ",\"timing\":{\"token_ms\":%" PRId64 ",\"membership_ms\":%" PRId64 "}",
-                      c->waiting.timing.token_ms, c->waiting.timing.membership_ms);
+                      c->waiting.timing.token_ms,
+                      c->waiting.timing.membership_ms + c->waiting.timing.device_ms);
     json_key(json, "nodes");
     json_begin(json, '[');
     for (size_t i = 0; i < info.member_count; i++)

@@ -65,8 +65,7 @@ struct group_methods {
 int group_load(const char *path, const struct group_methods **ret, char **ret_error);
 
 struct group_view {
-    struct cluster_timing
-        timing; /* only the token and the membership, which includes the wait for a quorum device */
+    struct cluster_timing timing;      /* only Corosync's times */
     bool knows_links;                  /* only knet has them */
     uint32_t reached[GROUP_MAX_NODES]; /* nodes with a connected link */
     size_t reached_count;

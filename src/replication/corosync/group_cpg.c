@@ -296,8 +296,9 @@ __attribute__((visibility("default"))) int clusport_group_inspect(struct group_v
     cmap_finalize(map);
     if (r < 0)
         return r;
-    *ret = (struct group_view){
-        .timing = {.token_ms = token, .membership_ms = (int64_t)token + consensus + device}};
+    *ret = (struct group_view){.timing = {.token_ms = token,
+                                          .membership_ms = (int64_t)token + consensus,
+                                          .device_ms = device}};
     read_reached_nodes(ret);
     return 0;
 }

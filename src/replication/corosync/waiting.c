@@ -21,9 +21,10 @@ struct inspection {
 static void report_corosync_wait(struct corosync_replication *c)
 {
     struct waiting *w = &c->waiting;
-    const int64_t limit_ms = w->timing.membership_ms > 0
-                                 ? w->timing.membership_ms + MEMBERSHIP_MARGIN_MS
-                                 : TAKEOVER_TICKS * TICK_MS;
+    const int64_t limit_ms =
+        w->timing.membership_ms > 0
+            ? w->timing.membership_ms + w->timing.device_ms + MEMBERSHIP_MARGIN_MS
+            : TAKEOVER_TICKS * TICK_MS;
     w->wait.until_ns = w->wait.since_ns + limit_ms * NS_PER_MS;
     w->wait.length_ms = clock_now_ms(CLOCK_MONOTONIC) - w->wait.since_ms;
     w->wait.is_overdue = w->silent_ms >= limit_ms;

@@ -207,7 +207,9 @@ int group_load(const char *path, const struct group_methods **ret, char **ret_er
 
 int group_inspect(struct group_view *ret)
 {
-    *ret = (struct group_view){.timing = {30000, MEMBERSHIP_S * 1000}, .knows_links = true};
+    *ret = (struct group_view){
+        .timing = {.token_ms = 27000, .membership_ms = 60000, .device_ms = 6000},
+        .knows_links = true};
     for (uint32_t id = 1; id <= MAX_NODES; id++)
         if (id != silent_id)
             ret->reached[ret->reached_count++] = id;

@@ -11,7 +11,7 @@
  * The clock is frozen. AWAIT() advances it only to timers of a fraction of a second, and nodes_pass_ms() to the others. */
 
 #define MAX_NODES 3
-#define MEMBERSHIP_S 66
+#define MEMBERSHIP_S 66 /* with the quorum device */
 
 struct test_node {
     uint32_t id;

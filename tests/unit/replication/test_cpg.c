@@ -342,14 +342,15 @@ static void test_timing_and_links(void **state)
     struct group_view view;
     (void)state;
     assert_int_equal(clusport_group_inspect(&view), 0);
-    assert_true(view.timing.token_ms == 3000 && view.timing.membership_ms == 6600);
+    assert_true(view.timing.token_ms == 3000 && view.timing.membership_ms == 6600 &&
+                view.timing.device_ms == 0);
 #ifndef LACKS_COROSYNC_3_1
     assert_true(view.knows_links && view.reached_count == 1 && view.reached[0] == 12);
 #endif
     the.has_device = true;
-    assert_true(clusport_group_inspect(&view) == 0 && view.timing.membership_ms == 36600);
+    assert_true(clusport_group_inspect(&view) == 0 && view.timing.device_ms == 30000);
     the.device_ms = 6000;
-    assert_true(clusport_group_inspect(&view) == 0 && view.timing.membership_ms == 12600);
+    assert_true(clusport_group_inspect(&view) == 0 && view.timing.device_ms == 6000);
     the.error = CS_ERR_LIBRARY;
     the.failing = "cmap_get_uint32";
     assert_int_equal(clusport_group_inspect(&view), -ENOTCONN);
