@@ -194,6 +194,19 @@ static void play_taped_request(const json_t *request)
     engine->methods->request(engine, (uint64_t)taped_number(request, "number"), &in);
 }
 
+static void decode_taped_wait(const json_t *taped, struct corosync_wait *w)
+{
+    int64_t *const times[] = {&w->since_ns, &w->until_ns, &w->ended_ns, &w->since_ms,
+                              &w->length_ms};
+    size_t k = 0;
+    for (; k < ARRAY_SIZE(times); k++)
+        *times[k] = json_integer_value(json_array_get(taped, k));
+    const char *node = json_string_value(json_array_get(taped, k++));
+    snprintf(w->node, sizeof(w->node), "%s", node ? node : "");
+    w->is_overdue = json_is_true(json_array_get(taped, k++));
+    w->has_new_members = json_is_true(json_array_get(taped, k));
+}
+
 static void advance_to_line(const json_t *line)
 {
     const uint64_t at_us = (uint64_t)taped_number(line, "boot_us"), now_us = frozen_clock_us();
@@ -202,6 +215,7 @@ static void advance_to_line(const json_t *line)
     clock_skip_to_us(at_us);
     clock_freeze_system(taped_number(line, "real_us") * NS_PER_US, (int64_t)at_us * NS_PER_US);
     options.recorded_until_ns = taped_number(line, "recorded_until_ns");
+    decode_taped_wait(json_object_get(line, "wait"), &options.corosync_wait);
 }
 
 static void play_taped_line(const char *kind, json_t *value)
@@ -224,6 +238,8 @@ static void play_taped_line(const char *kind, json_t *value)
         adapter.lags(adapter.context, json_is_true(value));
     } else if (strcmp(kind, "paused") == 0) {
         engine_paused(engine, json_integer_value(value));
+    } else if (strcmp(kind, "waited") == 0 && engine->methods->waited) {
+        engine->methods->waited(engine);
     } else if (strcmp(kind, "stored") == 0) {
         clock_run_ms(0);
     }

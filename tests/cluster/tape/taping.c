@@ -20,14 +20,22 @@ static struct adapter_events real_events;
 static void (*real_paused)(void *context, int64_t ms);
 static bool is_repeating; /* the engine passes a request to itself */
 
-/* Takes the reference of `value`. */
+static json_t *encode_taped_wait(void)
+{
+    const struct corosync_wait *w = &options->corosync_wait;
+    return json_pack("[I, I, I, I, I, s, b, b]", (json_int_t)w->since_ns, (json_int_t)w->until_ns,
+                     (json_int_t)w->ended_ns, (json_int_t)w->since_ms, (json_int_t)w->length_ms,
+                     w->node, w->is_overdue, w->has_new_members);
+}
+
+/* Takes the reference of `value`. Each line has the options that the service changes. */
 static void append_to_tape(const char *kind, json_t *value)
 {
-    json_auto_t *line =
-        json_pack("{s:s, s:I, s:I, s:I, s:o?}", "kind", kind, "boot_us",
-                  (json_int_t)(clock_now_ns(CLOCK_BOOTTIME) / NS_PER_US), "real_us",
-                  (json_int_t)(clock_now_ns(CLOCK_REALTIME) / NS_PER_US), "recorded_until_ns",
-                  (json_int_t)options->recorded_until_ns, "value", value);
+    json_auto_t *line = json_pack("{s:s, s:I, s:I, s:I, s:o?, s:o}", "kind", kind, "boot_us",
+                                  (json_int_t)(clock_now_ns(CLOCK_BOOTTIME) / NS_PER_US), "real_us",
+                                  (json_int_t)(clock_now_ns(CLOCK_REALTIME) / NS_PER_US),
+                                  "recorded_until_ns", (json_int_t)options->recorded_until_ns,
+                                  "value", value, "wait", encode_taped_wait());
     _cleanup_free_ char *text = json_dumps(line, JSON_COMPACT);
     if (!text || writev(tape, (struct iovec[]){{text, strlen(text)}, {"\n", 1}}, 2) < 0)
         abort();
@@ -112,6 +120,13 @@ static uint32_t tape_request(struct engine *e, uint64_t number, const struct mod
     return real_methods.request(e, number, in);
 }
 
+static void tape_waited(struct engine *e)
+{
+    append_to_tape("waited", NULL);
+    if (real_methods.waited)
+        real_methods.waited(e);
+}
+
 static void tape_lead(struct engine *e, bool leads)
 {
     append_to_tape(leads ? "lead" : "follow", leads ? make_model_mark() : NULL);
@@ -128,6 +143,7 @@ WRAP(int, engine_pacemaker_create, struct engine **ret)
     methods.start = start_taped_engine;
     methods.request = tape_request;
     methods.lead = tape_lead;
+    methods.waited = tape_waited;
     (*ret)->methods = &methods;
     return 0;
 }
