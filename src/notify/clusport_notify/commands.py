@@ -9,13 +9,15 @@ import threading
 import time
 from typing import List, Optional
 
+from .item import Json
 from .log import complain_once
 from .pacemaker import View, parse_view
-from .problems import Json
 
 LIMIT_S = 5
 EXIT_TIMED_OUT = 124
-WAKING_KINDS = "incident.*,node.state,group.state,resource.state,group.at-risk"
+# Attributes of nodes are left out, because some agents change them all the time.
+WAKING_KINDS = ("incident.*,group.*,resource.*,quorum.*,cluster.common-property,node.state,node.deleted,node.fenced,node.fencing-failed,"
+                "netinterface.state,registry.value")
 
 
 def find_program(name: str) -> Optional[str]:
@@ -70,7 +72,7 @@ def read_view() -> Optional[View]:
 
 
 class Events:
-    """Sets `changed` at each event. Events only say when to look, so it does no harm if some are missed."""
+    """Sets `changed` at each event. Events only say when to look."""
 
     def __init__(self, clusport: str, changed: threading.Event) -> None:
         self.clusport, self.changed = clusport, changed
@@ -82,6 +84,8 @@ class Events:
         assert watch.stdout
         with watch.stdout:
             for line in watch.stdout:
+                if b'"registry.value"' in line and b"Notify" not in line:  # only a silence matters
+                    continue
                 event = (parse_json(line) if b'"incident.' in line or b'"port.lost"' in line else None) or {}
                 if event.get("kind", "").startswith(("incident.", "port.lost")):
                     self.last_incident = event.get("revision") or 0
@@ -95,7 +99,9 @@ class Events:
             self.watch = subprocess.Popen([self.clusport, "watch", "--filter", WAKING_KINDS, "--format", "json"],
                                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
         except OSError:
-            return  # the regular checks go on
+            return
+        finally:
+            self.last_at = time.monotonic()  # events may have been missed
         threading.Thread(target=self.read, args=[self.watch], daemon=True).start()
 
     def stop(self) -> None:

@@ -1,152 +1,165 @@
 # SPDX-License-Identifier: MIT
-"""Decides what to send for a cluster with a majority, from the problems now and what was told. It does no I/O.
+"""Decides when to send, by comparing the items with what was told. It does no I/O.
 
-Each group, node and risk with a problem has an entry, and the entries of one topic share their messages:
-1. An alarm, when new entries have waited their time, or when those that were told have got worse.
-2. An end, when all groups are over. A node that is still down then gets its own end later.
-3. If only a part is over and nothing changes for QUIET, a message about the rest."""
+1. An item has news when it is new, has got worse or has ended. That is due when it has waited its time.
+2. All that is due at about the same time shares one message.
+3. While groups are being recovered, other news of their cause waits for them, unless a further group is down.
+4. The alarm of a flapping item stands until that has been quiet."""
 
-from typing import Dict, List, NamedTuple, Optional, Tuple
+import math
+from typing import Dict, List, NamedTuple, Optional, Set, Tuple
 
 from . import wording
-from .cursor import Cursor, advance_cursor
-from .flapping import Message, Series, limit_flapping
-from .problems import GATHER_S, Check, Json, Problem, Survey, find_pauses, length_of
+from .cursor import Cursor
+from .item import STEADY_S, STUCK, Item, Json
+from .outbox import Message
 
-LONGEST_GATHER_S = 3  # further problems delay an alarm by at most this time
+LONGEST_GATHER_S = 3  # further news delays a message by at most this time
+FLAPPING_AT = 3
+LONGER_S = 30  # a flapping item has got worse when it lasts this much longer than before
 
 
 class Entry(NamedTuple):
-    problem: Problem
-    topic: str
+    item: Item
     changed_at: float  # when it appeared, got worse or ended
     told: Optional[List[str]] = None  # the marks that were told; None before its first message
-    series: str = ""
+    topic: str = ""  # the key of the problem that was told
+    is_flapping: bool = False
 
     def is_worse(self) -> bool:
-        return self.told is not None and not self.problem.ending and not set(self.problem.marks) <= set(self.told)
+        """It is no news that nothing starts a group whose resource has failed."""
+        return not self.item.ending and (self.told is None or bool(set(self.item.marks) - set(self.told) - {STUCK if self.told else ""}))
 
-    def has_news(self) -> bool:
-        return self.told is None or self.is_worse()
+    def topics(self) -> Set[str]:
+        return {self.topic or self.item.problem.key, self.item.problem.key}
+
+    def series(self) -> str:
+        return f"{self.item.key()} {self.item.cause}"
 
 
-Entries = Dict[str, Entry]
+class Series(NamedTuple):
+    """Counts how often an item was told for one kind of cause."""
+    number: int = 0
+    changed_at: float = 0
+    longest_s: float = 0
 
 
 class Told(NamedTuple):
     cursor: Cursor = Cursor()
-    entries: Entries = {}
+    entries: Dict[str, Entry] = {}
     series: Dict[str, Series] = {}
+    is_silenced: bool = False
+
+    def items(self) -> Dict[str, Item]:
+        return {key: each.item for key, each in self.entries.items()}
+
+    def alarms(self) -> List[Json]:
+        """Returns the problems whose alarms stand."""
+        items = sorted((each.item for each in self.entries.values() if each.told is not None), key=lambda each: not each.ending)
+        return list({each.problem.key: each.problem._asdict() for each in items}.values())
 
     def is_settled(self) -> bool:
-        """Returns whether no message is about to become due."""
-        return not (any(each.has_news() and each.problem.wait_s is not None for each in self.entries.values()) or
-                    any(select_ended(topic) for topic in group_by_topic(self.entries)))
+        """Returns whether all faults of the history are told."""
+        return not any(each.item.cause and (each.told is None or each.item.ending) and not each.is_flapping for each in self.entries.values())
+
+    def adopt(self, alarms: Dict[str, Entry]) -> "Told":
+        """Takes over the alarms of a lookout. An item that is known here keeps its records."""
+        return self._replace(entries={**self.entries, **{key: each._replace(item=self.entries.get(key, each).item) for key, each in alarms.items()}})
 
     def shift(self, by_s: float) -> "Told":
         """Converts the times after the clock was set."""
-        return Told(self.cursor._replace(recent={name: at + by_s for name, at in self.cursor.recent.items()}),
+        return Told(self.cursor._replace(ended_at={name: at + by_s for name, at in self.cursor.ended_at.items()}),
                     {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.entries.items()},
-                    {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.series.items()})
+                    {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.series.items()}, self.is_silenced)
+
+    def schedule(self, quiet_s: int) -> Dict[str, float]:
+        """Returns when the news of each item is due."""
+        recovering = {topic for each in self.entries.values() for topic in each.topics()
+                      if each.item.is_down() and each.told is not None and STUCK not in each.item.marks and not each.is_flapping}
+        due = {}
+        for key, entry in self.entries.items():
+            item = entry.item
+            wait_s = quiet_s if item.wait_s is None else item.wait_s
+            if entry.is_flapping and not entry.is_worse():
+                wait_s = quiet_s if item.ending else min(self.series.get(entry.series(), Series()).longest_s + LONGER_S, quiet_s)
+            elif item.kind == "failback" or not (item.ending or entry.is_worse()):
+                continue
+            elif entry.topics() & recovering and (item.ending or item.kind not in ("group", "sight")):
+                wait_s = quiet_s
+            elif item.ending and entry.told is None:
+                wait_s = min(wait_s, STEADY_S)
+            due[key] = entry.changed_at + wait_s
+        return due
+
+    def due_at(self, quiet_s: int) -> float:
+        """Returns the time of the next message, unless something changes."""
+        times = sorted(self.schedule(quiet_s).values())
+        return max(each for each in times if each <= times[0] + LONGEST_GATHER_S) if times and not self.is_silenced else math.inf
 
 
-def group_by_topic(entries: Entries) -> List[Entries]:
-    topics: Dict[str, Entries] = {}
-    for key, entry in entries.items():
-        topics.setdefault(entry.topic, {})[key] = entry
-    return list(topics.values())
+def update_entry(old: Entry, item: Item, now: float) -> Entry:
+    if old.is_flapping and item.cause != old.item.cause:
+        return Entry(item, now, old.told if item.ending else None)
+    new = old._replace(item=item)
+    has_changed = (bool(item.ending) != bool(old.item.ending) or (item.wait_s is None) != (old.item.wait_s is None) or
+                   (new.is_worse() and not old.is_worse()) or (old.is_flapping and item.ending and item.records != old.item.records))
+    is_waiting = old.told is None and item.cause and old.item.wait_s is not None  # no crash loop may put its first message off
+    return new._replace(changed_at=now if has_changed and not is_waiting else min(old.changed_at, now))
 
 
-def update_entry(key: str, old: Optional[Entry], problem: Problem, check: Check) -> Optional[Entry]:
-    if problem.kind == "incident" and problem.record in check.inherited:
-        return Entry(problem, problem.topic, check.now, problem.marks, f"{key} {problem.cause}")
-    if not old or old.told is None:
-        if problem.ending and not problem.is_event:
-            return None
-        is_same = old and (old.problem.wait_s is None) == (problem.wait_s is None)
-        return Entry(problem, problem.topic, min(old.changed_at, check.now) if old and is_same else check.now)
-    was_urgent = old.problem.wait_s is not None
-    if was_urgent and problem.wait_s is None:  # it needs no second alarm when it is urgent again
-        problem = problem._replace(wait_s=old.problem.wait_s)
-    if problem.record and not old.problem.record and was_urgent:  # the record only explains what was told
-        return old._replace(problem=problem, told=old.told + problem.marks)
-    if problem.wait_s is not None and (not was_urgent or (problem.is_event and problem.record != old.problem.record)):
-        return Entry(problem, problem.topic, check.now)
-    new = old._replace(problem=problem)
-    has_changed = bool(problem.ending) != bool(old.problem.ending) or (new.is_worse() and not old.is_worse())
-    return new._replace(changed_at=check.now if has_changed else min(old.changed_at, check.now))
+def update_told(told: Told, items: List[Item], now: float, quiet_s: int) -> Told:
+    entries, series = {}, {name: each for name, each in told.series.items() if abs(now - each.changed_at) < quiet_s}
+    for item in items:
+        old = told.entries.get(item.key(), Entry(item, now))
+        if item.ending and old.told is None and (told.is_silenced or not item.cause):
+            continue
+        entries[item.key()] = update_entry(old, item, now)
+        if item.ending and not old.item.ending and old.series() in series:
+            number, _, longest_s = series[old.series()]
+            series[old.series()] = Series(number, now, max(longest_s, now - old.changed_at))
+    return told._replace(entries=entries, series=series)
 
 
-def select_alarm(topic: Entries, check: Check) -> Entries:
-    """Returns the entries of the alarm that is due, if any."""
-    news = {key: each for key, each in topic.items() if each.has_news()}
-    ready = [each.changed_at + (each.problem.wait_s or 0) for each in news.values() if each.problem.wait_s is not None]
-    if ready:
-        return news if check.now >= min(max(ready), min(ready) + LONGEST_GATHER_S) else {}
-    waited = {key: min(check.now - each.changed_at, check.started_ago_s) for key, each in news.items()}
-    is_due = any(seconds >= check.quiet_s for seconds in waited.values())
-    return {key: each for key, each in news.items() if is_due and waited[key] >= check.quiet_s / 2}
+def select_news(told: Told, now: float, quiet_s: int) -> Set[str]:
+    """Returns the items that are due, and those that would otherwise get a message of their own soon."""
+    schedule, entries = told.schedule(quiet_s), told.entries
+    due = {key for key, at in schedule.items() if at <= now}
+    topics = {topic for key in due for topic in entries[key].topics()}
+    has_waited = any(entries[key].item.wait_s is None for key in due)
+    for key, at in schedule.items():
+        item = entries[key].item
+        if entries[key].topics() & topics and (item.ending or item.wait_s is not None):
+            due |= set() if item.ending and entries[key].is_flapping else {key}
+        elif has_waited and item.wait_s is None and not item.ending and at <= now + quiet_s / 2:
+            due.add(key)
+    has_return = any(entries[key].item.kind == "node" and entries[key].item.ending for key in due)
+    return due | {key for key, each in entries.items() if has_return and each.item.kind == "failback" and each.item.ending}
 
 
-def select_ended(topic: Entries) -> Entries:
-    """Returns the entries of the next end, if any."""
-    told = {key: each for key, each in topic.items() if each.told is not None}
-    if any(not each.problem.ending and each.problem.kind != "node" for each in told.values()):
-        return {}
-    return {key: each for key, each in told.items() if each.problem.ending}
+def mark_as_told(told: Told, news: Set[str], now: float) -> Told:
+    entries, series = dict(told.entries), dict(told.series)
+    for key in news:
+        entry, is_flapping = entries.pop(key), False
+        if entry.told is None and entry.item.kind != "failback":
+            before = series.get(entry.series(), Series())
+            series[entry.series()] = Series(before.number + 1, now, before.longest_s)
+            is_flapping = before.number + 1 >= FLAPPING_AT
+        if is_flapping or not entry.item.ending:
+            entries[key] = entry._replace(told=sorted({*(entry.told or []), *entry.item.marks}), topic=entry.item.problem.key,
+                                          is_flapping=is_flapping)
+    return told._replace(entries=entries, series=series)
 
 
-def list_problems(entries: Entries) -> List[Problem]:
-    return [each.problem for each in entries.values()]
-
-
-def list_facts(entries: Entries, check: Check) -> List[str]:
-    """A clone can have an incident without being down."""
-    down = {f"group {group['id']}" for group in check.status["groups"] if group["health"] == "down"}
-    return [f"{key} {fact}" for key, each in entries.items()
-            for fact in ["", *each.problem.marks] + ["down"] * (key in down or any(each.problem.downtime[:1]))]
-
-
-def tell_pause(gap: Json, check: Check) -> Message:
-    """A pause is worse than earlier ones if it reaches the next power of two."""
-    facts = [f"{2 ** power} s" for power in range(length_of(gap).bit_length())]
-    return Message("pause", wording.describe_pause(check.status["cluster"], gap), True, facts)
-
-
-def decide_topic(topic: Entries, check: Check) -> Tuple[Entries, Optional[Message]]:
-    cluster, told = check.status["cluster"], {key: each for key, each in topic.items() if each.told is not None}
-    series = min([each.series for each in told.values()] or [f"{key} {each.problem.cause}" for key, each in topic.items()])
-    alarm = select_alarm(topic, check)
-    if alarm:
-        marked = {key: each._replace(topic=each.topic if " " in each.topic else f"{each.topic} {check.now}", changed_at=check.now,
-                                     told=sorted({*(each.told or []), *each.problem.marks}), series=series) for key, each in alarm.items()}
-        # The message about its groups has named the node.
-        if any(each.problem.kind == "incident" for each in told.values()) and all(each.problem.kind == "node" for each in alarm.values()):
-            return {**topic, **marked}, None
-        lines = wording.describe_alarm(cluster, list_problems(alarm), all(key in told for key in alarm), check.quiet_s)
-        return {**topic, **marked}, Message(series, lines, True, list_facts(alarm, check), True)
-    if not told or any(each.has_news() and each.problem.wait_s is not None for each in topic.values()):
-        return topic, None
-    unchanged_s, ended = check.now - max(each.changed_at for each in told.values()), select_ended(topic)
-    rest = {key: each for key, each in topic.items() if key not in told or not each.problem.ending}
-    if ended and unchanged_s >= GATHER_S:
-        lasting = [each.problem for key, each in told.items() if key not in ended]
-        return rest, Message(series, wording.describe_end(cluster, list_problems(ended), lasting), False, lasts=bool(lasting))
-    if not ended and len(rest) < len(topic) and unchanged_s >= check.quiet_s:
-        return rest, Message(series, wording.describe_rest(cluster, list_problems(told)), True, lasts=True)
-    return topic, None
-
-
-def decide(before: Told, check: Check) -> Tuple[Told, List[Message]]:
-    """Returns the messages that are due, and what has been told with them."""
-    survey = Survey(check, before.cursor, {key: each.problem for key, each in before.entries.items()})
-    problems = survey.find_problems(frozenset(key for key, each in before.entries.items() if each.told is not None))
-    updated = {key: update_entry(key, before.entries.get(key), problem, check) for key, problem in problems.items()}
-    entries: Entries = {}
-    due = [tell_pause(each, check) for each in find_pauses(before.cursor, check)]
-    for topic in group_by_topic({key: entry for key, entry in updated.items() if entry}):
-        rest, message = decide_topic(topic, check)
-        entries.update(rest)
-        due += [message] if message else []
-    series, messages = limit_flapping(before.series, due, check.now, check.quiet_s)
-    return Told(advance_cursor(before.cursor, check.history, check.now), entries, series), messages
+def decide(before: Told, items: List[Item], now: float, context: wording.Context) -> Tuple[Told, List[Message]]:
+    """Returns the message that is due, if any, and what has been told with it."""
+    told = update_told(before, items, now, context.quiet_s)._replace(is_silenced=context.is_silenced)
+    follows_silence = before.is_silenced and not told.is_silenced
+    if now < told.due_at(context.quiet_s) and not follows_silence:
+        return told, []
+    news, entries = select_news(told, now, context.quiet_s), told.entries
+    if follows_silence:
+        news |= {key for key, each in entries.items() if each.told is not None or each.item.wait_s is not None}
+    after, topics = mark_as_told(told, news, now), {topic for key in news for topic in entries[key].topics()}
+    parts = [wording.Part(each.item, key in news, each.told is not None, key in news and key in after.entries and after.entries[key].is_flapping)
+             for key, each in entries.items() if key in news or (each.told is not None and not each.item.ending and each.topics() & topics)]
+    return after, [wording.compose(parts, follows_silence, context)]

@@ -2,10 +2,11 @@
 """Reads incidents and outages by their ids. Each function can raise CallFailed."""
 
 import json
-from typing import List, Set
+from typing import List
 
-from .cursor import KINDS, Cursor, Json
+from .cursor import KINDS, Cursor
 from .decide import Told
+from .item import Json
 from .library import IncidentFilter, Library
 from .text import seconds_of
 
@@ -20,7 +21,6 @@ def summarize_steps(record: Json) -> Json:
         steps = record.pop("steps")
         record["failed"] = sorted({step["resource"] for step in steps if step["kind"] == "fail" and step["resource"]})
         record["was_fenced"] = any(step["kind"] == "fence" for step in steps)
-        record["began_unseen"] = any(step["kind"] == "gap" and step["offset_ms"] == 0 for step in steps)
     return record
 
 
@@ -38,11 +38,11 @@ def read_last_id(library: Library, kind: str, **limits: int) -> int:
 
 
 def read_history(library: Library, told: Told) -> Json:
-    """Returns the records that are open, new, recent or part of a problem, and all gaps."""
+    """Returns the records that are open, new, recent or part of an item, and all gaps."""
     history = {}
     for kind in KINDS:
-        wanted: Set[int] = {each.problem.record for each in told.entries.values() if (each.problem.kind == "node") == (kind == "outages")}
-        wanted.update(told.cursor.recent_ids(kind))
+        wanted = {int(number) for each in told.items().values() if (each.kind == "node") == (kind == "outages") for number in each.records}
+        wanted.update(int(name.split()[1]) for name in told.cursor.faults if name.startswith(kind))
         found = {each["id"]: each for each in read_open(library, kind)}
         last, count = told.cursor.newest[kind], len(wanted) + 1
         while True:
@@ -51,7 +51,7 @@ def read_history(library: Library, told: Told) -> Json:
                 break
             count += answer["incidents"][0]["id"] - last
         found.update({each["id"]: each for each in answer["incidents"] if each["id"] > last or each["id"] in wanted})
-        for missing in wanted - found.keys() - {0}:
+        for missing in wanted - found.keys():
             found.update({each["id"]: each for each in search(library, kind, id=missing)["incidents"]})
         history[kind], history["gaps"] = [found[each] for each in sorted(found)], answer["gaps"]
     return history
@@ -61,13 +61,8 @@ def read_gap_ends(library: Library) -> List[float]:
     return [0.0] + [seconds_of(each["ended"]) for each in search(library, "incidents", newest=1)["gaps"] if each["ended"]]
 
 
-def place_cursor(cursor: Cursor, incident: int, outage: int, pause: float) -> Cursor:
-    return cursor._replace(incident=incident, outage=outage, pause=pause, newest={"incidents": incident, "outages": outage})
-
-
-def complete_cursor(library: Library, cursor: Cursor, checked_at: float) -> Cursor:
+def complete_cursor(library: Library, cursor: Cursor) -> Cursor:
     """Release 1.1 has stored no id of a kind until it saw such a record, so only the time of its last check says which are old."""
-    past = max(checked_at - OVERLAP_S, 1)
-    return place_cursor(cursor, cursor.incident or read_last_id(library, "incidents", until=int(past * 1e9)),
-                        cursor.outage or read_last_id(library, "outages", until=int(past * 1e9)),
-                        cursor.pause or [each for each in read_gap_ends(library) if each < past][-1])
+    past = max(cursor.read_until - OVERLAP_S, 1)
+    return Cursor({kind: cursor.newest.get(kind) or read_last_id(library, kind, until=int(past * 1e9)) for kind in KINDS},
+                  cursor.gap or [each for each in read_gap_ends(library) if each < past][-1], cursor.faults)

@@ -15,6 +15,7 @@ LIMIT_S = 3
 ERROR_FILE_NOT_FOUND, ERROR_SHARING_VIOLATION, RPC_S_SERVER_UNAVAILABLE = 2, 32, 1722
 KEY_READ, KEY_ALL_ACCESS, REG_BINARY = 0x20019, 0xF003F, 3
 LONGEST_VALUE = 1 << 20
+SERVICE_INFO_SIZE = 600
 
 
 class CallFailed(Exception):
@@ -76,6 +77,15 @@ class Library:
         if isinstance(answer, CallFailed):
             raise answer
         return answer
+
+    def has_quorum(self) -> bool:
+        """The first call shows that the service answers, because the second only reads its memory."""
+        def run() -> bool:
+            info, is_quorate = (ctypes.c_uint32 * (SERVICE_INFO_SIZE // 4))(SERVICE_INFO_SIZE), ctypes.c_int()
+            check("ClusportGetServiceInfo", self.api.ClusportGetServiceInfo(self.cluster, info))
+            check("ClusportGetQuorum", self.api.ClusportGetQuorum(self.cluster, ctypes.byref(is_quorate)))
+            return bool(is_quorate)
+        return bool(self.call(run))
 
     def claim(self, reader: str) -> Optional[int]:
         """Returns the reader's position, which is 0 for a new one, or None if another program holds it."""

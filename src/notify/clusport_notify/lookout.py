@@ -1,21 +1,22 @@
 # SPDX-License-Identifier: MIT
-"""Decides what a node says for itself while it cannot see the cluster, and remembers the orderly stops that it saw. It does no I/O,
-and its times are monotonic."""
+"""Decides what a node says for itself while it cannot see the cluster, and remembers the orderly stops that it saw. It does no I/O.
+`now` as a parameter is the time of day, and all other times are monotonic."""
 
 import math
 from typing import Dict, List, NamedTuple, Optional, Set
 
-from .flapping import Message, Series, limit_flapping
+from .decide import Entry, Told, decide
+from .item import STEADY_S, Item, Json, Problem, is_up
+from .outbox import Message
 from .pacemaker import View
-from .problems import Json, describe_trouble, is_shutting_down, is_up
-from .text import duration, plain
+from .survey import Check, Survey
+from .text import plain
+from .wording import Context
 
-GRACE_S = 20  # an election, or a fencing on two nodes, is usually over by then
-STEADY_S = 4  # a change counts when it has lasted this long
+GRACE_S = 20  # a node may be blind for this long after Corosync has stopped waiting, as during an election
 STOPPED_S = 8  # a Pacemaker that has not answered for this long is not merely slow
-STOP_S = 60  # an orderly stop explains what happens within this time
+STOP_S = 60  # an orderly stop explains what happens within this time after it was last seen
 CRASHED_S = 45  # after a crash the other nodes get this time to join, from Pacemaker's start
-LISTED = 20
 
 
 class Sight(NamedTuple):
@@ -29,26 +30,29 @@ class Sight(NamedTuple):
     def is_clear(self) -> bool:
         return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
 
+    def is_corosync_waiting(self) -> bool:
+        return not (self.status or {}).get("corosync_wait", {"overdue": True})["overdue"]
+
 
 class Blindness:
     """A time without a current status."""
 
     def __init__(self, began: float, is_start: bool) -> None:
-        self.began = began
+        self.began = self.seen_at = began
+        self.waited_s = 0.0  # the part of it in which Corosync was waiting
         self.is_start = is_start  # the cluster is starting, so missing nodes are expected
         self.is_excused = is_start
         self.view_seen_at = began
         self.follows_crash = False  # the node has not seen the cluster since it crashed
         self.running_since: Optional[float] = None  # when Pacemaker first answered
         self.losses_since: Optional[float] = None
-        self.worse_since: Optional[float] = None
         self.clear_since: Optional[float] = None
-        self.told: Optional[Set[str]] = None
+        self.is_due = False
 
 
 class Lookout:
     def __init__(self, host: str, has_booted: bool) -> None:
-        self.host, self.cluster, self.has_pacemaker = plain(host), "", False
+        self.host, self.cluster, self.has_pacemaker = plain(host), f"of {plain(host)}", False
         self.is_starting = has_booted  # until the first current status after a boot or an orderly stop
         self.started_at = self.stop_seen_at = -math.inf
         self.up: Set[str] = set()
@@ -56,7 +60,8 @@ class Lookout:
         self.stopped: Set[str] = set()
         self.awaited: Set[str] = set()
         self.blindness: Optional[Blindness] = None
-        self.series: Dict[str, Series] = {}
+        self.groups: Set[str] = set()
+        self.told = Told()
 
     def follow_nodes(self, sight: Sight, nodes: List[Json]) -> None:
         up = {node["name"] for node in nodes if is_up(node)}
@@ -64,35 +69,29 @@ class Lookout:
         if self.is_starting:
             self.is_starting, self.started_at, self.awaited = False, sight.now, down
         self.stopped = (self.stopped | (self.up if sight.now - self.stop_seen_at < STOP_S else set())) & down
+        self.up_at.update(dict.fromkeys(up | self.up, sight.now))
         self.awaited, self.up = self.awaited & down, up
-        self.up_at.update(dict.fromkeys(up, sight.now))
 
     def has_recent_stop(self, open_outages: List[Json], now: float) -> bool:
-        recent = [each for each in open_outages if now - self.up_at.get(each["node"], now - each["duration_ms"] / 1000) < STOP_S]
+        recent = [each for each in open_outages
+                  if each["node"] in self.up or now - self.up_at.get(each["node"], now - each["duration_ms"] / 1000) < STOP_S]
         return bool(recent) and all(each["planned"] for each in recent)
 
-    def subject(self, text: str) -> str:
-        return f"Cluster {self.cluster}: {text}" if self.cluster else f"Cluster of {self.host}: {text}"
-
-    def describe(self, sight: Sight, blindness: Blindness) -> List[str]:
-        journals = (sight.status or {}).get("journals") or {}
+    def describe(self, sight: Sight, view: View, blindness: Blindness) -> Problem:
+        journals, facts = (sight.status or {}).get("journals") or {}, view.losses + view.troubles
         lack = ("its cluster service does not answer" if not sight.status else
                 "ClusPort has no leader there" if journals.get("lacks_only_leader") else "it has no quorum")
-        view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
-        facts = view.losses + view.troubles
-        lines = [self.subject(f"{self.host} cannot see the cluster: {'; '.join(facts[:3]) or lack}"),
-                 f"For {duration(int(sight.now - blindness.began) * 1000)}, {lack}. {self.host} speaks only for itself."]
-        lines += [f"{self.host} has booted after a crash, a loss of power or a fencing."] * blindness.follows_crash
-        if sight.view and not facts:
-            lines.append("Resources may be down: its Pacemaker may not have noticed a loss yet.")
-        elif sight.view:
-            shown = facts + view.notes
-            lines.append("Its Pacemaker shows: " + "; ".join(shown[:LISTED]) + (f"; and {len(shown) - LISTED} more" * (len(shown) > LISTED)))
-        lines += [plain(journals["away"])] if journals.get("away") else []
-        return lines + [f"Details, on {self.host}: clusport status" + "; crm_mon -1" * self.has_pacemaker]
+        why = [f"{self.host} speaks only for itself, because {lack}."]
+        why += [f"{self.host} has booted after a crash, a loss of power or a fencing."] * blindness.follows_crash
+        if sight.view:
+            why.append("Its Pacemaker shows: " + "; ".join(facts + view.notes) if facts else
+                       "Resources may be down: its Pacemaker may not have noticed a loss yet.")
+        advice = journals.get("away") or f"on {self.host}, check clusportd" + " and run crm_mon -1" * self.has_pacemaker
+        cause = "; ".join(facts[:3]) or lack
+        return Problem("sight", "critical", f"{self.host} cannot see the cluster: {cause}", cause, " ".join(why), advice)
 
     def is_due(self, sight: Sight, b: Blindness, quiet_s: int) -> bool:
-        if sight.now - b.began < GRACE_S:  # a peer's stop does not explain why this node's service is gone
+        if sight.now - b.began - b.waited_s < GRACE_S:  # a peer's stop does not explain why this node's service is gone
             b.is_excused |= bool(sight.is_orderly or (sight.status and b.began - self.stop_seen_at < STOP_S))
         b.view_seen_at = sight.now if sight.view else b.view_seen_at
         b.is_start |= b.is_excused and sight.now - b.view_seen_at > STOPPED_S
@@ -104,41 +103,57 @@ class Lookout:
             b.running_since = sight.began
         if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= CRASHED_S:
             return True
-        return (sight.now - b.began >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
+        return (sight.now - b.began - b.waited_s >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))
 
-    def decide_blind(self, sight: Sight, quiet_s: int) -> Optional[Message]:
+    def survey_blind(self, sight: Sight, quiet_s: int) -> List[Item]:
         b = self.blindness = self.blindness or Blindness(sight.began, self.is_starting)
-        b.clear_since = None
-        facts = set(sight.view.losses + sight.view.troubles if sight.view else [])
-        if b.told is None:
-            if not self.is_due(sight, b, quiet_s):
-                return None
-        else:
-            b.worse_since = None if facts <= b.told else sight.now if b.worse_since is None else b.worse_since
-            if b.worse_since is None or sight.now - b.worse_since < STEADY_S:
-                return None
-        b.told, b.worse_since = facts | (b.told or set()), None
-        return Message("sight", self.describe(sight, b), True, sorted(facts), True)
+        b.waited_s += (sight.now - b.seen_at) * sight.is_corosync_waiting()
+        b.clear_since, b.seen_at, was_due = None, sight.now, b.is_due
+        items = {key: each._replace(wait_s=None) for key, each in self.told.items().items()}  # no good news is due now
+        b.is_due = b.is_due or (not sight.is_corosync_waiting() and self.is_due(sight, b, quiet_s))
+        if b.is_due:
+            view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
+            item = Item("sight", self.host, self.describe(sight, view, b), STEADY_S * was_due, view.losses + view.troubles if sight.view else [])
+            items[item.key()] = item
+            for name in self.groups & view.serves.keys():
+                group = Item("group", name, item.problem._replace(cause="; ".join(view.losses[:3])), item.wait_s)
+                if view.serves[name] or view.losses:
+                    items[group.key()] = group.end() if view.serves[name] else group
+        return list(items.values())
 
-    def decide_clear(self, sight: Sight, status: Json) -> Optional[Message]:
+    def survey_clear(self, sight: Sight, status: Json) -> List[Item]:
         self.follow_nodes(sight, status["nodes"])
-        b = self.blindness
-        if not b:
-            return None
-        b.clear_since = sight.now if b.clear_since is None else b.clear_since
-        if sight.now - b.clear_since < STEADY_S:
-            return None
-        self.blindness = None
-        subject = self.subject(f"{self.host} sees the cluster again after {duration(int(b.clear_since - b.began) * 1000)}")
-        return None if b.told is None else Message("sight", [subject, *describe_trouble(status), "Details: clusport history"], False)
+        b, length_ms = self.blindness, 0
+        if b:
+            b.clear_since = sight.now if b.clear_since is None else b.clear_since
+            self.blindness = b if sight.now - b.clear_since < STEADY_S else None
+            length_ms = int(b.clear_since - b.began) * 1000 * b.is_due
+        survey = Survey(Check(0, status), self.told.cursor, {})
+        return [survey.follow(each, False) if each.kind != "sight" else
+                each.end()._replace(wait_s=STEADY_S, downtime=each.downtime or [length_ms] * 2, problem=each.problem._replace(cause=""))
+                for each in self.told.items().values()]
 
-    def decide(self, sight: Sight, quiet_s: int) -> List[Message]:
-        if sight.status:
-            self.cluster = plain(sight.status["cluster"])
-        self.has_pacemaker |= sight.view is not None or "forecast" in (sight.status or {})
-        if sight.is_orderly or sight.has_recorded_stop or (sight.status and any(map(is_shutting_down, sight.status["nodes"]))):
+    def select_for_sender(self) -> Dict[str, Entry]:
+        """Returns the alarms that the sender can end together with its own news."""
+        return {key: each for key, each in self.told.entries.items() if each.told is not None and each.topic == "sight" and not each.is_flapping}
+
+    def forget(self, alarms: Dict[str, Entry]) -> None:
+        self.told = self.told._replace(entries={key: each for key, each in self.told.entries.items() if key not in alarms})
+
+    def make_context(self, sight: Sight, quiet_s: int, is_silenced: bool) -> Context:
+        self.cluster = plain(sight.status["cluster"]) if sight.status else self.cluster
+        return Context(self.cluster, quiet_s, is_silenced, sight.status["problems"] if sight.status and sight.is_clear() else [])
+
+    def decide(self, sight: Sight, now: float, context: Context, has_failed: bool = False) -> List[Message]:
+        status = sight.status or {"nodes": [], "groups": []}
+        self.groups = {each["name"] for each in status["groups"]} or self.groups
+        self.has_pacemaker |= sight.view is not None or "forecast" in status
+        if sight.is_orderly or sight.has_recorded_stop or any(each.get("shutting_down") for each in status["nodes"]):
             self.stop_seen_at = sight.now
-        message = self.decide_clear(sight, sight.status) if sight.status and sight.is_clear() else self.decide_blind(sight, quiet_s)
-        self.series, messages = limit_flapping(self.series, [message] if message else [], sight.now, quiet_s)
+        items = self.survey_clear(sight, status) if sight.is_clear() else self.survey_blind(sight, context.quiet_s)
+        text = f"clusport-notify fails on {self.host}, so messages may be missing"
+        items += [Item("problem", "failure", Problem("failure", "critical", text, text, advice="read its log"), 0)] * has_failed
+        had_entries = bool(self.told.entries)  # otherwise only the sender says that a silence is over
+        self.told, messages = decide(self.told._replace(is_silenced=self.told.is_silenced and had_entries), items, now, context)
         return messages

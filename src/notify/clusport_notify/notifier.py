@@ -2,27 +2,27 @@
 """The loop: it checks the cluster, lets the lookout and the sender decide, and delivers their messages."""
 
 import contextlib
+import math
 import os
 import threading
 import time
 import traceback
 from typing import Optional
 
-from . import commands, history, machine
+from . import alertmanager, commands, history, machine, node_state, silence, stored
 from .courier import Attempt, Courier
-from .flapping import Message
+from .item import is_up
 from .library import CallFailed
 from .log import complain, complain_once
 from .lookout import Lookout, Sight
-from .outbox import Outbox
-from .problems import Check, is_up
-from .sender import Sender, make_letters
+from .outbox import HANDOVER_S, Outbox
+from .sender import Sender
 from .settings import BadSettings, Settings, read_settings, select_proxies
+from .survey import Check
 
-IDLE_S = 3  # time between two checks without events
-BUSY_S = 0.5  # the same while a message may become due
-AFTER_EVENT_S = 5  # states that have no event, such as a free reader, often follow one
-SHORTEST_PAUSE_S = 0.1
+PULSE_S = 3  # time between two questions whether the service answers
+BUSY_S = 1
+SHORTEST_PAUSE_S = 0.2
 HEARTBEAT_S = 60
 HOOK_S = 30
 SMALLEST_STEP_S = 1
@@ -32,15 +32,20 @@ class Notifier:
     def __init__(self, program: str, clusport: str, channel: str, path: str, settings: Settings,
                  hook_position: Optional[int] = None) -> None:
         self.clusport, self.channel, self.path, self.settings = clusport, channel, path, settings
+        self.proxies = select_proxies(dict(os.environ))
         self.wake = threading.Event()
         self.must_stop = False
+        self.settings_stamp = 0.0
         self.outbox = Outbox()
         self.events, self.courier = commands.Events(clusport, self.wake), Courier(program, self.wake)
         self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s)
         self.sender = Sender(clusport, channel, self.outbox, hook_position)
-        self.is_clear = False
+        self.feed = alertmanager.Feed(self.sender.library) if channel == "alertmanager" else None
+        self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()
+        self.lookout.told, self.outbox.letters = self.kept.told, list(self.kept.letters)
+        self.is_clear = self.is_silenced = False
         self.failed_at: Optional[float] = None
-        self.check_began = self.check_ended = self.heartbeat_at = 0.0
+        self.check_began = self.check_ended = self.check_at = self.pulse_at = self.heartbeat_at = 0.0
         self.clock_offset = time.time() - time.monotonic()
 
     def now(self) -> float:
@@ -52,22 +57,28 @@ class Notifier:
         step_s = time.time() - self.now()
         if abs(step_s) >= SMALLEST_STEP_S:
             self.clock_offset += step_s
-            self.sender.told = self.sender.told.shift(step_s)
+            self.sender.told, self.lookout.told = self.sender.told.shift(step_s), self.lookout.told.shift(step_s)
             self.outbox.shift(step_s)
 
+    def stamp_settings(self) -> float:
+        with contextlib.suppress(OSError):
+            return os.stat(self.path).st_ctime
+        return 0
+
     def reread_settings(self) -> None:
+        self.settings_stamp = self.stamp_settings()
         try:
             self.settings = read_settings(self.path, self.channel)
             complain_once("settings", "; ".join(self.settings.warnings))
         except BadSettings as error:
             complain_once("settings", f"{error}; the previous settings stay")
 
-    def look(self) -> Sight:
-        began, status = time.monotonic(), commands.read_status(self.clusport)
+    def look(self, began: float) -> Sight:
+        status = commands.read_status(self.clusport)
         sight = Sight(began, time.monotonic(), status)
         if status and sight.is_clear() and not any(node["name"] in self.lookout.up and not is_up(node) for node in status["nodes"]):
             return sight
-        view = None if sight.is_clear() else commands.read_view()
+        view = None if sight.is_clear() or sight.is_corosync_waiting() else commands.read_view()
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
         outages = []
         if status and not self.lookout.blindness:
@@ -75,40 +86,64 @@ class Notifier:
                 outages = history.read_open(self.sender.library, "outages")
         return Sight(began, time.monotonic(), status, view, is_orderly, self.lookout.has_recent_stop(outages, began))
 
-    def check(self) -> None:
-        self.check_began, last_event = time.monotonic(), self.events.last_incident
+    def check(self, began: float) -> None:
+        self.check_began, last_event = began, self.events.last_incident
         self.reread_settings()
-        sight, lookout, settings = self.look(), self.lookout, self.settings
+        sight, lookout, settings, is_sender = self.look(began), self.lookout, self.settings, False
         self.is_clear = sight.is_clear()
-        self.outbox.letters += make_letters(lookout.decide(sight, settings.quiet_s), False, self.now())
+        self.is_silenced = silence.is_on(sight.status, self.is_clear)
+        context = lookout.make_context(sight, settings.quiet_s, self.is_silenced)
+        messages = lookout.decide(sight, self.now(), context, self.failed_at is not None)
+        self.outbox.post([] if self.feed else messages, False, self.now())
         if sight.status and self.is_clear:
-            check = Check(self.now(), sight.status, None, settings.quiet_s, settings.reports_risks, frozenset(lookout.stopped),
-                          frozenset(lookout.awaited), sight.now - lookout.started_at)
+            check = Check(self.now(), sight.status, None, settings.reports_risks, frozenset(lookout.stopped), frozenset(lookout.awaited),
+                          sight.now - lookout.started_at < settings.quiet_s)
+            alarms = {} if self.feed else lookout.select_for_sender()
             try:
-                self.sender.check(check, last_event)
+                is_sender = self.sender.check(check, context, last_event, alarms)
+                lookout.forget(alarms if is_sender else {})
                 self.failed_at = None if time.monotonic() - (self.failed_at or 0) > settings.quiet_s else self.failed_at
             except Exception:  # a restart would fail in the same way, and silently
-                self.report_own_failure()
+                complain_once("failure", traceback.format_exc())
+                self.failed_at = time.monotonic()
         else:
             self.sender.failing_since = None  # no claim can succeed now
+        if self.feed:
+            self.feed.update(sight.status, self.sender.told.alarms() if is_sender else None, lookout.told.alarms(), self.is_clear,
+                             self.is_silenced)
         self.check_ended = time.monotonic()
+        self.check_at = self.check_ended + self.choose_pause(is_sender)
 
-    def report_own_failure(self) -> None:
-        complain_once("failure", traceback.format_exc())
-        if self.failed_at is None:
-            subject = self.lookout.subject(f"clusport-notify fails on {self.lookout.host}, so messages may be missing")
-            self.outbox.letters += make_letters([Message("failure", [subject, "Its log has the details."], True)], False, self.now())
-        self.failed_at = time.monotonic()
+    def choose_pause(self, is_sender: bool) -> float:
+        """Returns the time until the next check if no event comes. States that have no event, such as a forecast, mostly follow
+        one, so the pauses grow with its age."""
+        lookout, quiet_s = self.lookout, self.settings.quiet_s
+        if lookout.blindness or lookout.stop_seen_at >= self.check_began or self.sender.failing_since or self.failed_at:
+            return BUSY_S
+        told = [lookout.told] + [self.sender.told] * is_sender
+        is_down = any(item.is_down() for each in told for item in each.items().values())
+        return min(*(each.due_at(quiet_s) - self.now() for each in told), PULSE_S if is_down else quiet_s / 2,
+                   max(2 * (self.check_ended - self.events.last_at), BUSY_S) if is_sender else math.inf)
 
     def next_check(self) -> float:
         """Returns its monotonic time. A large cluster leaves at least half of the time between two checks."""
-        shortest_s = min(max(self.check_ended - self.check_began, SHORTEST_PAUSE_S), 1)
-        if self.events.last_at >= self.check_began:
-            return self.check_ended + shortest_s
-        blindness = self.lookout.blindness
-        is_busy = (self.check_ended - self.events.last_at < AFTER_EVENT_S or
-                   (self.sender.held_since is not None and self.is_clear and not self.sender.told.is_settled()))
-        return self.check_ended + (1 if blindness else max(BUSY_S, shortest_s) if is_busy else IDLE_S)
+        earliest = self.check_ended + min(max(self.check_ended - self.check_began, SHORTEST_PAUSE_S), BUSY_S)
+        return earliest if self.events.last_at >= self.check_began else max(self.check_at, earliest)
+
+    def is_unchanged(self) -> bool:
+        """Checks what sends no event, without starting a process."""
+        self.pulse_at = time.monotonic() + PULSE_S
+        with contextlib.suppress(CallFailed):
+            return (self.sender.library.has_quorum() and not self.sender.can_take_over() and
+                    (not self.is_silenced or silence.is_on(None, False)) and self.stamp_settings() == self.settings_stamp)
+        return False
+
+    def keep_own_state(self) -> None:
+        """Lets the lookout's alarms get their endings after a restart."""
+        state = stored.Stored(self.lookout.told, [each for each in self.outbox.letters if not each.is_shared])
+        if state != self.kept:
+            self.kept = state
+            node_state.save(f"lookout-{self.channel}", {"state": [stored.VERSION, *state]})
 
     def collect_results(self) -> None:
         results = self.courier.collect()
@@ -116,36 +151,52 @@ class Notifier:
             complain_once(attempt.recipient, result.error)
             if letter_id:
                 self.outbox.note_result(letter_id, attempt.recipient, result, time.monotonic())
+            elif self.feed and attempt.channel == self.channel:
+                self.feed.note_result(attempt, result)
         for letter in self.outbox.prune(self.settings.recipients, self.now()):
             complain(f"gave up on a message: {letter.message.lines[0]}")
         if results and self.is_clear:
             self.sender.store()
+        self.keep_own_state()
 
     def start_attempts(self) -> None:
         recipients, now, clock = self.settings.recipients, self.now(), time.monotonic()
-        proxies = {**select_proxies(dict(os.environ)), **self.settings.proxies}
+        proxies = {**self.proxies, **self.settings.proxies}
         held_since = self.sender.held_since if self.is_clear and self.sender.hook_position is None else None
-        if held_since is not None and not self.courier.running and self.outbox.should_hand_over(clock - held_since, now, clock):
+        failing_s = self.feed.failing_s() if self.feed else 0
+        if held_since is not None and not self.courier.running and not self.is_silenced and (
+                self.outbox.should_hand_over(clock - held_since, now, clock) or min(failing_s, clock - held_since) >= HANDOVER_S):
             self.sender.hand_over()
+            self.check_at = clock
+        for attempt in self.feed.due(recipients) if self.feed else []:
+            if attempt.recipient not in self.courier.running:
+                self.courier.start("", attempt, proxies)
         for recipient in recipients:
-            letter = None if recipient in self.courier.running else self.outbox.next_for(recipient, clock)
+            letter = None if recipient in self.courier.running or self.is_silenced else self.outbox.next_for(recipient, clock)
             if letter:
                 self.courier.start(letter.id, Attempt(self.channel, recipient, recipients, self.outbox.lines_of(letter, recipient, now),
-                                                      letter.message.is_alarm), proxies)
+                                                      letter.message.severity, letter.message.title), proxies)
         url = self.settings.heartbeat
         if (url and held_since is not None and self.sender.held_since and clock >= self.heartbeat_at and url not in self.courier.running and
-                self.failed_at is None and self.outbox.can_deliver(recipients, now)):
+                self.failed_at is None and not failing_s and (self.is_silenced or self.outbox.can_deliver(recipients, now))):
             self.heartbeat_at = clock + HEARTBEAT_S
             self.courier.start("", Attempt("heartbeat", url), proxies)
 
     def step(self) -> None:
         self.wake.clear()
         self.follow_clock()
-        if time.monotonic() >= self.next_check():
-            self.check()
+        clock = time.monotonic()
+        if clock >= self.next_check() or (self.is_clear and clock >= self.pulse_at and not self.is_unchanged()):
+            self.check(clock)
+            self.pulse_at = time.monotonic() + PULSE_S
         self.collect_results()
         self.start_attempts()
-        self.wake.wait(min(max(self.next_check() - time.monotonic(), 0), BUSY_S))
+        self.wake.wait(min(min(self.next_check(), self.pulse_at) - time.monotonic(), BUSY_S if self.outbox.letters else PULSE_S))
+
+    def stop(self) -> None:
+        """This runs in a signal handler, which may have interrupted a holder of the event's lock."""
+        self.must_stop = True
+        threading.Thread(target=self.wake.set).start()
 
     def finish(self) -> None:
         """Lets the current attempts finish, because their messages would otherwise arrive twice."""

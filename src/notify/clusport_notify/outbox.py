@@ -3,9 +3,9 @@
 
 import hashlib
 import heapq
+import uuid
 from typing import Dict, List, NamedTuple, Optional, Tuple
 
-from .flapping import Message
 from .text import moment
 
 KEPT_S = 24 * 3600
@@ -16,6 +16,13 @@ LONGEST_RETRY_AFTER_S = 3600
 ORDERED_REFUSALS = 3  # after this many, later messages of a series no longer wait for one
 LATE_S = 60
 HANDOVER_S = 10
+
+
+class Message(NamedTuple):
+    series: str  # the messages of a series keep their order
+    lines: List[str]
+    severity: str  # critical, warning, info, or ok for the end of an alarm
+    title: str = ""
 
 
 class Letter(NamedTuple):
@@ -52,6 +59,9 @@ class Outbox:
         self.outages: Dict[str, Failures] = {}  # by recipient
         self.asked_to_wait_until = 0.0
         self.delivered: List[Tuple[str, str]] = []  # the stored letters may not know of the latest deliveries
+
+    def post(self, messages: List[Message], is_shared: bool, now: float) -> None:
+        self.letters += [Letter(uuid.uuid4().hex[:12], message, now, is_shared) for message in messages]
 
     def shared(self) -> List[Letter]:
         return [letter for letter in self.letters if letter.is_shared]

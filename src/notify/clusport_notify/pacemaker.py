@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Reads what this node's own Pacemaker shows, from the XML of crm_mon. It does no I/O."""
 
-from typing import List, NamedTuple, Optional
+from typing import Dict, List, NamedTuple, Optional
 from xml.etree import ElementTree
 
 from .text import name_some, plain
@@ -11,6 +11,7 @@ class View(NamedTuple):
     losses: List[str] = []  # sentences about what no orderly stop explains
     troubles: List[str] = []  # sentences about other things that are not well
     notes: List[str] = []
+    serves: Dict[str, bool] = {}  # by group; empty without quorum, because other nodes may have taken over
 
 
 def is_true(element: ElementTree.Element, name: str) -> bool:
@@ -43,12 +44,14 @@ def describe_resource(top: ElementTree.Element, healthy: List[str], view: View) 
     failed = [each.get("id", "") for each in wanted if is_true(each, "failed") and not is_true(each, "failure_ignored")]
     if failed:
         view.losses.append(f"{name_some(failed)} has failed")
+    count = len(view.troubles)
     if wanted and not (all(hosts) if top.tag in ("group", "resource") else any(hosts)):
         view.troubles.append(f"{name} is down")
     elif wanted and is_true(top, "multi_state") and not primaries:
         view.troubles.append(f"{name} has no primary")
     elif primaries:
         view.notes.append(f"{name} has its primary on {name_some(primaries)}")
+    view.serves.update({name: len(view.troubles) == count} if wanted else {})
 
 
 def parse_view(xml: bytes) -> Optional[View]:
@@ -62,9 +65,9 @@ def parse_view(xml: bytes) -> Optional[View]:
         return None
     if not is_true(dc, "present"):
         return View([], ["Pacemaker has no DC"], [])  # before an election, all nodes look lost
-    view = View([], [] if is_true(dc, "with_quorum") else ["Pacemaker has no quorum"], [])
+    view = View([], [] if is_true(dc, "with_quorum") else ["Pacemaker has no quorum"], [], {})
     describe_nodes(root, view)
     healthy = [node.get("name", "") for node in root.iterfind("nodes/node") if is_true(node, "online") and not is_true(node, "unclean")]
     for top in root.iterfind("resources/*"):
         describe_resource(top, healthy, view)
-    return view
+    return view if is_true(dc, "with_quorum") else view._replace(serves={})

@@ -4,25 +4,21 @@ registry. The readers are those of release 1.0, so that only one notifier of eit
 
 import contextlib
 import time
-import uuid
-from typing import FrozenSet, List, Optional
+from typing import Dict, List, Optional, Tuple
 
 from . import commands, history
-from .cursor import Cursor
-from .decide import Told, decide
-from .flapping import Message
+from .cursor import Cursor, count_faults, name_record
+from .decide import Entry, Told, decide
+from .item import Json
 from .library import CallFailed, Library
 from .log import complain_once
-from .outbox import Letter, Outbox
-from .problems import Check, Json
+from .outbox import Message, Outbox
 from .stored import Stored, decode, encode
+from .survey import Check, Survey, item_of_record
+from .wording import Context
 
 UNCLAIMED_S = 15  # if no node can claim the reader for this long, each sends
-PAUSE_S = 4  # the other nodes get this time to take over
-
-
-def make_letters(messages: List[Message], is_shared: bool, now: float) -> List[Letter]:
-    return [Letter(uuid.uuid4().hex[:12], message, now, is_shared) for message in messages]
+TAKEOVER_S = 4  # the other nodes get this time to take over
 
 
 class Sender:
@@ -34,15 +30,17 @@ class Sender:
         self.held_since: Optional[float] = None
         self.failing_since: Optional[float] = None
         self.paused_until = 0.0
-        self.told, self.checked_at, self.position = Told(), time.time(), 0
-        self.saved_position = 0
+        self.told = Told()
+        self.position = self.saved_position = 0
+        self.records: Optional[Json] = None
         self.written: Optional[Stored] = None
         self.own_data: List[bytes] = []  # what the registry holds, unless another node or a restore has changed it
 
     def read_history(self) -> Optional[Json]:
         try:
-            if not self.told.cursor.newest:
-                self.told = self.told._replace(cursor=history.complete_cursor(self.library, self.told.cursor, self.checked_at))
+            cursor = self.told.cursor if self.told.cursor.newest else Cursor(read_until=time.time())
+            if cursor.read_until:
+                self.told = self.told._replace(cursor=history.complete_cursor(self.library, cursor))
             records = history.read_history(self.library, self.told)
         except CallFailed as error:
             complain_once("history", f"cannot read the history: {error}")
@@ -61,12 +59,11 @@ class Sender:
             with contextlib.suppress(CallFailed):
                 for reader in reversed(self.readers):
                     self.library.release(reader)
-            self.paused_until = time.monotonic() + PAUSE_S
+            self.paused_until = time.monotonic() + TAKEOVER_S
             self.resign()
 
-    def start_from_position(self, position: int, check: Check) -> FrozenSet[int]:
-        """Continues after the last event that a notifier of release 1.0 has handled, or else at the present. Returns
-        the incidents of which only the end is left to report."""
+    def start_from_position(self, position: int, check: Check) -> None:
+        """Continues after the last event that a notifier of release 1.0 has handled, or else at the present."""
         last, outage = history.read_last_id(self.library, "incidents"), history.read_last_id(self.library, "outages")
         unfinished = history.read_open(self.library, "incidents")
         events = commands.read_incident_events(self.clusport, position) if position else None
@@ -75,69 +72,85 @@ class Sender:
         last = min(begun) - 1 if begun else last
         # A crash loop can continue one of the last incidents.
         followed = history.search(self.library, "incidents", newest=len(check.status["groups"]) + 1)["incidents"]
-        cursor = Cursor(counts={str(each["id"]): each["count"] for each in unfinished + followed})
-        self.told = Told(history.place_cursor(cursor, last, outage, history.read_gap_ends(self.library)[-1]),
-                         {key: each for key, each in self.told.entries.items() if each.problem.kind != "incident"})
+        faults = {name_record(each): count_faults(each) for each in unfinished + followed if each["id"] <= last}
+        entries = {key: each for key, each in self.told.entries.items() if each.item.kind != "group"}
+        for each in unfinished if events is not None else []:
+            if each["id"] <= last and not each["planned"]:
+                item = item_of_record("group", each)
+                entries[item.key()] = Entry(item, check.now, [f"resource {name}" for name in each.get("failed", [])])
+        self.told = Told(Cursor({"incidents": last, "outages": outage}, history.read_gap_ends(self.library)[-1], faults), entries)
         self.position = position or check.status["revision"]
-        return frozenset(each["id"] for each in unfinished if each["id"] <= last and events is not None)
 
-    def load(self, position: int, check: Check) -> FrozenSet[int]:
+    def load(self, position: int, check: Check) -> None:
         data = self.library.read(self.channel)
         if data not in self.own_data:
             self.own_data, self.written, self.saved_position = [data], decode(data), position
-            self.told, letters, self.checked_at, self.position = self.written or Stored(Told(), [], check.now, 0)
+            self.told, letters, self.position = self.written or Stored()
             self.outbox.replace_shared([each._replace(created_at=min(each.created_at, check.now)) for each in letters])
-        is_first = not self.written and not self.told.cursor.newest
-        has_moved = position > self.position and self.hook_position is None
-        return self.start_from_position(position, check) if is_first or has_moved else frozenset()
+        if not (self.written or self.told.cursor.newest) or (position > self.position and self.hook_position is None):
+            self.start_from_position(position, check)
 
-    def claim(self, check: Check) -> Optional[FrozenSet[int]]:
-        """Returns None if this node does not send, and otherwise the inherited incidents."""
+    def can_take_over(self) -> bool:
+        return self.held_since is None and time.monotonic() >= self.paused_until and self.library.claim(self.readers[0]) is not None
+
+    def claim(self, check: Check) -> bool:
+        """Returns whether this node sends."""
         clock = time.monotonic()
-        inherited: FrozenSet[int] = frozenset()
         if clock < self.paused_until:
-            return None
+            return False
         try:
             position = self.library.claim(self.readers[0]) if self.hook_position is None else self.hook_position
             if position is None:
                 self.resign()
-                return None
-            inherited = self.load(position, check)
+                return False
+            self.load(position, check)
             self.failing_since = None
             complain_once("claim", "")
         except CallFailed as error:
             self.failing_since = self.failing_since or clock
             if clock - self.failing_since < UNCLAIMED_S:
-                return None
+                return False
             complain_once("claim", f"cannot agree with the other nodes, so messages may arrive twice: {error}")
             if not self.own_data:
                 with contextlib.suppress(CallFailed):
                     self.load(0, check)
         self.held_since = self.held_since or clock
-        return inherited
+        return True
 
     # ---- sending ----
 
-    def check(self, check: Check, last_event: int) -> None:
-        """`last_event` is the revision of an incident's event that was seen before the status was read."""
-        inherited = self.claim(check)
-        if inherited is None:
-            return
-        records = self.read_history()
-        self.told, messages = decide(self.told, check._replace(history=records, inherited=inherited))
-        self.outbox.letters += make_letters(messages, True, check.now)
-        if records is not None:
-            self.checked_at = check.now
-            if self.told.is_settled() and last_event <= check.status["revision"]:
+    def consider(self, check: Check, context: Context) -> Tuple[Told, List[Message]]:
+        self.records = self.read_history()
+        items = Survey(check._replace(history=self.records), self.told.cursor, self.told.items()).find_items()
+        return decide(self.told._replace(cursor=self.told.cursor.advance(self.records, check.now)), items, check.now, context)
+
+    def is_idle(self, check: Check, context: Context) -> bool:
+        """Returns whether there is nothing to send or store. That needs no claim, which would cost each node a sync."""
+        with contextlib.suppress(CallFailed):
+            return (self.written == Stored(self.told, [], self.position) and not self.failing_since and
+                    self.library.read(self.channel) in self.own_data and self.consider(check, context) == (self.told, []))
+        return False
+
+    def check(self, check: Check, context: Context, last_event: int, adopted: Dict[str, Entry]) -> bool:
+        """Returns whether this node sends, and so ends the `adopted` alarms. `last_event` is the revision of an incident's event that
+        was seen before the status was read."""
+        if adopted or not self.is_idle(check, context):
+            if not self.claim(check):
+                return False
+            self.told = self.told.adopt(adopted)
+            self.told, messages = self.consider(check, context)
+            self.outbox.post(messages * (self.channel != "alertmanager"), True, check.now)
+            if self.records is not None and self.told.is_settled() and last_event <= check.status["revision"]:
                 self.position = max(self.position, last_event)
-        self.store()
+            self.store()
+        return True
 
     def store(self) -> None:
         if self.held_since is None or self.failing_since:
             return
-        stored, old = Stored(self.told, self.outbox.shared(), self.checked_at, self.position), self.written
+        stored = Stored(self.told, self.outbox.shared(), self.position)
         try:
-            if not old or stored._replace(checked_at=old.checked_at) != old:
+            if stored != self.written:
                 data = encode(stored)
                 self.own_data = self.own_data[-10:] + [data]  # a write that fails may still take effect
                 self.library.write(self.channel, data)

@@ -1,57 +1,65 @@
 # SPDX-License-Identifier: MIT
-"""Encodes what the sending node keeps in the cluster's registry."""
+"""Encodes what was told: the sender keeps that in the cluster's registry, and the lookout on its node."""
 
 import json
 import zlib
 from typing import Any, List, NamedTuple, Optional
 
 from .cursor import Cursor
-from .decide import Entry, Told
-from .flapping import Message, Series
-from .outbox import Letter
-from .problems import Problem
+from .decide import Entry, Series, Told
+from .item import Item, Problem
+from .outbox import Letter, Message
 
-# The fields are stored by their positions, so each change of these tuples needs a new version. The value is one zlib stream for each
-# version, the oldest first. Release 1.1 reads only the first, so it can take over.
+# The fields are stored by their positions, so each change of these tuples needs a new version. A notifier that does not know the
+# version continues at the reader's position.
 VERSION = 2
-FIELDS_OF_VERSION_1 = {Cursor: 4, Series: 4, Message: 3}
 
 
 class Stored(NamedTuple):
-    told: Told
-    letters: List[Letter]
-    checked_at: float  # the history was read up to this time
-    position: int  # revision up to which a notifier of release 1.0 need not report events
+    told: Told = Told()
+    letters: List[Letter] = []
+    position: int = 0  # revision up to which a notifier of another release need not report events
 
 
-def to_version_1(value: Any) -> Any:
-    if isinstance(value, dict):
-        return {key: to_version_1(each) for key, each in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [to_version_1(each) for each in value[:FIELDS_OF_VERSION_1.get(type(value))]]
-    return value
+def convert_entry(problem: List[Any], topic: str, changed_at: float, told: Optional[List[str]], _: str) -> Entry:
+    kind, name, cause, _, summary, details, wait_s, record, is_event, _, marks = problem[:11]
+    words = Problem(f"{'node' if kind == 'node' else 'group'}:{name}", "warning", f"{name} is at risk" if kind == "risk" else summary,
+                    summary, details)
+    if kind == "risk":
+        return Entry(Item("problem", words.key, words, None, groups={name: "at-risk"}), changed_at, None if told is None else [f"{name} at-risk"])
+    return Entry(Item("node" if kind == "node" else "group", name, words, wait_s, marks, {}, {str(record): 1} if record else {},
+                      cause if is_event else ""), changed_at, told, topic)
+
+
+def convert_version_1(told: List[Any], letters: List[Any], checked_at: float, position: int) -> Stored:
+    """Release 1.1 has held back the last message of what was flapping."""
+    (incident, outage, counts, gap), entries, series = told
+    cursor = Cursor({"incidents": incident, "outages": outage}, gap, {f"incidents {key}": each for key, each in counts.items()}, {}, checked_at)
+    letters = letters + [[name, held, changed_at, True] for name, (_, changed_at, _, held) in series.items() if held]
+    return Stored(Told(cursor, {each.item.key(): each for each in (convert_entry(*fields) for fields in entries.values())}),
+                  [Letter(number, Message(name, lines, "critical" if is_alarm else "ok"), *rest)
+                   for number, (name, lines, is_alarm), *rest in letters], position)
+
+
+def from_json(value: Any) -> Optional[Stored]:
+    """Returns None for a value that is damaged, or of an unknown version."""
+    try:
+        if value[0] != VERSION:
+            return convert_version_1(*value[1:]) if value[0] == 1 else None
+        _, (cursor, entries, series, is_silenced), letters, position = value
+        entries = {key: Entry(Item(*item)._replace(problem=Problem(*item[2])), *rest) for key, (item, *rest) in entries.items()}
+        return Stored(Told(Cursor(*cursor), entries, {key: Series(*each) for key, each in series.items()}, is_silenced),
+                      [Letter(number, Message(*message), *rest) for number, message, *rest in letters], position)
+    except (ValueError, TypeError, LookupError, AttributeError):
+        return None
 
 
 def encode(stored: Stored) -> bytes:
-    return b"".join(zlib.compress(json.dumps(each, sort_keys=True, separators=(",", ":")).encode())
-                    for each in ([1, *to_version_1(stored)], [VERSION, *stored]))
-
-
-def decode_series(fields: List[Any]) -> Series:
-    series = Series(*fields)
-    return series._replace(held=series.held and Message(*series.held))
+    return zlib.compress(json.dumps([VERSION, *stored], sort_keys=True, separators=(",", ":")).encode())
 
 
 def decode(data: bytes) -> Optional[Stored]:
-    """Returns None for data that is missing, damaged, or of another version."""
     try:
-        stream = zlib.decompressobj()
-        stream.decompress(data)
-        data = stream.unused_data or data
-        version, (cursor, entries, series), letters, checked_at, position = json.loads(zlib.decompress(data).decode())
-        told = Told(Cursor(*cursor), {key: Entry(*each)._replace(problem=Problem(*each[0])) for key, each in entries.items()},
-                    {key: decode_series(each) for key, each in series.items()})
-        stored = Stored(told, [Letter(*each)._replace(message=Message(*each[1])) for each in letters], checked_at, position)
-    except (zlib.error, ValueError, TypeError, LookupError, AttributeError):
+        return from_json(json.loads(zlib.decompress(data).decode()))
+    except (zlib.error, ValueError):
         return None
-    return stored if version in (1, VERSION) else None

@@ -1,83 +1,105 @@
 # SPDX-License-Identifier: MIT
-"""Puts problems into words. A message is a list of lines, of which the first is the subject."""
+"""Puts items into words. The first line of a message says what is true now, and the cause and the next step follow."""
 
-from typing import List
+from typing import List, NamedTuple
 
-from .problems import Json, Problem, length_of
-from .text import duration, name_some, plain
+from .item import STUCK, Item, Json
+from .outbox import Message
+from .text import duration, moment, name_some, plain, seconds_of
 
 LISTED = 20
+# These are the words for one name and for several, by kind and ending. The first that applies heads the message.
+PHRASES = [("group", "", "is {still}DOWN", "are {still}DOWN"),
+           ("sight", "", "cannot see the cluster", "cannot see the cluster"),
+           ("group", "flapping", "keeps failing", "keep failing"),
+           ("group", "offline", "is now offline", "are now offline"),
+           ("group", "over", "runs{on} again{after}", "run{on} again{after}"),
+           ("node", "", "is {still}down", "are {still}down"),
+           ("problem", "", "", ""),
+           ("node", "over", "is back{after}", "are back{after}"),
+           ("node", "offline", "was removed", "were removed"),
+           ("failback", "over", "runs{on} again{after}", "run{on} again{after}"),
+           ("sight", "over", "sees the cluster again{after}", "see the cluster again{after}"),
+           ("fault", "over", "kept running", "kept running"),
+           ("pause", "over", "was paused for {time}", "were paused for {time}"),
+           ("problem", "over", "", "")]
 
 
-def describe_problem(problem: Problem, shows_end: bool) -> str:
-    label = " (node)" if problem.kind == "node" else f" (incident {problem.record})" if problem.record else ""
-    if not (shows_end and problem.ending):
-        return f"{plain(problem.name)}{label}: {problem.details}"
-    return f"{plain(problem.name)}{label}: " + (f"{problem.details}, " if problem.record else "") + problem.ending
+class Context(NamedTuple):
+    cluster: str
+    quiet_s: int
+    is_silenced: bool = False
+    problems: List[Json] = []  # those of the current status
 
 
-def select_subjects(problems: List[Problem]) -> List[Problem]:
-    """Returns the problems of the most important kind. Those with a record come first, because it explains them."""
-    kind = min((each.kind for each in problems), key=["incident", "down", "node", "risk"].index)
-    return sorted((each for each in problems if each.kind == kind), key=lambda each: (not each.record, each.record, each.name))
+class Part(NamedTuple):
+    item: Item
+    is_news: bool
+    was_told: bool
+    is_flapping: bool
+
+    def rank(self) -> int:
+        """Returns its place in PHRASES."""
+        states, ending = [each[:2] for each in PHRASES], "flapping" if self.is_flapping and self.item.ending else self.item.ending
+        return states.index((self.item.kind, ending) if (self.item.kind, ending) in states else ("group", ending))
 
 
-def name_subjects(subjects: List[Problem]) -> str:
-    first, count = subjects[0], len(subjects)
-    if first.kind == "incident":
-        return f"incident of {plain(first.name)}" if count == 1 else f"incidents of {count} groups"
-    names = name_some([each.name for each in subjects]) if count == 1 or first.kind == "node" else f"{count} groups"
-    return f"{names} {'is' if count == 1 else 'are'}"
+def describe_downtime(items: List[Item]) -> str:
+    if not all(any(each.downtime) for each in items):
+        return ""
+    least, most = (max(each.downtime[i] for each in items) for i in (0, 1))
+    if len(items) > 1:
+        return f"up to {duration(most)}"
+    return duration(least) + f" to {duration(most)}" * (most - least > max(least // 4, 1000))
 
 
-def compose(cluster: str, subjects: List[Problem], verb: str, listed: List[Problem], shows_ends: bool) -> List[str]:
-    first = subjects[0]
-    listed = sorted(listed, key=lambda each: (each.kind != "node", shows_ends and bool(each.ending), each.kind != first.kind, each.record))
-    lines = [f"Cluster {plain(cluster)}: {name_subjects(subjects)} {verb}: {first.summary}"]
-    lines += [describe_problem(each, shows_ends) for each in listed[:LISTED]]
-    lines += [f"and {len(listed) - LISTED} more"] * (len(listed) > LISTED)
-    command = ("check" if first.kind == "risk" else "status" if not first.record else
-               f"why --outage {first.record}" if first.kind == "node" else f"why {first.record}")
-    return lines + [f"Details: clusport {command}"]
+def describe_state(parts: List[Part]) -> str:
+    """The parts have the same rank."""
+    items, first = [each.item for each in parts], parts[0].item
+    if first.kind == "problem":
+        return "resolved: " * bool(first.ending) + plain(first.problem.summary)
+    time, phrase = describe_downtime(items), PHRASES[parts[0].rank()][2 if len(parts) == 1 else 3]
+    return name_some([each.name for each in items]) + " " + phrase.format(
+        still="still " * all(each.was_told for each in parts), time=time, after=time and f" after {time}",
+        on=f" on {plain(first.node)}" if first.node and all(each.node == first.node for each in items) else "")
 
 
-def describe_alarm(cluster: str, problems: List[Problem], is_worse: bool, quiet_s: int) -> List[str]:
-    """The ends that are already known get the next message."""
-    subjects = select_subjects(problems)
-    first = subjects[0]
-    if first.kind == "incident":
-        verb = "got worse" if is_worse else "began again" if first.is_repeat else "began"
-    elif first.kind == "risk":
-        verb = "at risk"
-    else:
-        verb = f"still down after {duration(quiet_s * 1000)}" if first.wait_s is None else "still down" if is_worse else "down"
-    return compose(cluster, subjects, verb, problems, False)
+def describe_cause(item: Item) -> str:
+    return "" if item.kind == "problem" or not item.problem.cause else f": {plain(item.problem.cause)}"
 
 
-def describe_end(cluster: str, ended: List[Problem], lasting: List[Problem]) -> List[str]:
-    subjects = select_subjects(ended)
-    first = subjects[0]
-    if first.kind != "incident":
-        verb = "no longer at risk" if first.kind == "risk" else "no longer down"
-        subjects[0] = first._replace(summary=first.ending or "")
-    elif not all(each.downtime for each in subjects):
-        verb = "ended"
-    elif len(subjects) == 1:
-        verb = f"ended after {' to '.join(map(duration, first.downtime))} of downtime"
-    else:
-        verb = f"ended after up to {duration(max(each.downtime[-1] for each in subjects))} of downtime"
-    return compose(cluster, subjects, verb, ended + [each._replace(details=f"still down, {each.details}") for each in lasting], True)
+def find_severity(parts: List[Part]) -> str:
+    alarms = {"warning" if each.item.ending else each.item.problem.severity for each in parts
+              if each.is_flapping or each.item.is_down() or (each.is_news and not each.item.ending)}
+    return "critical" if "critical" in alarms else "warning" if alarms else "ok" if any(each.was_told for each in parts) else "info"
 
 
-def describe_rest(cluster: str, problems: List[Problem]) -> List[str]:
-    """Describes a topic of which only a part is over."""
-    subjects = select_subjects([each for each in problems if not each.ending])
-    verb = {"incident": "still open", "risk": "still at risk"}.get(subjects[0].kind, "still down")
-    return compose(cluster, subjects, verb, problems, True)
+def name_command(item: Item) -> str:
+    if item.records:
+        return f"clusport why {'--outage ' * (item.kind == 'node')}{max(map(int, item.records))}"
+    return "clusport history" if item.ending else "clusport status"
 
 
-def describe_pause(cluster: str, gap: Json) -> List[str]:
-    length = duration(length_of(gap) * 1000)
-    return [f"Cluster {plain(cluster)}: nobody could see the cluster for {length}: {plain(gap['text'])}",
-            f"That began {gap['began'][:19].replace('T', ' ')} UTC, and is over. Groups may have been down meanwhile.",
-            "Details: clusport history"]
+def compose(parts: List[Part], follows_silence: bool, context: Context) -> Message:
+    keys = {each.item.problem.key for each in parts if not each.item.ending}
+    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems  # good news must not pass for more than it is
+              if each["key"] not in keys and (each["urgent"] or each["severity"] == "critical" or (follows_silence and each["lasting"] != "info"))]
+    if not parts:
+        title = "the silence is over"
+        return Message("", [f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
+    parts = sorted(parts, key=lambda each: (not (each.is_news or each.item.is_down()), each.rank(), each.item.name))
+    first, title = parts[0].item, describe_state([each for each in parts if each.rank() == parts[0].rank()])
+    lasting = [each.item for each in parts if not each.item.ending]
+    lines = [f"Cluster {context.cluster}: {title}{describe_cause(first)}"]
+    lines += [f"Why: {plain(each.problem.why)}" for each in lasting[:1] if each.problem.why]
+    stuck = [each.name for each in lasting if STUCK in each.marks]
+    lines += [f"Nothing is starting {name_some(stuck)}."] * bool(stuck)
+    lines += [f"Next: {plain(each.problem.advice)}" for each in lasting[:1] if each.problem.advice]
+    lines += [f"Began: {moment(seconds_of(first.problem.since))}"] if first.problem.since else []
+    if any(each.is_flapping for each in parts):
+        lines.append(f"This is flapping. The next message follows when it gets worse, or has not changed for {duration(context.quiet_s * 1000)}.")
+    lines += ["The silence is over."] * follows_silence
+    for each in parts[:LISTED] if len(parts) > 1 else []:
+        lines.append(f"- {describe_state([each])}" + describe_cause(each.item) * (each.item.problem.cause != first.problem.cause))
+    lines += [f"and {len(parts) - LISTED} more"] * (len(parts) > LISTED)
+    return Message(first.key(), [*lines, *others[:3], f"Details: {name_command(first)}"], find_severity(parts), title)

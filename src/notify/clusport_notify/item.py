@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: MIT
+"""An item is what a message can be about. A group that is down is an item of its own, because it can pass from one problem to another."""
+
+from typing import Any, Dict, List, NamedTuple, Optional
+
+Json = Dict[str, Any]
+
+GATHER_S = 2  # what has one cause shares a message even if it is this far apart
+STEADY_S = 4  # a state that no incident confirms counts when it has lasted this long
+STUCK = "nothing is starting it"
+
+
+class Problem(NamedTuple):
+    """These are fields of a problem in the status, or made up for what that does not list."""
+    key: str
+    severity: str
+    summary: str
+    cause: str
+    why: str = ""
+    advice: str = ""
+    since: Optional[str] = None
+
+
+class Item(NamedTuple):
+    kind: str  # group or node (it is down), fault (of a group that kept running), failback, sight, pause, or any other problem
+    name: str
+    problem: Problem
+    wait_s: Optional[float]  # time before its message; None stands for QUIET
+    marks: List[str] = []  # a new one means that it has got worse
+    groups: Dict[str, str] = {}  # the effects of a problem, by group
+    records: Dict[str, int] = {}  # the number of failures in each of its incidents or outages, by id
+    cause: str = ""  # that of its last unplanned record; with one it is told even if it is already over
+    ending: str = ""  # "over" or "offline"; empty while it lasts
+    downtime: List[int] = []  # the bounds in ms, once it has ended
+    node: str = ""  # where a group runs again
+
+    def key(self) -> str:
+        return f"{self.kind} {self.name}"
+
+    def is_down(self) -> bool:
+        return self.kind == "group" and not self.ending
+
+    def end(self, ending: str = "over") -> "Item":
+        return self._replace(ending=ending, wait_s=GATHER_S)
+
+
+def is_up(node: Json) -> bool:
+    return node["state"] in ("Up", "Paused")

@@ -1,0 +1,152 @@
+# SPDX-License-Identifier: MIT
+"""Turns the problems of the status into items. The history adds how they have ended, and what has come and gone since the last
+check. It does no I/O."""
+
+from typing import Dict, FrozenSet, Iterator, List, NamedTuple, Optional
+
+from .cursor import Cursor, count_faults
+from .item import GATHER_S, STEADY_S, STUCK, Item, Json, Problem, is_up
+from .text import seconds_of
+
+PAUSE_S = 6  # a shorter pause of a node is worth no message
+RETURN_S = 10  # the news that a node is back waits this long for a failback to begin
+MOST_RECORDS = 20
+
+
+class Check(NamedTuple):
+    """What a node with a majority knows at one time."""
+    now: float
+    status: Json
+    history: Optional[Json] = None  # None if it cannot be read; its records have facts in place of their steps
+    reports_risks: bool = True
+    stopped: FrozenSet[str] = frozenset()  # nodes that went down during an orderly stop
+    awaited: FrozenSet[str] = frozenset()  # nodes that have not been up since a boot or an orderly stop of this node
+    is_starting: bool = False  # the cluster came back from that less than QUIET ago
+
+
+def item_of_record(kind: str, record: Json) -> Item:
+    name, summary = record.get("group") or record["node"], record["summary"] or "the cause is unknown"
+    lost = name if kind == "node" else record.get("from") if record["cause"] in ("node-lost", "fenced") else None
+    problem = Problem(f"node:{lost}" if lost else f"group:{name}", "warning", summary, summary, since=record["began"])
+    return Item(kind, name, problem, None, records={str(record["id"]): record["count"]})
+
+
+def end_with_records(item: Item, records: List[Json]) -> Item:
+    """The last record has better words than the problem had, such as a node's own account."""
+    if not records or item.downtime:
+        return item
+    last, failures = ([each for each in records if count_faults(each)] or records)[-1], sum(map(count_faults, records))
+    cause = (last["summary"] or item.problem.cause) + f" ({failures} failures in all)" * (failures > 1)
+    bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
+    return item._replace(problem=item.problem._replace(cause=cause), downtime=bounds)
+
+
+class Survey:
+    """`known` has the items of the previous check, by key."""
+
+    def __init__(self, check: Check, cursor: Cursor, known: Dict[str, Item]) -> None:
+        self.check, self.cursor, self.known, self.status = check, cursor, known, check.status
+        self.history = check.history or {"incidents": [], "outages": [], "gaps": []}
+        self.groups = {each["name"]: each for each in self.status["groups"]}
+        self.down_nodes = {each["name"] for each in self.status["nodes"] if not is_up(each)}
+        self.problems = [each for each in self.status["problems"] if check.reports_risks or not each["risk_only"]]
+        self.failed = [each for each in self.status["resources"] if each["state"] == "Failed"]
+
+    def read_problem(self, listed: Json) -> Iterator[Item]:
+        severity = listed["severity"] if listed["urgent"] else listed["lasting"]
+        if severity == "info":
+            return
+        problem = Problem(*(listed[field] for field in Problem._fields))._replace(severity=severity)
+        problem = problem if self.check.reports_risks or severity == "critical" else problem._replace(summary=problem.cause)
+        wait_s = STEADY_S if listed["urgent"] else None
+        affects = [each for each in listed["affects"] if self.check.reports_risks or each["effect"] != "at-risk"]
+        down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
+        for name in down:
+            marks = [f"resource {each['name']}" for each in self.failed if each["group"] == name]
+            is_stuck = "down" in self.groups[name] and len(self.down_nodes) < len(self.status["nodes"])
+            is_excused = not (marks or listed["incidents"]) and (self.check.is_starting or self.check.stopped)
+            yield Item("group", name, problem, None if is_excused else wait_s, marks + [STUCK] * is_stuck)
+        if listed["key"].startswith("node:") and listed["name"] in self.down_nodes:
+            yield Item("node", listed["name"], problem, None if listed["name"] in self.check.stopped | self.check.awaited else wait_s)
+        elif not down and listed["kind"] != "node":
+            marks = ["critical"] * (severity == "critical") + [f"{each['name']} {each['effect']}" for each in affects
+                                                               if each["effect"] in ("failed", "at-risk")]
+            yield Item("problem", listed["key"], problem, wait_s, marks,
+                       {each["name"]: each["effect"] for each in affects if each["type"] == "group"})
+
+    def read_news(self, lasting: Dict[str, Item]) -> Iterator[Item]:
+        """Yields an item for each record with a fault that no earlier check has seen."""
+        for outage in filter(self.cursor.has_news, self.history["outages"]):
+            if outage["node"] not in self.check.awaited:  # Pacemaker fences a node that is late for a start
+                yield item_of_record("node", outage)._replace(cause=outage["cause"])
+        roots = {number: each["key"] for each in self.problems for number in each["incidents"]}
+        for incident in filter(self.cursor.has_news, self.history["incidents"]):
+            item, root = item_of_record("group", incident)._replace(cause=incident["cause"]), roots.get(incident["id"])
+            item = item._replace(problem=item.problem._replace(key=root or item.problem.key))
+            if item.cause == "rebalance":
+                yield item._replace(kind="failback")
+            elif (item.key() in lasting or not self.find_ending(item.name, [incident]) or
+                  (incident["downtime_ms"] and (incident["ended"] or self.cursor.is_new(incident)))):
+                yield item
+            elif not root and item.cause not in ("node-lost", "fenced"):
+                yield item._replace(kind="fault")
+
+    def find_ending(self, name: str, incidents: List[Json]) -> str:
+        """A service of release 1.0 knows no health."""
+        group = self.groups.get(name, {"health": "offline"})
+        if group["health"] == "unknown" and group["state"] == "Online" and incidents and incidents[-1]["ended"]:
+            return "over"
+        return {"whole": "over", "degraded": "over", "offline": "offline"}.get(group["health"], "")
+
+    def follow_group(self, item: Item, is_listed: bool) -> Item:
+        mine = [each for each in self.history["incidents"] if str(each["id"]) in item.records or
+                (each["group"] == item.name and (is_listed and not each["ended"] or str(each.get("supersedes")) in item.records))]
+        item = item._replace(records={str(each["id"]): each["count"] for each in mine[-MOST_RECORDS:]} or item.records)
+        if is_listed:
+            failed = {f"resource {name}" for each in mine for name in each["failed"]}
+            return item._replace(marks=sorted({*item.marks, *failed}), wait_s=GATHER_S if item.wait_s and item.cause else item.wait_s)
+        ending = self.find_ending(item.name, mine)
+        if not ending:
+            return item._replace(ending="", downtime=[], wait_s=None)
+        return end_with_records(item.end(ending)._replace(node=self.groups.get(item.name, {}).get("owner") or ""), mine)
+
+    def follow_node(self, item: Item) -> Item:
+        mine = [each for each in self.history["outages"] if each["node"] == item.name and (str(each["id"]) in item.records or not each["ended"])]
+        item = item._replace(records={str(each["id"]): 1 for each in mine[-MOST_RECORDS:]} or item.records)
+        if item.name in self.down_nodes:
+            return item._replace(ending="", downtime=[], wait_s=STEADY_S if item.cause else item.wait_s)
+        if all(each["name"] != item.name for each in self.status["nodes"]):
+            return item.end("offline")
+        is_busy = any("Pending" in each["state"] for each in self.status["resources"]) or any(
+            each["cause"] == "rebalance" and not each["ended"] for each in self.history["incidents"])
+        wait_s = None if is_busy else RETURN_S + self.status.get("timing", {}).get("reaction_ms", 0) / 1000
+        return end_with_records(item._replace(ending="over", downtime=[], wait_s=wait_s), [each for each in mine if each["ended"]])
+
+    def is_hidden(self, item: Item) -> bool:
+        """Returns whether a problem may have left the list only because a worse one hides it, or the forecast is not current."""
+        return any(not self.find_ending(name, []) or
+                   (effect == "at-risk" and self.check.reports_risks and self.groups[name].get("at_risk") is not False)
+                   for name, effect in item.groups.items() if self.find_ending(name, []) != "offline")
+
+    def follow(self, item: Item, is_listed: bool) -> Item:
+        if item.kind in ("group", "fault", "failback"):
+            return self.follow_group(item, is_listed)
+        if item.kind == "node":
+            return self.follow_node(item)
+        return item if is_listed or item.ending else item._replace(wait_s=None) if self.is_hidden(item) else item.end()
+
+    def find_items(self) -> List[Item]:
+        """Returns the items that last, and those that are over but still known or not told yet."""
+        listed = {item.key(): item for each in reversed(self.problems) for item in self.read_problem(each)}
+        items = dict(self.known)
+        for item in [*self.read_news(listed), *listed.values()]:
+            old = items.get(item.key(), item)
+            items[item.key()] = item._replace(records={**old.records, **item.records}, cause=item.cause or old.cause)
+        for gap in self.cursor.new_gaps(self.history["gaps"]):
+            length_ms = int((seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
+            if gap.get("reason") == "pause" and gap.get("node") and length_ms >= PAUSE_S * 1000:
+                problem = Problem(f"node:{gap['node']}", "warning", gap["text"], "its groups did not serve meanwhile", since=gap["began"])
+                pause = Item("pause", gap["node"], problem, None, cause=f"pause {length_ms.bit_length()}", downtime=[length_ms] * 2).end()
+                items[pause.key()] = pause
+        has_node = any(each.kind == "node" for each in items.values())  # a failback is only a part of the news of a node
+        return [self.follow(item, key in listed) for key, item in items.items() if has_node or item.kind != "failback"]
