@@ -87,7 +87,7 @@ def time_alert(clusport: str, folder: str, stops: int) -> "tuple[float, float]":
             with open(f"{folder}/orders", "w") as orders:
                 print(stops, file=orders)
             arrived, text = arrivals.get(timeout=300)
-            if "incident of web began" not in text or f"(incident {stops + 1})" not in text:
+            if ": web " not in text or f"clusport why {stops + 1}" not in text:
                 sys.exit(f"the first message is wrong: {text}")
         finally:
             notifier.terminate()

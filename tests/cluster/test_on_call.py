@@ -55,19 +55,17 @@ class Short(Nodes):
         until(lambda: len(self.events("node1", "group", "incident.ended")) == 2)
         time.sleep(max(back_at - time.monotonic(), 0))
         webhook.start()
-        webhook.await_messages(2)
+        until(lambda: any("db, web run" in text for text in webhook.messages), lambda: webhook.messages)
 
         # Messages keep their order, so a repetition would come before the message about this failure.
         self.make_whole()
         self.notify("node3")
         self.inside("node1", "crm_resource", "--fail", "--resource", "marker", "--node", "node1")
         until(lambda: any("marker" in text for text in webhook.messages), lambda: webhook.messages)
-        # On a slow machine, a node can also say that it has lost sight of the cluster.
-        began, ended, marker = [text for text in webhook.messages if re.search("incidents? of", text)][:3]
-        until(lambda: any(re.search(r"node3 \(node\): .* recovered", text) for text in webhook.messages), lambda: webhook.messages)
-        self.assertRegex(began, "incidents of 2 groups began: node3 was lost")
-        self.assertRegex(ended, r"incidents of 2 groups ended after up to [\d.]+ (s|min) of downtime: node3 was lost")
-        self.assertRegex(marker, "incident of marker began")
+        until(lambda: any("node3 is back" in text for text in webhook.messages), lambda: webhook.messages)
+        # A quick failover is over before it is told.
+        subjects = re.findall(r"Cluster \S+: ((?:db|web).*\n)", "".join(webhook.messages))
+        self.assertRegex("".join(subjects), r"^(.* DOWN: node3 was lost.*\n)?db, web run .*again after up to .*: node3 was lost.*\n$")
         self.assertEqual({each["group"] for each in self.served_incidents("node2") if each["cause"] == "node-lost"}, {"web", "db"})
 
 
@@ -104,7 +102,7 @@ class TwoNodes(Nodes):
             self.inside(node, "sh", "-c", f"kill -KILL {pid}; kill $(pgrep -x pacemakerd)")
             self.leaves("app", node, [other])
             summary = f"app: process {pid} is gone.*Pacemaker on {node} was stopped, probably by systemd"
-            until(lambda: re.search("incident of app began: " + summary, read(mails)), lambda: read(mails))
+            until(lambda: re.search("app (is DOWN|runs on .*): " + summary, read(mails)), lambda: read(mails))
             until(lambda: any(re.match(summary, each["summary"]) and not each["planned"]
                               for each in json.loads(self.clusport(other, "history", "--format", "json"))["outages"]))
             until(lambda: not self.inside(node, "pgrep", "-x", "pacemakerd", check=False))

@@ -23,7 +23,7 @@ class Entry(NamedTuple):
     item: Item
     changed_at: float  # when it appeared, got worse or ended
     told: Optional[List[str]] = None  # the marks that were told; None before its first message
-    topic: str = ""  # the key of the problem that was told
+    topic: str = ""  # the items of one alarm have the same: the key of one of their problems
     is_flapping: bool = False
 
     def is_worse(self) -> bool:
@@ -138,6 +138,7 @@ def select_news(told: Told, now: float, quiet_s: int) -> Set[str]:
 
 def mark_as_told(told: Told, news: Set[str], now: float) -> Told:
     entries, series = dict(told.entries), dict(told.series)
+    topic = min((entries[key].topic or entries[key].item.problem.key for key in news), default="")
     for key in news:
         entry, is_flapping = entries.pop(key), False
         if entry.told is None and entry.item.kind != "failback":
@@ -145,8 +146,7 @@ def mark_as_told(told: Told, news: Set[str], now: float) -> Told:
             series[entry.series()] = Series(before.number + 1, now, before.longest_s)
             is_flapping = before.number + 1 >= FLAPPING_AT
         if is_flapping or not entry.item.ending:
-            entries[key] = entry._replace(told=sorted({*(entry.told or []), *entry.item.marks}), topic=entry.item.problem.key,
-                                          is_flapping=is_flapping)
+            entries[key] = entry._replace(told=sorted({*(entry.told or []), *entry.item.marks}), topic=topic, is_flapping=is_flapping)
     return told._replace(entries=entries, series=series)
 
 

@@ -17,6 +17,7 @@ GRACE_S = 20  # a node may be blind for this long after Corosync has stopped wai
 STOPPED_S = 8  # a Pacemaker that has not answered for this long is not merely slow
 STOP_S = 60  # an orderly stop explains what happens within this time after it was last seen
 CRASHED_S = 45  # after a crash the other nodes get this time to join, from Pacemaker's start
+SHUTTING_DOWN = "shutting down"  # this note is the only form in which the journal has that fact
 
 
 class Sight(NamedTuple):
@@ -136,7 +137,8 @@ class Lookout:
 
     def select_for_sender(self) -> Dict[str, Entry]:
         """Returns the alarms that the sender can end together with its own news."""
-        return {key: each for key, each in self.told.entries.items() if each.told is not None and each.topic == "sight" and not each.is_flapping}
+        return {key: each for key, each in self.told.entries.items()
+                if each.told is not None and each.item.kind != "problem" and not each.is_flapping}
 
     def forget(self, alarms: Dict[str, Entry]) -> None:
         self.told = self.told._replace(entries={key: each for key, each in self.told.entries.items() if key not in alarms})
@@ -149,7 +151,7 @@ class Lookout:
         status = sight.status or {"nodes": [], "groups": []}
         self.groups = {each["name"] for each in status["groups"]} or self.groups
         self.has_pacemaker |= sight.view is not None or "forecast" in status
-        if sight.is_orderly or sight.has_recorded_stop or any(each.get("shutting_down") for each in status["nodes"]):
+        if sight.is_orderly or sight.has_recorded_stop or any(is_up(each) and SHUTTING_DOWN in each["detail"] for each in status["nodes"]):
             self.stop_seen_at = sight.now
         items = self.survey_clear(sight, status) if sight.is_clear() else self.survey_blind(sight, context.quiet_s)
         text = f"clusport-notify fails on {self.host}, so messages may be missing"

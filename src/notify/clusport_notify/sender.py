@@ -134,13 +134,14 @@ class Sender:
     def check(self, check: Check, context: Context, last_event: int, adopted: Dict[str, Entry]) -> bool:
         """Returns whether this node sends, and so ends the `adopted` alarms. `last_event` is the revision of an incident's event that
         was seen before the status was read."""
-        if adopted or not self.is_idle(check, context):
+        last_event = last_event if last_event <= check.status["revision"] else 0
+        if adopted or (last_event > self.position and self.told.is_settled()) or not self.is_idle(check, context):
             if not self.claim(check):
                 return False
             self.told = self.told.adopt(adopted)
             self.told, messages = self.consider(check, context)
             self.outbox.post(messages * (self.channel != "alertmanager"), True, check.now)
-            if self.records is not None and self.told.is_settled() and last_event <= check.status["revision"]:
+            if self.records is not None and self.told.is_settled():
                 self.position = max(self.position, last_event)
             self.store()
         return True

@@ -50,7 +50,7 @@ class Survey:
         self.groups = {each["name"]: each for each in self.status["groups"]}
         self.down_nodes = {each["name"] for each in self.status["nodes"] if not is_up(each)}
         self.problems = [each for each in self.status["problems"] if check.reports_risks or not each["risk_only"]]
-        self.failed = [each for each in self.status["resources"] if each["state"] == "Failed"]
+        self.failed = [each for each in self.status["resources"] if each["state"] == "Failed" and each.get("owner") not in self.down_nodes]
 
     def read_problem(self, listed: Json) -> Iterator[Item]:
         severity = listed["severity"] if listed["urgent"] else listed["lasting"]
@@ -68,10 +68,10 @@ class Survey:
             yield Item("group", name, problem, None if is_excused else wait_s, marks + [STUCK] * is_stuck)
         if listed["key"].startswith("node:") and listed["name"] in self.down_nodes:
             yield Item("node", listed["name"], problem, None if listed["name"] in self.check.stopped | self.check.awaited else wait_s)
-        elif not down and listed["kind"] != "node":
+        elif not down:  # a node that is back gets time to start its instances
             marks = ["critical"] * (severity == "critical") + [f"{each['name']} {each['effect']}" for each in affects
                                                                if each["effect"] in ("failed", "at-risk")]
-            yield Item("problem", listed["key"], problem, wait_s, marks,
+            yield Item("problem", listed["key"], problem, None if listed["kind"] == "node" else wait_s, marks,
                        {each["name"]: each["effect"] for each in affects if each["type"] == "group"})
 
     def read_news(self, lasting: Dict[str, Item]) -> Iterator[Item]:
@@ -102,9 +102,9 @@ class Survey:
         mine = [each for each in self.history["incidents"] if str(each["id"]) in item.records or
                 (each["group"] == item.name and (is_listed and not each["ended"] or str(each.get("supersedes")) in item.records))]
         item = item._replace(records={str(each["id"]): each["count"] for each in mine[-MOST_RECORDS:]} or item.records)
+        item = item._replace(marks=sorted({*item.marks, *(f"resource {name}" for each in mine for name in each["failed"])}))
         if is_listed:
-            failed = {f"resource {name}" for each in mine for name in each["failed"]}
-            return item._replace(marks=sorted({*item.marks, *failed}), wait_s=GATHER_S if item.wait_s and item.cause else item.wait_s)
+            return item._replace(wait_s=GATHER_S if item.wait_s and item.cause else item.wait_s)
         ending = self.find_ending(item.name, mine)
         if not ending:
             return item._replace(ending="", downtime=[], wait_s=None)

@@ -91,10 +91,10 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     first, title = parts[0].item, describe_state([each for each in parts if each.rank() == parts[0].rank()])
     lasting = [each.item for each in parts if not each.item.ending]
     lines = [f"Cluster {context.cluster}: {title}{describe_cause(first)}"]
-    lines += [f"Why: {plain(each.problem.why)}" for each in lasting[:1] if each.problem.why]
+    lines += [f"Why: {plain(line)}" for each in lasting[:1] for line in each.problem.why.splitlines()]
     stuck = [each.name for each in lasting if STUCK in each.marks]
     lines += [f"Nothing is starting {name_some(stuck)}."] * bool(stuck)
-    lines += [f"Next: {plain(each.problem.advice)}" for each in lasting[:1] if each.problem.advice]
+    lines += [f"Next: {plain(line)}" for each in lasting[:1] for line in each.problem.advice.splitlines()]
     lines += [f"Began: {moment(seconds_of(first.problem.since))}"] if first.problem.since else []
     if any(each.is_flapping for each in parts):
         lines.append(f"This is flapping. The next message follows when it gets worse, or has not changed for {duration(context.quiet_s * 1000)}.")

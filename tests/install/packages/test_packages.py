@@ -91,7 +91,7 @@ class Packages(CliTest):
         self.assertFalse(notifier and os.path.exists(f"/proc/{notifier.strip()}"), "the notifier was not restarted")
         shell(f"systemctl {'is-active' if notifier else 'start'} clusport-notify@webhook")
         shell("until clusport ports | grep -q group.at-risk; do :; done; clusport resource fail after")
-        until(lambda: any("incident of g began" in text for text in webhook.messages), lambda: webhook.messages)
+        until(lambda: any(": g " in text for text in webhook.messages), lambda: webhook.messages)
 
         link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"
         os.makedirs(os.path.dirname(link), exist_ok=True)

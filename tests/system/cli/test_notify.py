@@ -86,9 +86,9 @@ class Delivery(PacemakerTest):
         self.change(["plan"], "Offline", "2", cause="standby", planned=True)
         self.change(["plan"], "Online", "3")
         self.change(names, "Offline", "2", key="loss")
-        self.change(names, "Online", "3")
         self.await_log("chmod 600")
         self.await_log("cannot reach the webhook: Connection refused")
+        self.change(names, "Online", "3")
         self.assertNotIn(SECRET, subprocess.run(["ps", "axeww"], capture_output=True, text=True, errors="replace", check=True).stdout)
         first.terminate()
         self.assertEqual(first.wait(LIMIT), 0)
@@ -96,23 +96,23 @@ class Delivery(PacemakerTest):
         self.webhook.await_messages(2)
         self.change(["last"], "Offline", "2", summary=HOSTILE)
         began, ended, last = self.webhook.await_messages(3)
-        self.assertRegex(began, r"^```\nCluster prod: incidents of 3 groups began: node2 was lost\n(g\d .* UTC on node2\n){3}Details")
-        self.assertRegex(ended, r"3 groups ended after up to [\d.]+ m?s of downtime: node2 was lost\ng\d+ .* down for [\d.]+ m?s, moved, now on node3\n")
-        self.assertIn("incident of last began: &lt;!channel&gt; @\u200ball ''' *b*", last)
-        self.assertEqual((last.count("`"), last.count("\n")), (6, 4))
+        self.assertRegex(began, r"^```\nCluster prod: g0, g1, g2 are DOWN: node2 was lost\n")
+        self.assertRegex(ended, r"g0, g1, g2 run on node3 again after up to [\d.]+ m?s: node2 was lost\n")
+        self.assertIn("last is DOWN: &lt;!channel&gt; @\u200ball ''' *b*", last)
+        self.assertEqual((last.count("`"), last.count("\nBcc")), (6, 0))
         self.assertIsNone(second.poll())
 
     def test_a_refused_message_waits_alone(self):
         self.start_groups("web", "db")
-        self.webhook.refuses = lambda text: "of web" in text
+        self.webhook.refuses = lambda text: "prod: web" in text
         self.webhook.start()
         self.notify()
         self.change(["web"], "Offline", "2")
         self.await_log("status 400: no database for /.../...")
         self.change(["db"], "Offline", "2")
-        self.await_text("incident of db began")
+        self.await_text("prod: db is DOWN")
         self.webhook.refuses = lambda text: False
-        self.await_text("incident of web began")
+        self.await_text("prod: web is DOWN")
 
     def test_retry_after(self):
         self.start_groups("web")
@@ -122,22 +122,23 @@ class Delivery(PacemakerTest):
         self.change(["web"], "Offline", "2")
         self.await_log("status 429: no database")
         self.webhook.status = 200
-        self.await_text("incident of web began")
+        self.await_text("prod: web is DOWN")
         self.assertGreaterEqual(self.webhook.times[1] - self.webhook.times[0], RETRY_AFTER_S)
 
     def test_mail_with_a_closed_mailbox(self):
         self.start_groups("web")
         self.notify("mail")
         self.change(["web"], "Offline", "2", summary=HOSTILE)
+        self.await_log("exit code 65")
         self.change(["web"], "Online", "3")
         until(lambda: len(glob.glob(f"{self.folder}/mail?")) == 2)
         self.await_log("exit code 65 for a@example.org: 550 no such user")
         self.assertEqual(read(f"{self.folder}/arguments"), "-oi -- b@example.org\n")
-        for number, verb in enumerate(("began", r"ended after [\d.]+ m?s of downtime")):
+        for number, verb in enumerate(("is DOWN", r"runs on node3 again after [\d.]+ m?s")):
             with open(f"{self.folder}/mail{number}", "rb") as file:
                 mail = email.message_from_binary_file(file, policy=email.policy.default)
             self.assertEqual((mail["To"], mail["Bcc"], mail.defects), ("a@example.org, b@example.org", None, []))
-            self.assertRegex(mail["Subject"], f"^Cluster prod: incident of web {verb}: <!channel> .* é +Bcc: x")
+            self.assertRegex(mail["Subject"], f"^Cluster prod: web {verb}: <!channel> .* é +Bcc: x")
             self.assertIn("Details: clusport why 1\n", mail.get_content())
 
     def test_apprise(self):
@@ -150,8 +151,8 @@ class Delivery(PacemakerTest):
         self.notify("apprise")
         self.change(["web"], "Offline", "2", summary=HOSTILE)
         as_json, as_chat = sorted(self.webhook.await_messages(2), key=lambda text: text.count("`"))
-        self.assertIn("incident of web began: <\u200b!channel> @\u200ball ``` *b*", as_json)
-        self.assertRegex(as_chat, "(?s)^ClusPort\\s+```\n[^`]*<\u200b!channel> @\u200ball[^`]*\n```$")
+        self.assertIn("prod: web is DOWN: <\u200b!channel> @\u200ball ``` *b*", as_json)
+        self.assertRegex(as_chat, "(?s)^```\n[^`]*<\u200b!channel> @\u200ball[^`]*\n```$")
         self.await_log("Apprise does not accept the URL that begins with unknown://")
 
     def test_it_takes_turns_with_a_notifier_of_release_1_0(self):
@@ -173,8 +174,7 @@ class Delivery(PacemakerTest):
         self.change(["db"], "Offline", "2")
         self.change(["web", "db"], "Online", "3")
         new.send_signal(signal.SIGCONT)
-        self.assertEqual(sorted(re.search(r"of (\w+ \w+)", text)[1] for text in self.webhook.await_messages(3)),
-                         ["db began", "db ended", "web ended"])
+        self.assertEqual(self.told(2), ["db runs", "web runs"])
         new.terminate()
         new.wait(LIMIT)
         watch()
@@ -183,9 +183,10 @@ class Delivery(PacemakerTest):
         self.assertEqual(read(seen), "incident.began web\nincident.began last\n")
 
     def told(self, count):
-        """Returns the subjects of that many messages, in short. A stalled machine can add one about its sight."""
+        """Returns that many statements about groups, in short."""
         def subjects():
-            return re.findall(r"Cluster prod: (?:incidents? of )?(?!nobody)(\w+ \w+)", "".join(self.webhook.messages))
+            return [each for text in self.webhook.messages
+                    for each in set(re.findall(r"(?m)^(?:Cluster prod: |- )(?:incident of )?(\w+ (?:is DOWN|runs|began))", text))]
         until(lambda: len(subjects()) >= count, subjects)
         return sorted(subjects())
 
@@ -194,7 +195,7 @@ class Delivery(PacemakerTest):
         self.start_groups(*RECORDED_GROUPS)
         self.webhook.start()
         self.notify()
-        self.assertEqual(self.told(5), ["open ended", "unseen began", "unseen ended", "unsent began", "unsent ended"])
+        self.assertEqual(self.told(4), ["open runs", "unseen runs", "unsent began", "unsent runs"])
         self.assertNotIn("node_record_ignored", self.service.read_log())
 
     def test_a_clock_that_is_set_neither_mutes_nor_repeats(self):
@@ -209,17 +210,17 @@ class Delivery(PacemakerTest):
             os.rename(write(f"{clock}.new", str(ahead_s)), clock)
             for state in "Offline", "Online":
                 self.change([name], state, "2")
-            self.await_text(f"{name} began")
-        self.assertEqual(self.told(4), ["db began", "db ended", "web began", "web ended"])
+            self.await_text(f"{name} runs")
+        self.assertEqual(self.told(2), ["db runs", "web runs"])
 
     def test_it_is_the_hook_of_a_notifier_that_outlived_its_upgrade(self):
         self.start_groups("web")
         self.webhook.start()
-        for state, verb in ("Offline", "began"), ("Online", "ended"):
+        for state, verb in ("Offline", "is DOWN"), ("Online", "runs"):
             self.change(["web"], state, "2")
             for when in "now", "late", "now":
                 self.assertEqual(self.attempt("--event", when, event=self.history("--filter", "incident.*")[-1]), (0, ""))
-            self.assertIn(f"incident of web {verb}", self.webhook.messages[-1])
+            self.assertIn(f"web {verb}", self.webhook.messages[-1])
         self.assertEqual(len(self.webhook.messages), 2)
 
     def test_the_test(self):
@@ -255,30 +256,39 @@ class OneMachine(CliTest):
         self.service, self.webhook = service, webhook = self.new_service(), Webhook(self)
         service.start()
         webhook.start()
-        os.chmod(config := write(f"{service.folder}/notify", f"WEBHOOK={webhook.url}\nHEARTBEAT={webhook.url}/alive\n"), 0o600)
+        os.chmod(write(f"{service.folder}/notify", f"WEBHOOK={webhook.url}\nHEARTBEAT={webhook.url}/alive\n"), 0o600)
         write_script(f"{service.folder}/crm_mon", "exit 102")
         self.do("group create web", f"resource create page --group web {DUMMY} state={service.folder}/on", "group online web --wait")
-        notifier = self.spawn_program(NOTIFY, "webhook", "--config", config, env=notify_environment(os.environ, service.folder), stderr=None)
-        self.addCleanup(notifier.wait, LIMIT)
-        self.addCleanup(notifier.terminate)
+        self.notifier = self.notify()
         until(lambda: webhook.visits[:1] == [f"/hooks/{SECRET}/alive"])
 
-    def test_the_service_is_killed(self):
-        self.service.kill()
+    def notify(self):
+        folder = self.service.folder
+        notifier = self.spawn_program(NOTIFY, "webhook", "--config", f"{folder}/notify", env=notify_environment(os.environ, folder), stderr=None)
+        self.addCleanup(notifier.wait, LIMIT)
+        self.addCleanup(notifier.terminate)
+        return notifier
+
+    def test_the_service_hangs_and_the_notifier_is_restarted(self):
+        self.service.process.send_signal(signal.SIGSTOP)
         self.assertIn("cannot see the cluster: its cluster service does not answer", self.webhook.await_messages(1)[0])
+        self.notifier.terminate()
+        self.service.kill()
+        self.notifier.wait(LIMIT)
         self.service.start()
+        self.notify()
         until(lambda: any("sees the cluster again" in text for text in self.webhook.messages), lambda: self.webhook.messages)
 
     def test_it_survives_a_restore(self):
         service, webhook = self.service, self.webhook
         os.mkdir(f"{service.folder}/backup", 0o700)
         self.do(f"backup {service.folder}/backup", "resource fail page")
-        webhook.await_messages(2)
+        webhook.await_messages(1)
         self.do(f"backup --restore {service.folder}/backup")
         self.await_state("online", "page")
         self.do("resource set page --common RestartAction=0", "resource fail page")
         last = self.json("history")["incidents"][-1]["id"]
-        until(lambda: any(re.search(rf"began: .*\nweb \(incident {last}\)", text) for text in webhook.messages[2:]), lambda: webhook.messages)
+        until(lambda: any(re.search(rf"(?s)web is DOWN: .*clusport why {last}\n", text) for text in webhook.messages[1:]), lambda: webhook.messages)
 
 
 if __name__ == "__main__":

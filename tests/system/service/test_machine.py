@@ -189,9 +189,7 @@ class Life(CliTest):
         until(lambda: "incident.began" in run("ports").stdout)
         self.do("group create paged", "resource create pager --group paged --type ocf:heartbeat:Dummy", "group online paged --wait",
                 "resource fail pager")
-        began, ended = webhook.await_messages(2)
-        self.assertIn("incident of paged began", began)
-        self.assertIn("incident of paged ended after", ended)
+        until(lambda: any("paged runs on" in text for text in webhook.messages), lambda: webhook.messages)
         self.done("group", "delete", "paged", "--recursive")
         m.shut_down()
 

@@ -5,7 +5,7 @@
 import ast
 import datetime
 import glob
-import itertools
+import json
 import sys
 import tempfile
 import unittest
@@ -18,11 +18,11 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import channels, settings, stored, text
 from clusport_notify.decide import Told, decide
-from clusport_notify.flapping import Message, Series
 from clusport_notify.lookout import Lookout, Sight
-from clusport_notify.outbox import Letter, Outbox, Result
+from clusport_notify.outbox import Letter, Message, Outbox, Result
 from clusport_notify.pacemaker import parse_view
-from clusport_notify.problems import Check
+from clusport_notify.survey import Check, Survey
+from clusport_notify.wording import Context
 
 QUIET = 600
 START = 1.8e9
@@ -32,389 +32,360 @@ def timestamp(seconds):
     return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.000Z")
 
 
+def through_storage(told):
+    return stored.decode(stored.encode(stored.Stored(told))).told
+
+
 class Cluster(unittest.TestCase):
     """What was told goes through its stored form at each check, as if another node took over each time."""
 
     def setUp(self):
         self.now, self.told, self.context, self.texts = START, Told(), {}, []
-        self.nodes = {name: {"name": name, "state": "Up", "detail": ""} for name in ("node1", "node2", "node3")}
-        self.groups, self.failed, self.history = {}, {}, {"incidents": [], "outages": []}
-        self.forecast, self.has_history = "current", True
+        self.nodes = {name: {"name": name, "state": "Up"} for name in ("node1", "node2", "node3")}
+        self.groups, self.failed, self.problems, self.history = {}, {}, {}, {"incidents": [], "outages": [], "gaps": []}
+        self.has_history, self.is_silenced = True, False
         self.set("web", "whole")
 
     def set(self, name, health, **more):
-        self.groups[name] = {"name": name, "id": name, "state": "Online" if health == "whole" else "Pending", "health": health,
-                             "detail": "", "at_risk": False, **more}
+        self.groups[name] = {"name": name, "state": "Online" if health == "whole" else "Pending", "health": health, "at_risk": False,
+                             "owner": "node1", **more}
+
+    def problem(self, key, cause, *groups, effect="down", **fields):
+        """Lists a problem. Its groups leave all others."""
+        self.unlist(groups)
+        severity = "critical" if groups and effect == "down" else "warning"
+        self.problems[key] = {"key": key, "name": key.split(":")[1], "kind": "", "severity": severity, "lasting": severity, "urgent": True,
+                              "risk_only": False, "since": None, "summary": cause, "cause": cause, "why": "", "advice": "", "incidents": [],
+                              "affects": [{"type": "group", "name": each, "down": effect == "down", "effect": effect} for each in groups], **fields}
+
+    def unlist(self, groups):
+        for key, problem in list(self.problems.items()):
+            problem["affects"] = [each for each in problem["affects"] if each["name"] not in groups]
+            if not problem["affects"]:
+                problem["severity"] = "warning"
+                if self.nodes.get(problem["name"], {}).get("state") != "Down":
+                    del self.problems[key]
 
     def record(self, kind, **facts):
-        number = len(self.history[kind]) + 1
-        self.history[kind].append({"id": number, "cause_id": number, "began": timestamp(self.now), "ended": None, "planned": False, "count": 1,
-                                   "downtime_ms": 2000, "outcome": "ongoing", "failed": [], "was_fenced": False,
-                                   "began_unseen": False, **facts})
+        self.history[kind].append({"id": len(self.history[kind]) + 1, "began": timestamp(self.now), "ended": None, "planned": False,
+                                   "count": 1, "downtime_ms": 2000, "failed": [], "was_fenced": False, **facts})
         return self.history[kind][-1]
 
     def begin(self, name, **facts):
         self.set(name, "down")
-        return self.record("incidents", **{"group": name, "group_id": name, "cause": "resource-failed", "summary": "app failed", **facts})
+        incident = self.record("incidents", **{"group": name, "cause": "resource-failed", "summary": "app failed", **facts})
+        self.problem(f"group:{name}", incident["summary"], name, incidents=[incident["id"]],
+                     urgent=not incident["planned"] and incident["cause"] != "rebalance")
+        return incident
 
     def lose(self, node, *groups, **facts):
         self.nodes[node]["state"] = "Down"
-        facts = {"cause": "node-lost", "summary": f"{node} was lost", **facts}
+        facts = {"cause": "node-lost", "summary": f"{node} was lost", "from": node, **facts}
         incidents = [self.begin(name, **facts) for name in groups]
-        return self.record("outages", node=node, affected=[each["id"] for each in incidents], **facts), incidents
+        self.problem(f"node:{node}", facts["summary"], *groups, incidents=[each["id"] for each in incidents], urgent=not facts.get("planned"),
+                     advice="start it")
+        return self.record("outages", node=node, **facts), incidents
 
     def end(self, *records, **facts):
         for record in records:
-            record.update({"ended": timestamp(self.now), "outcome": "moved", **facts})
+            record.update({"ended": timestamp(self.now), **facts})
             if "node" in record:
                 self.nodes[record["node"]]["state"] = "Up"
             else:
                 self.set(record["group"], "whole")
+            self.unlist([record.get("group")])
 
     def wait(self, seconds):
-        """Returns the subjects of the messages in that time."""
+        """Returns the severities and first lines of the messages in that time."""
         sent, end = [], self.now + seconds
         while self.now < end:
-            status = {"cluster": "prod", "nodes": list(self.nodes.values()), "groups": list(self.groups.values()),
-                      **({"forecast": {"state": self.forecast}} if self.forecast else {}),
-                      "resources": [{"name": name, "group": group, "state": "Failed", "detail": ""} for name, group in self.failed.items()]}
-            told, messages = decide(self.told, Check(self.now, status, self.history if self.has_history else None, QUIET, **self.context))
-            self.told = stored.decode(stored.encode(stored.Stored(told, [], 0, 0))).told
+            status = {"nodes": list(self.nodes.values()), "groups": list(self.groups.values()), "problems": list(self.problems.values()),
+                      "resources": [{"name": name, "group": group, "state": "Failed"} for name, group in self.failed.items()]}
+            check = Check(self.now, status, self.history if self.has_history else None, **self.context)
+            items = Survey(check, self.told.cursor, self.told.items()).find_items()
+            told, messages = decide(self.told._replace(cursor=self.told.cursor.advance(check.history, self.now)), items, self.now,
+                                    Context("prod", QUIET, self.is_silenced, status["problems"]))
+            self.told = through_storage(told)
             self.texts += ["\n".join(each.lines) for each in messages]
-            sent += [each.lines[0].removeprefix("Cluster prod: ") for each in messages]
-            self.now = min(self.now + (60 if told.is_settled() else 1), end)
+            sent += [each.lines[0].replace("Cluster prod", each.severity) for each in messages]
+            self.now = min(max(told.due_at(QUIET), self.now + 1), self.now + 100, end)
         return sent
 
+    def assert_sent(self, *expected, within=9):
+        self.assertEqual(self.wait(within), list(expected))
+
     def assert_silent(self, seconds=3 * QUIET):
-        self.assertEqual(self.wait(seconds), [])
+        self.assert_sent(within=seconds)
 
 
 class Failures(Cluster):
-    def test_a_failover_has_two_messages_and_the_node_one_more(self):
+    def test_a_slow_failover_has_two_messages_and_the_failback_one_more(self):
         outage, incidents = self.lose("node3", "web", "db")
-        self.assertEqual(self.wait(9), ["incidents of 2 groups began: node3 was lost"])
-        self.assertRegex(self.texts[0], r"\nnode3 \(node\): .*\nweb \(incident 1\): .*\ndb \(incident 2\)")
-        self.end(*incidents)
-        self.set("web", "whole", at_risk=True, risk="no other node")
-        self.assertEqual(self.wait(3 * QUIET), ["incidents of 2 groups ended after up to 2.0 s of downtime: node3 was lost"])
-        self.assertIn("node3 (node): still down", self.texts[1])
-        self.end(outage, outcome="recovered")
-        self.set("web", "whole")
-        self.assertEqual(self.wait(3 * QUIET), ["node3 is no longer down: down for 2.0 s, recovered"])
+        self.assert_sent("critical: db, web are DOWN: node3 was lost")
+        self.assertRegex(self.texts[0], "\nNext: start it\n- db is DOWN\n- web is DOWN\n- node3 is down\nDetails: clusport why 2$")
+        self.end(incidents[0])
+        self.assert_silent(300)
+        self.end(incidents[1], downtime_ms=41000)
+        self.assert_sent("ok: db, web run on node1 again after up to 41 s: node3 was lost", within=3 * QUIET)
+        self.assertIn("- node3 is still down", self.texts[1])
+        self.assertEqual([each["key"] for each in self.told.alarms()], ["node:node3"])
+        self.end(outage, summary="node3 was cut off")
+        self.assert_silent(5)
+        failback = self.begin("db", cause="rebalance", summary="node3 came back")
+        self.assert_silent(200)
+        self.end(failback)
+        self.assert_sent("ok: node3 is back after 2.0 s: node3 was cut off", within=3 * QUIET)
+        self.assertIn("- db runs on node1 again after 2.0 s: node3 came back", self.texts[2])
         self.assertEqual(self.told.entries, {})
 
-    def test_the_return_of_a_node_has_its_account(self):
-        for account, addition in ("cut-off", "; node2 was lost: it was cut off"), ("awaited", ""):
-            self.setUp()
-            outage, _ = self.lose("node2")
-            self.assertEqual(self.wait(9), ["node2 is down: node2 was lost"])
-            self.end(outage, outcome="recovered", account=account, summary="node2 was lost: it was cut off")
-            self.assertEqual(self.wait(9), [f"node2 is no longer down: down for 2.0 s, recovered{addition}"])
+    def test_a_quick_failover_warns_of_the_node(self):
+        self.end(*self.lose("node3", "web")[1])
+        self.assert_sent("warning: web runs on node1 again after 2.0 s: node3 was lost", within=3 * QUIET)
+
+    def test_the_node_is_back_before_its_groups(self):
+        outage, incidents = self.lose("node3", "web", "db")
+        self.wait(9)
+        self.end(outage)
+        for name in "web", "db":
+            self.problem(f"group:{name}", "it is starting", name)
+        for incident in incidents:
+            self.assert_silent(60)
+            self.end(incident)
+        self.assert_sent("ok: db, web run on node1 again after up to 2.0 s: node3 was lost", within=3 * QUIET)
+        self.assertIn("- node3 is back", self.texts[-1])
+
+    def test_a_failback_fails(self):
+        self.begin("web", cause="rebalance")
+        self.assert_silent(60)
+        self.problem("group:web", "app did not start", "web")
+        self.assert_sent("critical: web is DOWN: app did not start")
 
     def test_nodes_that_ran_nothing(self):
         self.lose("node2")
         self.lose("node3")
-        self.assertEqual(self.wait(9), ["node2, node3 are down: node2 was lost"])
+        self.assert_sent("warning: node2, node3 are down: node2 was lost")
 
-    def test_what_has_come_and_gone_between_two_checks(self):
+    def test_what_has_come_and_gone_is_no_alarm(self):
         self.end(self.begin("web"), downtime_ms=1200, max_downtime_ms=26000)
-        self.assertEqual(self.wait(9), ["incident of web began: app failed", "incident of web ended after 1.2 s to 26 s of downtime: app failed"])
-        self.assertIn("(the exact time is unknown)", self.texts[1])
+        self.assert_sent("info: web runs on node1 again after 1.2 s to 26 s: app failed")
+        self.end(self.begin("db"), downtime_ms=0)
+        self.assert_sent("info: db kept running: app failed")
+        self.end(self.lose("node2")[0])
+        self.assert_sent("info: node2 is back after 2.0 s: node2 was lost")
         self.assert_silent()
 
-    def test_a_further_resource_fails_and_then_nothing_starts_it(self):
-        self.begin("web", failed=["app"])
-        self.failed = {"app": "web"}
-        self.assertEqual(len(self.wait(60)), 1)
-        self.failed["disk"] = "web"
-        self.assertEqual(self.wait(9), ["incident of web got worse: app failed"])
-        self.assertIn("disk has failed", self.texts[-1])
-        self.failed = {}
+    def test_a_replica_takes_over_and_the_old_primary_stays_failed(self):
+        incident = self.begin("db")
+        self.wait(9)
+        self.set("db", "degraded", owner="node2")
+        self.problem("group:db", "db failed on node1", "db", effect="degraded", incidents=[1])
+        self.assert_sent("warning: db runs on node2 again after 2.0 s: app failed")
+        incident["count"] += 1
+        self.assert_silent()
+        self.end(incident)
+        self.assert_sent("ok: resolved: db failed on node1")
+
+    def test_it_gets_worse(self):
+        self.lose("node2", "web")
+        self.wait(60)
         self.set("web", "down", down="it can run nowhere")
-        self.assertEqual(len(self.wait(9)), 1)
-        self.assertIn("nothing is starting it: it can run nowhere", self.texts[-1])
+        self.assert_sent("critical: web is still DOWN: node2 was lost")
+        self.assertIn("Nothing is starting web.", self.texts[-1])
+        self.failed["disk"] = "web"
+        self.problem("group:web", "disk failed", "web")
+        self.assert_sent("critical: web is still DOWN: disk failed")
         self.assert_silent()
 
-    def test_the_alarm_needs_no_incident_and_no_history(self):
+    def test_the_alarm_needs_no_history(self):
         self.has_history = False
-        self.set("web", "down", state="Failed")
-        self.failed = {"app": "web"}
-        self.nodes["node2"]["state"] = "Down"
-        self.assertEqual(self.wait(9), ["web is down: app has failed", "node2 is down: node2 is down"])
-        self.has_history = True
         incident = self.begin("web")
+        self.assert_sent("critical: web is DOWN: app failed")
+        self.has_history = True
         self.assert_silent(60)
         self.end(incident)
-        self.failed = {}
-        self.assertEqual(self.wait(9), ["incident of web ended after 2.0 s of downtime: app failed"])
-
-    def test_a_wrong_cause_costs_no_alarm(self):
-        self.begin("web", planned=True, cause="request")
-        self.failed = {"app": "web"}
-        self.assertEqual(self.wait(9), ["web is down: app has failed"])
+        self.assert_sent("ok: web runs on node1 again after 2.0 s: app failed")
 
     def test_what_is_unknown_is_not_over(self):
-        self.set("web", "down", down="it can run nowhere")
-        self.assertEqual(self.wait(9), ["web is down: nothing is starting it: it can run nowhere"])
+        self.begin("web")
+        self.wait(9)
         self.set("web", "unknown")
-        self.forecast = "outdated"
-        self.assert_silent()
-        self.set("web", "down", down="it can run nowhere")
-        self.forecast = "current"
+        self.problems = {}
         self.assert_silent()
         del self.groups["web"]
-        self.assertEqual(self.wait(9), ["web is no longer down: now offline"])
+        self.assert_sent("ok: web is now offline: app failed")
 
     def test_a_superseded_incident_is_no_recovery(self):
         for first, second in ({}, {}), ({}, {"planned": True}), ({"planned": True}, {}):
             self.setUp()
             earlier = self.begin("db", **first)
-            self.assertEqual(len(self.wait(50)), 0 if first else 1)
-            self.end(earlier, outcome="superseded")
-            later = self.begin("db", supersedes=1, summary="worse", **second)
-            self.assertEqual(self.wait(40), ["incident of db began: worse"])
-            self.assertIn("supersedes incident 1", self.texts[-1])
+            sent = self.wait(50)
+            self.end(earlier)
+            later = self.begin("db", supersedes=1, **second)
+            self.assertEqual(sent + self.wait(40), ["critical: db is DOWN: app failed"])
             self.end(later)
-            self.assertEqual(self.wait(QUIET * 2), ["incident of db ended after 4.0 s of downtime: worse"])
+            self.assertRegex(*self.wait(QUIET * 2), "^ok: db runs on node1 again after 4.0 s")
 
-    def test_a_long_pause_of_the_leader_is_told_once(self):
-        self.history["gaps"] = [{"began": timestamp(START - began), "ended": timestamp(START - ended), "text": text} for began, ended, text in
-                                [(90, 60, "no majority"), (50, 46, "node1 was paused"), (11, 0, "node2 was paused")]]
-        self.assertEqual(self.wait(3 * QUIET), ["nobody could see the cluster for 11 s: node2 was paused"])
+    def test_good_news_names_what_is_still_wrong(self):
+        self.begin("db", summary="its disk failed")
+        self.wait(9)
+        self.end(self.begin("web"))
+        self.wait(9)
+        self.assertIn("Also wrong: its disk failed", self.texts[1])
+
+    def test_a_long_pause_is_told_once_whatever_the_clock_does(self):
+        for now in START, START - 3600:
+            self.history["gaps"] += [{"began": timestamp(now - began), "ended": timestamp(now - ended), "text": "", "reason": reason, "node": "node2"}
+                                     for began, ended, reason in [(90, 79, "pause"), (50, 46, "pause"), (30, 0, "no-majority")]]
+            self.assertRegex(*self.wait(QUIET), "^info: node2 was paused for 11 s")
 
     def test_a_long_list_begins_with_the_groups_that_stay_down(self):
-        _, incidents = self.lose("node2", *(f"g{i}" for i in range(50)))
-        self.assertEqual(len(self.wait(9)), 1)
+        _, incidents = self.lose("node2", *(f"g{i:02}" for i in range(50)))
+        self.assert_sent("critical: g00, g01, g02, g03, g04 and 45 more are DOWN: node2 was lost")
         self.end(*incidents[:49])
         self.assert_silent(QUIET - 10)
-        self.assertEqual(self.wait(120), ["incident of g49 still open: node2 was lost"])
-        self.assertRegex(self.texts[-1], r"\nnode2 .*\ng49 .* UTC\ng0 .* moved\n(.*\n){17}and 31 more\nDetails: clusport why 50$")
+        self.assert_sent("critical: g49 is still DOWN: node2 was lost", within=QUIET)
+        self.assertRegex(self.texts[-1], r"\n- g49 is still DOWN\n(- g.. runs .*\n){19}and 31 more\nDetails: clusport why 50$")
         self.end(incidents[49])
-        self.assertEqual(self.wait(9), ["incident of g49 ended after 2.0 s of downtime: node2 was lost"])
+        self.assert_sent("ok: g49 runs on node1 again after 2.0 s: node2 was lost")
 
-    def test_unknown_causes_share_a_message(self):
-        for i in range(50):
-            self.begin(f"g{i}", cause="unknown")
-        self.assertEqual(len(self.wait(QUIET)), 1)
+    def test_groups_that_were_told_together_end_together(self):
+        incidents = [self.begin(f"g{i}", cause="unknown") for i in range(5)]
+        for incident in incidents:
+            self.wait(9)
+            self.end(incident)
+        self.wait(9)
+        self.assertEqual(len(self.texts), 2)
 
-    def test_what_is_found_after_a_gap_shares_its_messages(self):
-        lost, incidents = self.lose("node1", "db", began_unseen=True)
-        own, more = self.lose("node2", "web", cause="unknown", began_unseen=True)
-        more.append(self.begin("mail", cause="quorum-lost", began_unseen=True))
-        self.end(lost, own)
-        self.assertEqual(self.wait(9), ["incidents of 3 groups began: node1 was lost"])
-        self.end(*incidents, *more)
-        self.assertEqual(len(self.wait(QUIET)), 1)
-
-    def test_all_nodes_boot_after_a_power_cut(self):
-        self.lose("node1", "web")
-        self.lose("node2")
-        self.lose("node3")
-        self.assertEqual(len(self.wait(9)), 1)
-        self.set("web", "down", down="app does not run")
-        self.assert_silent(20)
-        self.end(*self.history["outages"])
-        self.assertEqual(self.wait(9), ["incident of web got worse: node1 was lost"])
-
-    def test_flapping_groups_and_nodes(self):
-        for disturb in lambda: [self.begin("web")], lambda: [self.lose("node2")[0]]:
-            self.setUp()
-            for _ in range(12):
-                records = disturb()
-                self.wait(10)
-                self.end(*records)
-                self.wait(100)
-            self.assertEqual(["flapping" in each for each in self.texts], [False] * 4 + [True])
-            self.begin("db")
-            self.assertEqual(len(self.wait(9)), 1)
-            disturb()
-            self.assertRegex("|".join(self.wait(3 * QUIET)), "^(incident of web began|node2 is down): [^|]*$")
-
-    def flap(self, disturb):
-        for _ in range(4):
+    def flap(self, disturb, length_s=10):
+        for _ in range(12):
             records = disturb()
-            self.wait(10)
+            self.wait(length_s)
             self.end(*records)
-            self.wait(10)
-        self.assertIn("This is flapping", self.texts[-1])
+            self.wait(100)
+        self.assertEqual(["flapping" in each for each in self.texts], [False] * 4 + [True])
+
+    def test_flapping_ends_when_it_is_quiet(self):
+        for disturb, length_s in (lambda: [self.begin("web")], 10), (lambda: [self.begin("web")], 90), (lambda: [self.lose("node2")[0]], 10):
+            self.setUp()
+            self.flap(disturb, length_s)
+            self.assertRegex(*self.wait(3 * QUIET), "^ok: (web runs|node2 is back)")
 
     def test_flapping_holds_back_nothing_worse(self):
-        def fail_replica():
-            incident = self.begin("db", downtime_ms=0)
-            self.set("db", "degraded")
-            return [incident]
-
-        def lose(*groups):
-            outage, incidents = self.lose("node2", *groups)
-            return [outage, *incidents]
-        for disturb, worsen in ((lambda: [self.begin("web", failed=["app"])], lambda: [self.begin("web", failed=["disk"])]),
-                                (fail_replica, lambda: [self.begin("db")]), (lambda: lose("db"), lambda: lose("db", "web"))):
+        for worsen in (lambda: [self.begin("web", failed=["disk"])], lambda: [self.begin("db")], lambda: self.lose("node2", "web")[1]):
             self.setUp()
-            self.flap(disturb)
+            self.flap(lambda: [self.begin("web", failed=["app"])])
             records = worsen()
-            self.assertRegex("|".join(self.wait(9)), "^incident.* began")
-            self.assertNotIn("flapping", self.texts[-1])
+            self.assertRegex(*self.wait(9), "^critical: .* DOWN")
             self.end(*records)
-            self.assertRegex("|".join(self.wait(9)), "^incident.* ended")
-
-    def test_a_flapping_group_stays_down(self):
-        self.flap(lambda: [self.begin("web")])
-        self.begin("web")
-        self.assertEqual(self.wait(50) + self.wait(1), ["incident of web began: app failed"])
-        self.assert_silent()
-
-    def test_a_pause_after_the_clock_was_set_back(self):
-        for ended in START, START - 3600:
-            self.history.setdefault("gaps", []).append({"began": timestamp(ended - 9), "ended": timestamp(ended), "text": "node2 was paused"})
-            self.assertEqual(len(self.wait(QUIET)), 1)
-
-    def test_a_crash_loop_on_a_leader_with_another_clock(self):
-        for skew in -3600, 3600:
-            self.setUp()
-            incident = self.begin("web")
-            for incident["count"] in range(1, 9):
-                self.end(incident, ended=timestamp(self.now + skew))
-                self.wait(10)
-            self.assertEqual((len(self.texts), len(self.wait(70))), (3, 1))
-
-    def test_a_crash_loop_ends_after_a_quiet_minute(self):
-        incident = self.begin("web")
-        for incident["count"] in range(1, 20):
-            self.end(incident)
-            self.wait(10)
-        self.wait(70)
-        self.assertEqual([each.split("web ")[1][:11] for each in self.texts], ["began: app ", "ended after", "began again", "ended after"])
-
-    def crash_repeatedly(self):
-        """Returns the incident, which the last crash has opened again."""
-        incident = self.begin("web", failed=["app"])
-        for incident["count"] in range(1, 9):
-            self.wait(5)
-            self.end(incident)
-            self.wait(10)
-            incident.update(ended=None, outcome="ongoing")
-            self.set("web", "down")
-        self.assertEqual(len(self.texts), 3)
-        return incident
+            self.assertRegex(*self.wait(9), "^ok: .* runs")
 
     def test_a_crash_loop_stops_recovering(self):
-        for forecast, health, failed in itertools.product(("current", None), ("down", "degraded"), ({"app": "web"}, {})):
-            self.setUp()
-            self.forecast = forecast
-            incident = self.crash_repeatedly()
-            self.set("web", health)
-            self.failed = failed
-            self.assert_silent(30)
-            self.assertEqual(self.wait(5), ["incident of web got worse: app failed"])
-            self.assertIn("it has not recovered", self.texts[-1])
-            self.assert_silent()
-            self.failed = {}
+        incident = self.begin("web", failed=["app"])
+        for incident["count"] in range(1, 200):
+            self.end(incident, ended=timestamp(self.now - 3600))
+            self.wait(1 if incident["count"] < 20 else 10)
+        self.assertEqual([each.split("web ")[1][:13] for each in self.texts], ["runs on node1"] * 2 + ["keeps failing"])
+        for seconds, expected in (10, []), (35, ["critical: web is still DOWN: app failed"]):
+            incident.update(ended=None, count=incident["count"] + 1)
+            self.set("web", "down")
+            self.problem("group:web", "app failed", "web")
+            self.assert_sent(*expected, within=seconds)
             self.end(incident)
-            self.assertRegex(*self.wait(QUIET), "^incident of web ended")
-
-    def test_a_slow_restart_in_a_crash_loop_fails(self):
-        self.crash_repeatedly()
-        self.assertEqual(len(self.wait(90)), 1)
-        self.failed = {"app": "web"}
-        self.assertEqual(self.wait(9), ["incident of web got worse: app failed"])
-
-    def test_an_end_that_the_next_incident_overtakes_keeps_its_downtime(self):
-        first = self.begin("web")
-        self.wait(10)
-        self.end(first, downtime_ms=10000)
-        self.end(self.begin("web"))
-        self.end(self.begin("web"))
-        self.assertEqual(self.wait(9)[1:], ["incident of web ended after 14 s of downtime: app failed"])
-        self.assertIn("14 s including earlier incidents", self.texts[-1])
-        self.end(self.begin("web"))
-        self.assertEqual(self.wait(9)[1:], ["incident of web ended after 2.0 s of downtime: app failed"])
-
-    def test_failed_starts_are_no_crash_loop(self):
-        incident = self.begin("web", count=2)
-        self.assertEqual(self.wait(9), ["incident of web began: app failed"])
-        incident["count"] = 5
-        self.assert_silent(60)
-        self.end(incident)
-        self.groups["web"]["health"] = "degraded"
-        self.assertEqual(len(self.wait(9)), 1)
-        self.assertIn("moved; still degraded", self.texts[-1])
+            self.assertEqual(len(self.wait(9)), len(expected))
 
     def test_the_clock_is_set_back(self):
         self.begin("web")
         self.wait(1)
         self.now -= 3600
-        self.assertEqual(len(self.wait(9)), 1)
+        self.assert_sent("critical: web is DOWN: app failed")
+
+    def test_one_message_follows_a_silence(self):
+        before = self.begin("web")
+        self.wait(9)
+        self.is_silenced = True
+        self.end(before, self.begin("brief"))
+        after = self.begin("db")
+        self.assert_silent()
+        self.is_silenced = False
+        self.assert_sent("critical: db is DOWN: app failed", within=QUIET)
+        self.assertRegex(self.texts[-1], "The silence is over.\n- db is DOWN\n- web runs .*\nDetails")
+        self.end(after)
+        self.wait(9)
+        for self.is_silenced in True, False:
+            self.assert_sent(*["info: the silence is over"] * (not self.is_silenced))
+
+    def test_the_sender_ends_the_alarm_of_its_lookout(self):
+        """On two nodes the survivor has no majority until the fencing is done."""
+        for start_s in 0, 90:
+            self.setUp()
+            own = OwnView()
+            own.setUp()
+            self.assertEqual(len(own.wait(60, True, view=view()) + own.wait(1, health="down")), 1)
+            self.now = own.now
+            self.told = self.told.adopt(own.lookout.select_for_sender())
+            _, incidents = self.lose("node3", "db")
+            self.assert_silent(start_s)
+            self.end(*incidents)
+            self.assertRegex(*self.wait(3 * QUIET), "db runs on node1 again after 2.0 s: node3 was lost")
+            self.assertIn("- node3 is down\n- node2 sees the cluster again after 60 s", self.texts[-1])
+
+    def test_the_alarms_of_release_1_1_get_their_endings(self):
+        def entry(kind, name):
+            return [[kind, name, "c", "t", "words", "details", None, 0, False, False, [], None, [], False, [0, 0]], "t", START, [], "s"]
+        entries = {"node node2": entry("node", "node2"), "risk 1": entry("risk", "web"), "group 1": entry("down", "web")}
+        state = stored.decode(zlib.compress(json.dumps([1, [[0, 0, {}, 0], entries, {"s": [5, 1, True, ["s", ["held"], False]]}],
+                                                        [["id", ["s", ["unsent"], True], 2, True, ["tag"]]], 3, 4]).encode()))
+        self.assertEqual([(each.message[1:3], each.done) for each in state.letters], [((["unsent"], "critical"), ["tag"]), ((["held"], "ok"), [])])
+        self.told = state.told
+        self.wait(60)
+        self.assertRegex("".join(self.texts), "(?s)(?=.*web runs)(?=.*node2 is back)(?=.*resolved: web is at risk)")
 
 
 class PlannedWork(Cluster):
     def test_it_ends_well(self):
         outage, incidents = self.lose("node2", "web", planned=True, cause="standby")
-        self.set("web", "down", down="it can run nowhere")
-        self.set("fencing", "down", down="it can run nowhere")
         self.assert_silent(QUIET - 30)
         self.end(outage, *incidents)
-        self.set("fencing", "whole")
+        self.problem("node:node3", "node3 is paused", urgent=False, severity="info", lasting="info")
         self.assert_silent()
 
     def test_it_keeps_a_group_down(self):
         outage, incidents = self.lose("node2", "web", planned=True, cause="standby", summary="node2 was shut down")
         self.assert_silent(QUIET - 1)
-        self.assertEqual(self.wait(QUIET), ["web is still down after 10 min 0 s: planned: node2 was shut down"])
+        self.assert_sent("critical: web is DOWN: node2 was shut down")
         self.end(outage, *incidents)
-        self.assertEqual(self.wait(QUIET), ["web is no longer down: down for 2.0 s, moved"])
-
-    def test_a_fence_device_shares_the_messages_of_the_work(self):
-        incident = self.begin("web", planned=True, cause="standby", summary="node2 was drained")
-        self.set("fencing", "down")
-        self.assertEqual(self.wait(2 * QUIET), ["2 groups are still down after 10 min 0 s: planned: node2 was drained"])
-        self.set("fencing", "whole")
-        self.assert_silent(30)
-        self.end(incident)
-        self.assertEqual(self.wait(QUIET), ["2 groups are no longer down: down for 2.0 s, moved"])
+        self.assert_sent("ok: web runs on node1 again after 2.0 s: node2 was shut down", within=2 * QUIET)
 
     def test_a_node_is_fenced_during_its_shutdown(self):
         outage, _ = self.lose("node2", planned=True, cause="standby")
         self.assert_silent(30)
         outage["was_fenced"] = True
-        self.assertRegex(*self.wait(9), "^node2 is down: .*, but had to be fenced$")
+        self.assert_sent("warning: node2 is down: node2 was lost")
 
-    def test_a_boot(self):
+    def test_nodes_are_fenced_because_they_boot_late(self):
         self.context = {"awaited": frozenset(["node2", "node3"])}
         early, late = self.lose("node2")[0], self.lose("node3")[0]
         self.assert_silent(100)
         self.end(early)
         self.context = {"awaited": frozenset(["node3"])}
-        self.assertEqual(self.wait(QUIET), ["node3 is still down after 10 min 0 s: node3 was lost"])
+        self.assert_sent("warning: node3 is down: node3 was lost", within=QUIET)
         self.end(late)
         self.assertEqual(len(self.wait(QUIET)), 1)
 
-    def test_a_node_is_fenced_because_it_boots_late(self):
-        outage, _ = self.lose("node3", planned=True, cause="standby")
-        self.assert_silent(30)
-        self.context = {"awaited": frozenset(["node3"])}
-        outage["was_fenced"] = True
-        self.assert_silent(30)
-        self.context, self.nodes["node3"]["state"] = {}, "Up"
-        self.assert_silent(30)
-        self.end(outage)
-        self.assert_silent(30)
-        self.lose("node3")
-        self.assertEqual(self.wait(9), ["node3 is down: node3 was lost"])
-
     def test_risks(self):
-        self.set("web", "whole", at_risk=True, risk="node2 has no score")
-        self.nodes["node2"]["state"] = "Paused"
-        self.assert_silent()
-        self.nodes["node2"]["state"] = "Up"
+        self.set("web", "whole", at_risk=True)
+        self.problem("group:web", "web is at risk", "web", effect="at-risk", urgent=False, risk_only=True)
         self.context = {"reports_risks": False}
         self.assert_silent()
         self.context = {}
         self.assert_silent(QUIET - 1)
-        self.assertEqual(self.wait(QUIET), ["web is at risk: node2 has no score"])
-        self.set("web", "whole", at_risk=None)
-        self.assert_silent()
+        self.assert_sent("warning: web is at risk")
+        self.problems = {}
+        for health, at_risk in ("whole", None), ("whole", True), ("down", False):
+            self.set("web", health, at_risk=at_risk)
+            self.assert_silent()
         self.set("web", "whole")
-        self.assertEqual(self.wait(9), ["web is no longer at risk: it would survive the loss of its node"])
+        self.assert_sent("ok: resolved: web is at risk")
 
 
 def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true"):
@@ -431,25 +402,42 @@ class OwnView(unittest.TestCase):
         self.now, self.lookout = 0, Lookout("node2", False)
         self.wait(5)
 
-    def wait(self, seconds, is_stale=False, detail="", answers=True, follows_crash=False, **more):
-        status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "groups": [],
-                  "nodes": [{"name": "node1", "state": "Up", "detail": detail}], "journals": {"follows_crash": follows_crash}}
+    def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, **more):
+        status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": [],
+                  "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
+                  "journals": {"follows_crash": follows_crash}, **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
         sent = []
         for self.now in range(self.now + 1, self.now + 1 + seconds):
-            sent += self.lookout.decide(Sight(self.now, self.now, status if answers else None, **more), QUIET)
+            sight = Sight(self.now, self.now, status if answers else None, **more)
+            sent += self.lookout.decide(sight, self.now, self.lookout.make_context(sight, QUIET, False))
         self.text = "\n".join(line for each in sent for line in each.lines)
-        return [each.lines[0].removeprefix("Cluster prod: node2 ") for each in sent]
+        return [each.lines[0].removeprefix("Cluster prod: ").removeprefix("node2 ") for each in sent]
 
     def test_fencing_fails(self):
         self.assertEqual(self.wait(15, True, view=view()) + self.wait(10), [])
-        self.assertEqual(self.wait(25, True, view=view()), ["cannot see the cluster: node1 is lost and its fencing fails; db has no primary"])
+        self.assertEqual(self.wait(25, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
         self.assertEqual(self.wait(QUIET, True, view=view()), [])
-        self.assertEqual(self.wait(QUIET), ["sees the cluster again after 10 min 25 s"])
+        self.assertRegex(*self.wait(QUIET), "^db runs again")
+        self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
+
+    def test_a_minority_does_not_speak_for_the_groups(self):
+        self.assertRegex(*self.wait(25, True, view=view(quorum="false")), "^cannot see the cluster")
+
+    def test_corosync_may_wait_until_that_is_overdue(self):
+        self.assertEqual(self.wait(66, True, overdue=False) + self.wait(15, True) + self.wait(9), [])
+        self.assertEqual(self.wait(71, True, overdue=False), [])
+        self.assertRegex(*self.wait(25, True, overdue=True), "^cannot see the cluster")
+
+    def test_the_ending_outlasts_a_reboot(self):
+        self.assertEqual(len(self.wait(25, True)), 1)
+        told, self.lookout = through_storage(self.lookout.told), Lookout("node2", True)
+        self.lookout.told = told
+        self.assertEqual((self.wait(60, True), self.wait(9)), ([], ["sees the cluster again"]))
 
     def test_both_may_be_primary(self):
         shown = view('online="false" expected_up="true"', fencing="false", role="Promoted")
         self.assertEqual(shown, (["node1 is lost, and may still run its resources because fencing is disabled"], [],
-                                     ["db has its primary on node2"]))
+                                     ["db has its primary on node2"], {"db": True}))
         self.assertIsNone(parse_view(b'<pacemaker-result><status code="102"/></pacemaker-result>'))
 
     def test_it_gets_worse(self):
@@ -461,7 +449,7 @@ class OwnView(unittest.TestCase):
 
     def test_orderly_stops_and_boots_wait(self):
         clean = view('online="false"', quorum="false")
-        for before, during in (({"detail": "shutting down"}, {"view": clean}), ({}, {"has_recorded_stop": True}),
+        for before, during in (({"is_stopping": True}, {"view": clean}), ({}, {"has_recorded_stop": True}),
                                ({}, {"answers": False, "is_orderly": True}), (None, {"view": view()})):
             self.setUp()
             if before is None:
@@ -474,15 +462,15 @@ class OwnView(unittest.TestCase):
     def test_an_orderly_stop_excuses_no_second_fault(self):
         for fault in {"view": view()}, {"is_orderly": False}, {"answers": False}:
             self.setUp()
-            self.wait(1, detail="shutting down")
+            self.wait(1, is_stopping=True)
             self.assertEqual(len(self.wait(25, True, **fault)), 1, fault)
 
     def test_the_dc_is_lost_after_an_orderly_stop(self):
-        self.wait(1, detail="shutting down")
+        self.wait(1, is_stopping=True)
         self.assertEqual(len(self.wait(3, True, view=view(dc="false")) + self.wait(25, True, view=view())), 1)
 
     def test_nodes_look_lost_while_the_cluster_starts(self):
-        self.wait(1, detail="shutting down")
+        self.wait(1, is_stopping=True)
         self.assertEqual(self.wait(60, True) + self.wait(20, True, view=view(dc="false")) + self.wait(60, True, view=view()) + self.wait(60), [])
 
     def test_blips_do_not_silence_an_outage(self):
@@ -492,7 +480,7 @@ class OwnView(unittest.TestCase):
             self.assertEqual(len(self.wait(25, True, view=outdated)), 1)
             self.assertIn("Resources may be down", self.text)
         self.assertIn("This is flapping", self.text)
-        self.assertEqual(self.wait(9, True, view=view()), ["cannot see the cluster: node1 is lost and its fencing fails; db has no primary"])
+        self.assertEqual(self.wait(9, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
         self.assertEqual(len(self.wait(9)), 1)
 
     def test_after_a_crash_the_wait_begins_with_pacemaker(self):
@@ -501,7 +489,7 @@ class OwnView(unittest.TestCase):
         alone = {"follows_crash": True, "view": view(quorum="false")}
         self.assertEqual((len(self.wait(45, True, **alone)), len(self.wait(1, True, **alone))), (0, 1))
         self.assertIn("node2 has booted after a crash", self.text)
-        self.assertEqual(len(self.wait(9, detail="shutting down")), 1)
+        self.assertEqual(len(self.wait(9, is_stopping=True)), 1)
         self.assertEqual(self.wait(QUIET - 1, True, follows_crash=True, view=view('online="false"', quorum="false")), [])
 
     def test_flapping(self):
@@ -514,7 +502,7 @@ class Delivery(unittest.TestCase):
         self.outbox, self.clock, self.attempts = Outbox(), 0, []
 
     def add(self, name, series=None):
-        self.outbox.letters.append(Letter(name, Message(series or name, [name], True), self.clock, True))
+        self.outbox.letters.append(Letter(name, Message(series or name, [name], "critical"), self.clock, True))
 
     def wait(self, seconds, answer=lambda *_: Result()):
         """Returns the recipients and messages that were accepted."""
@@ -548,7 +536,7 @@ class Delivery(unittest.TestCase):
         self.assertEqual(self.wait(8), "a1 a2 b1 b2")
 
     def test_letters_that_other_clocks_have_dated(self):
-        self.outbox.replace_shared([Letter(name, Message("web", [name], True), at, True) for name, at in (("1", 0), ("2", -1e6))])
+        self.outbox.replace_shared([Letter(name, Message("web", [name], "critical"), at, True) for name, at in (("1", 0), ("2", -1e6))])
         self.outbox.prune(["a", "b"], self.clock)
         self.assertEqual(self.wait(1), "a1 a2 b1 b2")
 
@@ -588,15 +576,8 @@ class Forms(unittest.TestCase):
         self.assertEqual(len(parse("MAIL=root\nHEARTBEAT=yes\nRISKS=some").warnings), 2)
 
     def test_damaged_data_is_a_first_start(self):
-        for data in b"", b"x", stored.encode(stored.Stored(Told(), [], 0, 0))[:-3]:
+        for data in b"", b"x", stored.encode(stored.Stored())[:-3]:
             self.assertIsNone(stored.decode(data))
-
-    def test_release_1_1_finds_its_form(self):
-        message = Message("s", ["text"], True, ["fact"], True)
-        state = stored.Stored(Told(series={"s": Series(5, 1, True, message, ["fact"], 9)}), [Letter("id", message, 2, True)], 3, 4)
-        self.assertEqual(stored.decode(stored.encode(state)), state)
-        self.assertEqual(zlib.decompress(stored.encode(state)),
-                         b'[1,[[0,0,{},0],{},{"s":[5,1,true,["s",["text"],true]]}],[["id",["s",["text"],true],2,true,[]]],3,4]')
 
     def test_the_syntax_is_that_of_python_3_6(self):
         for path in glob.glob(f"{SOURCE}/src/notify/*/*.py"):
