@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 # Alerts for Prometheus: list this file under rule_files in prometheus.yml.
 #
+# The list of problems in clusport-status(1) decides what is wrong, and what is planned.
 # Failures alert soon. What planned work also causes waits for 10 minutes, like the default of QUIET in clusport-notify(1).
 #
 # increase() misses what a new series has counted before its first sample. So the rules for counters that come with a new object
@@ -26,7 +27,8 @@ groups:
           summary: "{{ $labels.instance }} no longer reports cluster metrics"
           description: "The machine is down, or `clusport serve` is not running there."
       - alert: ClusterWithoutQuorum
-        expr: clusport_quorate == 0 or clusport_stale == 1
+        # While Corosync waits for a silent node, the problem is not critical until that is overdue.
+        expr: max without (key, kind, severity, lasting, urgent) (clusport_problem{kind=~"quorum|corosync", severity="critical"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -67,20 +69,10 @@ groups:
         annotations:
           summary: 'Resource {{ $labels.resource }} failed {{ printf "%.0f" $value }} times within an hour'
       - alert: ClusterGroupDown
-        # The parts: nothing starts it; it has not recovered from an unplanned incident; it was down when this node last knew.
-        # The first leaves planned work to ClusterGroupNotOnline. It checks the whole cluster for that, because a fence device has
-        # no incidents, and those of other groups can be recorded late.
+        # A group has not recovered merely because this node can no longer tell.
         expr: |
-          max without (health, planned, alertname, alertstate, severity) (
-            clusport_group_health{health="down"} == 1
-              unless on (instance, group) clusport_group_state{state="Pending"} == 1
-              unless on (instance) clusport_group_in_incident{planned="true"} == 1
-              unless on (instance) (clusport_node_state{state=~"Down|Joining"} == 1 unless on (instance, node) clusport_node_lost == 1)
-            or clusport_group_in_incident{planned="false"} == 1
-              unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
-              unless on (instance, group) (
-                clusport_group_state{state="Online"} == 1 unless on (instance, group) clusport_group_health{health="down"} == 1
-              )
+          max without (key, effect, alertname, alertstate, severity) (
+            clusport_problem_group{effect="down"} and on (instance, key) clusport_problem{urgent="true"}
             or ALERTS{alertname="ClusterGroupDown"} and on (instance) (clusport_up == 0 or clusport_stale == 1 or up == 0)
           )
         for: 10s
@@ -89,38 +81,48 @@ groups:
           summary: "Group {{ $labels.group }} is down"
           description: "`clusport why` with the group's name shows what keeps it down."
       - alert: ClusterGroupNotOnline
-        # This holds whatever the cause, so it also reports planned work that lasts. The state decides only where the health is
-        # unknown, as with a service of release 1.0.
-        expr: |
-          max without (health) (clusport_group_wanted_online == 1 or clusport_group_health{health="down"} == 1)
-          unless on (instance, group) clusport_group_health{health=~"whole|degraded|offline"} == 1
-          unless on (instance, group) (
-            clusport_group_state{state="Online"} == 1 unless on (instance, group) clusport_group_health{health="down"} == 1
-          )
+        # This also reports planned work that lasts.
+        expr: max without (key, effect) (clusport_problem_group{effect=~"down|pending"})
         for: 10m
         labels: {severity: critical}
         annotations:
           summary: "Group {{ $labels.group }} should be online but is not"
       - alert: ClusterGroupDegraded
-        expr: clusport_group_health{health="degraded"} == 1
+        expr: max without (key, effect) (clusport_problem_group{effect="degraded"} and on (instance, key) clusport_problem{lasting!="info"})
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} serves, but lacks an instance or reports a problem"
           description: "`clusport status` says which."
       - alert: ClusterGroupAtRisk
-        # A node that is down has its own alert. A paused node explains the risk only if it leaves no second node that is up.
+        # A node that is down has its own alert, which covers the risks that it causes.
         expr: |
-          clusport_group_at_risk == 1
-          unless on (instance) clusport_node_state{state="Down"} == 1
-          unless on (instance) (
-            clusport_node_state{state="Paused"} == 1 and on (instance) sum by (instance) (clusport_node_state{state="Up"}) < 2
+          max without (key, effect) (
+            clusport_problem_group{effect="at-risk"} unless on (instance, key) clusport_problem{kind=~"node-lost|node-down"}
           )
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "Group {{ $labels.group }} would not survive the loss of its node"
           description: "`clusport check` says why, and what to do."
+      - alert: ClusterProblem
+        # This covers what has no rule of its own, such as a link, the quorum device or a node's health.
+        expr: |
+          max without (kind, severity, lasting, urgent) (
+            clusport_problem{lasting!="info", kind!~"quorum|corosync|node-lost|node-down|maintenance|forecast"}
+            unless on (instance, key) clusport_problem_group{effect!="stopped"}
+          )
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster has a problem with {{ $labels.key }}"
+          description: "`clusport status` says why, and what to do."
+      - alert: ClusterMetricsTooOld
+        expr: clusport_up == 1 unless on (job) clusport_problems
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "These rules miss outages, because {{ $labels.instance }} runs ClusPort 1.1 or older"
       - alert: ClusterForecastNotCurrent
         expr: clusport_forecast_current == 0
         for: 15m
@@ -160,8 +162,11 @@ groups:
           summary: "Group {{ $labels.group }} had more than 5 minutes of unplanned downtime within an hour"
           description: "`clusport history --since 1h` lists the incidents."
       - alert: ClusterNodeLost
-        # While no node is up, Pacemaker is starting and has not seen them yet.
-        expr: max without (instance) (clusport_node_lost == 1 and on (instance) clusport_node_state{state=~"Up|Paused"} == 1)
+        expr: |
+          max without (instance, key, kind, severity, lasting, urgent) (
+            label_replace(clusport_problem{kind="node-lost"}, "node", "$1", "key", "node:(.*)")
+            unless on (instance) clusport_problem{kind="quorum"}
+          )
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.node }} is lost"

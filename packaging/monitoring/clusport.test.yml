@@ -8,14 +8,8 @@ tests:
         values: '1 0 0 0 0 0 0 0 0'
       - series: 'clusport_resource_state{instance="a",resource="disk",group="web",state="Failed"}'
         values: '0 0 1 1 1 1 0 0 0'
-      - series: 'clusport_group_wanted_online{instance="a",group="web"}'
-        values: '1+0x15'
-      - series: 'clusport_group_wanted_online{instance="a",group="mail"}'
-        values: '1+0x15'
-      - series: 'clusport_group_state{instance="a",group="web",state="Online"}'
-        values: '0+0x15'
-      - series: 'clusport_group_state{instance="a",group="mail",state="Online"}'
-        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="a",key="cluster:pending",group="web",effect="pending"}', values: '1 1 stale'}
+      - {series: 'clusport_problem_group{instance="a",key="group:web",group="web",effect="down"}', values: '_ _ 1+0x15'}
     alert_rule_test:
       - {eval_time: 0m, alertname: ClusterServiceDown, exp_alerts: []}
       - eval_time: 3m
@@ -40,13 +34,13 @@ tests:
             exp_annotations: {summary: "Group web should be online but is not"}
   - interval: 1m
     input_series:
-      - {series: 'clusport_group_wanted_online{instance="a",group="ticketed"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="ticketed",health="offline"}', values: '1+0x15'}
-      - {series: 'clusport_group_wanted_online{instance="a",group="db"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="db",health="degraded"}', values: '1+0x15'}
-      - {series: 'clusport_group_wanted_online{instance="a",group="pair"}', values: '1+0x15'}
-      - {series: 'clusport_group_state{instance="a",group="pair",state="Online"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="pair",health="down"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="a",key="group:pair",group="pair",effect="down"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="a",key="group:db",group="db",effect="degraded"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="a",key="group:db",kind="degraded",severity="warning",lasting="warning",urgent="false"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="a",key="node:n",group="ping",effect="degraded"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="a",key="node:n",kind="node-paused",severity="info",lasting="info",urgent="false"}'
+        values: '1+0x15'
     alert_rule_test:
       - eval_time: 11m
         alertname: ClusterGroupNotOnline
@@ -56,16 +50,14 @@ tests:
       - eval_time: 11m
         alertname: ClusterGroupDegraded
         exp_alerts:
-          - exp_labels: {severity: warning, instance: a, group: db, health: degraded}
+          - exp_labels: {severity: warning, instance: a, group: db}
             exp_annotations:
               summary: "Group db serves, but lacks an instance or reports a problem"
               description: "`clusport status` says which."
   - interval: 1m
     input_series:
-      - series: 'clusport_group_at_risk{instance="a",group="web"}'
-        values: '1+0x20'
-      - series: 'clusport_group_at_risk{instance="a",group="mail"}'
-        values: '1 1 0+0x18'
+      - {series: 'clusport_problem_group{instance="a",key="group:web",group="web",effect="at-risk"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="a",key="group:mail",group="mail",effect="at-risk"}', values: '1 1 stale'}
       - series: 'clusport_forecast_current{instance="a"}'
         values: '1 0+0x19'
     alert_rule_test:
@@ -181,18 +173,16 @@ tests:
   - name: groups that are down, by failure and by planned work
     interval: 1m
     input_series:
-      - {series: 'clusport_group_health{instance="a",group="left",health="down"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="a",group="starting",health="down"}', values: '1+0x15'}
-      - {series: 'clusport_group_state{instance="a",group="starting",state="Pending"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="b",group="drained",health="down"}', values: '1+0x15'}
-      - {series: 'clusport_group_in_incident{instance="b",group="drained",planned="true"}', values: '1+0x15'}
-      - {series: 'clusport_group_health{instance="b",group="moved",health="down"}', values: '1+0x8 0+0x6'}
-      - {series: 'clusport_group_in_incident{instance="b",group="moved",planned="true"}', values: '1+0x8 0+0x6'}
-      - {series: 'clusport_group_health{instance="a",group="unfenced",health="unknown"}', values: '1+0x15'}
-      - {series: 'clusport_group_state{instance="a",group="unfenced",state="Pending"}', values: '1+0x15'}
-      - {series: 'clusport_group_in_incident{instance="a",group="unfenced",planned="false"}', values: '1+0x4 0+0x10'}
-      - {series: 'clusport_group_health{instance="a",group="serving",health="degraded"}', values: '1+0x15'}
-      - {series: 'clusport_group_in_incident{instance="a",group="serving",planned="false"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="a",key="node:n",kind="node-lost",severity="critical",lasting="critical",urgent="true"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="a",key="node:n",group="left",effect="down"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="a",key="node:n",group="unfenced",effect="down"}', values: '1+0x4 stale'}
+      - {series: 'clusport_problem_group{instance="a",key="node:n",group="serving",effect="degraded"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="a",key="cluster:pending",group="starting",effect="pending"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="b",key="node:n",kind="node-paused",severity="critical",lasting="critical",urgent="false"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="b",key="node:n",group="drained",effect="down"}', values: '1+0x15'}
+      - {series: 'clusport_problem_group{instance="b",key="node:n",group="moved",effect="pending"}', values: '1+0x8 stale'}
     alert_rule_test:
       - eval_time: 1m
         alertname: ClusterGroupDown
@@ -222,32 +212,41 @@ tests:
             exp_annotations: {summary: "Group starting should be online but is not"}
           - exp_labels: {severity: critical, instance: b, group: drained}
             exp_annotations: {summary: "Group drained should be online but is not"}
-  - name: the whole cluster stops and starts, while another has lost a node
+  - name: Corosync waits, a link is dead, and another cluster has no list of problems
     interval: 1m
     input_series:
-      - {series: 'clusport_group_health{instance="a",group="fencing",health="down"}', values: '1 1 stale 1 1 0'}
-      - {series: 'clusport_group_in_incident{instance="a",group="db",planned="true"}', values: '1 1 stale 0 0 0'}
-      - {series: 'clusport_stale{instance="a"}', values: '0 0 1 0 0 0'}
-      - {series: 'clusport_node_state{instance="a",node="node1",state="Down"}', values: '0 0 stale 1 1 0'}
-      - {series: 'clusport_node_state{instance="a",node="node2",state="Down"}', values: '0 0 stale 1 1 0'}
-      - {series: 'clusport_node_lost{instance="a",node="node2"}', values: '0 0 stale 1 1 0'}
-      - {series: 'clusport_group_health{instance="other",group="fencing",health="down"}', values: '0 0 0 1 1 1'}
-      - {series: 'clusport_node_state{instance="other",node="node2",state="Down"}', values: '0 0 0 1 1 1'}
-      - {series: 'clusport_node_lost{instance="other",node="node2"}', values: '0 0 0 1 1 1'}
+      - {series: 'clusport_stale{instance="a"}', values: '1+0x15'}
+      - {series: 'clusport_up{instance="b"}', values: '1+0x15'}
+      - {series: 'clusport_problems{instance="b"}', values: '2+0x15'}
+      - {series: 'clusport_up{job="old",instance="c"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="a",key="cluster:corosync",kind="corosync",severity="info",lasting="critical",urgent="false"}'
+        values: '1+0x15'
+      - series: 'clusport_problem{instance="b",key="link:1",kind="link",severity="warning",lasting="warning",urgent="false"}'
+        values: '1+0x15'
+      - series: 'clusport_problem{instance="b",key="node:n",kind="node-paused",severity="info",lasting="info",urgent="false"}'
+        values: '1+0x15'
     alert_rule_test:
-      - {eval_time: 2m, alertname: ClusterGroupDown, exp_alerts: []}
-      - {eval_time: 4m, alertname: ClusterNodeLost, exp_alerts: []}
-      - eval_time: 4m
-        alertname: ClusterGroupDown
+      - {eval_time: 3m, alertname: ClusterWithoutQuorum, exp_alerts: []}
+      - eval_time: 10m
+        alertname: ClusterProblem
         exp_alerts:
-          - exp_labels: {severity: critical, instance: other, group: fencing}
+          - exp_labels: {severity: warning, instance: b, key: "link:1"}
             exp_annotations:
-              summary: "Group fencing is down"
-              description: "`clusport why` with the group's name shows what keeps it down."
+              summary: "The cluster has a problem with link:1"
+              description: "`clusport status` says why, and what to do."
+      - eval_time: 1m
+        alertname: ClusterMetricsTooOld
+        exp_alerts:
+          - exp_labels: {severity: critical, job: old, instance: c}
+            exp_annotations: {summary: "These rules miss outages, because c runs ClusPort 1.1 or older"}
   - name: a group does not recover because its node can no longer tell
     interval: 1m
     input_series:
-      - {series: 'clusport_group_health{instance="a",group="web",health="down"}', values: '1 1 stale _x6 0'}
+      - {series: 'clusport_problem_group{instance="a",key="group:web",group="web",effect="down"}', values: '1 1 stale'}
+      - series: 'clusport_problem{instance="a",key="group:web",kind="failure",severity="critical",lasting="critical",urgent="true"}'
+        values: '1 1 stale'
+      - series: 'clusport_problem{instance="a",key="cluster:corosync",kind="corosync",severity="critical",lasting="critical",urgent="true"}'
+        values: '_ _ 1 1 1 stale'
       - {series: 'clusport_stale{instance="a"}', values: '0 0 1 1 1 stale _x3 0'}
       - {series: 'clusport_up{instance="a"}', values: '1 1 1 1 1 0 0 stale _ 1'}
       - {series: 'up{instance="a"}', values: '1+0x6 0 0 1'}
@@ -285,12 +284,15 @@ tests:
   - name: a lost node, and one that reboots
     interval: 1m
     input_series:
-      - {series: 'clusport_node_lost{instance="a",node="node3"}', values: '0 1+0x11 0'}
-      - {series: 'clusport_node_lost{instance="b",node="node3"}', values: '0 1+0x11 0'}
+      - series: 'clusport_problem{instance="a",key="node:node3",kind="node-lost",severity="warning",lasting="warning",urgent="true"}'
+        values: '_ 1+0x11 stale'
+      - series: 'clusport_problem{instance="b",key="node:node3",kind="node-lost",severity="warning",lasting="warning",urgent="true"}'
+        values: '_ 1+0x11 stale'
       - {series: 'clusport_node_state{instance="a",node="node3",state="Down"}', values: '0 1+0x11 0'}
       - {series: 'clusport_node_state{instance="a",node="node1",state="Up"}', values: '1+0x13'}
       - {series: 'clusport_node_state{instance="b",node="node1",state="Up"}', values: '1+0x13'}
-      - {series: 'clusport_node_lost{instance="a",node="node4"}', values: '0+0x13'}
+      - series: 'clusport_problem{instance="a",key="node:node4",kind="node-down",severity="info",lasting="warning",urgent="false"}'
+        values: '_ 1+0x8 stale'
       - {series: 'clusport_node_state{instance="a",node="node4",state="Down"}', values: '0 1+0x8 0+0x3'}
     alert_rule_test:
       - eval_time: 1m
@@ -307,20 +309,15 @@ tests:
           - exp_labels: {severity: warning, instance: a, node: node3, state: Down}
             exp_annotations: {summary: "Node node3 is down"}
       - {eval_time: 13m, alertname: ClusterNodeLost, exp_alerts: []}
-  - name: risks that a stopped or paused node explains, and one beside a paused spare
+  - name: a risk that a stopped node explains, and one that a lasting standby causes
     interval: 1m
     input_series:
-      - {series: 'clusport_group_at_risk{instance="stopped",group="web"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="stopped",node="node1",state="Up"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="stopped",node="node2",state="Up"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="stopped",node="node3",state="Down"}', values: '1+0x15'}
-      - {series: 'clusport_group_at_risk{instance="paused",group="web"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="paused",node="node1",state="Up"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="paused",node="node2",state="Paused"}', values: '1+0x15'}
-      - {series: 'clusport_group_at_risk{instance="spare",group="web"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="spare",node="node1",state="Up"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="spare",node="node2",state="Up"}', values: '1+0x15'}
-      - {series: 'clusport_node_state{instance="spare",node="node3",state="Paused"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="stopped",key="node:n",kind="node-down",severity="warning",lasting="warning",urgent="false"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="stopped",key="node:n",group="web",effect="at-risk"}', values: '1+0x15'}
+      - series: 'clusport_problem{instance="spare",key="node:n",kind="node-paused",severity="warning",lasting="warning",urgent="false"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{instance="spare",key="node:n",group="web",effect="at-risk"}', values: '1+0x15'}
     alert_rule_test:
       - {eval_time: 9m, alertname: ClusterGroupAtRisk, exp_alerts: []}
       - eval_time: 10m

@@ -103,6 +103,30 @@ static void put_risk_metrics(const struct metrics_page *p, const json_t *status)
     }
 }
 
+static void put_problem_metrics(const struct metrics_page *p, const json_t *status)
+{
+    const json_t *problems = json_object_get(status, "problems");
+    metrics_put_header(p, "clusport_problems", "gauge", "The number of problems.");
+    metrics_put_sample(p, "clusport_problems", (double)json_array_size(problems), NULL);
+    metrics_put_header(p, "clusport_problem", "gauge", "Something that is wrong now: always 1.");
+    JSON_FOREACH (each, problems)
+        metrics_put_sample(p, "clusport_problem", 1, "key", json_text_field(each, "key"), "kind",
+                           json_text_field(each, "kind"), "severity",
+                           json_text_field(each, "severity"), "lasting",
+                           json_text_field(each, "lasting"), "urgent",
+                           json_is_set(each, "urgent") ? "true" : "false", NULL);
+    metrics_put_header(p, "clusport_problem_group", "gauge",
+                       "A problem's effect on a group: always 1.");
+    JSON_FOREACH (each, json_is_set(status, "stale") ? NULL : problems) {
+        JSON_FOREACH (o, json_object_get(each, "affects")) {
+            if (json_has_text(o, "type", "group"))
+                metrics_put_sample(
+                    p, "clusport_problem_group", 1, "key", json_text_field(each, "key"), "group",
+                    json_text_field(o, "name"), "effect", json_text_field(o, "effect"), NULL);
+        }
+    }
+}
+
 static void put_resource_metrics(const struct metrics_page *p, const json_t *properties,
                                  const json_t *rows)
 {
@@ -186,6 +210,7 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster, c
                        "Whether the whole cluster is in maintenance mode.");
     metrics_put_sample(p, "clusport_maintenance",
                        json_is_true(json_object_get(status, "maintenance")), NULL);
+    put_problem_metrics(p, status);
     if (!is_stale) {
         json_auto_t *properties = read_status_properties(cluster);
         put_state_metrics(p, "node", json_object_get(status, "nodes"));
