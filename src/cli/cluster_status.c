@@ -315,7 +315,7 @@ static json_t *read_first_causes(HCLUSTER cluster, const json_t *incidents)
 }
 
 /* A sound cluster costs no further calls. Only a single machine has resources that need a restart, and they have a note. */
-static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecast)
+static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecast, int64_t read_ns)
 {
     bool is_hurt = json_is_set(status, "stale"), lacks_node = false, has_note = false;
     JSON_FOREACH (row, json_object_get(status, "groups"))
@@ -325,19 +325,22 @@ static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecas
     JSON_FOREACH (row,
                   json_object_get(status, "forecast") ? NULL : json_object_get(status, "resources"))
         has_note |= *json_text_field(row, "detail") != '\0';
-    const CLUSPORT_INCIDENT_FILTER ongoing = {.llSince = INT64_MAX / 2};
+    /* An incident that has ended since the states were read still explains them. */
+    const CLUSPORT_INCIDENT_FILTER ongoing = {.llSince =
+                                                  reconstruction() ? INT64_MAX / 2 : read_ns};
     DWORD error;
     json_auto_t *history =
                     is_hurt || lacks_node ? fetch_history(cluster, ongoing, NULL, &error) : NULL,
                 *causes = read_first_causes(cluster, json_object_get(history, "incidents")),
                 *properties = is_hurt || has_note ? read_status_properties(cluster) : NULL;
-    const struct problem_facts facts = {
-        status, forecast, history, causes, properties, clock_now_ns(CLOCK_REALTIME) / NS_PER_MS};
+    const struct problem_facts facts = {status, forecast,   history,
+                                        causes, properties, read_ns / NS_PER_MS};
     json_put(status, "problems", problems_derive(&facts));
 }
 
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
 {
+    const int64_t read_ns = clock_now_ns(CLOCK_REALTIME);
     /* Quorum is read before and after the snapshot, because it may be regained in between. */
     const bool was_lost = json_is_false(read_quorum(cluster));
     json_t *objects = read_live_objects(cluster, ret_error);
@@ -363,7 +366,7 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_auto_t *forecast = fetch_forecast(cluster, 0, &ignored);
     status_add_risks(summary, forecast);
     drop_live_advice(summary);
-    add_problems(summary, cluster, forecast);
+    add_problems(summary, cluster, forecast, read_ns);
     return summary;
 }
 

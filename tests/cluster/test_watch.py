@@ -122,7 +122,7 @@ class Watch(Nodes):
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
         self.assertNotEqual(self.watched("killed")[1], pid)
         self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
-        self.assertIn("ONLINE WITH A PROBLEM: foreign\n", self.clusport("node1", "top", "-1"))
+        self.assertIn(" is degraded\n", self.clusport("node1", "top", "-1"))
         stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
         self.assertIn("foreign may be down already: process", stored.stdout)
         self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))

@@ -44,6 +44,13 @@ static bool is_node_away(const struct problem_survey *s, const char *name)
     return json_has_text(node, "state", "Down") || json_has_text(node, "state", "Joining");
 }
 
+/* A stopped instance has its group's owner, but keeps its name, RESOURCE@NODE. */
+static const char *node_of_member(const struct problem_survey *s, const json_t *resource)
+{
+    const char *at = strrchr(json_text_field(resource, "name"), '@');
+    return at && json_object_get(s->nodes, at + 1) ? at + 1 : json_text_field(resource, "owner");
+}
+
 static struct group_case read_group_case(const struct problem_survey *s, const char *name)
 {
     struct group_case g = {name,
@@ -53,14 +60,17 @@ static struct group_case read_group_case(const struct problem_survey *s, const c
                            json_object_get(s->incidents, name),
                            .origin = json_object_get(s->facts->causes, name)};
     bool lacks_member = false;
+    /* Dependents stop first, so the incident that says whether this is a fault may be yet to come. */
+    if (json_has_text(g.origin, "cause", "dependency") && !json_object_get(g.row, "down"))
+        g.incident = g.origin = NULL;
     g.is_device = g.members;
     g.is_degraded = json_has_text(g.row, "health", "degraded");
     JSON_FOREACH (r, g.members) {
         g.is_device &= strncmp(json_text_field(r, "type"), "stonith:", strlen("stonith:")) == 0;
         g.is_degraded |= has_status_bit(s, r, CLUSPORT_STATUS_DEGRADED);
         lacks_member |= is_member_missing(s, r);
-        if (is_member_missing(s, r) && is_node_away(s, json_text_field(r, "owner")))
-            g.down_node = json_text_field(r, "owner");
+        if (is_member_missing(s, r) && is_node_away(s, node_of_member(s, r)))
+            g.down_node = node_of_member(s, r);
         else if (!g.failed && json_has_text(r, "state", "Failed"))
             g.failed = r;
     }
@@ -71,6 +81,10 @@ static struct group_case read_group_case(const struct problem_survey *s, const c
                     (!json_is_set(g.row, "stopped_by_design") &&
                      (json_object_get(g.row, "down") ||
                       (lacks_member && property_of_row(s, g.row, "PersistentState"))));
+    /* The forecast lags behind a request to stop. */
+    if (json_has_text(g.row, "state", "Offline") && !lacks_member &&
+        !property_of_row(s, g.row, "PersistentState") && json_object_size(s->facts->properties) > 0)
+        g.is_down = false;
     g.is_degraded |= g.failed != NULL;
     return g;
 }
@@ -156,8 +170,9 @@ static struct problem_root trace_forecast(const struct problem_survey *s,
         return root.type ? root : (struct problem_root){"group", g->name};
     if (lacks_votes && json_object_get(s->found, "cluster:quorum-device"))
         return (struct problem_root){"cluster", "quorum-device"};
-    if (s->down_node)
-        return (struct problem_root){"node", s->down_node};
+    const char *absent = json_text_field(json_find(reasons, "kind", "down"), "node");
+    if (*absent)
+        return (struct problem_root){"node", absent};
     return (struct problem_root){"cluster", lacks_votes ? "votes" : "fencing"};
 }
 
@@ -172,7 +187,7 @@ static struct problem_root trace_group(const struct problem_survey *s, const str
     if (json_object_get(g->row, "down"))
         return trace_forecast(s, g);
     JSON_FOREACH (r, g->is_down ? NULL : g->members) {
-        const char *node = json_text_field(r, "owner");
+        const char *node = node_of_member(s, r);
         if (is_member_missing(s, r) &&
             json_has_text(json_object_get(s->nodes, node), "state", "Paused"))
             return (struct problem_root){"node", node};
@@ -222,11 +237,14 @@ static void name_group_cause(json_t *p, const struct group_case *g, const char *
         problem_set_cause(p, kind, "%s", json_text_field(g->origin, "summary"));
     else if (json_object_get(g->row, "down"))
         problem_set_cause(p, kind, "%s", json_text_field(g->row, "down"));
+    else if (json_has_text(g->row, "state", "Failed") && *json_text_field(g->row, "detail"))
+        problem_set_cause(p, kind, "%s", json_text_field(g->row, "detail"));
     else
         problem_set_cause(p, kind, "%s",
-                          strcmp(kind, "pending") == 0 ? "a start is pending"
-                          : g->is_down                 ? "nothing is starting it"
-                                                       : "a resource is missing or unwell");
+                          strcmp(kind, "pending") == 0
+                              ? "the cluster is starting or moving resources"
+                          : g->is_down ? "nothing is starting it"
+                                       : "a resource is missing or reports a problem");
 }
 
 static void add_group_trouble(const struct problem_survey *s, const struct group_case *g,
@@ -246,7 +264,12 @@ static void add_group_trouble(const struct problem_survey *s, const struct group
                      : weight == SYMPTOM_UNDER_WAY       ? "planned"
                                                          : effect);
     problem_add_effect(p, "group", g->row, effect, effect, json_text_field(g->row, "down"));
+    if (g->failed) /* readers show only the first resources */
+        problem_add_effect(p, "resource", g->failed, "failed", "Failed",
+                           json_text_field(g->failed, "detail"));
     JSON_FOREACH (r, g->members) {
+        if (r == g->failed)
+            continue;
         const char *detail = json_text_field(r, "detail");
         const bool is_failed = json_has_text(r, "state", "Failed");
         if (is_failed || (*detail && is_member_missing(s, r)) ||

@@ -91,7 +91,7 @@ static char *summarize_problem(const json_t *problem)
 {
     char *text = or_exit(strdup(""));
     append_affected(&text, problem, "down", "DOWN");
-    append_affected(&text, problem, "pending", "not online yet");
+    append_affected(&text, problem, "pending", "not online");
     const bool all_serve = !*text;
     append_piece(&text, ": ", json_text_field(problem, "cause"));
     if (all_serve) {

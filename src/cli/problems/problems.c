@@ -59,7 +59,10 @@ static void examine_node(struct problem_survey *s, const json_t *node)
         problem_set_cause(p, "node-paused", "%s is paused", name);
         return;
     }
-    const bool is_lost = outage && !json_is_set(outage, "planned");
+    /* While no node is up, Pacemaker is starting and has not seen them yet. */
+    const json_t *all = json_object_get(s->facts->status, "nodes");
+    const bool is_lost = outage && !json_is_set(outage, "planned") &&
+                         (json_find(all, "state", "Up") || json_find(all, "state", "Paused"));
     s->down_node = name;
     problem_raise(s, "node", name,
                   is_lost  ? SYMPTOM_FAULT

@@ -58,7 +58,7 @@ class Changes(CliTest):
         self.assertNotIn("restart", self.done("resource", "set", "app", "CommandLine=sleep 1001"))
         self.done("group", "online", "web", "--wait")
         fine = ["Cluster testcluster: 1 online"]
-        waits = [*fine, "  resource 'app' is Online: needs a restart to apply CommandLine"]
+        waits = [*fine, "info: a change of web has not taken effect", "  resource 'app' is Online: needs a restart to apply CommandLine"]
         self.assertEqual(self.head(), fine)
         self.assertIn("clusport resource restart 'app'", self.done("resource", "set", "app", "CommandLine=sleep 1002"))
         self.assertEqual(self.head(), waits)

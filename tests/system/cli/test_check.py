@@ -9,7 +9,7 @@ import subprocess
 
 from commands import CommandTest, open_url, outcome, run
 from harness import BUILD, main, until
-from scripted_adapter import PacemakerTest, fate, group, resource
+from scripted_adapter import PacemakerTest, fate, group, guid, resource
 
 REASONS = [{"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2020-12-03T23:30:00.000Z",
             "remedy": "clusport resource cleanup app"},
@@ -63,7 +63,7 @@ if node2 fails, groups on other nodes STOP too: web
             code, text, _ = outcome("check")
             self.assertEqual(code, 3)
             self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
-            self.assertIn("\n  group 'db' is down: no instance of pg is promoted;", self.done("status"))
+            self.assertIn("\ncritical: db is DOWN: no instance of pg is promoted\n", self.done("status"))
 
     def test_old_data_fails_even_with_single_node(self):
         self.do("group set db SingleNode=1")
@@ -82,7 +82,7 @@ if node2 fails, groups on other nodes STOP too: web
 
     def test_a_stop_by_design_is_no_problem(self):
         self.report(groups=[group("idle", "Offline")], resources=[resource("off", "idle", "Offline", detail="needs a ticket")])
-        for state, ids, is_problem in ("current", [], True), ("current", [group("idle")["id"]], False), ("outdated", [group("idle")["id"]], True):
+        for state, ids, is_problem in ("current", [], True), ("current", [group("idle")["id"]], False), ("outdated", [group("idle")["id"]], False):
             self.forecast(state=state, groups=[], stopped_by_design=ids)
             self.assertEqual("resource 'off' is Offline: needs a ticket" in self.done("status"), is_problem, (state, ids))
         self.report(groups=[group("idle", "Offline", wanted=False)])
@@ -131,10 +131,10 @@ if node2 fails, groups on other nodes STOP too: web
                 self.report_clone(*states, **forecast)
                 self.assertEqual(self.health("sql"), health)
                 text = self.done("status", "sql")
-                is_named = health == "degraded" or (health == "down" and "Failed" not in states)
-                self.assertEqual(re.findall(r"group 'sql' is (\w+)", text), [health] * is_named)
+                for shown in text, self.done("top", "-1"):
+                    words = re.findall(r"sql is (degraded|DOWN|not online)", shown)
+                    self.assertEqual([word == "degraded" for word in words], [health == "degraded"] * (health != "whole"))
                 self.assertEqual("\n  resource " in text, health != "whole" and states[1:3] != ["Online"] * 2)
-                self.assertEqual("\nDOWN: sql\n" in self.done("top", "-1"), is_named and health == "down")
         self.assertIn('clusport_group_health{group="sql",health="down"} 1', self.metrics("clusport_group_health"))
         self.assertIn("\nDOWN NOW: sql;", outcome("check")[1])
         self.report_clone("PartialOnline", "Online", "Failed", 1)
@@ -189,15 +189,35 @@ if node2 fails, groups on other nodes STOP too: web
 
     def test_risks_in_other_commands(self):
         self.forecast(groups=FATES)
-        self.assertIn("\n  group 'web' is at risk if its node fails: app can run nowhere else;", self.done("status"))
+        self.assertIn("\nwarning: app can run nowhere else; web is at risk\n", self.done("status"))
         self.assertNotIn("at risk", self.done("status", "db"))
         self.assertEqual([(g["name"], g["risk"]) for g in self.json("status")["groups"] if g["at_risk"]], [("web", "app can run nowhere else")])
-        self.assertIn("\nAT RISK: web\n", self.done("top", "-1"))
+        self.assertIn("; web is at risk\n", self.done("top", "-1"))
         self.assertLessEqual({"clusport_forecast_current 1", 'clusport_group_at_risk{group="web"} 1', 'clusport_group_at_risk{group="db"} 0'},
                              set(self.metrics()))
         event, = self.history("--filter", "group.at-risk")
         self.assertEqual(event["name"], "web")
         self.assertIs(event["new"]["at_risk"], True)
+
+    def test_one_cause_is_one_row_and_one_problem(self):
+        names = [f"g{i}" for i in range(12)]
+        self.report(groups=[group(name) for name in names], resources=[resource("r" + name, name) for name in names])
+        shared = [fate(name, "remote", None, reasons=[{**REASONS[0], "group": "g0"}]) for name in names]
+        self.forecast(groups=[*shared, fate("web", "remote", None, reasons=REASONS[1:])])
+        code, text, _ = outcome("check", "--timeout", "0")
+        self.assertEqual((code, re.findall(r"(\w+) +remote", text)), (3, ["g0", "web"]))
+        self.assertIn("same cause: g1, g2, g3, g4, g5, g6, g7, g8 and 3 more\n", text)
+        self.assertLessEqual({"clusport_problems 2", 'clusport_problem_group{key="group:g0",group="g11",effect="at-risk"} 1',
+                              'clusport_problem{key="group:g0",kind="risk",severity="warning",lasting="warning",urgent="false"} 1'},
+                             set(self.metrics("clusport_problem")))
+
+    def test_a_dead_link(self):
+        self.report(networks=[{"id": guid(f"n{k}"), "name": f"link {k}", "state": "Up"} for k in (0, 1)],
+                    interfaces=[{"id": guid(f"i{k}"), "name": f"node2 - link {k}", "network": guid(f"n{k}"), "node": "2",
+                                 "address": f"10.0.{k}.2", "state": state} for k, state in enumerate(["Up", "Unreachable"])])
+        self.forecast()
+        for command in "status", "check":
+            self.assertIn("warning: Corosync's link 1 is down\n", self.done(command))
 
     def test_an_answer_that_is_not_current(self):
         self.forecast(groups=FATES)
@@ -205,11 +225,11 @@ if node2 fails, groups on other nodes STOP too: web
         code, text, errors = outcome("check", "--timeout", "10ms")
         self.assertEqual((code, text[:8]), (1, "OUTDATED"))
         self.assertIn("the failover forecast is outdated: ", errors)
-        self.assertIn("group 'web' is at risk (outdated)", self.done("status"))
-        self.assertIn("\nAT RISK (outdated): web\n", self.done("top", "-1"))
+        self.assertIn("web is at risk (last known)", self.done("status"))
+        self.assertIn("web is at risk (last known)\n", self.done("top", "-1"))
         self.forecast(state="unknown", detail="no scheduler", groups=[])
         self.assertEqual(outcome("check"), (1, "", "clusport: check: the failover forecast is unknown: no scheduler\n"))
-        self.assertIn("\nthe failover forecast is unknown: no scheduler\n", self.done("status"))
+        self.assertIn("\ninfo: the failover forecast is unknown: no scheduler\n", self.done("status"))
         self.assertEqual(self.metrics(), ["clusport_forecast_current 0"])
 
     def test_a_terminal_shows_progress(self):

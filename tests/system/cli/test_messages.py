@@ -243,7 +243,8 @@ class Messages(CliTest):
         self.service.end(signal.SIGTERM)
         code, text, _ = outcome("status", "--state", self.service.state)
         self.assertEqual(code, 1)
-        self.assertRegex(text, r"^Cluster testcluster: 1 offline \(last known\)\n  node 'node1' is Down\?\nat revision \d+, as it was .*\n"
+        self.assertRegex(text, r"^Cluster testcluster: 1 offline \(last known\)\ncritical: clusportd does not answer\n.*\n"
+                               r"warning: node1 is down \(last known\)\nat revision \d+, as it was .*\n"
                                r"States with a '\?'(?s:.*)\nr +Offline\? +ocf:\S+ +g\b")
         code, text, errors = outcome("status", "--state", "/nonexistent")
         self.assertEqual((code, text, "/nonexistent/clusport.db" in errors), (1, "", True))

@@ -240,10 +240,11 @@ class Pacemaker(PacemakerTest):
                               resource("idle", "web", "Offline", wanted=False, detail="ended 2 programs"),
                               resource("late", "web", "Offline", detail="no room"), resource("bad", "web", "Failed", detail="no disk")])
         self.assertEqual(self.done("status").split("at revision")[0].splitlines(), [
-            "Cluster prod: 1 failed, 2 offline, 2 online", "  node 'node3' is Down", "  resource 'bad' is Failed: no disk",
-            "  group 'odd' is Failed", "  resource 'weak' is Online: slow", "  resource 'late' is Offline: no room"])
-        self.report(resources=[resource(f"r{i}", "web", "Failed") for i in range(7)])
-        self.assertIn("\n  and 2 more\nat revision", until(lambda: "8 failed" in (text := self.done("status")) and text))
+            "Cluster prod: 1 failed, 2 offline, 2 online", "critical: web is DOWN: bad has failed", "  resource 'bad' is Failed: no disk",
+            "  resource 'weak' is Online: slow", "  resource 'late' is Offline: no room", "critical: odd is DOWN: nothing is starting it",
+            "warning: node3 is down"])
+        self.report(groups=[group(f"g{i}", "Failed") for i in range(9)])
+        self.assertIn("\nand 2 more\nat revision", until(lambda: "g8" in (text := self.done("status")) and text))
 
     def test_failures_and_restarts_are_counted(self):
         self.start(**WEB)
@@ -339,7 +340,7 @@ class Pacemaker(PacemakerTest):
         self.refused(1, "export", "dbs")
         self.assertIs(self.json("status")["maintenance"], True)
         self.assertIn("\nwarning: fencing is off\n", self.done("status"))
-        self.assertEqual(self.done("top", "-1").splitlines()[2], "fencing is off")
+        self.assertIn("\nwarning: fencing is off\n", self.done("top", "-1"))
         metrics = self.metrics()
         self.assertEqual([line for line in metrics if line.startswith("clusport_resource_promoted")],
                          ['clusport_resource_promoted{resource="db@node2",group="dbs",node="node2"} 1'])
@@ -373,7 +374,8 @@ class Pacemaker(PacemakerTest):
             until(lambda: stream.readline() == b"event: quorum-lost\n")
         until(lambda: self.json("status")["quorate"] is False)
         self.assertIs(self.json("status")["stale"], True)
-        self.assertRegex(self.done("status"), r"^Cluster prod: 1 online \(last known\); WITHOUT QUORUM.*\nat revision \d+\n"
+        self.assertRegex(self.done("status"), r"^Cluster prod: 1 online \(last known\); WITHOUT QUORUM.*\n"
+                                              r"critical: this node has no quorum.*\n  since .*\nat revision \d+\n"
                                               r"States with a '\?' .*\naway: Corosync(?s:.*)\nnode1  Up\?\n(?s:.*)\npage +Online\? ")
         self.assertRegex(self.done("top", "-1"), r"^cluster prod: WITHOUT QUORUM(?s:.*)\n  page +Online\? ")
         metrics = self.metrics()
@@ -406,13 +408,14 @@ class Pacemaker(PacemakerTest):
         since = str(self.revision())
         self.report(nodes=[{**NODES[2], "state": "Down", "detail": "not yet fenced"}])
         self.done("wait", "--for", "state=down", "node", "node3")
-        self.assertEqual(self.done("top", "-1").splitlines()[1], "1 FAILED: node3")
+        until(lambda: self.done("top", "-1").splitlines()[1] == "warning: node3 was lost")
         self.assertIn("\nNODE   STATE  NOTE\nnode3  Down   not yet fenced\n", self.done("status", "node3"))
         self.report(groups=[group("a", "Failed", detail="no node"), group("b", "PartialOnline")],
                     resources=[resource("one", "b", "Failed"), resource("two", "b")])
         self.done("wait", "--for", "exists", "resource", "two")
         lines = self.done("top", "-1").splitlines()
-        self.assertEqual((lines[1], [line.split()[0] for line in lines[8:15]]), ("2 FAILED: node3, one", "a no b one two web page".split()))
+        self.assertEqual(lines[1:3], ["critical: a is DOWN: no node", "critical: b is DOWN: one has failed"])
+        self.assertEqual([line.split()[0] for line in lines[10:17]], "a no b one two web page".split())
         self.assertIn("\nGROUP  STATE   OWNER  NOTE\na      Failed  node1  no node\n", self.done("status", "a"))
         for state in "Joining", "Up":
             self.report(nodes=[{**NODES[2], "state": state}])

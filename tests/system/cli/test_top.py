@@ -116,7 +116,7 @@ class Top(CommandTest):
         t = self.terminal(env=handles.env)
         lines = t.shows("  live ", "Offline", "ocf:heartbeat:Dummy")
         self.assertIn("cluster testcluster, with quorum", lines[0])
-        self.assertEqual(lines[1], "nothing has failed")
+        self.assertEqual(lines[1], "no problems")
         self.assertEqual(lines[-1], KEYS)
         t.press(b"e")
         self.done("resource", "set", "live", "--common", "RestartAction=0")
@@ -124,7 +124,7 @@ class Top(CommandTest):
         t.shows("  live ", "Online", "ocf:heartbeat:Dummy")
         t.shows("resource live: OnlinePending → Online")
         self.done("resource", "fail", "live")
-        t.shows("1 FAILED: live")
+        t.shows("critical: ", " is DOWN: live")
         t.shows(self.show("live")["detail"].rpartition("; ")[2])  # what happens next
         t.press(b"q")
         self.assertEqual(t.end(), 0)
@@ -158,7 +158,7 @@ class Top(CommandTest):
         t.resize(40, 120)
         t.until(lambda lines: lines[39] == KEYS and lines[23] != KEYS)
         t.resize(5, 20)
-        t.until(lambda lines: lines[4].startswith("q quit") and lines[:4] == ["cluster testcluster…", "nothing has failed", "NODE        STATE", "INCIDENTS"])
+        t.until(lambda lines: lines[4].startswith("q quit") and lines[:4] == ["cluster testcluster…", "no problems", "NODE        STATE", "INCIDENTS"])
         t = self.terminal(command=("sh", "-c", f"stty rows 0 cols 0; exec {CLUSPORT} top"))
         t.until(lambda lines: lines[23] == KEYS)
 
@@ -234,13 +234,13 @@ class Top(CommandTest):
         self.done("resource", "online", "many-29", "--wait")
         self.done("resource", "fail", "many-29")
         t = self.terminal()
-        t.shows("1 FAILED: many-29")
+        t.shows("critical: ", " is DOWN: many-29")
         self.assertFalse(any(line.startswith("  many-29") for line in t.lines))
         t.press(b"\033[B")
         t.until(lambda lines: "scroll: 2-" in lines[-1])
         t.press(b"\033[6~\033[6~\033[6~")
         lines = t.until(lambda lines: any(line.startswith("  many-29") for line in lines))
-        self.assertEqual(lines[1], "1 FAILED: many-29")
+        self.assertIn(" is DOWN: many-29", lines[1])
         t.press(b"\033[5~\033[5~\033[5~\033[A")
         first, last = map(int, re.search(r"(\d+)-(\d+) of", t.until(lambda lines: "scroll: 1-" in lines[-1])[-1]).groups())
         self.assertEqual((first, last), (1, 15))
@@ -306,7 +306,8 @@ class Top(CommandTest):
         t.shows(KEYS)
         t.press(b"e")
         lines = t.shows("q quit   e incidents")
-        self.assertEqual(lines[:7], ["cluster testcluster, with quorum", "1 FAILED: bad", "NODE              STATE", "node1             Up",
+        self.assertRegex(lines[1], "^critical: the_picture is DOWN: bad")
+        self.assertEqual(lines[:7], ["cluster testcluster, with quorum", lines[1], "NODE              STATE", "node1             Up",
                                      "GROUP, RESOURCE   STATE           OWNER, TYPE", "the_picture       Failed          node1",
                                      "  bad             Failed          Generic Application"])
         end = lines.index("Cluster Group     Offline         node1")
@@ -315,7 +316,7 @@ class Top(CommandTest):
         self.assertEqual(len(events), 24 - end - 3)
         self.assertTrue(all(re.match(r"\d\d:\d\d:\d\d \S+ ", event) for event in events), events)
         self.assertIn("resource bad: OnlinePending → Failed: it did not s…", [event[9:] for event in events])
-        self.assertEqual([t.color_of(*place) for place in (("bad", "1 FAILED"), ("node1", "Up"), ("node1", "node1"), ("Generic", "Failed"),
+        self.assertEqual([t.color_of(*place) for place in (("bad", "critical"), ("node1", "Up"), ("node1", "node1"), ("Generic", "Failed"),
                                                            ("bad: Offline → ", "OnlinePending"), ("bad", "added"))],
                          ["red", "green", "default", "red", "brown", "default"])
         once = self.done("top", "-1").splitlines()

@@ -1,4 +1,4 @@
-foreach name : ['alert', 'incidents', 'times', 'values']
+foreach name : ['alert', 'incidents', 'problems', 'times', 'values']
   test('cli-' + name,
     executable('test_cli_' + name, 'test_' + name + '.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
     suite: 'unit')

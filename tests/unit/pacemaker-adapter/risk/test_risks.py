@@ -341,6 +341,22 @@ class Risks(unittest.TestCase):
                               (APP, 0), ("resources(group(web ip app)) transient(1,2,3 fail-count-ip#start_0=INFINITY) " + ticket, 0)):
             self.assertEqual(len(assess(sketch)["stopped_by_design"]), count, sketch)
 
+    def test_a_withdrawn_ticket_is_no_design(self):
+        needs = " constraints(rsc_ticket(t rsc=app ticket=site)) tickets(ticket_state(site %s))"
+        for state in "granted=false last-granted=5", "granted=true standby=true":
+            group = forecast("resources(app)" + needs % state)["app"]
+            self.assertEqual((group["outcome"], group["reasons"][0]["kind"]), ("down", "ticket"))
+        self.outcomes([("resources(app)" + needs % "granted=false", {}),
+                       ("resources(primitive(app target-role=Stopped))" + needs % "granted=false last-granted=5", {})])
+
+    def test_a_reason_names_the_group_with_the_obstacle(self):
+        group = forecast("resources(disk app) constraints(rsc_order(o first=disk then=app)) transient(1,2,3 fail-count-disk#start_0=INFINITY)")["app"]
+        self.assertEqual([each.get("group") for each in group["reasons"]], [None, "disk", "disk", "disk"])
+
+    def test_bad_health_is_a_warning_even_if_it_is_tolerated(self):
+        warnings = assess(APP + "transient(2 #health-disk=red) transient(3 #health-disk=green)")["warnings"]
+        self.assertEqual([each["node"] for each in warnings if each["kind"] == "health"], ["node2"])
+
     def test_what_a_clone_lacks_by_design(self):
         ticket = "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))"
         for sketch, *counts in ((DATABASE + REPLICAS + ticket, 1, 0), (DATABASE + REPLICAS, 0, 0), (PROMOTED, 0, 0),

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: MIT */
+#include <string.h>
+
+#include "base/macro.h"
+#include "cli/problems/problems.h"
+#include "cli/text.h"
+#include "cli/times.h"
+#include "support/test.h"
+
+/* A case is one object, with ' for ", that serves as status, forecast and history at once. */
+
+#define NODES(second, third)                                                                       \
+    "'nodes':[{'name':'n1','state':'Up'},{'name':'n2','state':'" second                            \
+    "'},{'name':'n3','state':'" third "'}],"
+#define LOST NODES("Down", "Up") "'outages':[{'node':'n2','affected':[1]}],"
+#define PENDING(name) "{'name':'" name "','state':'Pending','health':'down'}"
+#define STUCK(name, reasons)                                                                       \
+    "{'name':'" name "','health':'down','down':'x','reasons':[" reasons "]}"
+#define AT_RISK(reasons)                                                                           \
+    "'groups':[{'name':'db','health':'whole','at_risk':true,'reasons':[" reasons "]}]"
+#define REASON(kind, node) "{'kind':'" kind "','node':'" node "'}"
+#define CAUSE(group, first, more)                                                                  \
+    "'incidents':[{'group':'" group "'," more "}],'causes':{'" group "':{'id':1,'group':'" first   \
+    "'," more "}},"
+#define FAILED(group)                                                                              \
+    "'resources':[{'name':'r','group':'" group "','state':'Failed','owner':'n1'}],"
+#define LINKS(first, second)                                                                       \
+    "'interfaces':[{'node':'n2','network':'link 0','state':'" first                                \
+    "'},{'node':'n2','network':'link 1','state':'" second "'}]"
+
+/* `expected` has for each problem its key, severity/lasting, "!" if it is urgent, and its groups. */
+static void expect_problems(const char *sketch, const char *expected)
+{
+    _cleanup_free_ char *text = formatted_text(
+        "{'state':'current','forecast':{},'properties':{'':{'PersistentState':1}},%s}", sketch);
+    _cleanup_free_ char *got = strdup("");
+    for (char *quote; (quote = strchr(text, '\''));)
+        *quote = '"';
+    json_auto_t *all = json_loads(text, 0, NULL);
+    assert_non_null(all);
+    struct problem_facts facts = {
+        all, all, all, json_object_get(all, "causes"), json_object_get(all, "properties"), 0};
+    assert_true(parse_json_time("2026-01-01T00:01:00.000Z", &facts.now_ms));
+    json_auto_t *problems = problems_derive(&facts);
+    JSON_FOREACH (p, problems) {
+        append_piece(&got, "; ", json_text_field(p, "key"));
+        append_piece(&got, " ", json_text_field(p, "severity"));
+        append_piece(&got, "/", json_text_field(p, "lasting"));
+        append_piece(&got, "",
+                     json_is_set(p, "urgent")      ? "!"
+                     : json_is_set(p, "risk_only") ? " (risk)"
+                                                   : "");
+        JSON_FOREACH (each, json_object_get(p, "affects")) {
+            if (json_has_text(each, "type", "group"))
+                append_piece(&got, " ", json_text_field(each, "name"));
+        }
+    }
+    assert_string_equal(got, expected);
+}
+
+static void test_a_failover_keeps_its_key(_unused_ void **state)
+{
+    expect_problems(LOST "'resources':[{'group':'db','owner':'n2'}],'groups':[" PENDING("db") "]",
+                    "node:n2 critical/critical! db");
+    expect_problems(LOST CAUSE("db", "db", "'cause':'unknown'") "'groups':[" PENDING("db") "]",
+                    "node:n2 critical/critical! db");
+    expect_problems(LOST LINKS("Unreachable", "Unreachable") "," AT_RISK(
+                        REASON("quorum", "") "," REASON("down", "n2")),
+                    "node:n2 warning/warning! db");
+    expect_problems(LOST "'resources':[{'name':'pg@n2','group':'db','owner':'n1'}],'groups':[{'"
+                         "name':'db','health':'degraded'}]",
+                    "node:n2 warning/warning! db");
+    expect_problems(
+        CAUSE("db", "db", "'cause':'node-lost','from':'n2'") "'groups':[" PENDING("db") "]",
+        "node:n2 critical/critical! db");
+}
+
+static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
+{
+    expect_problems(LOST FAILED("db")
+                        CAUSE("db", "db", "'cause':'node-lost'") "'groups':[" PENDING("db") "]",
+                    "group:db critical/critical! db; node:n2 warning/warning!");
+    expect_problems(NODES("Up", "Down") LINKS("Up", "Unreachable"),
+                    "node:n3 warning/warning; link:1 warning/warning");
+}
+
+static void test_dependents_belong_to_their_root(_unused_ void **state)
+{
+    expect_problems(FAILED("disk") "'groups':[" STUCK(
+                        "a", "{'kind':'failures','group':'disk'}") "," STUCK("disk", "") "]",
+                    "group:disk critical/critical! disk a");
+    expect_problems(CAUSE("a", "disk", "'cause':'resource-failed'") "'groups':[" PENDING("a") "]",
+                    "group:disk critical/critical! a");
+}
+
+static void test_a_paused_node_has_only_its_own_risks(_unused_ void **state)
+{
+    expect_problems(NODES("Up", "Paused")
+                        AT_RISK(REASON("constraint", "n2") "," REASON("standby", "n3")),
+                    "node:n3 warning/warning (risk) db");
+    expect_problems(NODES("Up", "Paused")
+                        AT_RISK(REASON("promotion", "n2") "," REASON("standby", "n3")),
+                    "group:db warning/warning (risk) db; node:n3 info/info");
+    expect_problems(NODES("Up", "Paused")
+                        AT_RISK(REASON("standby", "n3") "," REASON("constraint", "n3")),
+                    "group:db warning/warning (risk) db; node:n3 info/info");
+}
+
+static void test_planned_work_is_not_urgent(_unused_ void **state)
+{
+    expect_problems("'groups':[" PENDING("a") "," PENDING("b") "]",
+                    "cluster:pending info/critical a b");
+    expect_problems(CAUSE("a", "a", "'cause':'dependency'") "'groups':[" PENDING("a") "]",
+                    "cluster:pending info/critical a");
+    expect_problems(CAUSE("a", "a", "'cause':'time'") "'groups':[" PENDING("a") "]",
+                    "group:a info/critical a");
+    expect_problems(CAUSE("a", "a", "'cause':'time'") "'groups':[{'name':'a','health':'offline'}]",
+                    "");
+    expect_problems(
+        CAUSE("a", "a", "'cause':'standby','planned':true,'from':'n2'") "'groups':[" STUCK("a",
+                                                                                           "") "]",
+        "node:n2 critical/critical a");
+    expect_problems(
+        "'groups':[{'id':'unwanted','name':'a','state':'Offline','health':'down','down':'x'}]",
+        "group:a info/info a");
+}
+
+static void test_the_quorum_device_has_its_risks(_unused_ void **state)
+{
+    expect_problems("'warnings':[{'kind':'quorum-device'},{'kind':'fencing','hint':true}]," AT_RISK(
+                        REASON("quorum", "")),
+                    "cluster:quorum-device warning/warning db");
+}
+
+#define LEADERLESS                                                                                 \
+    "'stale':true,'journals':{'lacks_only_leader':true},'gaps':[{'began':'2026-01-01T00:00:00."    \
+    "000Z'}],"
+
+static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
+{
+    expect_problems(LOST "'stale':true,'corosync_wait':{}",
+                    "cluster:corosync info/critical; node:n2 warning/warning!");
+    expect_problems("'stale':true,'corosync_wait':{'overdue':true}",
+                    "cluster:corosync critical/critical!");
+    expect_problems(LEADERLESS "'timing':{'membership_ms':60001}", "cluster:quorum info/critical");
+    expect_problems(LEADERLESS "'timing':{'membership_ms':60000}",
+                    "cluster:quorum critical/critical!");
+    expect_problems("'stale':true,'journals':null", "cluster:quorum critical/critical!");
+    expect_problems("'stale':true", "cluster:service critical/critical!");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_failover_keeps_its_key),
+        cmocka_unit_test(test_a_second_fault_is_a_second_problem),
+        cmocka_unit_test(test_dependents_belong_to_their_root),
+        cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
+        cmocka_unit_test(test_planned_work_is_not_urgent),
+        cmocka_unit_test(test_the_quorum_device_has_its_risks),
+        cmocka_unit_test(test_a_stale_list_begins_with_the_reason),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
