@@ -88,7 +88,7 @@ def run(program: str, options: argparse.Namespace) -> int:
     notifier = Notifier(program, require_clusport(program), options.channel, path, settings, revision and revision - 1)
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores it
-            signal.signal(number, lambda *_: setattr(notifier, "must_stop", True))
+            signal.signal(number, lambda *_: notifier.stop())
     if options.event:
         return 0 if notifier.run_as_hook() else os.EX_TEMPFAIL
     notifier.run()

@@ -10,7 +10,7 @@ import time
 from typing import Any, Dict, Optional
 
 from . import commands, node_state
-from .library import CallFailed, Library
+from .library import RPC_S_SERVER_UNAVAILABLE, CallFailed, Library
 from .settings import BadSettings
 from .text import moment, plain, seconds_of
 
@@ -45,12 +45,6 @@ def change(clusport: str, length: str, reason: str) -> str:
     """Begins, replaces or ends the silence. Returns the answer for the user."""
     until = 0 if length == "off" else int(time.time()) + parse_length(length)
     state = f"silenced until {moment(until)}" if until else "no longer silenced"
-    status = commands.read_status(clusport)
-    if not status or status["stale"]:
-        is_on(status, False)
-        if not node_state.save(NAME, {**node_state.load(NAME), "until": until}):
-            raise BadSettings("this node cannot see the cluster, so only root can change its silence")
-        return f"This node cannot see the cluster. Only its own messages are {state}, and only until it sees the cluster again."
     try:
         user = os.environ.get("SUDO_USER") or getpass.getuser()
     except (KeyError, OSError):
@@ -58,7 +52,14 @@ def change(clusport: str, length: str, reason: str) -> str:
     value = {"until": time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime(until)), "by": plain(user), "reason": plain(reason)}
     try:
         Library(clusport).write(NAME, json.dumps(value).encode())
+        return f"The cluster's messages are {state}."
     except CallFailed as error:
-        raise BadSettings("a silence needs permission to change the cluster" if error.code == ERROR_ACCESS_DENIED else
-                          f"the cluster has not confirmed the change: {error}; check 'clusport status', and try again") from None
-    return f"The messages of cluster {plain(status['cluster'])} are {state}."
+        if error.code == ERROR_ACCESS_DENIED:
+            raise BadSettings("a silence needs permission to change the cluster") from None
+        status = None if error.code == RPC_S_SERVER_UNAVAILABLE else commands.read_status(clusport)
+        if status and not status["stale"]:
+            raise BadSettings(f"the cluster has not confirmed the change: {error}; check 'clusport status', and try again") from None
+    is_on(status, False)  # a notifier must not take the cluster's older silence for news
+    if not node_state.save(NAME, {**node_state.load(NAME), "until": until}):
+        raise BadSettings("this node cannot see the cluster, so only root can change its silence")
+    return f"This node cannot see the cluster. Only its own messages are {state}, and only until it sees the cluster again."
