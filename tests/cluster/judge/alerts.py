@@ -1,110 +1,284 @@
 # SPDX-License-Identifier: MIT
-"""Compares the messages that the person on call got with the truth. It reads no history. No run lasts as long as QUIET."""
+"""Compares the messages that the person on call got, and the lists of problems, with the truth. It reads no history. No condition of a
+run lasts as long as QUIET."""
 
 import math
 import re
 
-from judge.spans import touches, unite, within, without
-from judge.truth import CLEAN_STOPS, NOTICE, WORK
-
-PROMISED, PROMISED_WITHOUT_MAJORITY = 10, 30  # seconds since the cluster has noticed
-HANDOVER = 20  # a node that cannot reach the receiver lets another one try within this time
-GOOD_NEWS = re.compile(r"ended after|ended:|no longer|sees the cluster again")
-
-
-def is_alarm(message):
-    return not GOOD_NEWS.search(message["text"].split("\n")[0])
+from judge.claims import about, is_alarm, mentions, read_messages, short_names, standing_alarm
+from judge.spans import length, touches, unite, widen, within, without
+from judge.truth import WORK
+from judge.voices import (FRESH, PROMISED, PROMISED_WITHOUT_MAJORITY, deadline, delay_of_delivery, times_blind, times_of, times_of_making,
+                          times_of_takeover)
 
 
-def names_group(message, group):
-    return re.search(f"^{group}[ :]", message["text"], re.M)
+def quote(case, message):
+    return f'"{message.text.splitlines()[0]}" from {message.node} at {message.time - case.record["began"]:.1f}'
 
 
-def is_about_sight(message):
-    return re.match(".*(cannot see|could see|sees) the cluster", message["text"])
+def since(time):
+    return [(time, math.inf)]
 
 
-def is_alarm_standing(messages, group, time):
-    return any(map(is_alarm, [each for each in messages if each["time"] < time and names_group(each, group)][-1:]))
-
-
-def times_off(truth, node):
-    """Returns when a node was off or stopped, until it had joined the cluster."""
-    def joined_after(time):
-        return min((each["began"] for each in truth.operations if each["node"] == node and each["began"] > time), default=math.inf)
-    spans = [(step["began"], joined_after(step["undoing"])) for step in truth.named("power", *CLEAN_STOPS) if node in step["nodes"]]
-    return spans + [(each["time"], joined_after(each["time"])) for each in truth.fencings if each["is_done"] and each["node"] == node]
-
-
-def times_without_voice(truth, node):
-    """Returns when a node was off, did not reach the receiver, or was right to wait: after a boot or an orderly stop, until it had
-    joined the cluster together with a majority of the nodes."""
-    off = {each: times_off(truth, each) for each in truth.nodes}
-    others = [spans for each, spans in off.items() if each != node]
-    alone = others[0] if len(others) == 1 else within(*others)
-    spans = off[node] + [(own[1], span[1]) for own in off[node] for span in unite(alone) if span[0] <= own[1] < span[1]]
-    spans += [(step["began"], step["undone"]) for step in truth.named("mute", "pause") if node in step["nodes"]]
-    stops = [(step["began"], step["undone"]) for step in truth.named(*CLEAN_STOPS)]
-    losses = [(step["began"], step["undone"]) for step in truth.named("power", "cut")]
-    return spans + [span for span in truth.times_without_quorum() if touches(span, stops) and not touches(span, losses)]
-
-
-def deadline(truth, noticed):
-    """Returns when some node has had the promised time for a message."""
-    upheavals = [(step["began"], step["undone"] + NOTICE) for step in truth.named("power", "cut", "pause", "kill", *CLEAN_STOPS)]
-    upheavals += [(each["time"] - NOTICE, each["time"] + NOTICE) for each in truth.fencings]
-    seconds = PROMISED_WITHOUT_MAJORITY if touches((noticed, noticed + PROMISED), upheavals) else PROMISED
-    seconds += HANDOVER * sum(len(step["nodes"]) for step in truth.named("mute") if step["nodes"] != truth.nodes)
-    seconds += 8 * bool(truth.named("mute"))  # the longest delay between two attempts
-    due = min((began + seconds for node in truth.nodes for began, ended in without([(noticed, math.inf)], times_without_voice(truth, node))
-               if ended - began >= seconds), default=math.inf)
-    return due + truth.slack((noticed, due))
-
-
-def unplanned_outages(truth):
-    """Yields a group, a description, the earliest time for its message, and the time by which the cluster has noticed."""
-    for failure in truth.failures():
-        if failure.needs_incident:
-            yield failure.group, failure.text, failure.span[0] - truth.blind_time(failure.group) - NOTICE, failure.span[1]
-    for group in truth.groups:
-        work = [each.span for each in truth.events() if each.is_planned and group in each.groups]
-        for began, ended in unite(truth.surely_down(group)):
-            if ended - began > truth.blind_time(group) + 1 and not touches((began, began), work):
-                yield group, f"{group} was down for {ended - began:.1f} s", began, began + NOTICE
-
-
-def outages_are_heard(case):
-    """Each unplanned outage gets an alarm in time, unless one is standing. That names the group, or says that a node cannot tell."""
-    if "messages" not in case.record:
-        return
-    for group, text, earliest, noticed in unplanned_outages(case.truth):
-        due = deadline(case.truth, noticed)
-        for is_relevant in (lambda each: names_group(each, group)), is_about_sight:
-            messages = [each for each in case.record["messages"] if is_relevant(each) and each["time"] <= due]
-            standing = [each for each in messages if each["time"] < earliest and "is over" not in each["text"]][-1:]
-            if any(map(is_alarm, standing + [each for each in messages if each["time"] >= earliest])):
-                break
-        else:
-            yield f"{text}, but no alarm came from {case.show((earliest, due))}"
-
-
-def planned_work_is_silent(case):
-    """Each alarm follows a fault, and the groups of its incidents are those that a fault can have touched. The failback to a node that
-    was lost is no planned work, and neither is a loss of quorum that clean stops of some nodes have caused."""
-    truth = case.truth
-    # Pacemaker can take a while to give up, and the message can wait for the receiver.
-    delay = PROMISED_WITHOUT_MAJORITY + sum(step["undone"] - step["began"] for step in truth.named("mute"))
-    faults = [(each.span, each.groups) for each in truth.events()
-              if each.is_planned is False or each.causes in ({"rebalance"}, {"quorum-lost"})]
-    faults += [((step["began"], step["undone"] + NOTICE), set(truth.groups)) for step in truth.kills(True)]
-    for message in filter(is_alarm, case.record.get("messages", [])):
-        touched = {group for span, groups in faults if span[0] <= message["time"] <= span[1] + delay for group in groups}
-        # Planned work that follows a reported failure takes over its messages.
-        touched |= {group for group in truth.groups if is_alarm_standing(case.record["messages"], group, message["time"])}
-        if not touched or any(names_group(message, group) for group in set(truth.groups) - touched):
-            yield f"no fault explains the message at {message['time'] - case.record['began']:.1f}: {message['text'].splitlines()[0]}"
+def faults_of(record):
+    return [step for step in record["steps"] if step["name"] not in (*WORK, "mute", "repair", "idle")]
 
 
 def messages_per_fault(record):
-    faults = [step for step in record["steps"] if step["name"] not in (*WORK, "mute", "repair")]
-    return math.ceil(len(record.get("messages", [])) / max(len(faults), 1))
+    return math.ceil(len(record.get("messages", [])) / max(len(faults_of(record)), 1))
+
+
+# ---- what may be said ----
+
+def times_lost(truth, node):
+    return unite(truth.times_away(node) + truth.times_given_up(node))
+
+
+def times_called_down(truth, group, speaker=None):
+    """Returns when no instance answered, but for those that were starting or stopping, or whose node the cluster had lost."""
+    def times_of_service(node):
+        doubts = [each["span"] for each in truth.operations if (each["group"], each["node"]) == (group, node) and each["action"] != "monitor"]
+        doubts += truth.doubts(group, node, False) + [(step["began"], truth.recovery(step, node)) for step in truth.losses
+                                                      if node in truth.struck(step) and (node != speaker or step["name"] == "kill")]
+        return without(truth.answered(group, node), doubts)
+    return without([truth.run], [span for node in truth.nodes for span in times_of_service(node)])
+
+
+def times_surely_off(truth, node):
+    return [(each.span[1], min([each.back, *(time for time in truth.times_of_state(node, "PENDING") if time > each.span[1])]))
+            for each in truth.departures if each.node == node]
+
+
+def noticed_at(truth, time, group=None):
+    """Returns when the cluster knows that something has stopped at this time."""
+    is_hidden = any(truth.group_of(step["what"]) == group and touches(widen((time, time), 1), [(step["began"], step["done"])])
+                    for step in truth.named("crash", "hang"))
+    time += truth.blind_time(group) if is_hidden else 0
+    return max([time, *(ended for began, ended in unite(times_of_takeover(truth)) if began - 1 <= time)])
+
+
+def contradict_recovery(truth, message, claim):
+    """Returns why good news is false, if it is. It may ignore a further fault that the cluster cannot have noticed yet."""
+    if claim.kind == "group":
+        down = times_called_down(truth, claim.name)
+        up = [span for node in truth.nodes if claim.on in (None, node) for span in truth.answered(claim.name, node)]
+    else:
+        down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
+    down = within(down, [(0, message.time)])
+    if not down:
+        return "it had not been down"
+    known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if ended > down[0][0] + 2]
+    if not within(known, times_of_making(truth, message)):
+        return "it did not answer" + f" on {claim.on}" * bool(claim.on)
+    if claim.kind == "group" and claim.after:
+        outages = [ended - began for began, ended in truth.surely_down(claim.name) if ended <= message.time]
+        tolerance = truth.slack((down[0][0], message.time)) + 1 + truth.timing.estimate * bool(truth.losses or truth.fencings)
+        if claim.after[0] > length(down) + tolerance or claim.after[1] < min(outages, default=0) - tolerance:
+            return f"its outages took {', '.join(f'{each:.1f} s' for each in outages)}"
+    return None
+
+
+def times_of_claim(truth, message, claim):
+    """Returns when a claim other than a recovery is true."""
+    name = claim.name
+    if claim.kind == "sight":
+        if claim.state == "up":
+            cuts = times_of([step for step in truth.losses if step["name"] == "cut" and len(truth.nodes) > 2], name)
+            return without([truth.run], times_surely_off(truth, name) + [widen(span, -truth.timing.notice, 0) for span in cuts])
+        return [widen(span, -PROMISED, 0) for span in times_blind(truth, name) if name == message.node]
+    if claim.state == "flapping":
+        times = [step["began"] for step in faults_of(truth.record)] + [each["time"] for each in truth.fencings]
+        times += [each["began"] for each in truth.failed if each["group"] == name]
+        return since(min(sorted(times)[2:], default=math.inf))
+    if claim.state == "paused":
+        pauses = times_of(truth.named("pause"), name) + [span for span in truth.record["stalls"] if length([span]) > FRESH]
+        return since(min((began for began, _ in pauses), default=math.inf))
+    if claim.kind == "node":
+        return times_lost(truth, name)
+    if claim.state == "unharmed":
+        return without([truth.run], [(noticed_at(truth, began, name), ended) for began, ended in truth.surely_down(name)])
+    if claim.state == "offline":
+        return times_of([step for step in truth.named("offline", "disable") if step["what"] == name], after=PROMISED)
+    return times_called_down(truth, name, message.node)
+
+
+def claims_are_true(case):
+    truth, messages = case.truth, read_messages(case.record)
+    for message in messages:
+        reasons = {}
+        for claim in (each for each in message.claims if each.kind != "problem"):
+            if claim.name not in (truth.groups if claim.kind == "group" else truth.nodes):
+                reasons[claim.name] = f"there is no such {claim.kind}"
+            elif claim.state == "up" and claim.kind != "sight":
+                reasons[claim.name] = reasons.get(claim.name) or contradict_recovery(truth, message, claim)
+            elif not within(times_of_claim(truth, message, claim), times_of_making(truth, message)):
+                reasons[claim.name] = "it could see the cluster" if claim[:2] == ("sight", "down") else f"it was not {claim.state}"
+        for group in truth.groups if not is_alarm(message.claims[0]) else []:
+            alarm = standing_alarm(messages, "group", group, message.time)
+            is_listed = about([message], "group", group) or re.search(f"^Also wrong: .*{group}", message.text, re.M)
+            if alarm and not is_listed and not without([(alarm.time, message.time)], truth.surely_down(group)):
+                reasons[group] = "the good news hides that it is still down"
+        yield from (f"{quote(case, message)} is wrong about {name}: {reason}" for name, reason in reasons.items() if reason)
+
+
+def causes_name_the_right_node(case):
+    """To a node that is cut off or has just started, all others look lost."""
+    truth = case.truth
+    for message in read_messages(case.record):
+        before = (0, message.time)
+        lost = {node for node in truth.nodes if touches(before, times_lost(truth, node))}
+        if message.node in lost and about([message], "sight", message.node):
+            continue
+        struck = lost | {node for each in truth.events() if "quorum-lost" not in each.causes and touches(before, [each.span]) for node in each.nodes}
+        struck |= {node for node in truth.nodes if touches(before, times_of(faults_of(case.record), node))}
+        for cause in {claim.cause for claim in message.claims}:
+            for node in sorted((set(re.findall(r"node\d", cause)[:1]) - struck) |
+                               (set(re.findall(r"(node\d) (?:was lost|is lost|was fenced|lost)", cause)) - lost)):
+                yield f"{quote(case, message)} blames {node}, to which that has not happened"
+
+
+def news_follows_a_fault(case):
+    """Planned work and a tolerated blip send nothing, but work that follows an alarm takes over its messages. The failback to a node that
+    was lost is no planned work, and neither is a loss of quorum that clean stops of some nodes have caused."""
+    truth, messages = case.truth, read_messages(case.record)
+    faults = [(each.span, each.groups) for each in truth.events() if each.is_planned is False or each.causes == {"quorum-lost"}]
+    faults += [(span, truth.groups) for span in times_of(truth.kills(True))]
+    faults = [((began, deadline(truth, since(ended))), groups) for (began, ended), groups in faults]
+    for message in messages:
+        touched = {group for span, groups in faults if span[0] <= message.time <= span[1] for group in groups}
+        follows_alarm = any(is_alarm(claim) for each in messages if each.time < message.time for claim in each.claims)
+        for claim in message.claims:
+            is_ending = follows_alarm and (claim.state == "unharmed" or (claim.state == "up" and claim.kind != "group"))
+            if not ((claim.name in touched if claim.kind == "group" else touched) or claim.state == "paused" or is_ending or
+                    standing_alarm(messages, claim.kind, claim.name, message.time)):
+                yield f"no fault explains {quote(case, message)}"
+                break
+
+
+def messages_are_few(case):
+    """A message may arrive twice only if its sender fails, or cannot record it."""
+    truth, messages, faults = case.truth, read_messages(case.record), faults_of(case.record)
+    for text in {each.text for each in messages}:
+        copies = [each for each in messages if each.text == text]
+        failures = [span for span in times_of_takeover(truth) if touches(span, [(each.time, each.time + FRESH) for each in copies[:-1]])]
+        if len(copies) > 1 + min(len(failures), len(faults) - 1) and len(copies) > 1:
+            yield f"{quote(case, copies[0])} came {len(copies)} times"
+    names = [step["name"] for step in truth.steps if step["name"] not in ("repair", "idle")]
+    if names in (["power"], ["fence"]) and len(truth.departures) == 1:
+        back = times_surely_off(truth, truth.departures[0].node)[0][1]
+        most = 2 + any(each.time > back for each in messages)
+    elif names in (["crash"], ["hang"]) and not truth.departures:
+        most = 2
+    else:  # each node that cannot see the cluster speaks for itself
+        most = 3 * max(len(faults), len(truth.departures)) + 3 * len({each.node for each in messages if about([each], "sight", each.node)})
+    if len(messages) > most > 0:
+        yield f"{len(messages)} messages came, where {most} are enough"
+
+
+# ---- what must be said ----
+
+def unplanned_troubles(truth):
+    """Yields a group or node, whether it was down, a description, the earliest time for its message, and when the cluster has noticed."""
+    def is_work(time, group, *causes):
+        return touches((time, time), [each.span for each in truth.events() if group in each.groups and (each.is_planned or each.causes in causes)])
+    for (began, ended), group, text, needs_incident in truth.failures():
+        outages = [span for span in truth.surely_down(group) if touches(span, [(began, min(began + 1, ended))]) and not is_work(span[0], group)]
+        if needs_incident:
+            yield group, length(outages) > 1, text, began - truth.blind_time(group) - truth.timing.notice, ended
+    for group in truth.groups:
+        for began, ended in truth.surely_down(group):
+            noticed = noticed_at(truth, began, group)
+            if ended > noticed + PROMISED / 2 and not is_work(began, group, {"rebalance"}):
+                yield group, True, f"{group} was down for {ended - began:.1f} s", began, noticed
+    for each in truth.departures:
+        is_seen = not any(touches((each.span[0], each.back), times_lost(truth, node)) for node in truth.nodes if node != each.node)
+        if each.kind != "shutdown" and is_seen and not touches(each.span, times_of(truth.named("shutdown", "leave"), each.node)):
+            began = min(span[0] for span in times_lost(truth, each.node) if touches(span, [each.span]))
+            yield each.node, False, f"{each.node} had a {each.kind}", began, noticed_at(truth, each.span[1])
+
+
+def outages_are_heard(case):
+    """Each unplanned trouble is named in time, unless its alarm is standing. "Cannot see" serves only while no node can, and a group
+    that is still down afterwards must be named then."""
+    truth, messages = case.truth, read_messages(case.record)
+    for name, was_down, text, earliest, noticed in unplanned_troubles(truth) if "messages" in case.record else []:
+        names = [name, *truth.groups.get(name, {}).get("resources", [])]
+        told = [each for each, _ in about(messages, "group", name)] if was_down else [each for each in messages if mentions(each, *names)]
+        told_at = min((each.time for each in told if each.time >= earliest), default=math.inf)
+        if any(standing_alarm(told, *subject, earliest) for subject in [("group", name), ("node", name)] + [("problem", "")] * (not was_down)):
+            continue
+        due_with_sight = deadline(truth, since(noticed))
+        due = min(due_with_sight, deadline(truth, since(noticed), False))
+        blind = [node for node in truth.nodes if standing_alarm(messages, "sight", node, earliest) or
+                 any(is_alarm(claim) and earliest <= each.time <= due for each, claim in about(messages, "sight", node))]
+        if blind and all(touches((noticed, noticed + PROMISED), times_blind(truth, node)) for node in truth.nodes):
+            due = due_with_sight if was_down else math.inf
+        if told_at > due:
+            yield f"{text}, but no message said so from {case.show((earliest, due))}"
+
+
+def alarms_are_ended(case):
+    """An ending may wait for the other groups, that of a node for the failback, and that of a flapping subject for QUIET."""
+    truth, messages = case.truth, read_messages(case.record)
+    unrest = [span for group in truth.groups for span in times_called_down(truth, group)]
+    unrest += [widen(each["span"], truth.timing.reaction, 0) for each in truth.operations]
+    absences = [widen(span, 0, truth.timing.transition) for node in truth.nodes for span in times_lost(truth, node) + times_blind(truth, node)]
+    is_healed = not any(each["status"] and each["status"].get("problems") for each in case.record.get("statuses", []) if each["moment"] == "repaired")
+    for kind, name in sorted({(claim.kind, claim.name) for each in messages for claim in each.claims}):
+        for alarm in [each for each, claim in about(messages, kind, name) if is_alarm(claim)]:
+            is_own = about([alarm], "sight", alarm.node)  # only that node knows of its alarm
+            calm = without(since(alarm.time), unrest + absences * bool(kind != "group" or is_own))
+            due = deadline(truth, calm if kind != "problem" else since(max(truth.run[1], alarm.time)) * is_healed)
+            later = [(each, claim) for each in messages for claim in each.claims
+                     if alarm.time <= each.time <= due and (kind == "problem" or (claim.kind, claim.name) == (kind, name))]
+            if due < math.inf and not any("This is flapping" in each.text or (each != alarm and not is_alarm(claim)) for each, claim in later):
+                yield f"{quote(case, alarm)} got no all-clear for {name or 'its problem'} from {case.show((alarm.time, due))}"
+                break
+
+
+def are_complete(case):
+    return not any(outages_are_heard(case)) and not any(alarms_are_ended(case))
+
+
+def patience(truth):
+    """Returns how long after a run a message can still be in time."""
+    return PROMISED_WITHOUT_MAJORITY + delay_of_delivery(truth) + truth.timing.transition
+
+
+# ---- the list of problems ----
+
+def contradict_list(truth, node, span, status):
+    problems = status["problems"]
+    if status["stale"] or "corosync_wait" in status:
+        if not touches(span, times_blind(truth, node) + times_of_takeover(truth)):
+            yield "has no current status"
+        if not any(each["key"].startswith("cluster:") for each in problems):
+            yield "cannot see the cluster, and lists no problem for that"
+        return
+    down = {each["name"] for problem in problems for each in problem["affects"] if each["type"] == "group" and each["down"]}
+    kinds = {short_names(each["key"]): each["kind"] for each in problems}
+    for group in truth.groups:
+        if group in down and not touches(span, times_called_down(truth, group, node)):
+            yield f"lists {group} as down, which answers"
+        if group not in down and not without([span], truth.surely_down(group)):
+            yield f"does not list {group} as down"
+    for other in truth.nodes:
+        if kinds.get(f"node:{other}") in ("node-lost", "node-down") and not touches(span, times_lost(truth, other)):
+            yield f"lists {other} as down, which is a member"
+        if f"node:{other}" not in kinds and not without([span], [(noticed_at(truth, off), on) for off, on in times_surely_off(truth, other)]):
+            yield f"does not list {other}, which is off"
+    if not down and not any(touches(span, times_lost(truth, other)) for other in truth.nodes):
+        yield from (f"calls this critical while all groups answer: {each['summary']}" for each in problems if each["severity"] == "critical")
+
+
+def problems_agree_with_clients(case):
+    for each in case.record.get("statuses", []):
+        node, span = each["node"], (each["time"] - 1, min(each["time"] + FRESH, case.truth.run[1]))
+        found = (contradict_list(case.truth, node, span, each["status"]) if each["status"] else
+                 ["has no status"] * (not touches(span, times_blind(case.truth, node))))
+        yield from (f"at {each['time'] - case.record['began']:.1f}, {node} {text}" for text in found)
+
+
+ASSERTIONS = {"untold": [outages_are_heard], "false message": [claims_are_true, causes_name_the_right_node],
+              "false alarm": [news_follows_a_fault], "no all-clear": [alarms_are_ended], "flood": [messages_are_few],
+              "problem list": [problems_agree_with_clients]}
