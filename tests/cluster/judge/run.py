@@ -15,11 +15,11 @@ from judge.site import Site
 
 
 def await_alarms(site, record):
-    """The time for an alarm can outlast the run."""
+    """The time for an alarm or its ending can outlast the run."""
     def are_heard():
         record["messages"] = site.messages()
-        return not any(alerts.outages_are_heard(verdict.Case(record)))
-    site.comes_true(are_heard, alerts.PROMISED_WITHOUT_MAJORITY, period=2)
+        return alerts.are_complete(verdict.Case(record))
+    site.comes_true(are_heard, alerts.patience(verdict.Case(record).truth), period=2)
 
 
 def main():

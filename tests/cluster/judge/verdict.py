@@ -225,7 +225,7 @@ OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.depart
               "invented": [nothing_is_invented, outages.outages_have_happened],
               "gap": [outages.gaps_were_injected],
               "nodes disagree": [nodes_agree]}
-ASSERTIONS = {**OF_HISTORY, "messages": [alerts.outages_are_heard, alerts.planned_work_is_silent], "files": [files_tell_nothing_wrong]}
+ASSERTIONS = {**OF_HISTORY, **alerts.ASSERTIONS, "files": [files_tell_nothing_wrong]}
 
 
 def complaints(case, assertions):
