@@ -85,7 +85,9 @@ def times_of_claim(truth, message, claim):
         if claim.state == "up":
             cuts = times_of([step for step in truth.losses if step["name"] == "cut" and len(truth.nodes) > 2], name)
             return without([truth.run], times_surely_off(truth, name) + [widen(span, -truth.timing.notice, 0) for span in cuts])
-        return [widen(span, -PROMISED, 0) for span in times_blind(truth, name) if name == message.node]
+        waits = {step["began"]: min(truth.timing.membership, step["undoing"] - step["began"]) for step in truth.losses
+                 if step["name"] != "kill" and not truth.named("kill")}  # nothing is lost yet while Corosync waits
+        return [widen(span, -waits.get(span[0], PROMISED), 0) for span in times_blind(truth, name) if name == message.node]
     if claim.state == "flapping":
         times = [step["began"] for step in faults_of(truth.record)] + [each["time"] for each in truth.fencings]
         times += [each["began"] for each in truth.failed if each["group"] == name]
@@ -112,7 +114,7 @@ def claims_are_true(case):
             elif claim.state == "up" and claim.kind != "sight":
                 reasons[claim.name] = reasons.get(claim.name) or contradict_recovery(truth, message, claim)
             elif not within(times_of_claim(truth, message, claim), times_of_making(truth, message)):
-                reasons[claim.name] = "it could see the cluster" if claim[:2] == ("sight", "down") else f"it was not {claim.state}"
+                reasons[claim.name] = "it could see the cluster, or Corosync was only waiting" if claim[:2] == ("sight", "down") else f"it was not {claim.state}"
         for group in truth.groups if not is_alarm(message.claims[0]) else []:
             alarm = standing_alarm(messages, "group", group, message.time)
             is_listed = about([message], "group", group) or re.search(f"^Also wrong: .*{group}", message.text, re.M)
