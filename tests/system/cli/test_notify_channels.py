@@ -1,0 +1,238 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""clusport-notify: messages fit their receivers, Alertmanager follows the problems, and a silence mutes both."""
+
+import email
+import email.policy
+import grp
+import json
+import os
+import subprocess
+import tempfile
+import time
+import unittest
+import urllib.parse
+
+from alertmanager import Alertmanager, Receiver
+from files import read, write, write_script
+from harness import LIMIT, SOURCE, main, need, until
+from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+from webhook import NOTIFY, Webhook, notify_environment
+
+SUBJECT = "Cluster prod: 200 groups are DOWN: node2 was lost"
+BIG = [SUBJECT, *(f"- <größe&{number}> is DOWN: @{'語' * 80}" for number in range(200)), "Details: clusport why 7"]
+# This runs a program whose requests all go to one URL, because Apprise knows the addresses of its services.
+REDIRECTED = """import os, requests, runpy, sys
+real, mock, sys.argv = requests.Session.request, sys.argv[1], sys.argv[2:]
+requests.Session.request = lambda self, method, url, **options: real(self, method, mock, **options)
+sys.path.insert(0, os.path.dirname(sys.argv[0]))
+runpy.run_path(sys.argv[0], run_name="__main__")"""
+
+
+def deliver(*attempt, program=(), folders=()):
+    output = subprocess.run([*program, NOTIFY, "webhook", "--attempt"], input=json.dumps(attempt), stdout=subprocess.PIPE, text=True,
+                            check=True, timeout=LIMIT, env=notify_environment(os.environ, *folders)).stdout
+    assert not json.loads(output)[0], output
+
+
+def utc(ahead_s):
+    return time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime(time.time() + ahead_s))
+
+
+class Receivers(unittest.TestCase):
+    def setUp(self):
+        self.receiver = Receiver(self)
+
+    def apprise(self, url, severity="critical", title="200 groups are DOWN"):
+        need("apprise")
+        deliver("apprise", url, [], BIG, severity, title, program=["/usr/bin/python3", "-Bc", REDIRECTED, self.receiver.url])
+        return self.receiver.bodies and self.receiver.bodies.pop()
+
+    def assert_fits(self, text, most):
+        self.assertTrue(most / 2 < len(text.encode()) <= most, text)
+        self.assertRegex(text, f"(?s)^(```\n)?{SUBJECT}\n.*\\.\\.\\.\n{BIG[-1]}(?(1)\n```)$")
+
+    def test_a_pager_gets_only_alarms(self):
+        for severity, level in ("critical", "critical"), ("warning", "warning"), ("test", "info"):
+            payload = json.loads(self.apprise("pagerduty://key@api", severity))["payload"]
+            self.assert_fits(payload["summary"], 1024)
+            self.assertEqual(payload["severity"], level)
+        self.assertFalse(self.apprise("pagerduty://key@api", "ok") or self.apprise("opsgenie://key", "info"))
+
+    def test_short_messages_and_chats(self):
+        self.assert_fits(urllib.parse.parse_qs(self.apprise(f"twilio://AC{'a' * 32}:{'b' * 32}@15555550100/15555550101"))["Body"][0], 160)
+        content = json.loads(self.apprise(f"discord://{'1' * 24}/{'t' * 64}"))["content"]
+        title, text = content.split("\r\n")
+        self.assertEqual(title, "200 groups are DOWN")
+        self.assert_fits(text, 2000 - len(title) - 2)
+
+    def test_a_title_has_no_markup(self):
+        body = json.loads(self.apprise("json://127.0.0.1", "ok", "<!here> @all *b* _my_db_ runs again"))
+        self.assertEqual((body["title"], body["type"]), ("here all b my_db runs again", "success"))
+
+    def test_webhooks(self):
+        for path, most in ("/hook", 4000), ("/api/webhooks/1/key/slack", 2000):
+            deliver("webhook", self.receiver.url + path, [], BIG, "critical")
+            body = json.loads(self.receiver.bodies.pop())
+            self.assertEqual(list(body), ["text"])
+            self.assert_fits(body["text"], most)
+
+    def test_mail(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        write_script(f"{folder}/sendmail", f"cat >{folder}/mail")
+        deliver("mail", "root", ["root"], [SUBJECT + " and more" * 100, *BIG[1:]], "critical", folders=[folder])
+        mail = email.message_from_string(read(f"{folder}/mail"), policy=email.policy.default)
+        self.assertEqual((mail["X-ClusPort-Severity"], mail["Importance"]), ("critical", "high"))
+        self.assertRegex(mail["Subject"], f"^{SUBJECT}( and| more){{40,50}} \\.\\.\\.$")
+        self.assertIn(BIG[-2], read(f"{folder}/mail"))
+
+
+class Notified(PacemakerTest):
+    def setUp(self):
+        super().setUp()
+        self.folder, self.webhook = self.service.folder, Webhook(self)
+        self.webhook.start()
+        write_script(f"{self.folder}/crm_mon", "exit 102")
+        self.environment = notify_environment(os.environ, self.folder)
+        self.service.options += ["--read-group", grp.getgrgid(65534).gr_name] * (os.geteuid() == 0)
+        self.start(groups=[group(name, owner="2") for name in ("web", "db")],
+                   resources=[resource(f"{name}R", name, node="2") for name in ("web", "db")])
+
+    def notify(self, channel, url):
+        os.chmod(config := write(f"{self.folder}/{channel}.conf", f"{channel.upper()}={url}\nHEARTBEAT={self.webhook.url}\n"), 0o600)
+        process = self.spawn_program(NOTIFY, channel, "--config", config, env=self.environment, stderr=None)
+        self.addCleanup(process.wait, LIMIT)
+        self.addCleanup(process.terminate)
+        return process
+
+    def await_heartbeats(self, count):
+        """Each notifier has its first when it begins to send."""
+        until(lambda: len(self.webhook.visits) >= count, "the heartbeat")
+
+    def change(self, name, state, node="2", **more):
+        self.report(groups=[group(name, state, node)], resources=[resource(f"{name}R", name, state, node)], **more)
+
+    def command(self, *arguments):
+        result = subprocess.run([NOTIFY, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=LIMIT,
+                                env=self.environment)
+        return result.returncode, result.stdout
+
+
+class Alerts(Notified):
+    def setUp(self):
+        super().setUp()
+        self.manager = Alertmanager(self, self.folder)
+        self.sender = self.notify("alertmanager", self.manager.url)
+        self.await_heartbeats(1)
+        self.causes = dict.fromkeys([guid("web"), "2"], {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "node2",
+                                                         "key": "loss"})
+
+    def replace_sender(self):
+        self.sender.kill()
+        self.sender = self.notify("alertmanager", self.manager.url)
+
+    def test_a_problem_fires_once_and_resolves_once(self):
+        self.change("db", "Online", "1")
+        self.change("web", "Offline", nodes=[{**NODES[1], "state": "Down"}])
+        self.assertEqual(self.manager.await_notifications(1), ["firing critical node:node2"])
+        alert, = self.manager.firing()
+        self.assertIn("web is DOWN", alert["annotations"]["summary"])
+        self.assertGreater(alert["endsAt"], utc(300 * 86400))
+        self.manager.stop()
+        self.replace_sender()
+        self.change("web", "Online", "3")
+        self.manager.start()
+        until(lambda: [each["annotations"]["current_severity"] for each in self.manager.firing()] == ["warning"], self.manager.firing)
+        self.manager.stop()
+        self.report(nodes=NODES)
+        self.replace_sender()
+        self.manager.start()
+        self.manager.await_notifications(2)
+        self.change("db", "Failed", "1")
+        self.assertEqual(self.manager.await_notifications(3)[1:], ["resolved critical node:node2", "firing critical group:db"])
+
+    def test_a_silenced_or_dead_cluster_does_not_look_healed(self):
+        self.change("db", "Failed")
+        self.manager.await_notifications(1)
+        self.command("silence", "1h")
+        self.replace_sender()
+        self.await_heartbeats(2)
+        self.command("silence", "off")
+        until(lambda: not json.loads(read(f"{self.service.socket}.silence"))["until"])
+        self.service.kill()
+        self.assertEqual(self.manager.await_notifications(2), ["firing critical group:db", "firing critical sight"])
+        self.replace_sender()
+        self.report(**self.first)
+        self.service.start()
+        self.assertCountEqual(self.manager.await_notifications(4)[2:], ["resolved critical group:db", "resolved critical sight"])
+
+    def test_a_clock_that_is_ahead_resolves_too(self):
+        alert = {"labels": {"problem": "any", "severity": "warning"}, "startsAt": utc(-60) + "Z"}
+        deliver("alertmanager", self.manager.url + "/", [], [], "", "", [alert])
+        self.manager.await_notifications(1)
+        deliver("alertmanager", self.manager.url + "/api/v2/alerts", [], [], "", "", [{**alert, "endsAt": utc(4) + "Z"}])
+        self.assertEqual(self.manager.await_notifications(2), ["firing warning any", "resolved warning any"])
+
+    def test_the_test_and_the_sample(self):
+        self.assertEqual(self.command("alertmanager", "--config", f"{self.folder}/alertmanager.conf", "--test"), (0, ""))
+        self.assertEqual(self.manager.await_notifications(1), ["firing warning test"])
+        self.assertLess(self.manager.firing()[0]["endsAt"], utc(600))
+        subprocess.run(["amtool", "config", "routes", "test", f"--config.file={SOURCE}/packaging/monitoring/alertmanager.yml",
+                        "--verify.receivers=pager", "severity=critical"], check=True, stdout=subprocess.DEVNULL)
+
+
+class Silence(Notified):
+    def test_the_command(self):
+        for length in "0s", "2", "8d", "forever", "1.5h", "", "9" * 5000 + "h":
+            self.assertRegex("%d %s" % self.command("silence", length), "^1 .*at most 7 days")
+        self.assertNotIn("silence", self.json("status"))
+        earliest = utc(5400)
+        self.assertRegex(self.command("silence", "--reason", "new\ndisks " + "😀" * 5000, "1h30m")[1], "cluster's messages are silenced until")
+        silence = self.json("status")["silence"]
+        self.assertTrue(earliest <= silence["until"][:19] <= utc(5400) and silence["by"], silence)
+        self.assertRegex(silence["reason"], "^new disks 😀+$")
+        self.assertEqual(self.command("silence", "off")[0], 0)
+        self.assertNotIn("silence", self.json("status"))
+
+    @unittest.skipUnless(os.geteuid() == 0, "only root can ask as another user")
+    def test_a_reader_cannot_silence(self):
+        find_program = ["--inh-caps=+dac_override", "--ambient-caps=+dac_override"]  # also in root's home
+        result = subprocess.run(["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", *find_program, NOTIFY, "silence", "1h"],
+                                capture_output=True, text=True, timeout=LIMIT,
+                                env={"PYTHONDONTWRITEBYTECODE": "1", **{name: self.environment[name] for name in ("CLUSPORT_SOCKET", "PATH")}})
+        self.assertRegex(f"{result.returncode} {result.stderr}", "^1 .*needs permission to change the cluster")
+        self.assertNotIn("silence", self.json("status"))
+
+    def test_afterwards_one_message_says_what_is_still_wrong(self):
+        self.command("silence", "1h")
+        for name in "web", "db":
+            self.change(name, "Failed")
+        self.notify("webhook", self.webhook.url)
+        self.await_heartbeats(1)
+        end = time.monotonic() + 9
+        self.command("silence", "10s")
+        self.assertRegex(self.webhook.await_messages(1)[0], "db, web are DOWN")
+        self.assertGreater(self.webhook.times[0], end)
+        self.assertNotIn("silence", self.json("status"))
+        self.report(**self.first)
+        self.assertRegex(self.webhook.await_messages(2)[1], "db, web run.* again")
+
+    def test_it_holds_without_the_service_and_after_a_reboot(self):
+        first = self.notify("webhook", self.webhook.url)
+        self.await_heartbeats(1)
+        end = time.monotonic() + 29
+        self.command("silence", "30s")
+        until(lambda: os.path.exists(f"{self.service.socket}.silence"))
+        first.kill()
+        self.service.kill()
+        self.notify("webhook", f"{self.webhook.url}\nQUIET=1")  # this machine may really have just booted
+        self.assertIn("cannot see the cluster", self.webhook.await_messages(1)[0])
+        self.assertGreater(self.webhook.times[0], end)
+        self.assertIn("Only its own messages are silenced", self.command("silence", "1h")[1])
+        self.report(**self.first)
+        self.service.start()
+        until(lambda: any("sees the cluster again" in text for text in self.webhook.messages), lambda: self.webhook.messages)
+
+
+if __name__ == "__main__":
+    main()
