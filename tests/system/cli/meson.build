@@ -41,6 +41,10 @@ foreach name : ['check', 'creation', 'history', 'metrics', 'site']
 endforeach
 
 # Python cannot load a library that was built with a sanitizer.
+foreach cases : ['Receivers', 'Alerts', 'Silence']
+  test('cli-notify-' + cases.to_lower(), files('test_notify_channels.py'), args: [meson.project_build_root(), cases],
+    depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
+endforeach
 foreach name, cases : {'notify': 'Delivery', 'notify-alone': 'OneMachine'}
   test('cli-' + name, files('test_notify.py'), args: [meson.project_build_root(), cases],
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)

@@ -1,1 +1,2 @@
 test('notifier-rules', files('test_rules.py'), args: meson.project_build_root(), suite: 'plain', timeout: 120)
+test('notifier-alertmanager', files('test_alertmanager.py'), args: meson.project_build_root(), suite: 'plain')
