@@ -11,16 +11,19 @@
 #include "base/process_end.h"
 #include "base/text.h"
 
-#define LEAD_MS 5000          /* the beginning of an outage or a gap is an estimate */
-#define SKEW_MS 1000          /* smaller differences between clocks are not corrected */
-#define SAMPLE_MS 1500        /* the node sees a carrier or a full disk within this time */
-#define SHORT_SILENCE_MS 3000 /* Corosync waits about this long for a node, or longer */
+#define SAMPLE_MS 1500 /* the node sees a carrier or a full disk within this time */
 
 /* ---- what fits ---- */
 
+/* Returns by how much two nodes can differ on when they parted. Each misses the token at its own time, and samples its facts. */
+static int64_t parting_ms(const struct seen_outage *o)
+{
+    return o->timing.token_ms + SKEW_MS + INT64_C(2) * SAMPLE_MS;
+}
+
 int64_t account_earliest_ms(const struct seen_outage *o)
 {
-    return o->began_ms - o->gap_ms - LEAD_MS;
+    return o->began_ms - o->gap_ms - parting_ms(o);
 }
 
 int64_t account_stopped_by_ms(const struct node_fact *f)
@@ -34,11 +37,12 @@ static bool is_of_corosync(const struct node_fact *f)
 }
 
 /* The order of a node's own facts holds even if its clock has jumped at the boot. */
-static bool had_left_before(const struct node_record *r, const struct node_fact *stop)
+static bool had_left_before(const struct node_record *r, const struct node_fact *stop,
+                            const struct seen_outage *o)
 {
     for (const struct node_fact *f = r->facts; f < stop; f++)
         if (f->kind == FACT_EXIT
-                ? is_of_corosync(f) && f->from_ms > stop->from_ms - LEAD_MS * INT64_C(2)
+                ? is_of_corosync(f) && f->from_ms > stop->from_ms - 2 * parting_ms(o)
                 : f->kind == FACT_NO_QUORUM && f->until_ms >= stop->from_ms)
             return true;
     return false;
@@ -53,7 +57,7 @@ static bool does_stop_fit(const struct node_record *r, const struct node_fact *f
         return f->from_ms < o->began_ms - 2 * SKEW_MS &&
                account_stopped_by_ms(f) >= account_earliest_ms(o) &&
                f->until_ms > o->began_ms - o->gap_ms + SKEW_MS;
-    if (o->was_fenced_first || had_left_before(r, f))
+    if (o->was_fenced_first || had_left_before(r, f, o))
         return false;
     if (o->silence_ms == 0)
         return account_stopped_by_ms(f) <= o->began_ms &&
@@ -62,10 +66,12 @@ static bool does_stop_fit(const struct node_record *r, const struct node_fact *f
            account_stopped_by_ms(f) >= o->began_ms - SKEW_MS;
 }
 
-const struct node_fact *account_find_stop(const struct node_record *r, const struct seen_outage *o)
+const struct node_fact *account_find_end(const struct node_record *r, const struct seen_outage *o)
 {
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
-        if (f->kind == FACT_STOPPED && does_stop_fit(r, f, o))
+        if (f->kind == FACT_SHUTDOWN ? o->gap_ms > 0 && f->from_ms < o->began_ms &&
+                                           f->from_ms >= o->began_ms - o->gap_ms - SKEW_MS
+                                     : f->kind == FACT_STOPPED && does_stop_fit(r, f, o))
             return f;
     return NULL;
 }
@@ -88,9 +94,10 @@ static const struct node_fact *find_companion(const struct node_record *r, enum 
 
 /* The carrier of one link explains nothing while another link works, so it only adds to FACT_CUT_OFF. */
 static const struct node_fact *find_lost_carrier(const struct node_record *r,
-                                                 const struct node_fact *cut)
+                                                 const struct node_fact *cut,
+                                                 const struct seen_outage *o)
 {
-    return find_companion(r, FACT_NO_CARRIER, cut, cut->from_ms - 2 * LEAD_MS);
+    return find_companion(r, FACT_NO_CARRIER, cut, cut->from_ms - 2 * parting_ms(o));
 }
 
 /* In a gap a node is also cut off because the others are gone, and daemons also exit because they are told to. */
@@ -110,17 +117,17 @@ static bool does_fact_fit(const struct node_record *r, const struct node_fact *f
     case FACT_CUT_OFF:
     case FACT_NO_QUORUM:
         return has_lasted || (o->gap_ms > 0 && f->until_ms - f->from_ms >= SAMPLE_MS &&
-                              f->kind == FACT_CUT_OFF && find_lost_carrier(r, f));
+                              f->kind == FACT_CUT_OFF && find_lost_carrier(r, f, o));
     default:
         return false;
     }
 }
 
 /* Links and quorum also go with Corosync, and the node may see that first. */
-static int64_t rank_of_fact(const struct node_fact *f)
+static int64_t rank_of_fact(const struct node_fact *f, const struct seen_outage *o)
 {
     return f->from_ms + (f->kind == FACT_CUT_OFF     ? SKEW_MS
-                         : f->kind == FACT_NO_QUORUM ? LEAD_MS
+                         : f->kind == FACT_NO_QUORUM ? parting_ms(o)
                          : f->kind == FACT_EXIT      ? -SKEW_MS * is_of_corosync(f)
                                                      : 0);
 }
@@ -162,6 +169,7 @@ const char *account_format_fact(const struct node_fact *f, const char *node,
         [FACT_NO_QUORUM] = {"", " had no quorum"},
         [FACT_DISK_FULL] = {"the disk of ", " was full"},
         [FACT_PRESSURE] = {"there was heavy pressure on ", ""},
+        [FACT_SHUTDOWN] = {"Pacemaker on ", " had shut down"},
     };
     char text[ACCOUNT_TEXT_SIZE];
     if (f->kind == FACT_EXIT)
@@ -190,9 +198,9 @@ static const char *word_daemon_exit(const struct node_record *r, const struct no
 
 /* Writes the text of the account, and returns its name. */
 static const char *word_account(const struct node_record *r, const struct node_fact *f,
-                                char ret[ACCOUNT_TEXT_SIZE])
+                                const struct seen_outage *o, char ret[ACCOUNT_TEXT_SIZE])
 {
-    const struct node_fact *carrier = f->kind == FACT_CUT_OFF ? find_lost_carrier(r, f) : NULL;
+    const struct node_fact *carrier = f->kind == FACT_CUT_OFF ? find_lost_carrier(r, f, o) : NULL;
     char duration[DURATION_TEXT_SIZE], stop[ACCOUNT_TEXT_SIZE];
     duration_format(f->until_ms - f->from_ms, duration);
     switch (f->kind) {
@@ -221,7 +229,7 @@ static const char *word_account(const struct node_record *r, const struct node_f
 static void choose_account(const struct node_record *r, const struct seen_outage *o,
                            struct account *ret)
 {
-    const struct node_fact *stop = account_find_stop(r, o), *first = NULL;
+    const struct node_fact *stop = account_find_end(r, o), *first = NULL;
     *ret = (struct account){.name = ACCOUNT_NONE};
     for (const struct node_fact *f = r->facts; f < (stop ? stop : r->facts + r->count); f++) {
         if (f->kind == FACT_NO_RECORD && f->from_ms > o->began_ms - o->gap_ms) {
@@ -231,12 +239,12 @@ static void choose_account(const struct node_record *r, const struct seen_outage
         /* What follows a boot is no reason for the outage. */
         if (f->kind == FACT_STOPPED && f->until_ms > o->began_ms - o->gap_ms)
             break;
-        if (does_fact_fit(r, f, o) && (!first || rank_of_fact(f) < rank_of_fact(first)))
+        if (does_fact_fit(r, f, o) && (!first || rank_of_fact(f, o) < rank_of_fact(first, o)))
             first = f;
     }
-    ret->fact = first ? first : stop;
+    ret->fact = first ? first : stop && stop->kind == FACT_STOPPED ? stop : NULL;
     if (ret->fact)
-        ret->name = word_account(r, ret->fact, ret->text);
+        ret->name = word_account(r, ret->fact, o, ret->text);
 }
 
 /* Returns whether the node has lost the others at the moment at which they have lost it. */
@@ -257,8 +265,9 @@ void account_derive(const struct node_record *r, const struct seen_outage *o, st
     if (strcmp(ret->name, ACCOUNT_NONE) == 0 && o->silence_ms == 0 && o->gap_ms == 0 &&
         has_seen_parting(r, o))
         choose_account(r,
-                       &(struct seen_outage){.began_ms = o->began_ms - SHORT_SILENCE_MS,
-                                             .silence_ms = SHORT_SILENCE_MS,
+                       &(struct seen_outage){.timing = o->timing,
+                                             .began_ms = o->began_ms - o->timing.membership_ms,
+                                             .silence_ms = o->timing.membership_ms,
                                              .was_fenced_first = o->was_fenced_first},
                        ret);
 }

@@ -2,12 +2,14 @@
 #ifndef INCIDENT_ACCOUNT_H
 #define INCIDENT_ACCOUNT_H
 
+#include "base/cluster_timing.h"
 #include "incident/node_record.h"
 
 /* Finds in a node's record what lay behind its outage, and puts facts into words. A wrong account is much worse than none, so a
  * fact counts only if its time fits what the other nodes have seen. All times are those of the record. */
 
 #define ACCOUNT_TEXT_SIZE 200
+#define SKEW_MS 1000 /* smaller differences between clocks are not corrected */
 
 /* These values of the field "account" name no reason. */
 #define ACCOUNT_AWAITED "awaited"
@@ -16,6 +18,7 @@
 
 /* The outage as the cluster has seen it. */
 struct seen_outage {
+    struct cluster_timing timing;
     int64_t began_ms;
     int64_t silence_ms; /* Corosync has lost the node after this time; otherwise 0 */
     int64_t gap_ms; /* without that, it may have begun in this time before, which has no record */
@@ -31,8 +34,8 @@ struct account {
 void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret);
 /* Returns the earliest time whose facts concern the outage. */
 int64_t account_earliest_ms(const struct seen_outage *o);
-/* Returns the FACT_STOPPED that fits the outage, or NULL. */
-const struct node_fact *account_find_stop(const struct node_record *r, const struct seen_outage *o);
+/* Returns the FACT_STOPPED that fits the outage, an earlier FACT_SHUTDOWN in its gap, or NULL. */
+const struct node_fact *account_find_end(const struct node_record *r, const struct seen_outage *o);
 /* Returns the time by which the node of a FACT_STOPPED had stopped. */
 int64_t account_stopped_by_ms(const struct node_fact *f);
 /* Writes "stopped running between ... and ...", and returns `ret`. */

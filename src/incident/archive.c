@@ -230,39 +230,21 @@ static int advise_on_open(const struct model *m, struct incident *i)
     return 0;
 }
 
-/* Returns 0, -ENOENT or -ENOMEM. */
-static int read_incident_note(const struct model *m, bool is_outage, int64_t id,
-                              struct incident **ret)
+int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
+                        const struct incident_clock *clock, int64_t now_ns, int64_t unknown_ms,
+                        struct buffer *out)
 {
+    _cleanup_(incident_freep) struct incident *i = NULL;
     _cleanup_free_ char *key = archive_note_key(is_outage, id);
     const char *note = key ? map_get(model_notes(m), key) : NULL;
-    const int r = !key ? -ENOMEM : note ? incident_decode_note(note, ret) : -ENOENT;
-    return r == -EBADMSG ? -ENOENT : r;
-}
-
-int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
-                        const struct incident_clock *clock, int64_t now_ns, struct buffer *out)
-{
-    _cleanup_(incident_freep) struct incident *i = NULL;
-    int r = read_incident_note(m, is_outage, id, &i);
-    if (r == 0 && i->outcome == OUTCOME_ONGOING) {
-        incident_advance(i, incident_offset(i, clock, now_ns));
-        r = advise_on_open(m, i);
+    int r = !key ? -ENOMEM : note ? incident_decode_note(note, &i) : -ENOENT;
+    if (incident_is_open(i)) {
+        incident_set_clock(i, clock, now_ns);
+        incident_advance(i, MAX(clock->now_ms - MAX(unknown_ms, 0), i->until_ms));
+        i->has_gap |= unknown_ms >= 0;
+        r = unknown_ms < 0 ? advise_on_open(m, i) : 0;
     }
-    return r < 0 ? r : incident_encode(i, out);
-}
-
-int archive_encode_last_known(const struct model *m, bool is_outage, int64_t id,
-                              const struct incident_clock *clock, int64_t now_ns,
-                              int64_t unknown_ms, struct buffer *out)
-{
-    _cleanup_(incident_freep) struct incident *i = NULL;
-    const int r = read_incident_note(m, is_outage, id, &i);
-    if (r == 0 && i->outcome == OUTCOME_ONGOING) {
-        incident_advance(i, MAX(incident_offset(i, clock, now_ns) - unknown_ms, i->duration_ms));
-        i->has_gap = true;
-    }
-    return r < 0 ? r : incident_encode(i, out);
+    return r == -EBADMSG ? -ENOENT : r < 0 ? r : incident_encode(i, out);
 }
 
 static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
@@ -276,43 +258,48 @@ static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
         json_put_null(out);
 }
 
-static void put_matching_gap(const struct archive_filter *f, int64_t began_ns, int64_t ended_ns,
-                             const char *text, struct buffer *out)
+static void put_matching_gap(const struct archive_filter *f, const struct archive_gap *gap,
+                             struct buffer *out)
 {
-    if (!text || !overlaps_filter(f, began_ns / NS_PER_MS, ended_ns / NS_PER_MS))
+    if (!gap->text || !overlaps_filter(f, gap->began_ns / NS_PER_MS, gap->ended_ns / NS_PER_MS))
         return;
     json_begin(out, '{');
-    put_gap_time(out, "began", began_ns);
-    put_gap_time(out, "ended", ended_ns);
+    put_gap_time(out, "began", gap->began_ns);
+    put_gap_time(out, "ended", gap->ended_ns);
     json_key(out, "text");
-    json_put_text(out, text);
+    json_put_text(out, gap->text);
+    json_key(out, "reason");
+    json_put_text(out, gap->reason ? gap->reason : blind_reason_name(BLIND_UNKNOWN));
+    if (gap->node) {
+        json_key(out, "node");
+        json_put_text(out, gap->node);
+    }
     json_end(out, '}');
 }
 
-void archive_add_open_gap(const struct archive_filter *f, int64_t began_ns, const char *text,
-                          struct buffer *gaps)
+struct archive_gap archive_read_gap(const json_t *gaps, size_t index)
 {
-    if (buffer_failed(gaps))
-        return;
-    gaps->size--; /* reopens the array */
-    put_matching_gap(f, began_ns, 0, text, gaps);
-    json_end(gaps, ']');
+    const json_t *gap = json_array_get(gaps, index);
+    return (struct archive_gap){.began_ns = json_integer_value(json_array_get(gap, 0)),
+                                .ended_ns = json_integer_value(json_array_get(gap, 1)),
+                                .text = json_string_value(json_array_get(gap, 2)),
+                                .reason = json_string_value(json_array_get(gap, 3)),
+                                .node = json_string_value(json_array_get(gap, 4))};
 }
 
-int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out)
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f,
+                        const struct archive_gap *open, struct buffer *out)
 {
     json_auto_t *gaps = NULL;
-    const json_t *gap;
-    size_t k;
     if (model_parse_note(m, NOTE_GAPS, &gaps) < 0)
         return -ENOMEM;
     buffer_append(out, "[", 1);
-    json_array_foreach(gaps, k, gap)
-    {
-        put_matching_gap(f, json_integer_value(json_array_get(gap, 0)),
-                         json_integer_value(json_array_get(gap, 1)),
-                         json_string_value(json_array_get(gap, 2)), out);
+    for (size_t k = 0; k < json_array_size(gaps); k++) {
+        const struct archive_gap gap = archive_read_gap(gaps, k);
+        put_matching_gap(f, &gap, out);
     }
+    if (open)
+        put_matching_gap(f, open, out);
     json_end(out, ']');
     return buffer_failed(out) ? -ENOMEM : 0;
 }

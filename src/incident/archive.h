@@ -47,17 +47,20 @@ struct archive_period archive_read_period(const char *index, size_t size);
 /* Removes the steps from the JSON of one incident. */
 void archive_cut_steps(struct buffer *json);
 
-/* Appends the JSON of an open incident as it is now. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
+/* Appends the JSON of an open incident. `unknown_ms` is -1, or this node has known nothing for so long: the incident is then as it
+ * was, with a gap. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
-                        const struct incident_clock *clock, int64_t now_ns, struct buffer *out);
-/* Works as archive_encode_open() on a node that has known nothing for `unknown_ms`: the incident is as it was then, with a gap. */
-int archive_encode_last_known(const struct model *m, bool is_outage, int64_t id,
-                              const struct incident_clock *clock, int64_t now_ns,
-                              int64_t unknown_ms, struct buffer *out);
-/* Appends the array of the times without a record that match the filter. Returns 0 or -ENOMEM. */
-int archive_encode_gaps(const struct model *m, const struct archive_filter *f, struct buffer *out);
-/* Adds a gap that has not ended to that array, which is the end of `gaps`, if it matches. `began_ns` is 0 if it is unknown. */
-void archive_add_open_gap(const struct archive_filter *f, int64_t began_ns, const char *text,
-                          struct buffer *gaps);
+                        const struct incident_clock *clock, int64_t now_ns, int64_t unknown_ms,
+                        struct buffer *out);
+
+/* NOTE_GAPS is a list of arrays with these members. Releases up to 1.1.0 write the first three, and only a pause has a node. */
+struct archive_gap {
+    int64_t began_ns, ended_ns; /* 0 if that is unknown */
+    const char *text, *reason, *node;
+};
+struct archive_gap archive_read_gap(const struct json_t *gaps, size_t index);
+/* Appends the array of the gaps that match: the stored ones, and `open` unless it is NULL. Returns 0 or -ENOMEM. */
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f,
+                        const struct archive_gap *open, struct buffer *out);
 
 #endif

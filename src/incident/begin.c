@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
-#include "model/json_text.h"
 
 /* Begins incidents, or continues those that had ended. */
+
+#define ROUNDING_MS 1000 /* files date operations in whole seconds */
 
 /* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
@@ -10,106 +11,98 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
     /* A primary that was replaced is a replica now, whose trouble is another one. */
     return r && incident_has_recovered(i) && i->outcome != OUTCOME_PROMOTED &&
-           tracker_offset(t, i) - i->duration_ms < QUIET_MS &&
+           t->clock.now_ms < i->until_ms + QUIET_MS &&
            (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
 }
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
-    const bool is_marked =
-        i->needs_cause && !i->is_repeated && !i->is_outage && !i->setback.is_pending;
-    const int64_t gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0;
-    const int64_t gap_at_ms = MAX(tracker_offset(t, i) - gap_ms, i->duration_ms);
-    /* A step would go to the wrong side of a setback. */
-    if (is_marked)
-        spans_add(&i->spans, SPAN_DOUBT, gap_at_ms, tracker_offset(t, i));
-    else if (gap_ms > 0)
-        steps_add_gap(t, i, gap_at_ms, tracker_offset(t, i));
     /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
-    if (i->needs_cause && !i->is_repeated) {
-        if (is_marked)
-            setback_mark(t, i);
-        incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
+    const bool is_undecided = incident_needs_cause(i) && !i->is_repeated;
+    if (is_undecided && !i->is_outage && !i->setback.is_pending)
+        setback_mark(t, i);
+    else if (tracker_gap_ms(t) > 0)
+        steps_add_gap(t, i, MAX(t->term.blind_since_ms, i->until_ms), t->clock.now_ms);
+    if (is_undecided) {
+        incident_advance(i, MAX(t->clock.now_ms, i->until_ms));
     } else {
-        i->is_repeated = i->needs_cause = true;
+        incident_pass(i, ON_RECURRENCE);
+        i->is_repeated = true;
         i->question = 0;
-        i->report = tracker_report(t);
+        i->report = t->report;
         i->transaction = t->transaction;
     }
     i->failure_ns = 0;
-    i->has_ended = false;
+    i->is_down = i->is_outage;
     i->is_row_outdated = true;
     i->outcome = OUTCOME_ONGOING;
     free(TAKE_PTR(i->to));
 }
 
-/* Another tool restarts a group by taking it offline, which has ended the incident, and then bringing it online. In files, which
- * have no requests, ClusPort's own retry of a failed group looks the same. */
-void begin_after_restart(struct incidents *t, struct incident *i)
+static void reopen_incident(struct incident *i)
 {
-    const bool may_be_retried = t->latest_ms && i->cause == CAUSE_RESOURCE_FAILED;
-    if (!(i->may_restart || may_be_retried) || i->outcome != OUTCOME_OFFLINE ||
-        tracker_offset(t, i) - i->duration_ms >= QUIET_MS)
-        return;
-    i->may_restart = i->has_ended = false;
+    incident_pass(i, ON_REOPENING);
+    i->may_reopen = false;
     i->is_down = i->is_row_outdated = true;
     i->outcome = OUTCOME_ONGOING;
 }
 
+/* In files, which have no requests, ClusPort's own retry of a failed group looks the same. */
+void begin_after_restart(struct incidents *t, struct incident *i)
+{
+    const bool may_be_retried = t->latest_ms && i->cause == CAUSE_RESOURCE_FAILED;
+    if ((i->may_reopen || may_be_retried) && i->outcome == OUTCOME_OFFLINE &&
+        t->clock.now_ms < i->until_ms + QUIET_MS)
+        reopen_incident(i);
+}
+
 static struct incident *create_incident(struct incidents *t, const struct object *o,
-                                        int64_t earliest_ms)
+                                        int64_t sound_ms)
 {
     _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
     if (!i)
         return NULL;
-    *i = (struct incident){
-        .is_outage = o->type == OBJECT_NODE,
-        .name = strdup(o->name),
-        .object_id = strdup(o->id),
-        .began_ns = model_time(t->model),
-        .count = 1,
-        .clock = strdup(t->clock.name),
-        .began_ms = t->clock.now_ms,
-        .is_down = o->type == OBJECT_NODE,
-        .began_down = o->type == OBJECT_NODE,
-        .needs_cause = true,
-        .transaction = t->transaction,
-        .report = tracker_report(t),
-        .has_room = earliest_ms != INT64_MIN,
-        .room_ms = earliest_ms != INT64_MIN ? limit_time(t->clock.now_ms - earliest_ms) : 0,
-        .gap_ms = t->transaction == t->resumed_in ? t->gap_ms : 0};
+    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
+                           .name = strdup(o->name),
+                           .object_id = strdup(o->id),
+                           .began_ns = model_time(t->model),
+                           .count = 1,
+                           .clock = strdup(t->clock.name),
+                           .transaction = t->transaction,
+                           .report = t->report,
+                           .has_room = sound_ms != NEVER_MS,
+                           .room_ms = sound_ms != NEVER_MS ? MAX(t->clock.now_ms - sound_ms, 0) : 0,
+                           .gap_ms = tracker_gap_ms(t)};
+    i->began_ms = i->shown_ms = i->until_ms = t->clock.now_ms;
+    i->is_down = i->began_down = i->is_outage;
     if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
         return NULL;
-    i->was_unseen = i->gap_ms > 0;
     if (i->gap_ms > 0)
         steps_add_first_gap(t, i);
-    if (!t->has_seen_gap)
-        spans_add(&i->spans, SPAN_DOUBT, -i->gap_ms, 0);
     return TAKE_PTR(i);
 }
 
 struct incident *begin_incident(struct incidents *t, const struct object *o)
 {
-    struct incident *i = map_get(t->latest, o->id);
+    struct incident *i = tracker_latest(t, o->id);
+    if (i && list_append_once(&t->changed, i) < 0)
+        return tracker_require(t, NULL);
+    /* A fencing can be reported before its node is missed. */
+    if (i && i->is_outage && i->may_reopen && t->clock.now_ms < i->until_ms + tracker_notice_ms(t))
+        reopen_incident(i);
     if (i && !incident_is_open(i) &&
         (i->id == 0 || i->setback.is_pending || has_failed_again(t, i)))
         continue_incident(t, i);
-    const int64_t earliest_ms = i ? i->began_ms + i->duration_ms : past_find_last_start(t, o);
-    if (i && !incident_is_open(i)) {
+    if (incident_is_open(i))
+        return i;
+    if (i) {
         map_remove(t->latest, o->id);
         i->is_replaced = true;
-        i->needs_cause = false;
-        if (list_append_once(&t->changed, i) < 0) {
-            incident_free(i);
-            model_fail(t->model);
-        }
+        incident_pass(i, ON_ANSWER); /* the cause of its last recurrence no longer matters */
     }
-    if (!map_get(t->latest, o->id))
-        i = create_incident(t, o, earliest_ms);
+    i = tracker_require(t, create_incident(t, o, i ? i->until_ms : past_find_last_start(t, o)));
     if (i)
         tracker_touch(t, i);
-    else
-        model_fail(t->model);
     return i;
 }
 
@@ -118,18 +111,19 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
 {
     struct incident *i = begin_incident(t, &g->o);
     if (i && !i->from && i->transaction == t->transaction) {
-        tracker_set_string(t, &i->from, name_of_node(model_node(t->model, node_id)));
+        tracker_set_string(t, &i->from, name_of_node(tracker_find_node(t, node_id)));
         tracker_set_string(t, &i->promoted_from, name_of_node(outcome_read_condition(g).promoted));
     }
     return i;
 }
 
-void begin_missed_outages(struct incidents *t)
+void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_ms)
 {
-    for (size_t k = 0; k < json_array_size(t->departures.names); k++) {
-        const char *name = json_string_value(json_array_get(t->departures.names, k));
-        const struct node *n = name ? model_node(t->model, name) : NULL;
-        if (n && n->o.state == NODE_DOWN && tracker_is_mirror(t))
-            begin_incident(t, &n->o);
-    }
+    const int64_t now_ms = t->clock.now_ms;
+    spans_add(&i->spans, SPAN_DOUBT, sign_ms, now_ms);
+    if (!t->latest_ms)
+        return;
+    /* The return may be later than its date says. Nothing after the end counts, so that doubt is added here. */
+    spans_add(&i->spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - ROUNDING_MS, now_ms);
+    spans_add(&i->spans, SPAN_UNSEEN, now_ms, t->latest_ms);
 }

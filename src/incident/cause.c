@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 
 #include "base/process_end.h"
-#include "base/text.h"
 #include "incident/account.h"
 #include "incident/archive.h"
 #include "incident/internal.h"
-#include "model/json_text.h"
 
 /* Asks the engine for the causes of incidents and of their setbacks, and takes its answers. */
 
@@ -25,7 +22,7 @@ static struct incident_question ask_about(const struct incidents *t, const struc
     const struct setback *s = i->id > 0 && i->setback.is_pending ? &i->setback : NULL;
     const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->lost_node_id;
     const bool is_open_ended = !node_id && i->id == 0 && !i->report && i->has_room;
-    const bool is_inherited = !node_id && i->id == 0 && i->transaction < t->resumed_in;
+    const bool is_inherited = !node_id && i->id == 0 && i->transaction < t->term.transaction;
     return (struct incident_question){
         .number = i->question,
         .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
@@ -33,8 +30,8 @@ static struct incident_question ask_about(const struct incidents *t, const struc
         .report = node_id ? 0
                   : s     ? s->report
                           : i->report,
-        .sound_ago_ms = is_open_ended ? tracker_offset(t, i) + i->room_ms : 0,
-        .began_ago_ms = is_inherited ? tracker_offset(t, i) : 0,
+        .sound_ago_ms = is_open_ended ? t->clock.now_ms - incident_sound_ms(i) : 0,
+        .began_ago_ms = is_inherited ? t->clock.now_ms - i->began_ms : 0,
         .is_setback = !node_id && (s || i->is_repeated),
         .is_failure = s ? s->resource_id != NULL : i->began_by_failure && i->id == 0};
 }
@@ -44,7 +41,7 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
 {
     for (; t->next_to_ask < t->changed.count; t->next_to_ask++) {
         struct incident *i = t->changed.items[t->next_to_ask];
-        if (!i->needs_cause || i->question)
+        if (!incident_needs_cause(i) || i->question)
             continue;
         i->question = number;
         i->asked_ms = t->clock.now_ms;
@@ -52,22 +49,6 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
         return true;
     }
     return false;
-}
-
-/* Returns the request that has led to the fact, or NULL. */
-static const struct known_request *find_causing_request(const struct incidents *t,
-                                                        const struct incident *i,
-                                                        const struct cause_fact *f)
-{
-    const bool is_for_node = f->cause == CAUSE_STANDBY || f->cause == CAUSE_REBALANCE;
-    const struct known_request *q = request_before(t, is_for_node ? f->node_id : i->object_id,
-                                                   t->clock.now_ms - limit_time(f->decided_ago_ms));
-    if (q && f->cause == CAUSE_RESOURCE_FAILED)
-        return q->kind == COMMAND_FAIL_RESOURCE && q->began_ms >= i->began_ms - QUIET_MS / 4 ? q
-                                                                                             : NULL;
-    if (q && (q->kind == COMMAND_RESUME_NODE) != (f->cause == CAUSE_REBALANCE))
-        return NULL;
-    return f->is_own && (f->cause == CAUSE_REQUEST || is_for_node) ? q : NULL;
 }
 
 /* Returns the text of the resource's first failure, or NULL. A crash loop is described by its latest one instead. `r` is NULL for an
@@ -81,41 +62,22 @@ static const char *find_failure_step(const struct incident *i, const struct reso
     return NULL;
 }
 
-/* Returns a malloc'ed clause about the failure that is the cause, or NULL if out of memory. The recovery can fail too before the
- * engine answers. */
-static char *describe_causing_failure(const struct incident *i, const struct resource *r)
-{
-    const char *text = find_failure_step(i, r);
-    return text ? strdup(text) : steps_describe_failure(r);
-}
-
-/* The agent finds only that the process is gone. A crash loop is described by its latest loss. */
-static bool has_lacked_memory(const struct incident *i, const struct resource *r)
-{
-    const char *loss = NULL;
-    for (size_t k = 0; r && k < i->step_count && (i->is_repeated || !loss); k++)
-        if (i->steps[k].kind == STEP_NOTICE && is_same_text(i->steps[k].resource, r->o.name))
-            loss = i->steps[k].text;
-    return loss && strstr(loss, PROCESS_END_NO_MEMORY_TEXT);
-}
-
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    /* A fencing erases the failure with the node's history. */
-    const bool is_failure_known = i->resource_id && ((r && r->failure) || find_failure_step(i, r));
-    _cleanup_free_ char *failure = is_failure_known ? describe_causing_failure(i, r) : NULL;
-    const bool adds_memory =
-        failure && has_lacked_memory(i, r) && !strstr(failure, PROCESS_END_NO_MEMORY_TEXT);
+    /* The recovery can fail too before the engine answers, and a fencing erases the failure with the node's history. */
+    const char *first = i->resource_id ? find_failure_step(i, r) : NULL;
+    _cleanup_free_ char *last =
+        !first && r && r->failure ? tracker_require(t, steps_describe_failure(r)) : NULL;
+    const char *text = first ? first : last ? last : q ? q->summary : f->summary;
+    /* The agent finds only that the process is gone. */
+    const char *memory = (first || last) && i->lacked_memory ? PROCESS_END_NO_MEMORY_TEXT : "";
+    text = has_text(text) ? text : "the cause is unknown";
     _cleanup_free_ char *summary =
-        text_format("%s%s%s",
-                    failure                ? failure
-                    : q                    ? q->summary
-                    : has_text(f->summary) ? f->summary
-                                           : "the cause is unknown",
-                    adds_memory ? PROCESS_END_NO_MEMORY_TEXT : "", f->addition ? f->addition : "");
-    tracker_check(t, summary && (failure || !is_failure_known) ? 0 : -ENOMEM);
+        tracker_require(t, text_format("%s%s%s", text, strstr(text, memory) ? "" : memory,
+                                       f->addition ? f->addition : ""));
+    i->lacked_memory = false;
     tracker_set_string(t, &i->summary, summary);
     tracker_set_string(t, &i->advice, f->advice);
     hide_group_secrets(t, i, i->summary);
@@ -126,21 +88,38 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
 
 static void take_times(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    bounds_take_beginning(t, i, f);
-    if (f->ended_ago_ms > 0 && !incident_is_open(i) && !i->setback.is_pending)
-        steps_end_earlier(i, MAX(tracker_offset(t, i) - limit_time(f->ended_ago_ms), 0));
+    const int64_t shown_ms = i->began_ms;
+    const struct node *lost = f->cause == CAUSE_NODE_LOST ? tracker_find_node(t, f->node_id) : NULL;
+    /* The primary has then gone down for another reason, at some time while Pacemaker was busy with that loss. */
+    const bool is_loss_of_replica = i->is_unnoticed && lost && i->promoted_from &&
+                                    !is_same_text(i->promoted_from, lost->o.name);
+    i->began_down &= !is_loss_of_replica;
+    steps_begin_earlier(i, t->clock.now_ms - f->began_ago_ms);
+    if (!i->began_down && (is_loss_of_replica || i->lost_node_id || i->is_outage))
+        spans_add(&i->spans, SPAN_DOUBT, i->began_ms, shown_ms);
+    i->is_beginning_unseen =
+        f->has_gap || (i->gap_ms > 0 && (f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN));
+    i->unnoticed_ms =
+        i->is_unnoticed || i->is_outage || i->is_beginning_unseen ? f->unnoticed_ms : 0;
+    if (!incident_is_open(i) && !i->setback.is_pending)
+        steps_end_earlier(i, t->clock.now_ms - f->ended_ago_ms);
+}
+
+static void take_steps(struct incidents *t, struct incident *i, const struct cause_fact *f)
+{
     /* The estimate of when a resource failed is of no use if its loss was seen. */
-    const bool has_seen_loss = i->resource_id && steps_last_end(i, STEP_NOTICE) >= 0;
+    const bool has_seen_loss = i->resource_id && steps_last(i, STEPS(NOTICE), NULL);
     for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++) {
-        if (has_seen_loss && s->is_estimated)
-            continue;
-        steps_add(t, i,
-                  (struct incident_step){.kind = s->kind,
-                                         .offset_ms = tracker_offset(t, i) - limit_time(s->ago_ms),
-                                         .duration_ms = limit_time(s->duration_ms),
-                                         .node = (char *)s->node,
-                                         .is_estimated = s->is_estimated},
-                  "%s", s->text);
+        const struct incident_step step = {.kind = s->kind,
+                                           .at_ms = t->clock.now_ms - s->ago_ms,
+                                           .duration_ms = s->duration_ms,
+                                           .node = (char *)s->node,
+                                           .is_estimated = s->is_estimated};
+        if (!has_seen_loss || !s->is_estimated)
+            steps_add(t, i, step, "%s", s->text);
+        if (i->is_outage && s->kind == STEP_NOTICE)
+            blind_add(t, (struct blind_period){BLIND_COROSYNC_WAITS, step.at_ms, step_end_ms(&step),
+                                               step.at_ms});
     }
     for (size_t k = 0; f->step_count > 0 && k < i->step_count; k++)
         hide_group_secrets(t, i, i->steps[k].text);
@@ -151,12 +130,10 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 static bool has_caused(const struct incident *other, const struct incident *i)
 {
     const bool overlaps =
-        (incident_is_open(other) || other->began_ms + other->duration_ms >= i->began_ms) &&
-        (incident_is_open(i) || i->began_ms + i->duration_ms >= other->began_ms);
+        incident_lasts_beyond(other, i->began_ms) && incident_lasts_beyond(i, other->began_ms);
     if (!is_same_text(i->other_group_id, other->object_id) || i->caused_by || other->id == 0)
         return false;
-    return is_same_text(i->key, other->key) ||
-           (overlaps && other->began_ms - i->began_ms < QUIET_MS);
+    return is_same_text(i->key, other->key) || overlaps;
 }
 
 static void link_to_cause(struct incidents *t, struct incident *i, const struct incident *other)
@@ -171,66 +148,91 @@ static void link_to_cause(struct incidents *t, struct incident *i, const struct 
 }
 
 /* One cause can affect all groups, so the search begins with the incident that was explained last. */
-static void link_by_key(struct incidents *t, struct incident *i)
+void cause_link_by_key(struct incidents *t, struct incident *i)
 {
-    const struct incident *last = t->last_explained ? map_get(t->latest, t->last_explained) : NULL;
+    const struct incident *last = tracker_latest(t, t->last_explained);
     if (last && last != i && last->id > 0 && is_same_text(i->key, last->key)) {
         i->cause_id = last->cause_id;
         return;
     }
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        const struct incident *other = e->value;
-        if (other->id > 0 && !other->is_outage && is_same_text(i->key, other->key))
-            i->cause_id = MIN(i->cause_id, other->cause_id);
+    LATEST_FOREACH (other, t) {
+        if (other != i && other->id > 0 && !other->is_outage && is_same_text(i->key, other->key))
+            i->cause_id = other->cause_id;
     }
 }
 
 static void link_related(struct incidents *t, struct incident *i)
 {
-    const struct incident *other = i->other_group_id ? map_get(t->latest, i->other_group_id) : NULL;
+    const struct incident *other = tracker_latest(t, i->other_group_id);
     if (other && other != i && has_caused(other, i))
         link_to_cause(t, i, other);
     else if (i->key)
-        link_by_key(t, i);
+        cause_link_by_key(t, i);
     tracker_set_string(t, &t->last_explained, i->object_id);
     /* Only Pacemaker stops a group because of another one. */
     if (!tracker_is_mirror(t))
         return;
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
-        if (e->value != i && has_caused(i, e->value))
-            link_to_cause(t, e->value, i);
+    LATEST_FOREACH (dependent, t)
+        if (dependent != i && has_caused(i, dependent))
+            link_to_cause(t, dependent, i);
+}
+
+/* After the leader's pause only the nodes' records can tell what has happened. Returns a malloc'ed new summary, or NULL. */
+static char *doubt_cause(struct incidents *t, struct incident *i, struct cause_fact *f)
+{
+    const struct node *n = f->has_rejoined ? tracker_find_node(t, f->node_id) : NULL;
+    const struct blind_period *pause = blind_find_confusion(t, i, n ? CAUSE_UNKNOWN : f->cause);
+    if (!pause)
+        return NULL;
+    i->gap_ms = MAX(i->gap_ms, i->began_ms - pause->from_ms);
+    f->has_gap = true;
+    f->cause = n ? CAUSE_UNKNOWN : f->cause;
+    return n ? tracker_require(
+                   t, text_format("Pacemaker lost track of %s while another node was paused",
+                                  n->o.name))
+             : NULL;
 }
 
 static void take_first_cause(struct incidents *t, struct incident *i, const struct cause_fact *fact)
 {
     struct cause_fact doubted = *fact, *f = &doubted;
-    _cleanup_free_ _unused_ char *summary = pause_doubt_cause(t, i, f);
-    const struct known_request *q = find_causing_request(t, i, f);
-    i->id = i->cause_id = ledger_next_id(t->ledger, i->is_outage);
+    _cleanup_free_ char *summary = doubt_cause(t, i, f);
+    const struct known_request *q = request_find_cause(t, i, f);
+    const bool is_loss = !i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST);
+    f->summary = summary ? summary : f->summary;
+    incident_pass(i, ON_ANSWER);
+    i->id = i->cause_id = ++t->counters[i->is_outage ? LAST_OUTAGE : LAST_INCIDENT];
     archive_make_room(t->model, i->is_outage, i->id);
     i->cause = f->cause;
     i->is_planned = f->is_planned;
-    i->may_restart = f->may_restart;
     tracker_set_string(t, &i->by, q ? q->user : f->by);
     tracker_set_string(t, &i->reason, q ? q->reason : NULL);
     tracker_set_string(t, &i->key, f->key);
-    if (f->cause == CAUSE_RESOURCE_FAILED)
-        tracker_set_string(t, &i->resource_id, f->resource_id);
-    if (f->cause == CAUSE_DEPENDENCY)
-        tracker_set_string(t, &i->other_group_id, f->group_id);
+    tracker_set_string(t, &i->resource_id,
+                       f->cause == CAUSE_RESOURCE_FAILED ? f->resource_id : NULL);
+    tracker_set_string(t, &i->other_group_id, f->cause == CAUSE_DEPENDENCY ? f->group_id : NULL);
     set_summary(t, i, f, q);
     if (f->has_gap)
         steps_add_first_gap(t, i);
     take_times(t, i, f);
+    take_steps(t, i, f);
     free(TAKE_PTR(i->lost_node_id));
-    if (!i->is_outage && (f->cause == CAUSE_FENCED || f->cause == CAUSE_NODE_LOST))
+    i->is_estimated = is_loss && i->began_down;
+    tracker_set_string(t, &i->silent_node,
+                       is_loss ? name_of_node(tracker_find_node(t, f->node_id)) : NULL);
+    if (is_loss)
         fencing_take_earlier(t, i, f->node_id);
     if (q && f->cause != CAUSE_RESOURCE_FAILED)
-        steps_add(t, i, (struct incident_step){.kind = STEP_REQUEST}, "%s", q->summary);
+        steps_add(t, i, (struct incident_step){.kind = STEP_REQUEST, .at_ms = i->began_ms}, "%s",
+                  q->summary);
     steps_trim(i);
-    if (!i->is_outage)
+    if (!i->is_outage) {
+        i->may_reopen = f->may_restart;
         link_related(t, i);
-    else if (!i->is_planned && witness_ask(t, i->name))
+        return;
+    }
+    shutdowns_take_outage(t, i);
+    if (!i->is_planned && witness_ask(t, i->name))
         tracker_set_string(t, &i->account, ACCOUNT_AWAITED);
 }
 
@@ -253,21 +255,22 @@ static bool is_apart_from_incident(const struct setback *s)
 static bool has_outrun_loss(const struct incidents *t, const struct incident *i,
                             const struct cause_fact *f)
 {
-    const struct incident_step *start = steps_last_start(i);
+    const struct incident_step *start = steps_last(i, STEPS_UP, NULL);
     return i->setback.node_id && !is_apart_from_incident(&i->setback) &&
            incident_has_recovered(i) && start &&
-           start->offset_ms < tracker_offset(t, i) - limit_time(f->began_ago_ms) + REPORT_MS &&
-           i->duration_ms < i->setback.offset_ms;
+           start->at_ms < t->clock.now_ms - f->began_ago_ms + REPORT_MS &&
+           i->until_ms < i->setback.at_ms;
 }
 
-static bool is_new_incident(const struct incident *i, const struct cause_fact *f)
+static bool is_new_incident(const struct incidents *t, const struct incident *i,
+                            const struct cause_fact *f)
 {
     if (i->is_planned && is_trouble(i, f))
         return true;
-    const bool is_same_cause = is_same_text(f->key, i->key) ||
-                               is_same_text(f->resource_id, i->resource_id) ||
-                               (i->setback.node_id && !is_trouble(i, f)) ||
-                               (f->cause == CAUSE_UNKNOWN && i->setback.offset_ms < ELECTION_MS);
+    const bool is_same_cause =
+        is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
+        (i->setback.node_id && !is_trouble(i, f)) ||
+        (f->cause == CAUSE_UNKNOWN && i->setback.at_ms < i->began_ms + tracker_notice_ms(t));
     return is_apart_from_incident(&i->setback) && !is_same_cause;
 }
 
@@ -288,36 +291,41 @@ static void supersede_dependents(struct incidents *t, const struct incident *cau
 {
     _cleanup_free_ char *summary =
         text_format("depends on %s: %s", cause->name, cause->summary ? cause->summary : "");
-    tracker_check(t, summary ? 0 : -ENOMEM);
-    for (struct map_entry *e = map_first(t->latest); e && summary; e = map_next(t->latest, e)) {
-        struct incident *i = e->value;
+    tracker_require(t, summary);
+    LATEST_FOREACH (i, t) {
         if (!incident_is_open(i) || !i->is_planned || !is_waiting_for(i, cause, f))
             continue;
         outcome_update(t, i);
         setback_mark(t, i);
-        i->needs_cause = false;
         supersede(t, i,
                   &(struct cause_fact){.cause = CAUSE_DEPENDENCY,
                                        .summary = summary,
                                        .key = cause->key,
                                        .group_id = cause->object_id,
-                                       .began_ago_ms = tracker_offset(t, cause)});
+                                       .began_ago_ms = t->clock.now_ms - cause->began_ms});
     }
 }
 
 static void supersede(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    i->is_unnoticed = i->is_unnoticed && i->setback.takes_down;
-    struct incident *earlier = setback_split(t, i);
-    if (!earlier)
-        return;
+    const bool was_planned = i->is_planned;
+    setback_split(t, i, t->clock.now_ms - f->began_ago_ms);
     take_first_cause(t, i, f);
-    steps_hand_over(t, earlier, i);
-    steps_end_earlier(earlier, i->began_ms - earlier->began_ms);
-    if (earlier->outcome == OUTCOME_SUPERSEDED && !i->resource_id)
-        bounds_take_lost_node(earlier);
-    if (i->supersedes && earlier->is_planned && !i->is_planned)
+    if (i->supersedes && was_planned && !i->is_planned)
         supersede_dependents(t, i, f);
+}
+
+/* Dates a recurrence, or a setback that is no new incident. A clone's last instance can look online long after its node was lost. */
+static void take_further_fall(struct incidents *t, struct incident *i, const struct cause_fact *f)
+{
+    const struct setback *s = &i->setback;
+    const int64_t fell_ms = s->is_pending ? s->at_ms : MAX(i->fell_ms, i->began_ms);
+    const int64_t cause_ms =
+        s->is_pending ? MAX(t->clock.now_ms - f->began_ago_ms, i->began_ms) : fell_ms;
+    if (s->outcome != OUTCOME_ONGOING && s->gap_ms > 0)
+        steps_add_gap(t, i, MAX(fell_ms - s->gap_ms, i->began_ms), fell_ms);
+    spans_add(&i->spans, SPAN_DOUBT,
+              MIN(cause_ms, fell_ms) - (i->is_unnoticed ? f->unnoticed_ms : 0), fell_ms);
 }
 
 static void take_further_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
@@ -330,52 +338,51 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
         f = &failure;
     if (i->setback.node_id && i->setback.takes_down && !is_trouble(i, f)) {
         free(TAKE_PTR(i->setback.node_id));
-        i->needs_cause = true;
-        i->question = 0;
         return;
     }
-    if (i->setback.is_pending && is_new_incident(i, f) && !has_outrun_loss(t, i, f)) {
+    if (i->setback.is_pending && is_new_incident(t, i, f) && !has_outrun_loss(t, i, f)) {
         supersede(t, i, f);
         return;
     }
-    bounds_take_setback(t, i, f);
+    if (!i->setback.is_pending || i->setback.takes_down)
+        take_further_fall(t, i, f);
     setback_clear(i);
     if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
         set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
 }
 
-/* Returns the resource whose failure is the first thing that was seen, or NULL. */
-static const struct resource *find_first_failure(const struct incidents *t,
-                                                 const struct incident *i)
+/* Returns the first thing that was seen, or NULL. */
+static const struct incident_step *find_first_step(const struct incident *i)
 {
-    const struct incident_step *s = i->steps;
-    while (s && s < i->steps + i->step_count && (s->kind == STEP_NOTICE || s->kind == STEP_GAP))
-        s++;
-    return s && s < i->steps + i->step_count && s->kind == STEP_FAIL && s->resource
-               ? model_resource(t->model, s->resource)
-               : NULL;
+    for (size_t k = 0; k < i->step_count; k++)
+        if (!step_is(&i->steps[k], STEPS(NOTICE) | STEPS(GAP)))
+            return &i->steps[k];
+    return NULL;
 }
 
 void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    const struct resource *failed =
-        i->id == 0 && f->cause == CAUSE_UNKNOWN ? find_first_failure(t, i) : NULL;
-    const struct cause_fact failure = {.cause = CAUSE_RESOURCE_FAILED,
-                                       .resource_id = failed ? failed->o.id : NULL,
-                                       .has_gap = f->has_gap,
-                                       .unnoticed_ms = f->unnoticed_ms};
-    f = failed ? &failure : f;
-    i->needs_cause = false;
+    i->question = 0; /* a setback that is still pending gets the next one */
     tracker_touch(t, i);
     if (i->id > 0) {
+        incident_pass(i, ON_ANSWER);
         take_further_cause(t, i, f);
         return;
     }
+    /* A failure or a fencing that has begun it is a better answer than none. */
+    const struct incident_step *first = f->cause == CAUSE_UNKNOWN ? find_first_step(i) : NULL;
+    const struct resource *r = first && first->kind == STEP_FAIL && first->resource
+                                   ? model_resource(t->model, first->resource)
+                                   : NULL;
+    const bool is_fenced = first && first->kind == STEP_FENCE && i->is_outage && !i->began_down;
+    const struct cause_fact seen = {.cause = r ? CAUSE_RESOURCE_FAILED : CAUSE_FENCED,
+                                    .resource_id = r ? r->o.id : NULL,
+                                    .summary = is_fenced ? first->text : NULL,
+                                    .has_gap = f->has_gap,
+                                    .unnoticed_ms = f->unnoticed_ms};
     if (!f->is_planned && !is_apart_from_incident(&i->setback))
         setback_clear(i);
-    take_first_cause(t, i, f);
-    i->needs_cause = i->setback.is_pending;
-    i->question = i->needs_cause ? 0 : i->question;
+    take_first_cause(t, i, r || is_fenced ? &seen : f);
 }
 
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact)
@@ -386,11 +393,11 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     for (struct map_entry *e = map_first(t->latest); e && !(i && i->question == question);
          e = map_next(t->latest, e))
         i = e->value;
-    if (!i || i->question != question || !i->needs_cause)
+    if (!i || i->question != question || !incident_needs_cause(i))
         return;
     struct cause_fact completed = *fact;
-    _cleanup_free_ _unused_ char *summary = departures_complete_cause(t, i, &completed);
-    _cleanup_free_ _unused_ char *corrected = kills_correct_cause(t, &completed);
+    _cleanup_free_ char *summary = shutdowns_complete_cause(t, i, &completed);
+    completed.summary = summary ? summary : completed.summary;
     cause_take(t, i, &completed);
     witness_explain_gap_incident(t, i);
 }

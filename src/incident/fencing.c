@@ -1,19 +1,18 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/text.h"
 #include "incident/internal.h"
 
 /* Takes the fencings that the engine reports: each is an event, and a step of the incidents that waited for it. */
 
+#define NOTE_FENCINGS "fencings" /* the ids of the last ones */
+
 void fencing_take_earlier(struct incidents *t, struct incident *i, const char *node_id)
 {
-    const struct incident *outage = node_id ? map_get(t->latest, node_id) : NULL;
-    if (!outage || steps_last_end(i, STEP_FENCE) >= 0)
+    const struct incident *outage = tracker_latest(t, node_id);
+    if (!outage || steps_last(i, STEPS(FENCE), NULL))
         return;
     for (size_t k = 0; k < outage->step_count; k++) {
         struct incident_step step = outage->steps[k];
-        step.offset_ms += outage->began_ms - i->began_ms;
-        if (step.kind == STEP_FENCE && step.text &&
-            (incident_is_open(i) || step.offset_ms <= i->duration_ms))
+        if (step.kind == STEP_FENCE && step.text && incident_lasts_beyond(i, step.at_ms))
             steps_add(t, i, step, "%s", step.text);
     }
 }
@@ -52,36 +51,45 @@ static bool concerns_node(const struct incident *i, const struct node *n)
 {
     return is_same_text(i->is_outage ? i->name : i->from, n->o.name) ||
            is_same_text(i->setback.node_id, n->o.id) || is_same_text(i->setback.from, n->o.name) ||
-           (i->is_down && steps_name_node(i, n->o.name));
+           (i->is_down && steps_last(i, STEPS_ALL, n->o.name));
+}
+
+/* A node can be back before any state has shown it as down. An earlier leader has recorded what precedes this one's blind period. */
+static void begin_unshown_outage(struct incidents *t, const struct node *n,
+                                 const struct incident_step *fencing)
+{
+    if (n->o.state == NODE_DOWN || step_end_ms(fencing) < t->term.blind_since_ms ||
+        incident_lasts_beyond(tracker_latest(t, n->o.id), fencing->at_ms))
+        return;
+    struct incident *i = begin_incident(t, &n->o);
+    if (!i)
+        return;
+    i->began_down = false;
+    i->may_reopen = true;
+    steps_begin_earlier(i, fencing->at_ms);
+    begin_downtime(t, i, fencing->at_ms);
 }
 
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
 {
     const struct node *n = model_node(t->model, f->node);
-    if (!n || !t->resumed_in || !ledger_add_fencing(t, f->id))
+    if (!n || !t->term.transaction || !ledger_append(t, NOTE_FENCINGS, json_string(f->id)))
         return;
+    const struct incident_step step = {.kind = STEP_FENCE,
+                                       .at_ms = t->clock.now_ms - f->ago_ms - f->duration_ms,
+                                       .duration_ms = f->duration_ms,
+                                       .node = n->o.name,
+                                       .is_estimated = f->is_estimated};
     _cleanup_free_ char *sentence = describe_fencing_fact(f);
-    if (!sentence) {
-        model_fail(t->model);
+    if (!tracker_require(t, sentence))
         return;
-    }
     record_fencing_event(t, n, f, sentence);
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        struct incident *i = e->value;
-        const int64_t duration_ms = limit_time(f->duration_ms);
-        const int64_t offset_ms = tracker_offset(t, i) - limit_time(f->ago_ms) - duration_ms;
+    if (f->has_succeeded && !is_same_text(f->action, "on"))
+        begin_unshown_outage(t, n, &step);
+    LATEST_FOREACH (i, t) {
         /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */
-        if ((!incident_is_open(i) && offset_ms > i->duration_ms) ||
-            (i->id > 0 && offset_ms + duration_ms < 0) || !concerns_node(i, n))
-            continue;
-        steps_add(t, i,
-                  (struct incident_step){.kind = STEP_FENCE,
-                                         .offset_ms = offset_ms,
-                                         .duration_ms = duration_ms,
-                                         .node = n->o.name,
-                                         .is_estimated = f->is_estimated},
-                  "%s", sentence);
-        if (i->id > 0)
-            steps_trim(i);
+        if (incident_lasts_beyond(i, step.at_ms) && concerns_node(i, n) &&
+            (i->id == 0 || step_end_ms(&step) >= i->began_ms))
+            steps_add(t, i, step, "%s", sentence);
     }
 }

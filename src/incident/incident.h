@@ -2,24 +2,13 @@
 #ifndef INCIDENT_INCIDENT_H
 #define INCIDENT_INCIDENT_H
 
+#include "base/cluster_timing.h"
 #include "incident/node_record.h"
 #include "model/model.h"
 
 /* The tracker derives incidents on the leader. Changes and an engine's facts go in; the events incident.began and
  * incident.ended, and rows to store, come out through the model. It has no I/O and reads no clock.
- *
- * An incident of a group:
- *
- *              a resource leaves Online, or the group its node            the engine names the cause
- *   (none) ───────────────────────────────────────────────► unexplained ───────────────────────────► announced
- *                                                              ▲   incident.began                       │
- *                    the same resource fails within a minute   │                                        │ the group is online, or
- *                                                              └─────────────── over ◄──────────────────┘ offline as asked
- *                                                                         incident.ended
- *
- * The group may be back before the cause is known; both events then follow together. An incident that has begun again reports
- * its end only after a quiet minute, so a crash loop makes four events. The outage of a node takes the same way, without
- * events. When things get worse, the incident ends as superseded, and a new one begins: see setback.c. Until its last event an incident is also a note of the model, from which the next leader continues it.
+ * README.md has the procedure.
  *
  * All functions but the first two belong in a transaction, which fails if they run out of memory. Each transaction begins with
  * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
@@ -60,11 +49,28 @@ enum step_kind {
     STEP_RECORD, /* a fact of a node's own record; it may precede the beginning */
 };
 
+/* Why the leader has not followed the cluster for a time. All reasons after the first three make that time a gap. */
+enum blind_reason {
+    BLIND_NONE,
+    BLIND_ELECTION,
+    BLIND_COROSYNC_WAITS,
+    BLIND_UNKNOWN,
+    BLIND_PAUSE,
+    BLIND_LONG_PAUSE, /* the leader's own, and longer than Corosync tolerates */
+    BLIND_NO_MAJORITY,
+    BLIND_NO_SERVICE,
+    BLIND_NO_PACEMAKER,
+    BLIND_OLD_RELEASE,
+    BLIND_POWER_LOSS,
+    BLIND_BETWEEN_FILES,
+};
+
 /* These return the first value of their enum for an unknown name. */
 enum incident_cause incident_cause_of_name(const char *name);
 enum step_kind step_kind_of_name(const char *name);
 
-/* In the following facts a string that does not apply is NULL or "". */
+/* In the following facts a string that does not apply is NULL or "". Durations are between 0 and LONGEST_AGO_MS. */
+#define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 
 /* A step that only the engine has seen. */
 struct step_fact {
@@ -109,8 +115,9 @@ struct operation_fact {
     const char *resource_id, *node_id;
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
     bool is_unanswered;          /* it has failed because no result has come from its node */
-    bool is_migration;           /* it is the start that ends a live migration */
-    bool is_repeated;            /* an earlier report had it, so an earlier leader may know it */
+    bool has_timed_out;
+    bool is_migration; /* it is the start or the stop of a live migration */
+    bool is_repeated;  /* an earlier report had it, so an earlier leader may know it */
 };
 
 struct incident_question {
@@ -129,17 +136,21 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
 void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
+/* These tell what a report says of the cluster and of a node, before anything else of that report. */
+void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
+void incidents_note_node(struct incidents *t, const char *id, bool is_down, bool is_stopping);
 /* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
-/* Works as incidents_resume() after a gap whose beginning and reason the caller knows. */
+/* Works as incidents_resume() after a gap between two files. */
 void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
 /* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they
  * show going down has done so between these times of the tracker's clock. */
 void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
 /* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
+#define SHORTEST_PAUSE_MS 3000
 /* Notes that this node has not run between these times of the wall clock. It may be told more than once. */
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,
                           int64_t ended_ns);
@@ -147,8 +158,6 @@ void incidents_note_pause(struct incidents *t, const char *node, int64_t began_n
 void incidents_set_report(struct incidents *t, int64_t number);
 void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
-/* Ends the incidents of groups that another tool no longer wants online, which may change no state. */
-void incidents_review(struct incidents *t);
 /* Returns whether there is an incident whose cause the engine has not been asked for. Its question gets the number, which is
  * not 0. */
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);

@@ -16,8 +16,8 @@
 #define SMALLEST_STEP_MS 200 /* two readings of the clocks can differ by less */
 
 static const char *const fact_names[FACT_KIND_COUNT] = {
-    "stopped",    "no-record", "paused",    "corosync-hung", "exit",
-    "no-carrier", "cut-off",   "no-quorum", "disk-full",     "pressure"};
+    "stopped", "no-record", "paused",    "corosync-hung", "exit",    "no-carrier",
+    "cut-off", "no-quorum", "disk-full", "pressure",      "shutdown"};
 
 /* ---- facts ---- */
 

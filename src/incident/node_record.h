@@ -33,6 +33,7 @@ enum node_fact_kind {
     FACT_NO_QUORUM,
     FACT_DISK_FULL, /* `name` is a directory */
     FACT_PRESSURE,  /* `name` is "memory" or "I/O" */
+    FACT_SHUTDOWN,  /* Pacemaker has completed a shutdown that no lack of memory has caused */
     FACT_KIND_COUNT,
 };
 

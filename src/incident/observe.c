@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 
-#include "base/clock.h"
-#include "base/text.h"
 #include "incident/internal.h"
 
 /* Reads the changes of a transaction: they begin incidents and add steps. */
@@ -24,13 +21,12 @@ static int64_t find_operation_begin(const struct incidents *t, const struct inci
     return MIN(began_ms, t->clock.now_ms);
 }
 
-/* Returns a step of the resource that ends now. Its offset counts from `origin_ms`. */
-static struct incident_step step_of_resource(const struct incidents *t, int64_t origin_ms,
-                                             const struct change *c, enum step_kind kind,
-                                             int64_t began_ms)
+/* Returns a step of the resource that ends now. */
+static struct incident_step step_of_resource(const struct incidents *t, const struct change *c,
+                                             enum step_kind kind, int64_t began_ms)
 {
     return (struct incident_step){.kind = kind,
-                                  .offset_ms = began_ms - origin_ms,
+                                  .at_ms = began_ms,
                                   .duration_ms = t->clock.now_ms - began_ms,
                                   .resource = (char *)c->name,
                                   .node = (char *)name_of_node(model_node(t->model, c->node_id))};
@@ -40,7 +36,7 @@ static struct incident_step step_of_resource(const struct incidents *t, int64_t 
 static void add_own_operation(struct incidents *t, const struct change *c, const struct resource *r,
                               struct resource_past *past)
 {
-    struct incident *i = map_get(t->latest, r->group->o.id);
+    struct incident *i = tracker_latest(t, r->group->o.id);
     const uint32_t from = c->old_value.number, to = c->new_value.number;
     const bool was_stopping = from == RESOURCE_OFFLINE_PENDING;
     const int64_t began_ms =
@@ -49,21 +45,17 @@ static void add_own_operation(struct incidents *t, const struct change *c, const
             : t->clock.now_ms;
     if ((to == RESOURCE_FAILED && (!was_stopping || past_has_new_failure(r, past))) ||
         (from == RESOURCE_ONLINE && c->actor.reason == REASON_FAILURE))
-        past_add_failure(t, r, past, step_of_resource(t, 0, c, STEP_FAIL, began_ms));
+        past_add_failure(t, r, past, step_of_resource(t, c, STEP_FAIL, began_ms));
     else if (!incident_is_open(i))
         return;
     else if (was_stopping || (from == RESOURCE_ONLINE && to == RESOURCE_OFFLINE))
-        steps_add(t, i, step_of_resource(t, i->began_ms, c, STEP_STOP, began_ms), "%s stopped",
-                  c->name);
+        steps_add(t, i, step_of_resource(t, c, STEP_STOP, began_ms), "%s stopped", c->name);
     else if (from == RESOURCE_FAILED && to == RESOURCE_ONLINE_PENDING)
-        steps_add(
-            t, i,
-            step_of_resource(t, i->began_ms, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
-            "%s was cleaned up, and waited for its restart", c->name);
+        steps_add(t, i, step_of_resource(t, c, STEP_WAIT, MAX(past->changed_ms, i->began_ms)),
+                  "%s was cleaned up, and waited for its restart", c->name);
     if (to == RESOURCE_ONLINE && incident_is_open(i))
         steps_add(t, i,
-                  step_of_resource(t, i->began_ms, c, STEP_START,
-                                   was_stopping ? t->clock.now_ms : began_ms),
+                  step_of_resource(t, c, STEP_START, was_stopping ? t->clock.now_ms : began_ms),
                   "%s started", c->name);
 }
 
@@ -75,12 +67,12 @@ static void add_shown_failure(struct incidents *t, const struct change *c, const
     const bool has_just_failed = c->kind == CHANGE_RESOURCE_STATE &&
                                  c->old_value.number == RESOURCE_ONLINE &&
                                  c->new_value.number == RESOURCE_FAILED;
-    const bool is_open = incident_is_open(map_get(t->latest, r->group->o.id));
+    const bool is_open = incident_is_open(tracker_latest(t, r->group->o.id));
     if (past->failed_in != t->transaction &&
-        (is_open || (t->transaction != t->resumed_in && r->o.state == RESOURCE_FAILED)) &&
+        (is_open || (!tracker_is_resuming(t) && r->o.state == RESOURCE_FAILED)) &&
         ((has_just_failed && !r->failure) ||
          (c->actor.reason == REASON_FAILURE && past_has_new_failure(r, past))))
-        past_add_failure(t, r, past, step_of_resource(t, 0, c, STEP_FAIL, t->clock.now_ms));
+        past_add_failure(t, r, past, step_of_resource(t, c, STEP_FAIL, t->clock.now_ms));
 }
 
 /* The trouble began when the resource lost what it relies on, and not when a check noticed that. */
@@ -90,15 +82,16 @@ static void add_loss_step(struct incidents *t, struct incident *i, const struct 
     if (!past->loss || i->is_down)
         return;
     i->has_seen_loss = !past->is_loss_old;
-    setback_note_sign(i, past->loss_ms);
-    steps_add(t, i, step_of_resource(t, i->began_ms, c, STEP_NOTICE, past->loss_ms), "%s: %s",
-              c->name, past->loss);
+    i->lacked_memory = past->lacked_memory;
+    i->sign_ago_ms = MAX(i->sign_ago_ms, t->clock.now_ms - past->loss_ms);
+    steps_add(t, i, step_of_resource(t, c, STEP_NOTICE, past->loss_ms), "%s: %s", c->name,
+              past->loss);
 }
 
 static void observe_resource_state(struct incidents *t, const struct change *c,
                                    const struct resource *r, struct resource_past *past)
 {
-    struct incident *i = map_get(t->latest, r->group->o.id);
+    struct incident *i = tracker_latest(t, r->group->o.id);
     const struct node *node = model_node(t->model, c->node_id);
     /* An instance is pending during its promotion, which disturbs nothing. */
     const bool is_being_promoted =
@@ -111,7 +104,7 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         if (i && r->is_promoted && !i->promoted_from)
             tracker_set_string(t, &i->promoted_from, name_of_node(node));
         if (i && (c->new_value.number == RESOURCE_FAILED || c->actor.reason == REASON_FAILURE ||
-                  kills_have_stopped(t, node)))
+                  shutdowns_follow_kill(t, node)))
             add_loss_step(t, i, c, past);
     }
     if (i && c->old_value.number == RESOURCE_OFFLINE && r->want_online)
@@ -122,10 +115,6 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         add_own_operation(t, c, r, past);
     if (node)
         tracker_set_string(t, &past->node, node->o.name);
-    past->is_abandoned = (past->is_abandoned || c->old_value.number == RESOURCE_ONLINE) &&
-                         past->node && r->o.state != RESOURCE_ONLINE &&
-                         past->stopped_in != t->transaction &&
-                         is_without_pacemaker(model_node(t->model, past->node));
     free(TAKE_PTR(past->loss));
     past->changed_ms = t->clock.now_ms;
     past->transaction = t->transaction;
@@ -143,13 +132,13 @@ static void observe_demotion(struct incidents *t, const struct change *c, const 
 static void observe_resource_detail(struct incidents *t, const struct change *c,
                                     const struct resource *r, struct resource_past *past)
 {
-    const struct incident *i = map_get(t->latest, r->group->o.id);
+    const struct incident *i = tracker_latest(t, r->group->o.id);
     /* After a failed stop the resource is pending until its node is fenced. Pacemaker dates failures in whole seconds. */
     if (incident_is_open(i) && r->o.state != RESOURCE_ONLINE && past->failed_in != t->transaction &&
         r->failure_time_ns > i->began_ns - NS_PER_S && past_has_new_failure(r, past) &&
         (tracker_is_mirror(t) || r->o.state == RESOURCE_OFFLINE_PENDING))
         past_add_failure(t, r, past,
-                         step_of_resource(t, 0, c, STEP_FAIL, MAX(past->changed_ms, i->began_ms)));
+                         step_of_resource(t, c, STEP_FAIL, MAX(past->changed_ms, i->began_ms)));
     if (r->o.state != RESOURCE_ONLINE) {
         if (r->o.state != RESOURCE_FAILED)
             past->changed_ms = t->clock.now_ms;
@@ -158,6 +147,7 @@ static void observe_resource_detail(struct incidents *t, const struct change *c,
     if (!past->loss) {
         past->loss_ms = t->clock.now_ms;
         past->is_loss_old = r->is_loss_old;
+        past->lacked_memory = shutdowns_lacks_memory(t, resource_node(r));
     }
     tracker_set_string(t, &past->loss, r->loss);
 }
@@ -169,7 +159,7 @@ static void observe_deletion(struct incidents *t, const struct change *c)
     const struct group *g = past && past->is_primary ? model_group(t->model, c->parent_id) : NULL;
     if (g && c->kind == CHANGE_RESOURCE_STATE)
         observe_demotion(t, c, g);
-    past_forget(t, c->object_id);
+    past_free(map_remove(t->resources, c->object_id));
 }
 
 static void observe_resource(struct incidents *t, const struct change *c)
@@ -209,15 +199,15 @@ static void observe_owner(struct incidents *t, const struct change *c)
 {
     const struct group *g = model_group(t->model, c->object_id);
     _cleanup_free_ char *from = strndup(c->old_value.data, c->old_value.size);
-    struct incident *i = map_get(t->latest, c->object_id);
-    tracker_check(t, from ? 0 : -ENOMEM);
-    if (!g || !from || !*from || outcome_read_condition(g).has_instances)
+    struct incident *i = tracker_latest(t, c->object_id);
+    if (!tracker_require(t, from) || !g || !*from || outcome_read_condition(g).has_instances)
         return;
     if (!incident_is_open(i) && g->owner && has_moved_unseen(t, g)) {
         i = begin_group_incident(t, g, from);
         if (i && !i->has_gap)
             steps_add(t, i,
-                      (struct incident_step){.kind = STEP_GAP, .offset_ms = tracker_offset(t, i)},
+                      (struct incident_step){
+                          .kind = STEP_GAP, .reason = BLIND_ELECTION, .at_ms = t->clock.now_ms},
                       "its stops and starts were not recorded");
         if (i)
             i->has_gap = true;
@@ -231,7 +221,7 @@ static void observe_owner(struct incidents *t, const struct change *c)
 static void observe_group_state(struct incidents *t, const struct change *c)
 {
     const struct group *g = model_group(t->model, c->object_id);
-    if (g && t->transaction == t->resumed_in && tracker_is_mirror(t) && g->resources.count == 0 &&
+    if (g && tracker_is_resuming(t) && tracker_is_mirror(t) && g->resources.count == 0 &&
         g->want_online && c->old_value.number != GROUP_OFFLINE && g->o.state == GROUP_OFFLINE)
         begin_group_incident(t, g, NULL);
 }
@@ -240,7 +230,7 @@ static void observe_group_state(struct incidents *t, const struct change *c)
  * has been finished elsewhere. */
 static bool was_busy_on(const struct incidents *t, const struct group *g, const char *node)
 {
-    const bool has_just_finished = t->transaction == t->resumed_in && g->o.state == GROUP_ONLINE &&
+    const bool has_just_finished = tracker_is_resuming(t) && g->o.state == GROUP_ONLINE &&
                                    g->o.state_ns == model_time(t->model);
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
@@ -255,23 +245,26 @@ static bool was_busy_on(const struct incidents *t, const struct group *g, const 
 
 /* Returns whether the loss of the node can keep a group down for longer. While Pacemaker works on the group, that of any node can:
  * it may be the target, and Pacemaker waits for its fencing. */
-static bool may_delay(const struct incidents *t, const struct incident *i, const char *node)
+static bool may_delay(const struct incidents *t, const struct incident *i, const struct group *g,
+                      const char *node)
 {
-    return i->is_down && (tracker_offset(t, i) < QUIET_MS || is_same_text(i->from, node) ||
-                          steps_name_node(i, node));
+    const int64_t changed_ms = MAX(tracker_time_of(t, g->o.state_ns), i->began_ms);
+    const int64_t seen_ms = tracker_is_resuming(t) ? t->term.blind_since_ms : t->clock.now_ms;
+    const bool is_at_work = g->o.state == GROUP_PENDING ||
+                            seen_ms < changed_ms + t->timing.reaction_ms + tracker_notice_ms(t);
+    return i->is_down &&
+           (is_at_work || is_same_text(i->from, node) || steps_last(i, STEPS_ALL, node));
 }
 
 /* A resource that was online on the node changes its state, but work that was under way there may only take longer. */
 static void note_work_on_node(struct incidents *t, const struct object *node)
 {
-    const struct map *groups = model_objects(t->model, OBJECT_GROUP);
-    for (struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
-        const struct group *g = e->value;
-        struct incident *i = map_get(t->latest, g->o.id);
+    MODEL_FOREACH (struct group, g, t, OBJECT_GROUP) {
+        struct incident *i = tracker_latest(t, g->o.id);
         if (incident_is_open(i) && i->transaction == t->transaction)
             continue;
         const bool was_busy = was_busy_on(t, g, node->name);
-        if (incident_is_open(i) && (was_busy || may_delay(t, i, node->name)))
+        if (incident_is_open(i) && (was_busy || may_delay(t, i, g, node->name)))
             setback_note_node(t, i, node);
         else if (was_busy && (i = begin_group_incident(t, g, NULL)))
             tracker_set_string(t, &i->lost_node_id, node->id);
@@ -282,8 +275,8 @@ static void note_work_on_node(struct incidents *t, const struct object *node)
 static void note_loss_before_leading(struct incidents *t, struct incident *i)
 {
     const struct node *n = i->from ? model_node(t->model, i->from) : NULL;
-    const struct incident *outage = n ? map_get(t->latest, n->o.id) : NULL;
-    if (t->transaction != t->resumed_in || i->transaction != t->transaction || !outage ||
+    const struct incident *outage = n ? tracker_latest(t, n->o.id) : NULL;
+    if (!tracker_is_resuming(t) || i->transaction != t->transaction || !outage ||
         outage->transaction != t->transaction)
         return;
     outcome_update(t, i);
@@ -300,7 +293,7 @@ static void observe_node_state(struct incidents *t, const struct change *c)
     if (o && was_up && c->new_value.number == NODE_DOWN && tracker_is_mirror(t))
         i = begin_incident(t, o);
     if (i)
-        blur_note_fall(t, i);
+        begin_downtime(t, i, t->clock.now_ms);
 }
 
 static bool concerns_incidents(enum change_kind kind)
@@ -332,22 +325,26 @@ static void observe_change(struct incidents *t, const struct change *c)
         observe_group_state(t, c);
     else if (c->kind == CHANGE_NODE_STATE)
         observe_node_state(t, c);
-    else if (c->kind == CHANGE_NODE_DELETED)
+    if (c->kind == CHANGE_NODE_DELETED) {
         witness_forget(t, c->name);
+        shutdowns_forget(t, c);
+    }
     if (c->kind == CHANGE_GROUP_STATE || c->kind == CHANGE_GROUP_OWNER_NODE)
-        ledger_mark_seen(t->ledger, c->time_ns);
-    struct incident *i = map_get(t->latest, is_resource ? c->parent_id : c->object_id);
+        t->counters[SEEN_NS] = MAX(t->counters[SEEN_NS], c->time_ns);
+    struct incident *i = tracker_latest(t, is_resource ? c->parent_id : c->object_id);
     /* The commit forgets the incident of a deleted object. */
     if (incident_is_open(i) || (i && !tracker_object(t, i)))
         tracker_touch(t, i);
+    else if (c->kind == CHANGE_GROUP_DELETED)
+        known_request_free(map_remove(t->requests, c->object_id));
 }
 
 void incidents_observe(struct incidents *t, const struct buffer *changes)
 {
     struct change c;
-    kills_review(t);
-    if (!t->resumed_in)
+    if (!t->term.transaction)
         return;
+    shutdowns_observe(t);
     operation_look_ahead(t);
     for (size_t at = 0; at < changes->size; at += change_size(changes->data + at))
         if (concerns_incidents(change_peek_kind(changes->data + at)) &&

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include <errno.h>
 
-#include "base/clock.h"
 #include "incident/internal.h"
 
 /* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a resource also becomes offline when its
@@ -10,40 +8,21 @@
 #define CLOCK_TOLERANCE_NS NS_PER_S
 
 struct seen_operation {
-    struct operation_fact fact; /* without its strings */
+    struct operation_fact fact; /* its strings are no longer valid */
     const struct node *node;    /* NULL if users do not see it */
-    char resource_id[];
+    const struct resource *resource;
 };
 
 void incidents_add_operation(struct incidents *t, const struct operation_fact *f)
 {
     const struct resource *r = model_resource(t->model, f->resource_id);
-    if (!t->resumed_in || !past_is_followed(r) ||
-        (f->is_repeated && t->resumed_in != t->transaction))
+    if (!t->term.transaction || !past_is_followed(r) || (f->is_repeated && !tracker_is_resuming(t)))
         return;
-    const size_t size = strlen(r->o.id) + 1;
-    struct seen_operation *o = malloc(sizeof(*o) + size);
-    if (!o || list_append(&t->operations, o) < 0) {
-        free(o);
-        model_fail(t->model);
+    struct seen_operation *all = reallocarray(t->operations, t->operation_count + 1, sizeof(*all));
+    if (!tracker_require(t, all))
         return;
-    }
-    o->fact = (struct operation_fact){.id = f->id,
-                                      .kind = f->kind,
-                                      .ago_ms = limit_time(f->ago_ms),
-                                      .duration_ms = limit_time(f->duration_ms),
-                                      .is_unanswered = f->is_unanswered,
-                                      .is_migration = f->is_migration,
-                                      .is_repeated = f->is_repeated};
-    o->node = model_node(t->model, f->node_id);
-    memcpy(o->resource_id, r->o.id, size);
-}
-
-void operation_forget_all(struct incidents *t)
-{
-    for (size_t k = 0; k < t->operations.count; k++)
-        free(t->operations.items[k]);
-    list_fini(&t->operations);
+    t->operations = all;
+    all[t->operation_count++] = (struct seen_operation){*f, model_node(t->model, f->node_id), r};
 }
 
 /* Returns how many of the operations an earlier leader has recorded. Only if its last one is not among them, the clocks decide. */
@@ -51,10 +30,9 @@ static size_t count_recorded(const struct incidents *t)
 {
     const int64_t recorded_ago_ns = model_time(t->model) - t->last_change_ns - CLOCK_TOLERANCE_NS;
     size_t count = 0;
-    for (size_t k = t->resumed_in == t->transaction ? t->operations.count : 0; k > 0; k--) {
-        const struct operation_fact *f =
-            &((struct seen_operation *)t->operations.items[k - 1])->fact;
-        if (f->id == ledger_last_operation(t->ledger))
+    for (size_t k = tracker_is_resuming(t) ? t->operation_count : 0; k > 0; k--) {
+        const struct operation_fact *f = &t->operations[k - 1].fact;
+        if (f->id == t->counters[LAST_OPERATION])
             return k;
         if (count == 0 && f->is_repeated && f->ago_ms * NS_PER_MS > recorded_ago_ns)
             count = k;
@@ -71,16 +49,16 @@ static bool is_way_down(enum step_kind kind)
 static bool reveals_unseen_stop(const struct incidents *t, const struct seen_operation *o,
                                 const struct resource *r)
 {
-    return o->fact.kind == STEP_START && t->transaction == t->resumed_in && t->gap_ms > 0 &&
-           r->o.state == RESOURCE_ONLINE && r->o.state_ns < model_time(t->model);
+    return o->fact.kind == STEP_START && tracker_gap_ms(t) > 0 && r->o.state == RESOURCE_ONLINE &&
+           r->o.state_ns < model_time(t->model);
 }
 
 void operation_look_ahead(struct incidents *t)
 {
-    for (size_t k = count_recorded(t); k < t->operations.count; k++) {
-        const struct seen_operation *o = t->operations.items[k];
-        const struct resource *r = model_resource(t->model, o->resource_id);
-        struct resource_past *past = r ? past_of_resource(t, r->o.id) : NULL;
+    for (size_t k = count_recorded(t); k < t->operation_count; k++) {
+        const struct seen_operation *o = &t->operations[k];
+        const struct resource *r = o->resource;
+        struct resource_past *past = past_of_resource(t, r->o.id);
         if (!past)
             continue;
         if (o->fact.kind == STEP_FAIL)
@@ -102,9 +80,10 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     const struct node *node = o->node ? o->node : resource_node(r);
     const int64_t began_ms = t->clock.now_ms - o->fact.ago_ms - o->fact.duration_ms;
     struct incident_step step = {.kind = o->fact.kind,
-                                 .offset_ms = began_ms,
+                                 .at_ms = began_ms,
                                  .duration_ms = o->fact.duration_ms,
                                  .is_estimated = o->fact.is_unanswered,
+                                 .has_timed_out = o->fact.has_timed_out,
                                  .resource = r->o.name,
                                  .node = (char *)name_of_node(node)};
     /* A new operation has an older date after its node's clock was set back. */
@@ -112,10 +91,10 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         past->failure_ns = 0;
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
         past_add_failure(t, r, past, step);
-    struct incident *i = map_get(t->latest, r->group->o.id);
+    struct incident *i = tracker_latest(t, r->group->o.id);
     /* A monitor that hung at the time of the loss shows that the trouble may be older. */
     if (step.kind == STEP_FAIL && i && i->has_seen_loss && step.duration_ms > REPORT_MS &&
-        began_ms < i->sign_ms + REPORT_MS)
+        began_ms < t->clock.now_ms - i->sign_ago_ms + REPORT_MS)
         i->has_seen_loss = false;
     /* The states do not show a restart that is over within one report. */
     if (!incident_is_open(i) && (is_way_down(step.kind) ? past->restarted_in == t->transaction
@@ -126,26 +105,24 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     /* A primary keeps its state while it is demoted. */
     if (step.kind == STEP_DEMOTE || ((step.kind == STEP_STOP || reveals_unseen_stop(t, o, r)) &&
                                      i->transaction == t->transaction))
-        setback_note_sign(i, began_ms);
+        i->sign_ago_ms = MAX(i->sign_ago_ms, t->clock.now_ms - began_ms);
     if (!is_way_down(step.kind))
         i->started_in = t->transaction;
-    step.offset_ms -= i->began_ms;
     /* The resource serves during most of a live migration, although its state is pending. */
     if (o->fact.is_migration)
-        spans_add(&i->spans, SPAN_UNSEEN, 0, tracker_offset(t, i));
+        spans_add(&i->spans, SPAN_UNSEEN, i->began_ms, t->clock.now_ms);
     steps_add(t, i, step, "%s %s", r->o.name,
-              o->fact.is_migration ? "was migrated" : words[step.kind]);
+              o->fact.is_migration && step.kind == STEP_START ? "was migrated" : words[step.kind]);
 }
 
 void operation_add_steps(struct incidents *t)
 {
-    for (size_t k = count_recorded(t); k < t->operations.count; k++) {
-        const struct seen_operation *o = t->operations.items[k];
-        const struct resource *r = model_resource(t->model, o->resource_id);
-        struct resource_past *past = map_get(t->resources, o->resource_id);
-        if (r && past)
-            add_operation_step(t, o, r, past);
-        ledger_mark_operation(t->ledger, o->fact.id);
+    for (size_t k = count_recorded(t); k < t->operation_count; k++) {
+        const struct seen_operation *o = &t->operations[k];
+        struct resource_past *past = map_get(t->resources, o->resource->o.id);
+        if (past)
+            add_operation_step(t, o, o->resource, past);
+        t->counters[LAST_OPERATION] = o->fact.id;
     }
-    operation_forget_all(t);
+    t->operation_count = 0;
 }

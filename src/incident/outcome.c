@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/clock.h"
 #include "incident/internal.h"
 #include "model/health.h"
 
@@ -21,6 +20,12 @@ struct group_condition outcome_read_condition(const struct group *g)
             c.promoted = resource_node(r);
     }
     return c;
+}
+
+bool outcome_is_of_clone(const struct incidents *t, const struct incident *i)
+{
+    const struct group *g = i->is_outage ? NULL : model_group(t->model, i->object_id);
+    return g && outcome_read_condition(g).has_instances;
 }
 
 /* During an incident only a clone can serve. An incident does not wait for the facts of a forecast, but knows of its own whether
@@ -46,7 +51,7 @@ bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,
 /* To restart a resource, or to let a failed one try again, ClusPort asks Pacemaker for it to be offline for a moment. */
 static bool is_being_restarted(const struct incidents *t, const struct group *g)
 {
-    const struct known_request *q = request_recent(t, g->o.id);
+    const struct known_request *q = map_get(t->requests, g->o.id);
     return q && q->ended_ms == INT64_MAX &&
            (q->kind == COMMAND_RESTART_RESOURCE || q->kind == COMMAND_ONLINE_GROUP ||
             q->kind == COMMAND_ONLINE_RESOURCE);
@@ -84,20 +89,6 @@ static bool is_as_before(const struct incidents *t, const struct incident *i, co
     return has_failed;
 }
 
-static enum incident_outcome outcome_of_recovery(const struct incidents *t,
-                                                 const struct incident *i, const struct group *g,
-                                                 const struct group_condition *c)
-{
-    if (i->promoted_from && c->promoted && strcmp(i->promoted_from, c->promoted->o.name) != 0)
-        return OUTCOME_PROMOTED;
-    if (!c->has_instances && i->from && g->owner && strcmp(i->from, g->owner->o.name) != 0)
-        return OUTCOME_MOVED;
-    return (i->downtime_ms > 0 && !tracker_is_mirror(t)) || steps_last_end(i, STEP_START) >= 0 ||
-                   steps_last_end(i, STEP_PROMOTE) >= 0
-               ? OUTCOME_RESTARTED
-               : OUTCOME_RECOVERED;
-}
-
 static enum incident_outcome outcome_of_group(const struct incidents *t, const struct incident *i,
                                               const struct group *g,
                                               const struct group_condition *c)
@@ -112,7 +103,7 @@ static enum incident_outcome outcome_of_group(const struct incidents *t, const s
         if (!c->has_online || has_lost_resource(t, i, g))
             return OUTCOME_OFFLINE;
     }
-    return outcome_of_recovery(t, i, g, c);
+    return OUTCOME_RECOVERED;
 }
 
 bool outcome_is_reached(const struct incidents *t, const struct incident *i)
@@ -125,57 +116,44 @@ bool outcome_is_reached(const struct incidents *t, const struct incident *i)
     return outcome_of_group(t, i, g, &c) != OUTCOME_ONGOING;
 }
 
-static void name_nodes(struct incidents *t, struct incident *i, const struct group *g,
-                       const struct group_condition *c)
-{
-    if (i->outcome == OUTCOME_PROMOTED && c->promoted) {
-        tracker_set_string(t, &i->from, i->promoted_from);
-        tracker_set_string(t, &i->to, c->promoted->o.name);
-    } else if (incident_has_recovered(i)) {
-        tracker_set_string(t, &i->to, c->has_instances ? NULL : name_of_node(g->owner));
-    }
-}
-
-void outcome_rename(struct incidents *t, struct incident *i)
+void outcome_name_recovery(struct incidents *t, struct incident *i)
 {
     const struct group *g = model_group(t->model, i->object_id);
     if (!g || !incident_has_recovered(i))
         return;
     const struct group_condition c = outcome_read_condition(g);
-    i->outcome = outcome_of_recovery(t, i, g, &c);
-    name_nodes(t, i, g, &c);
+    const char *to = c.has_instances ? NULL : name_of_node(g->owner);
+    const bool has_started =
+        steps_last(i, STEPS_UP, NULL) || (i->downtime_ms > 0 && !tracker_is_mirror(t));
+    i->outcome = has_started ? OUTCOME_RESTARTED : OUTCOME_RECOVERED;
+    if (i->promoted_from && c.promoted && strcmp(i->promoted_from, c.promoted->o.name) != 0) {
+        i->outcome = OUTCOME_PROMOTED;
+        to = c.promoted->o.name;
+        tracker_set_string(t, &i->from, i->promoted_from);
+    } else if (i->from && to && strcmp(i->from, to) != 0) {
+        i->outcome = OUTCOME_MOVED;
+    }
+    tracker_set_string(t, &i->to, to);
 }
 
-/* The result of the last start can arrive long after its end: while Corosync waits for a lost node, or with a new leader. And a
- * group that is back without a start since a time that no leader has seen has come back within that, however long Pacemaker has
- * taken to show it. */
+/* The result of the last start can arrive long after its end: while Corosync waits for a lost node, or with a new leader. */
 static void date_return(const struct incidents *t, struct incident *i)
 {
-    const struct incident_step *start = steps_last_start(i);
-    const int64_t started_ms = start ? start->offset_ms + start->duration_ms : -1;
-    /* The embedded engine starts nothing without a record. */
-    const bool is_start_new = !tracker_is_mirror(t) || i->started_in >= t->resumed_in;
-    const bool is_return_seen = start && is_start_new && started_ms >= i->unseen_at_ms &&
-                                (!i->promoted_from || start->kind == STEP_PROMOTE);
-    blur_note_return(t, i);
-    if (i->was_unseen && !is_return_seen)
-        spans_add(&i->spans, SPAN_UNSEEN, i->unseen_at_ms, i->duration_ms);
-    else if (!incident_is_open(i) &&
-             ((i->was_unseen && t->transaction == t->resumed_in) ||
-              (i->started_in == t->transaction && started_ms < i->duration_ms - REPORT_MS)))
-        steps_end_earlier(i, MAX(started_ms, 0));
+    const struct incident_step *start = steps_last(i, STEPS_UP, NULL);
+    if (start && i->started_in == t->transaction &&
+        (!i->promoted_from || start->kind == STEP_PROMOTE) &&
+        (tracker_is_resuming(t) || step_end_ms(start) < i->until_ms - REPORT_MS))
+        steps_end_earlier(i, step_end_ms(start));
 }
 
-/* Returns whether an instance of a clone without roles may still run on a node whose Pacemaker has ended without stopping it. */
-static bool has_abandoned_instance(const struct incidents *t, const struct group *g)
+/* Returns whether an instance of a clone may still run on a node that has left: Pacemaker can end there without stopping it. */
+static bool may_have_abandoned_instance(const struct incidents *t, const struct incident *i)
 {
-    for (size_t k = 0; k < g->resources.count; k++) {
-        const struct resource *r = g->resources.items[k];
-        const struct resource_past *past = map_get(t->resources, r->o.id);
-        const struct node *n = past && past->is_abandoned && past->node && !r->is_promotable
-                                   ? model_node(t->model, past->node)
-                                   : NULL;
-        if (n && (n->o.state != NODE_DOWN || is_without_pacemaker(n)))
+    const unsigned ends = STEPS(STOP) | STEPS(NOTICE) | STEPS(FENCE);
+    MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
+        const struct incident *outage = tracker_latest(t, n->o.id);
+        if (incident_lasts_beyond(outage, i->began_ms) && !steps_last(outage, ends, NULL) &&
+            !steps_last(i, ends, n->o.name))
             return true;
     }
     return false;
@@ -187,13 +165,13 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     const bool was_down = i->is_down;
     i->outcome = outcome_of_group(t, i, g, &c);
     i->is_down = is_group_down(t, i, g, &c) && incident_is_open(i);
-    if (was_down && !i->is_down && (incident_is_open(i) || incident_has_recovered(i)))
+    if (was_down && incident_has_recovered(i))
         date_return(t, i);
-    i->may_serve = i->is_down && c.has_instances && has_abandoned_instance(t, g);
-    i->was_unseen = i->was_unseen && i->is_down;
+    i->may_serve =
+        i->is_down && c.has_instances && !i->promoted_from && may_have_abandoned_instance(t, i);
     if (c.promoted)
         tracker_set_string(t, &i->primary, c.promoted->o.name);
-    name_nodes(t, i, g, &c);
+    outcome_name_recovery(t, i);
     /* Only a failure after the end continues the incident. */
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
     if (r && !incident_is_open(i))
@@ -205,7 +183,7 @@ void outcome_update(struct incidents *t, struct incident *i)
     const struct object *o = tracker_object(t, i);
     if (!incident_is_open(i))
         return;
-    incident_advance(i, MAX(tracker_offset(t, i), i->duration_ms));
+    incident_advance(i, MAX(t->clock.now_ms, i->until_ms));
     i->updated_ns = model_time(t->model);
     if (o && strcmp(o->name, i->name) != 0)
         tracker_set_string(t, &i->name, o->name);

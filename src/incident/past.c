@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/clock.h"
 #include "incident/internal.h"
 
 /* Remembers the recent past of each resource, and makes a step of each failure once. */
@@ -9,37 +8,40 @@ bool past_is_followed(const struct resource *r)
     return r && strncmp(r->resource_type->agent, "stonith:", 8) != 0;
 }
 
-struct resource_past *past_of_resource(struct incidents *t, const char *id)
+/* Returns the map's value, which begins as a copy of `first`; or NULL if out of memory. */
+static void *find_or_add(struct incidents *t, struct map *m, const char *id, const void *first,
+                         size_t size)
 {
-    struct resource_past *past = map_get(t->resources, id);
-    if (past)
-        return past;
-    past = malloc(sizeof(*past));
-    if (!past || map_put(t->resources, id, past) < 0) {
-        free(past);
-        model_fail(t->model);
-        return NULL;
-    }
-    *past = (struct resource_past){.changed_ms = t->clock.now_ms};
-    return past;
+    void *value = map_get(m, id);
+    if (value)
+        return value;
+    value = malloc(size);
+    if (value && map_put(m, id, memcpy(value, first, size)) < 0)
+        free(TAKE_PTR(value));
+    return tracker_require(t, value);
 }
 
-void past_forget(struct incidents *t, const char *id)
+struct resource_past *past_of_resource(struct incidents *t, const char *id)
 {
-    struct resource_past *past = map_remove(t->resources, id);
+    const struct resource_past first = {.changed_ms = t->clock.now_ms};
+    return find_or_add(t, t->resources, id, &first, sizeof(first));
+}
+
+struct known_node *tracker_node(struct incidents *t, const char *id)
+{
+    static const struct known_node first = {.killed_ms = NEVER_MS};
+    return find_or_add(t, t->nodes, id, &first, sizeof(first));
+}
+
+void past_free(void *value)
+{
+    struct resource_past *past = value;
     if (!past)
         return;
     free(past->loss);
     free(past->node);
     free(past->failure);
     free(past);
-}
-
-void past_forget_all(struct incidents *t)
-{
-    for (struct map_entry *e; t->resources && (e = map_first(t->resources));)
-        past_forget(t, e->key);
-    map_destroy(TAKE_PTR(t->resources));
 }
 
 static void remember_failure(struct incidents *t, const struct resource *r,
@@ -51,9 +53,7 @@ static void remember_failure(struct incidents *t, const struct resource *r,
 
 void past_inherit(struct incidents *t)
 {
-    const struct map *resources = model_objects(t->model, OBJECT_RESOURCE);
-    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
-        const struct resource *r = e->value;
+    MODEL_FOREACH (struct resource, r, t, OBJECT_RESOURCE) {
         const bool is_troubled = r->failure || r->o.state == RESOURCE_ONLINE_PENDING;
         const bool is_online = r->o.state == RESOURCE_ONLINE && tracker_is_mirror(t);
         struct resource_past *past =
@@ -77,8 +77,7 @@ int64_t past_find_last_start(const struct incidents *t, const struct object *o)
             map_get(t->resources, ((const struct object *)g->resources.items[k])->id);
         last_ns = MAX(last_ns, past ? past->online_ns : 0);
     }
-    return last_ns > 0 ? t->clock.now_ms - limit_time((model_time(t->model) - last_ns) / NS_PER_MS)
-                       : INT64_MIN;
+    return last_ns > 0 ? tracker_time_of(t, last_ns) : NEVER_MS;
 }
 
 /* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has lost its history. */
@@ -92,7 +91,7 @@ bool past_has_new_failure(const struct resource *r, const struct resource_past *
 void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,
                       struct incident_step step)
 {
-    struct incident *i = map_get(t->latest, r->group->o.id);
+    struct incident *i = tracker_latest(t, r->group->o.id);
     remember_failure(t, r, past);
     past->failed_in = t->transaction;
     if (!incident_is_open(i)) {
@@ -105,12 +104,9 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
     }
     _cleanup_free_ char *text = steps_describe_failure(r);
     step.kind = STEP_FAIL;
-    step.offset_ms -= i->began_ms;
-    if (text)
+    if (tracker_require(t, text))
         steps_add(t, i, step, "%s", text);
-    else
-        model_fail(t->model);
-    if (witness_is_timeout(text)) {
+    if (step.has_timed_out) {
         i->timeout_ms = step.duration_ms;
         witness_ask(t, step.node);
     }
@@ -123,19 +119,17 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
 /* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole seconds. */
 void past_add_failures_in_gap(struct incidents *t)
 {
-    const struct map *resources = model_objects(t->model, OBJECT_RESOURCE);
-    const int64_t since_ns = model_time(t->model) - t->gap_ms * NS_PER_MS - NS_PER_S;
-    if (t->transaction != t->resumed_in || t->gap_ms == 0 || !tracker_is_mirror(t))
+    const int64_t since_ns = model_time(t->model) - t->term.gap_ms * NS_PER_MS - NS_PER_S;
+    if (tracker_gap_ms(t) == 0 || !tracker_is_mirror(t))
         return;
-    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
-        const struct resource *r = e->value;
+    MODEL_FOREACH (struct resource, r, t, OBJECT_RESOURCE) {
         const bool is_due = past_is_followed(r) && r->o.state == RESOURCE_ONLINE &&
                             r->failure_time_ns > since_ns &&
-                            !incident_is_open(map_get(t->latest, r->group->o.id));
+                            !incident_is_open(tracker_latest(t, r->group->o.id));
         struct resource_past *past = is_due ? past_of_resource(t, r->o.id) : NULL;
         if (past && past_has_new_failure(r, past))
             past_add_failure(
                 t, r, past,
-                (struct incident_step){.offset_ms = t->clock.now_ms, .resource = r->o.name});
+                (struct incident_step){.at_ms = t->clock.now_ms, .resource = r->o.name});
     }
 }

@@ -20,11 +20,26 @@ static const char *const step_names[] = {"wait",  "request", "notice", "fence", 
                                          "start", "promote", "demote", "gap",   "record", NULL};
 static const char *const span_names[] = {"down", "doubt", "unseen", NULL};
 
+static const char *const blind_names[] = {"",
+                                          "no-leader",
+                                          "corosync-waiting",
+                                          "unknown",
+                                          "pause",
+                                          "pause",
+                                          "no-majority",
+                                          "no-service",
+                                          "no-pacemaker",
+                                          "old-release",
+                                          "power-loss",
+                                          "between-files",
+                                          NULL};
+
 enum record_type {
     TYPE_STRING,
     TYPE_NUMBER,
     TYPE_ID, /* a number that is null in place of 0 */
     TYPE_TIME,
+    TYPE_OFFSET, /* a time of the incident's clock */
     TYPE_FLAG,
     TYPE_NAME, /* an index into `names` */
 };
@@ -38,12 +53,13 @@ struct record_field {
     size_t offset;
     enum record_event event;
     const char *const *names;
+    bool is_optional; /* it is left out if it is 0, false or NULL */
 };
 
 #define FIELD(key, kind, member)                                                                   \
     .name = (key), .type = TYPE_##kind, .offset = offsetof(struct incident, member)
 static const struct record_field public_fields[] = {
-    {FIELD("duration_ms", NUMBER, duration_ms)},
+    {FIELD("duration_ms", OFFSET, until_ms)},
     {FIELD("downtime_ms", NUMBER, downtime_ms), .event = IN_ENDED},
     {FIELD("max_downtime_ms", NUMBER, max_downtime_ms), .event = IN_ENDED},
     {FIELD("planned", FLAG, is_planned), .event = IN_BOTH_EVENTS},
@@ -61,11 +77,9 @@ static const struct record_field public_fields[] = {
     {FIELD("has_gap", FLAG, has_gap)},
     {FIELD("advice", STRING, advice)},
     {FIELD("steps_left_out", NUMBER, steps_left_out)},
-    {0},
-};
-/* Only an outage whose node keeps a record has this field. */
-static const struct record_field account_fields[] = {
-    {FIELD("account", STRING, account)},
+    {FIELD("account", STRING, account), .is_optional = true},
+    {FIELD("estimated", FLAG, is_estimated), .is_optional = true},
+    {FIELD("lead_ms", NUMBER, lead_ms), .is_optional = true},
     {0},
 };
 static const struct record_field note_fields[] = {
@@ -82,8 +96,7 @@ static const struct record_field note_fields[] = {
     {FIELD("may_serve", FLAG, may_serve)},
     {FIELD("settled_least_ms", NUMBER, spans.least_ms)},
     {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
-    {FIELD("needs_cause", FLAG, needs_cause)},
-    {FIELD("announced", FLAG, is_announced)},
+    {FIELD("silent_node", STRING, silent_node), .is_optional = true},
     {FIELD("repeated", FLAG, is_repeated)},
     {FIELD("key", STRING, key)},
     {FIELD("resource_id", STRING, resource_id)},
@@ -101,12 +114,12 @@ static const struct record_field setback_fields[] = {
     {FIELD("setback", FLAG, setback.is_pending)},
     {FIELD("setback_was_down", FLAG, setback.was_down)},
     {FIELD("setback_takes_down", FLAG, setback.takes_down)},
-    {FIELD("setback_offset_ms", NUMBER, setback.offset_ms)},
+    {FIELD("setback_offset_ms", OFFSET, setback.at_ms)},
     {FIELD("setback_resource_id", STRING, setback.resource_id)},
     {FIELD("setback_node_id", STRING, setback.node_id)},
     {FIELD("setback_gap_ms", NUMBER, setback.gap_ms)},
     {FIELD("setback_outcome", NAME, setback.outcome), .names = outcome_names},
-    {FIELD("setback_ended_ms", NUMBER, setback.ended_ms)},
+    {FIELD("setback_ended_ms", OFFSET, setback.ended_ms)},
     {FIELD("setback_from", STRING, setback.from)},
     {0},
 };
@@ -116,12 +129,14 @@ static const struct record_field setback_fields[] = {
     .name = (key), .type = TYPE_##kind, .offset = offsetof(struct incident_step, member)
 static const struct record_field step_fields[] = {
     {FIELD("kind", NAME, kind), .names = step_names},
-    {FIELD("offset_ms", NUMBER, offset_ms)},
+    {FIELD("offset_ms", OFFSET, at_ms)},
     {FIELD("duration_ms", NUMBER, duration_ms)},
     {FIELD("text", STRING, text)},
     {FIELD("resource", STRING, resource)},
     {FIELD("node", STRING, node)},
     {FIELD("estimated", FLAG, is_estimated)},
+    {FIELD("timed_out", FLAG, has_timed_out), .is_optional = true},
+    {FIELD("reason", NAME, reason), .names = blind_names, .is_optional = true},
     {0},
 };
 #undef FIELD
@@ -130,8 +145,8 @@ static const struct record_field step_fields[] = {
     .name = (key), .type = TYPE_##kind, .offset = offsetof(struct span, member)
 static const struct record_field span_fields[] = {
     {FIELD("kind", NAME, kind), .names = span_names},
-    {FIELD("from", NUMBER, from_ms)},
-    {FIELD("until", NUMBER, until_ms)},
+    {FIELD("from", OFFSET, from_ms)},
+    {FIELD("until", OFFSET, until_ms)},
     {0},
 };
 #undef FIELD
@@ -156,6 +171,11 @@ enum step_kind step_kind_of_name(const char *name)
     return index_of_name(step_names, name);
 }
 
+const char *blind_reason_name(enum blind_reason reason)
+{
+    return blind_names[reason];
+}
+
 static void free_record_strings(const struct record_field *fields, void *record)
 {
     for (const struct record_field *f = fields; f->name; f++)
@@ -173,7 +193,6 @@ void incident_free(struct incident *i)
     if (!i)
         return;
     free_record_strings(public_fields, i);
-    free_record_strings(account_fields, i);
     free_record_strings(note_fields, i);
     free_record_strings(setback_fields, i);
     for (size_t k = 0; k < i->step_count; k++)
@@ -182,6 +201,45 @@ void incident_free(struct incident *i)
     free(i->lost_node_id);
     free(i->note);
     free(i);
+}
+
+/* ---- phases ---- */
+
+/* A trigger without a successor leaves the phase as it is. The note has the two flags in place of the phase. */
+static const struct {
+    bool needs_cause, is_announced;
+    enum incident_phase successors[TRIGGER_COUNT];
+} phases[] = {
+    [PHASE_UNEXPLAINED] = {true, false, {[ON_ANSWER] = PHASE_EXPLAINED}},
+    [PHASE_EXPLAINED] = {false, false, {[ON_EVENT] = PHASE_ANNOUNCED}},
+    [PHASE_ANNOUNCED] = {false, true, {[ON_EVENT] = PHASE_ENDED, [ON_RECURRENCE] = PHASE_LOOPING}},
+    [PHASE_LOOPING] = {true, true, {[ON_ANSWER] = PHASE_ANNOUNCED}},
+    [PHASE_ENDED] = {false,
+                     false,
+                     {[ON_RECURRENCE] = PHASE_RECURRED, [ON_REOPENING] = PHASE_EXPLAINED}},
+    [PHASE_RECURRED] = {true, false, {[ON_ANSWER] = PHASE_EXPLAINED}},
+};
+
+void incident_pass(struct incident *i, enum incident_trigger trigger)
+{
+    const enum incident_phase next = phases[i->phase].successors[trigger];
+    PRE(next || trigger != ON_EVENT);
+    i->phase = next ? next : i->phase;
+}
+
+bool incident_needs_cause(const struct incident *i)
+{
+    return phases[i->phase].needs_cause || i->setback.is_pending;
+}
+
+static enum incident_phase read_phase(const json_t *note, const struct incident *i)
+{
+    const bool needs_cause = json_is_true(json_object_get(note, "needs_cause"));
+    if (i->id == 0)
+        return PHASE_UNEXPLAINED;
+    if (json_is_true(json_object_get(note, "announced")))
+        return needs_cause && !i->setback.is_pending ? PHASE_LOOPING : PHASE_ANNOUNCED;
+    return needs_cause ? PHASE_RECURRED : PHASE_ENDED;
 }
 
 /* ---- times ---- */
@@ -195,22 +253,38 @@ void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE])
     snprintf(ret + length, INCIDENT_TIME_SIZE - length, ".%03dZ", (int)(t.tv_nsec / NS_PER_MS));
 }
 
-int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
-                        int64_t now_ns)
+/* Shifts all times but the beginning. */
+static void shift_incident(struct incident *i, int64_t by_ms)
 {
-    const int64_t offset = strcmp(i->clock, clock->name) == 0
-                               ? clock->now_ms - i->began_ms
-                               : i->duration_ms + (now_ns - i->updated_ns) / NS_PER_MS;
-    return MIN(MAX(offset, i->duration_ms), LONGEST_MS);
+    i->until_ms += by_ms;
+    i->setback.at_ms += by_ms;
+    i->setback.ended_ms += by_ms;
+    i->spans.settled_ms += by_ms;
+    i->shown_ms += by_ms;
+    i->fell_ms += by_ms;
+    for (size_t k = 0; k < i->step_count; k++)
+        i->steps[k].at_ms += by_ms;
+    for (struct span *s = i->spans.all; s < i->spans.all + i->spans.count; s++)
+        *s = (struct span){s->kind, s->from_ms + by_ms, s->until_ms + by_ms};
 }
 
-void incident_advance(struct incident *i, int64_t offset_ms)
+void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns)
 {
-    const int64_t down_ms = i->is_down ? MAX(offset_ms - i->duration_ms, 0) : 0;
-    spans_add(&i->spans, i->may_serve ? SPAN_DOUBT : SPAN_DOWN, offset_ms - down_ms, offset_ms);
+    const int64_t ago_ms = strcmp(i->clock, clock->name) == 0
+                               ? clock->now_ms - i->until_ms
+                               : (now_ns - i->updated_ns) / NS_PER_MS;
+    const int64_t age_ms = MIN(i->until_ms - i->began_ms + MAX(ago_ms, 0), LONGEST_MS);
+    shift_incident(i, clock->now_ms - age_ms - i->began_ms);
+    i->began_ms = clock->now_ms - age_ms;
+}
+
+void incident_advance(struct incident *i, int64_t until_ms)
+{
+    const int64_t down_ms = i->is_down ? MAX(until_ms - i->until_ms, 0) : 0;
+    spans_add(&i->spans, i->may_serve ? SPAN_DOUBT : SPAN_DOWN, until_ms - down_ms, until_ms);
     i->downtime_ms += i->may_serve ? 0 : down_ms;
     i->max_downtime_ms += down_ms;
-    i->duration_ms = offset_ms;
+    i->until_ms = until_ms;
 }
 
 /* ---- JSON ---- */
@@ -224,36 +298,44 @@ static void put_string_field(struct buffer *out, const char *name, const char *v
         json_put_null(out);
 }
 
+static bool is_field_set(const struct record_field *f, const void *record)
+{
+    return f->type == TYPE_STRING ? MEMBER(char *, record, f) != NULL
+           : f->type == TYPE_NAME ? MEMBER(unsigned, record, f) != 0
+           : f->type == TYPE_FLAG ? MEMBER(bool, record, f)
+                                  : MEMBER(int64_t, record, f) != 0;
+}
+
 static void put_record_fields(struct buffer *out, const struct record_field *fields,
-                              const void *record)
+                              const void *record, int64_t began_ms)
 {
     for (const struct record_field *f = fields; f->name; f++) {
-        if (f->type == TYPE_STRING || f->type == TYPE_NAME) {
-            put_string_field(out, f->name,
-                             f->type == TYPE_NAME ? f->names[MEMBER(unsigned, record, f)]
-                                                  : MEMBER(char *, record, f));
+        const bool is_set = is_field_set(f, record);
+        if (f->is_optional && !is_set)
             continue;
-        }
         json_key(out, f->name);
-        if (f->type == TYPE_FLAG)
-            json_put_flag(out, MEMBER(bool, record, f));
-        else if (f->type == TYPE_ID && MEMBER(int64_t, record, f) == 0)
+        if (!is_set && (f->type == TYPE_ID || f->type == TYPE_STRING))
             json_put_null(out);
+        else if (f->type == TYPE_STRING)
+            json_put_text(out, MEMBER(char *, record, f));
+        else if (f->type == TYPE_NAME)
+            json_put_text(out, f->names[MEMBER(unsigned, record, f)]);
+        else if (f->type == TYPE_FLAG)
+            json_put_flag(out, is_set);
         else
-            json_put_number(out, MEMBER(int64_t, record, f));
+            json_put_number(out,
+                            MEMBER(int64_t, record, f) - (f->type == TYPE_OFFSET ? began_ms : 0));
     }
 }
 
 static int finish_record(const struct incident *i, struct buffer *out)
 {
-    put_record_fields(out, public_fields, i);
-    if (i->account)
-        put_record_fields(out, account_fields, i);
+    put_record_fields(out, public_fields, i, i->began_ms);
     json_key(out, "steps");
     json_begin(out, '[');
     for (size_t k = 0; k < i->step_count; k++) {
         json_begin(out, '{');
-        put_record_fields(out, step_fields, &i->steps[k]);
+        put_record_fields(out, step_fields, &i->steps[k], i->began_ms);
         json_end(out, '}');
     }
     json_end(out, ']');
@@ -280,14 +362,18 @@ int incident_encode(const struct incident *i, struct buffer *out)
 int incident_encode_note(const struct incident *i, struct buffer *out)
 {
     buffer_append(out, "{", 1);
-    put_record_fields(out, note_fields, i);
+    put_record_fields(out, note_fields, i, i->began_ms);
+    json_key(out, "needs_cause");
+    json_put_flag(out, incident_needs_cause(i));
+    json_key(out, "announced");
+    json_put_flag(out, phases[i->phase].is_announced);
     if (i->setback.is_pending)
-        put_record_fields(out, setback_fields, i);
+        put_record_fields(out, setback_fields, i, i->began_ms);
     json_key(out, "spans");
     json_begin(out, '[');
     for (const struct span *s = i->spans.all; s < i->spans.all + i->spans.count; s++) {
         json_begin(out, '{');
-        put_record_fields(out, span_fields, s);
+        put_record_fields(out, span_fields, s, i->began_ms);
         json_end(out, '}');
     }
     json_end(out, ']');
@@ -344,8 +430,6 @@ int incident_decode_note(const char *text, struct incident **ret)
     if (r == 0)
         r = read_record_fields(public_fields, json, i);
     if (r == 0)
-        r = read_record_fields(account_fields, json, i);
-    if (r == 0)
         r = read_record_fields(note_fields, json, i);
     if (r == 0)
         r = read_record_fields(setback_fields, json, i);
@@ -360,6 +444,8 @@ int incident_decode_note(const char *text, struct incident **ret)
     r = i->steps ? 0 : -ENOMEM;
     for (size_t k = 0; k < json_array_size(steps) && r == 0; k++)
         r = read_record_fields(step_fields, json_array_get(steps, k), &i->steps[i->step_count++]);
+    i->phase = read_phase(json, i);
+    shift_incident(i, i->began_ms);
     if (r == 0)
         *ret = TAKE_PTR(i);
     return r;

@@ -5,12 +5,14 @@
 #include "incident/incident.h"
 #include "incident/spans.h"
 
-/* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields. */
+/* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields. Times in milliseconds are
+ * those of the incident's clock here, and count from its beginning in JSON. */
 
 #define INCIDENT_MAX_STEPS 50
 #define INCIDENT_TIME_SIZE 32
 /* No time of a sound note is larger, so sums of them cannot overflow. */
 #define LONGEST_MS (INT64_C(1) << 40)
+#define NEVER_MS (-4 * LONGEST_MS) /* precedes all times */
 #define LATEST_NS (INT64_C(7) << 60)
 
 enum incident_outcome {
@@ -24,53 +26,71 @@ enum incident_outcome {
     OUTCOME_SUPERSEDED,
 };
 
+/* What programs have been told, and what the tracker waits for. record.c has the table of successors. */
+enum incident_phase {
+    PHASE_UNEXPLAINED, /* it awaits its cause, and has no id */
+    PHASE_EXPLAINED,   /* incident.began is due */
+    PHASE_ANNOUNCED,
+    PHASE_LOOPING,  /* it has recurred before incident.ended, and awaits the cause of that */
+    PHASE_ENDED,    /* incident.ended has been sent */
+    PHASE_RECURRED, /* it has recurred after that event, and awaits the cause */
+};
+enum incident_trigger { ON_ANSWER, ON_EVENT, ON_RECURRENCE, ON_REOPENING, TRIGGER_COUNT };
+
 struct incident_step {
-    unsigned kind; /* an enum step_kind */
-    int64_t offset_ms, duration_ms;
+    unsigned kind, reason; /* an enum step_kind, and for a gap an enum blind_reason */
+    int64_t at_ms, duration_ms;
     char *text, *resource, *node;
-    bool is_estimated;
+    bool is_estimated, has_timed_out;
 };
 
-/* A turn for the worse whose cause is awaited: see setback.c. The times are those of the incident at that moment. */
+/* Sets of kinds of steps. */
+#define STEPS(kind) (1u << STEP_##kind)
+#define STEPS_UP (STEPS(START) | STEPS(PROMOTE))
+#define STEPS_DOWN (STEPS(STOP) | STEPS(DEMOTE))
+#define STEPS_ALL (~0u)
+
+/* A turn for the worse whose cause is awaited: see setback.c. */
 struct setback {
     bool is_pending, was_down, takes_down;
-    int64_t offset_ms;
+    int64_t at_ms;
     char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
     char *from;                  /* name of the node that served, unless the group was down */
     int64_t gap_ms;              /* see struct incident */
     unsigned outcome;            /* if the incident had ended before, this is how, */
-    int64_t ended_ms;            /* and this is the offset of that end */
+    int64_t ended_ms;            /* and this is when */
     uint64_t transaction;        /* this and `report` are not stored */
     int64_t report;
 };
 
-/* Strings that do not apply are NULL. An offset is a time since the beginning. */
+/* Strings that do not apply are NULL. */
 struct incident {
     int64_t id; /* 0 until the cause is known */
     bool is_outage;
     char *name, *object_id; /* the group or node */
-    int64_t began_ns;
-    int64_t duration_ms, downtime_ms, max_downtime_ms; /* these count up to the last update */
+    int64_t began_ns, began_ms;
+    int64_t until_ms, downtime_ms, max_downtime_ms; /* these go up to the last update */
     unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
-    bool is_planned, has_gap;
+    bool is_planned, has_gap, is_estimated;
     char *summary, *from, *to, *by, *reason, *advice;
     char *account; /* what the node of an outage has told: see account.h */
-    int64_t count, cause_id, caused_by, supersedes, steps_left_out;
-    struct incident_step *steps; /* in the order of their offsets */
+    int64_t count, cause_id, caused_by, supersedes, steps_left_out, lead_ms;
+    struct incident_step *steps; /* in the order of their beginnings */
     size_t step_count;
 
     /* Only the note has these fields. */
-    char *clock;        /* name of the clock of `began_ms` */
-    int64_t began_ms;   /* the beginning by that clock */
+    enum incident_phase phase;
+    char *clock;        /* name of its clock */
     int64_t updated_ns; /* wall clock time of the last update */
-    struct spans spans; /* the bounds follow from these: see bounds.c */
+    struct spans spans;
     bool is_down, began_down;
     bool may_serve; /* although it is down, an instance that Pacemaker has lost track of may run */
-    bool needs_cause, is_announced, is_repeated;
+    bool is_repeated;     /* it is a crash loop */
     char *key;            /* see struct cause_fact */
     char *resource_id;    /* the resource whose failure is the cause */
     int64_t failure_ns;   /* time of its last failure that was counted */
     char *other_group_id; /* the group on which it depends */
+    char *silent_node;    /* name of the lost node, until that has told for how long it ran on */
     char *promoted_from;  /* name of the node that had the promoted instance */
     char *primary;        /* the same for the last one that had it */
     bool is_unnoticed;    /* the group went down, maybe before the first sign of it */
@@ -82,22 +102,24 @@ struct incident {
     /* These fields are not stored. */
     uint64_t question; /* 0 until the engine has been asked */
     int64_t asked_ms;
-    uint64_t transaction; /* the transaction in which it began, or began again */
-    int64_t report;       /* see struct incident_question */
-    int64_t unseen_at_ms; /* with `was_unseen`, the offset from which a leader has not seen it */
-    bool was_unseen;
-    int64_t sign_ms; /* with `has_sign`, the first sign of what this transaction shows */
-    bool has_sign, has_seen_loss;
+    uint64_t transaction;     /* the transaction in which it began, or began again */
+    int64_t report;           /* see struct incident_question */
+    int64_t shown_ms;         /* the states have shown it since then; its cause may date it back */
+    int64_t fell_ms;          /* the group last went down then */
+    int64_t unnoticed_ms;     /* see struct cause_fact */
+    bool is_beginning_unseen; /* the engine cannot date it */
+    bool is_dated;            /* this leader's blind periods add nothing to it */
+    int64_t sign_ago_ms;      /* age of the first sign of what this transaction shows */
+    bool has_seen_loss;       /* that sign is the trouble itself */
+    bool lacked_memory;       /* see struct resource_past */
     int64_t timeout_ms;  /* duration of the last operation that timed out, whose step may be cut */
     uint64_t started_in; /* the last transaction that had a start or promotion */
     bool began_by_failure; /* nothing that was online has changed its state */
     char *lost_node_id;    /* the same, for the loss of this node */
     char *note;            /* key of its note, or NULL if it has none */
-    bool may_restart;      /* see struct cause_fact */
-    bool has_ended;        /* incident.ended has been sent */
+    bool may_reopen;       /* its end may turn out to be none: see begin.c */
     bool is_row_outdated;  /* what the index has of it has changed */
-    bool lacks_account;    /* it was replaced while it awaited its account */
-    bool is_replaced;      /* a newer incident of its object has begun */
+    bool is_replaced;      /* it is not the latest of its object, so the commit frees it */
 };
 
 void incident_free(struct incident *i); /* accepts NULL */
@@ -109,15 +131,61 @@ void incident_step_fini(struct incident_step *s);
 
 /* Writes a time in nanoseconds since 1970 as RFC 3339 in UTC, with milliseconds. */
 void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE]);
+const char *blind_reason_name(enum blind_reason reason);
+void incident_pass(struct incident *i, enum incident_trigger trigger);
+bool incident_needs_cause(const struct incident *i);
+/* Converts the times to this clock. Only if the incident has another one, the wall clock decides. */
+void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns);
+/* Lets the durations count up to this time. */
+void incident_advance(struct incident *i, int64_t until_ms);
+
+static inline bool blind_is_gap(enum blind_reason reason)
+{
+    return reason >= BLIND_UNKNOWN;
+}
+
+static inline bool step_is(const struct incident_step *s, unsigned kinds)
+{
+    return kinds & 1u << s->kind;
+}
+
+static inline int64_t step_end_ms(const struct incident_step *s)
+{
+    return s->at_ms + s->duration_ms;
+}
+
 static inline int64_t incident_end_ns(const struct incident *i)
 {
-    return i->began_ns + i->duration_ms * 1000000;
+    return i->began_ns + (i->until_ms - i->began_ms) * 1000000;
 }
-/* Returns the offset of the present time. Only if the incident began on another clock, the wall clock decides. */
-int64_t incident_offset(const struct incident *i, const struct incident_clock *clock,
-                        int64_t now_ns);
-/* Lets the durations count up to an offset. */
-void incident_advance(struct incident *i, int64_t offset_ms);
+
+/* Returns the time before which it cannot have begun. */
+static inline int64_t incident_sound_ms(const struct incident *i)
+{
+    return i->has_room ? i->began_ms - i->room_ms : NEVER_MS;
+}
+
+static inline const char *incident_host(const struct incident *i)
+{
+    return i->promoted_from ? i->promoted_from : i->from;
+}
+
+/* These two accept NULL. */
+static inline bool incident_is_open(const struct incident *i)
+{
+    return i && i->outcome == OUTCOME_ONGOING;
+}
+
+static inline bool incident_lasts_beyond(const struct incident *i, int64_t at_ms)
+{
+    return i && (incident_is_open(i) || i->until_ms >= at_ms);
+}
+
+/* Returns whether the incident has ended with the group online. */
+static inline bool incident_has_recovered(const struct incident *i)
+{
+    return i->outcome >= OUTCOME_MOVED && i->outcome <= OUTCOME_PROMOTED;
+}
 
 /* These append the JSON for programs, whose last field is "steps", or that of the note. They return 0 or -ENOMEM. */
 int incident_encode(const struct incident *i, struct buffer *out);

@@ -1,63 +1,45 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
-#include "base/text.h"
 #include "incident/internal.h"
 
 /* Remembers the last two requests for each group and node, because the engine says only that a request is the cause. The next leader
  * does not know them. */
 
-#define RECENT_MS 60000 /* Pacemaker may carry out a request after it has been answered */
-
-/* Returns what a request does to its object, or NULL if no incident can follow from it. */
-static const char *verb_of_request(enum command_kind kind)
-{
-    switch (kind) {
-    case COMMAND_MOVE_GROUP:
-    case COMMAND_CANCEL_MOVE:
-        return "moved";
-    case COMMAND_ONLINE_GROUP:
-    case COMMAND_ONLINE_RESOURCE:
-        return "brought online";
-    case COMMAND_OFFLINE_GROUP:
-    case COMMAND_OFFLINE_RESOURCE:
-        return "taken offline";
-    case COMMAND_RESTART_RESOURCE:
-        return "restarted";
-    case COMMAND_FAIL_RESOURCE:
-        return "failed";
-    case COMMAND_CLEAN_UP_RESOURCE:
-        return "cleaned up";
-    case COMMAND_DESTROY_GROUP:
-    case COMMAND_DELETE_RESOURCE:
-        return "deleted";
-    case COMMAND_PAUSE_NODE:
-        return "drained";
-    case COMMAND_RESUME_NODE:
-        return "resumed";
-    case COMMAND_EVICT_NODE:
-        return "evicted";
-    case COMMAND_SET_COMMON_PROPERTIES:
-    case COMMAND_SET_PRIVATE_PROPERTIES:
-    case COMMAND_SET_LIST:
-    case COMMAND_ADD_POSSIBLE_OWNER:
-    case COMMAND_REMOVE_POSSIBLE_OWNER:
-    case COMMAND_ADD_DEPENDENCY:
-    case COMMAND_SET_DEPENDENCIES:
-    case COMMAND_CHANGE_RESOURCE_GROUP:
-        return "reconfigured";
-    default:
-        return NULL;
-    }
-}
+/* What a request does to its object. No incident can follow from the other kinds. */
+static const char *const request_verbs[] = {
+    [COMMAND_MOVE_GROUP] = "moved",
+    [COMMAND_CANCEL_MOVE] = "moved",
+    [COMMAND_ONLINE_GROUP] = "brought online",
+    [COMMAND_ONLINE_RESOURCE] = "brought online",
+    [COMMAND_OFFLINE_GROUP] = "taken offline",
+    [COMMAND_OFFLINE_RESOURCE] = "taken offline",
+    [COMMAND_RESTART_RESOURCE] = "restarted",
+    [COMMAND_FAIL_RESOURCE] = "failed",
+    [COMMAND_CLEAN_UP_RESOURCE] = "cleaned up",
+    [COMMAND_DESTROY_GROUP] = "deleted",
+    [COMMAND_DELETE_RESOURCE] = "deleted",
+    [COMMAND_PAUSE_NODE] = "drained",
+    [COMMAND_RESUME_NODE] = "resumed",
+    [COMMAND_EVICT_NODE] = "evicted",
+    [COMMAND_SET_COMMON_PROPERTIES] = "reconfigured",
+    [COMMAND_SET_PRIVATE_PROPERTIES] = "reconfigured",
+    [COMMAND_SET_LIST] = "reconfigured",
+    [COMMAND_ADD_POSSIBLE_OWNER] = "reconfigured",
+    [COMMAND_REMOVE_POSSIBLE_OWNER] = "reconfigured",
+    [COMMAND_ADD_DEPENDENCY] = "reconfigured",
+    [COMMAND_SET_DEPENDENCIES] = "reconfigured",
+    [COMMAND_CHANGE_RESOURCE_GROUP] = "reconfigured",
+};
 
 bool incidents_may_follow(enum command_kind kind)
 {
-    return verb_of_request(kind) != NULL;
+    return kind < ARRAY_SIZE(request_verbs) && request_verbs[kind];
 }
 
-static void known_request_free(struct known_request *q)
+void known_request_free(void *request)
 {
+    struct known_request *q = request;
     if (!q)
         return;
     known_request_free(q->earlier);
@@ -70,14 +52,14 @@ static void known_request_free(struct known_request *q)
 int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
                            const char *user)
 {
-    const char *id = in->object_id ? in->object_id : "", *verb = verb_of_request(in->kind);
+    PRE(incidents_may_follow(in->kind));
+    const char *id = in->object_id ? in->object_id : "", *verb = request_verbs[in->kind];
     const struct object *resource = model_object(t->model, OBJECT_RESOURCE, id);
     const struct object *node = model_object(t->model, OBJECT_NODE, id);
     const struct object *named = resource ? resource : node;
     const struct object *subject = resource ? &((const struct resource *)resource)->group->o
                                    : node   ? node
                                             : model_object(t->model, OBJECT_GROUP, id);
-    PRE(verb);
     if (!subject)
         return 0;
     struct known_request *q = malloc(sizeof(*q));
@@ -121,36 +103,39 @@ void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ag
         ((struct known_request *)e->value)->began_ms -= MAX(ago_ms, 0);
 }
 
-struct incident *request_note_answer(struct incidents *t, uint64_t number)
+/* The group may now be offline as requested, although no state has changed. Without memory its next change ends the incident. */
+void incidents_end_request(struct incidents *t, uint64_t number)
 {
-    struct map_entry *e = find_unanswered(t, number);
-    struct incident *i = e ? map_get(t->latest, e->key) : NULL;
-    if (e)
-        ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
-    while ((e = map_first(t->requests)) && !request_recent(t, e->key))
+    const struct map_entry *e = find_unanswered(t, number);
+    if (!e)
+        return;
+    struct incident *i = tracker_latest(t, e->key);
+    ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
+    if (outcome_is_reached(t, i))
+        list_append_once(&t->changed, i);
+    /* The embedded engine begins a request's work before it answers. */
+    if (!tracker_is_mirror(t))
         known_request_free(map_remove(t->requests, e->key));
-    return i;
 }
 
-const struct known_request *request_recent(const struct incidents *t, const char *id)
+const struct known_request *request_find_cause(const struct incidents *t, const struct incident *i,
+                                               const struct cause_fact *f)
 {
+    const bool is_for_node = f->cause == CAUSE_STANDBY || f->cause == CAUSE_REBALANCE;
+    const char *id = is_for_node ? f->node_id : i->object_id;
+    const int64_t decided_ms = t->clock.now_ms - f->decided_ago_ms;
     const struct known_request *q = id ? map_get(t->requests, id) : NULL;
-    return q && t->clock.now_ms - RECENT_MS <= q->ended_ms ? q : NULL;
-}
-
-const struct known_request *request_before(const struct incidents *t, const char *id,
-                                           int64_t changed_ms)
-{
-    const struct known_request *q = request_recent(t, id);
-    while (q && q->began_ms > changed_ms)
+    while (q && q->began_ms > decided_ms)
         q = q->earlier;
-    return q && changed_ms - RECENT_MS <= q->ended_ms ? q : NULL;
-}
-
-void request_forget_all(struct incidents *t)
-{
-    for (struct map_entry *e = t->requests ? map_first(t->requests) : NULL; e;
-         e = map_next(t->requests, e))
-        known_request_free(e->value);
-    map_destroy(TAKE_PTR(t->requests));
+    /* A request for a group is spent when it is answered and the group has reached its state. */
+    if (!q || (!is_for_node && q->ended_ms < decided_ms && q->began_ms < incident_sound_ms(i)))
+        return NULL;
+    /* A simulated failure is recorded at once, unless Corosync waits. */
+    if (f->cause == CAUSE_RESOURCE_FAILED)
+        return q->kind == COMMAND_FAIL_RESOURCE && q->ended_ms >= i->began_ms - tracker_notice_ms(t)
+                   ? q
+                   : NULL;
+    if ((q->kind == COMMAND_RESUME_NODE) != (f->cause == CAUSE_REBALANCE))
+        return NULL;
+    return f->is_own && (f->cause == CAUSE_REQUEST || is_for_node) ? q : NULL;
 }

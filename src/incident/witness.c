@@ -3,361 +3,321 @@
 #include <errno.h>
 #include <inttypes.h>
 
-#include "base/clock.h"
-#include "base/text.h"
 #include "incident/account.h"
 #include "incident/internal.h"
-#include "model/json_text.h"
 
 /* Asks nodes for their own records, and adds those to outages, to timeouts, and to what was found after a gap. A node that has
  * sent its record once has a note, which it watches:
  *
  *   "witness NAME"  {"run": the last one that has sent it, "skew_ms": how far its clock was behind, "wanted": true to ask for it}
- *   "untold NAME"   the node's outage before its latest one, while that lacks its account
  *
- * The records themselves are not replicated. The next leader asks again. */
+ * An incident that is over waits for the record in a note. The records are not replicated, so the next leader asks again.
+ *
+ *   "untold NAME"           the node's outage before its latest one
+ *   "untold NAME GROUP_ID"  the group's last incident that the loss of this node has caused */
 
-#define SAME_CLOCK_MS 1000
+#define NOTE_WITNESS "witness "
 #define SAME_SKEW_MS 500
-#define SHORTEST_PAUSE_MS 2000 /* a pause can have begun a second before its fact */
-#define TIMEOUT_LEAD_MS 2000   /* the step of a timeout may have only its end, and that roughly */
+#define TIMEOUT_LEAD_MS 2000 /* the step of a timeout may have only its end, and that roughly */
 
-struct witness {
-    struct node_record record; /* with the times of this node's clock */
-    bool is_new;               /* it has come in this transaction */
-};
-
-/* ---- the notes ---- */
-
-static int read_witness_note(const struct model *m, const char *node, json_t **ret)
+/* Returns what to add to a time of the incident to get that of a record. */
+static int64_t wall_shift_ms(const struct incident *i)
 {
-    _cleanup_free_ char *key = text_format("witness %s", node);
-    return key ? model_parse_note(m, key, ret) : -ENOMEM;
+    return i->began_ns / NS_PER_MS - i->began_ms;
 }
 
-/* A `note` of NULL removes it. */
-static void store_witness_note(struct incidents *t, const char *node, const json_t *note)
-{
-    _cleanup_free_ char *key = text_format("witness %s", node);
-    if (!key)
-        model_fail(t->model);
-    else if (note)
-        model_record_json_note(t->model, key, note);
-    else
-        model_record_note(t->model, key, NULL);
-}
-
-/* An `i` of NULL removes it. */
-static void store_untold_note(struct incidents *t, const char *node, const struct incident *i)
-{
-    _cleanup_free_ char *key = text_format("untold %s", node);
-    _cleanup_(buffer_fini) struct buffer json = {0};
-    if (!key || (i && incident_encode_note(i, &json) < 0))
-        model_fail(t->model);
-    else
-        model_record_note(t->model, key, i ? &json : NULL);
-}
-
-/* The node that comes and goes also ends the leader's term. A note that this release cannot read stays as it is. */
-static void load_untold_note(struct incidents *t, const struct node *n)
-{
-    _cleanup_free_ char *key = text_format("untold %s", n->o.name);
-    const char *json = key ? map_get(model_notes(t->model), key) : NULL;
-    struct incident *i = NULL;
-    if (key && (!json || map_get(t->earlier_outages, n->o.id)))
-        return;
-    int r = key ? incident_decode_note(json, &i) : -ENOMEM;
-    if (r == 0) {
-        i->is_replaced = i->has_ended = true;
-        r = map_put(t->earlier_outages, i->object_id, i);
-    }
-    if (r < 0)
-        incident_free(i);
-    tracker_check(t, r == -ENOMEM ? r : 0);
-}
+/* ---- asking ---- */
 
 bool incidents_want_record(const struct model *m, const char *node, int64_t run)
 {
+    _cleanup_free_ char *key = text_format(NOTE_WITNESS "%s", node);
     json_auto_t *note = NULL;
-    return read_witness_note(m, node, &note) == 0 &&
+    return key && model_parse_note(m, key, &note) == 0 &&
            (json_integer_value(json_object_get(note, "run")) != run ||
             json_is_true(json_object_get(note, "wanted")));
 }
 
 bool witness_ask(struct incidents *t, const char *node)
 {
-    json_auto_t *note = NULL;
-    if (node)
-        tracker_check(t, read_witness_note(t->model, node, &note));
+    json_auto_t *note = node ? ledger_read(t, NOTE_WITNESS, node) : NULL;
     if (!json_is_object(note))
         return false;
     tracker_check(t, json_object_set_new(note, "wanted", json_true()));
-    store_witness_note(t, node, note);
+    ledger_write(t, NOTE_WITNESS, node, json_incref(note));
     return true;
+}
+
+const char *witness_awaited_by(const struct incident *i)
+{
+    return is_same_text(i->account, ACCOUNT_AWAITED) ? i->name
+           : i->downtime_ms > 0                      ? i->silent_node
+                                                     : NULL;
+}
+
+/* Removes the notes that wait for this node, and adds their incidents to the changed ones. */
+static void take_untold(struct incidents *t, const char *node)
+{
+    const struct map *notes = model_notes(t->model);
+    for (struct map_entry *e = map_first(notes), *next; e; e = next) {
+        _cleanup_(incident_freep) struct incident *i = NULL;
+        next = map_next(notes, e);
+        if (strncmp(e->key, NOTE_UNTOLD, strlen(NOTE_UNTOLD)) == 0 &&
+            incident_decode_note(e->value, &i) == -ENOMEM)
+            model_fail(t->model);
+        if (!i || !is_same_text(i->is_outage ? i->name : i->silent_node, node))
+            continue;
+        const struct incident *latest = tracker_latest(t, i->object_id);
+        ledger_write(t, e->key, "", json_null());
+        i->is_replaced = i->is_dated = true;
+        if (i->is_outage) /* release 1.1.0 leaves this out */
+            tracker_set_string(t, &i->account, ACCOUNT_AWAITED);
+        if (latest && latest->id == i->id)
+            continue;
+        if (list_append(&t->changed, i) < 0)
+            model_fail(t->model);
+        else
+            i = NULL;
+    }
 }
 
 void witness_forget(struct incidents *t, const char *node)
 {
-    store_witness_note(t, node, NULL);
-    store_untold_note(t, node, NULL);
-    free(map_remove(t->witnesses, node));
-}
-
-bool witness_keep_outage(struct incidents *t, struct incident *i)
-{
-    if (!i->lacks_account)
-        return false;
-    i->lacks_account = false;
-    store_untold_note(t, i->name, i);
-    incident_free(map_remove(t->earlier_outages, i->object_id));
-    return map_put(t->earlier_outages, i->object_id, i) == 0;
-}
-
-void witness_forget_all(struct incidents *t)
-{
-    for (struct map_entry *e; t->earlier_outages && (e = map_first(t->earlier_outages));)
-        incident_free(map_remove(t->earlier_outages, e->key));
-    map_destroy(TAKE_PTR(t->earlier_outages));
-    for (struct map_entry *e; t->witnesses && (e = map_first(t->witnesses));)
-        free(map_remove(t->witnesses, e->key));
-    map_destroy(TAKE_PTR(t->witnesses));
+    ledger_write(t, NOTE_WITNESS, node, json_null());
+    take_untold(t, node);
 }
 
 /* A record that has waited on its way looks like one from a slow clock. So a skew counts only when it is measured again. */
 static bool confirm_skew(struct incidents *t, const char *node, int64_t run, int64_t skew_ms)
 {
-    json_auto_t *before = NULL;
-    tracker_check(t, read_witness_note(t->model, node, &before));
+    json_auto_t *before = ledger_read(t, NOTE_WITNESS, node);
     const int64_t last_ms = json_integer_value(json_object_get(before, "skew_ms"));
     const bool is_confirmed =
         skew_ms == 0 || (last_ms > skew_ms - SAME_SKEW_MS && last_ms < skew_ms + SAME_SKEW_MS);
-    json_auto_t *note = json_pack("{s:I, s:I, s:b}", "run", (json_int_t)run, "skew_ms",
-                                  (json_int_t)skew_ms, "wanted", !is_confirmed);
-    if (note)
-        store_witness_note(t, node, note);
-    else
-        model_fail(t->model);
+    ledger_write(t, NOTE_WITNESS, node,
+                 json_pack("{s:I, s:I, s:b}", "run", (json_int_t)run, "skew_ms",
+                           (json_int_t)skew_ms, "wanted", !is_confirmed));
     return is_confirmed;
 }
 
 void incidents_take_record(struct incidents *t, const char *node, const struct node_record *record)
 {
     const struct node *n = model_node(t->model, node);
+    struct known_node *k = n ? tracker_node(t, n->o.id) : NULL;
     int64_t skew_ms = model_time(t->model) / NS_PER_MS - record->alive_ms;
-    skew_ms = llabs(skew_ms) < SAME_CLOCK_MS ? 0 : skew_ms;
-    if (!n || (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, record->run, skew_ms)))
+    skew_ms = llabs(skew_ms) < SKEW_MS ? 0 : skew_ms;
+    /* Before the term has begun, the node goes on offering it. */
+    if (!k || !t->term.transaction ||
+        (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, record->run, skew_ms)))
         return;
-    struct witness *w = malloc(sizeof(*w));
-    free(map_remove(t->witnesses, n->o.name));
-    if (!w || map_put(t->witnesses, n->o.name, w) < 0) {
-        free(w);
-        model_fail(t->model);
-        return;
+    k->record = *record;
+    k->record_in = t->transaction;
+    node_record_shift(&k->record, skew_ms);
+}
+
+/* ---- lost nodes ---- */
+
+/* A node that was only cut off may have served until it was fenced. */
+static void revise_silence(struct incidents *t, struct incident *i, const struct node_record *r)
+{
+    const int64_t silent_ms = i->began_ns / NS_PER_MS;
+    const struct node_fact *end = r->facts;
+    while (
+        end < r->facts + r->count &&
+        !((end->kind == FACT_STOPPED || end->kind == FACT_NO_RECORD) && end->until_ms > silent_ms))
+        end++;
+    const bool still_runs = end == r->facts + r->count;
+    if (still_runs || (end->kind == FACT_STOPPED && end->from_ms > silent_ms + SKEW_MS)) {
+        spans_add(&i->spans, SPAN_UNSEEN, i->began_ms,
+                  (still_runs ? r->alive_ms : account_stopped_by_ms(end)) - wall_shift_ms(i));
+        i->is_estimated = still_runs && incident_is_open(i);
     }
-    *w = (struct witness){.record = *record, .is_new = true};
-    node_record_shift(&w->record, skew_ms);
-    t->has_new_record = true;
+    if (!still_runs || !incident_is_open(i))
+        free(TAKE_PTR(i->silent_node));
+    tracker_touch(t, i);
 }
 
-/* ---- outages ---- */
-
-static struct seen_outage see_outage(const struct incident *i)
+static struct seen_outage see_outage(const struct incidents *t, const struct incident *i)
 {
-    const int64_t silence_ms = MAX(steps_last_end(i, STEP_NOTICE), 0);
-    bool was_fenced_first = false;
-    int64_t shown_ms = 0; /* the gap ends there, even if the cause has moved the beginning */
-    for (size_t k = i->step_count; silence_ms == 0 && i->gap_ms > 0 && k > 0; k--)
-        shown_ms = i->steps[k - 1].kind == STEP_GAP ? i->steps[k - 1].offset_ms : shown_ms;
-    for (size_t k = 0; k < i->step_count; k++)
-        was_fenced_first |=
-            i->steps[k].kind == STEP_FENCE && i->steps[k].offset_ms < silence_ms / 2;
-    return (struct seen_outage){.began_ms = i->began_ns / NS_PER_MS + shown_ms,
-                                .was_fenced_first = was_fenced_first,
-                                .silence_ms = silence_ms,
-                                .gap_ms = silence_ms > 0 ? 0 : i->gap_ms};
-}
-
-static void add_record_step(struct incidents *t, struct incident *i, const char *node,
-                            int64_t offset_ms, int64_t duration_ms, const char *text)
-{
-    steps_add(t, i,
-              (struct incident_step){.kind = STEP_RECORD,
-                                     .offset_ms = offset_ms,
-                                     .duration_ms = duration_ms,
-                                     .node = (char *)node},
-              "%s", text);
+    const struct incident_step *notice = steps_last(i, STEPS(NOTICE), NULL);
+    struct seen_outage o = {.timing = t->timing, .began_ms = i->began_ns / NS_PER_MS};
+    o.silence_ms = notice ? MAX(step_end_ms(notice) - i->began_ms, 0) : 0;
+    o.gap_ms = o.silence_ms > 0 ? 0 : i->gap_ms;
+    for (size_t k = i->step_count; k > 0; k--) {
+        const struct incident_step *s = &i->steps[k - 1];
+        o.was_fenced_first |= s->kind == STEP_FENCE && s->at_ms < i->began_ms + o.silence_ms / 2;
+        /* The gap ends at its step, even if the cause has moved the beginning. */
+        if (s->kind == STEP_GAP && o.gap_ms > 0)
+            o.began_ms = s->at_ms + wall_shift_ms(i);
+    }
+    return o;
 }
 
 /* Makes steps of the facts that held from just before the outage until the node's next boot. An old one shows its age. */
 static void replace_record_steps(struct incidents *t, struct incident *i,
                                  const struct node_record *r, const struct seen_outage *o)
 {
-    const int64_t began_ms = i->began_ns / NS_PER_MS, earliest_ms = account_earliest_ms(o);
-    const int64_t end_ms = began_ms + (incident_is_open(i) ? tracker_offset(t, i) : i->duration_ms);
+    const int64_t shift_ms = wall_shift_ms(i);
+    const int64_t end_ms = (incident_is_open(i) ? t->clock.now_ms : i->until_ms) + shift_ms;
+    struct incident_step step = {.kind = STEP_RECORD, .node = i->name};
     char text[2 * ACCOUNT_TEXT_SIZE];
-    steps_remove_kind(i, STEP_RECORD);
+    for (size_t k = i->step_count; k > 0; k--)
+        if (i->steps[k - 1].kind == STEP_RECORD)
+            steps_remove(i, k - 1);
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
         const bool is_stop = f->kind == FACT_STOPPED;
         const bool is_last = is_stop || f->kind == FACT_NO_RECORD;
-        if (f->until_ms < (is_last ? o->began_ms - o->gap_ms : earliest_ms) ||
-            f->from_ms > end_ms || f->from_ms < began_ms - LONGEST_AGO_MS)
+        if (f->until_ms < (is_last ? o->began_ms - o->gap_ms : account_earliest_ms(o)) ||
+            f->from_ms > end_ms || f->from_ms < o->began_ms - LONGEST_AGO_MS)
             continue;
-        add_record_step(t, i, i->name, f->from_ms - began_ms,
-                        is_stop ? 0 : MIN(f->until_ms, end_ms) - f->from_ms,
-                        account_format_fact(f, i->name, text));
+        step.at_ms = f->from_ms - shift_ms;
+        step.duration_ms = is_stop ? 0 : MIN(f->until_ms, end_ms) - f->from_ms;
+        steps_add(t, i, step, "%s", account_format_fact(f, i->name, text));
+        step.at_ms = f->until_ms - shift_ms;
         if (is_stop && f->until_ms <= end_ms)
-            steps_add(t, i,
-                      (struct incident_step){.kind = STEP_RECORD,
-                                             .offset_ms = f->until_ms - began_ms,
-                                             .node = i->name},
-                      "%s had booted again (recorded by %s)", i->name, i->name);
+            steps_add(t, i, step, "%s had booted again (recorded by %s)", i->name, i->name);
         if (is_last)
             break;
     }
 }
 
-static bool names_reason(const struct incident *i)
-{
-    return !is_same_text(i->account, ACCOUNT_AWAITED) && !is_same_text(i->account, ACCOUNT_NONE) &&
-           !is_same_text(i->account, ACCOUNT_MISSING);
-}
-
 static bool lacks_sure_cause(const struct incidents *t, const struct incident *i)
 {
-    return i->cause == CAUSE_UNKNOWN || pause_may_hide_reboot(t, i, i->cause);
+    return i->cause == CAUSE_UNKNOWN || (!i->is_replaced && blind_find_confusion(t, i, i->cause));
+}
+
+/* Takes the malloc'ed summary. */
+static void replace_cause(struct incidents *t, struct incident *i, enum incident_cause cause,
+                          char *summary)
+{
+    i->cause = cause;
+    i->is_planned = cause == CAUSE_STANDBY;
+    i->is_row_outdated = true;
+    tracker_set_string(t, &i->summary, tracker_require(t, summary));
+    tracker_touch(t, i);
+    free(summary);
+    if (i->is_outage)
+        shutdowns_take_outage(t, i);
 }
 
 /* A node that is still there can tell more after its fencing. The first reason stays. */
 static void add_account(struct incidents *t, struct incident *i, const struct node_record *r,
                         const struct seen_outage *o)
 {
+    const bool has_reason = i->account && !is_same_text(i->account, ACCOUNT_AWAITED) &&
+                            !is_same_text(i->account, ACCOUNT_NONE) &&
+                            !is_same_text(i->account, ACCOUNT_MISSING);
+    const bool is_unexplained = lacks_sure_cause(t, i) && o->gap_ms > 0;
+    const struct node_fact *end = is_unexplained ? account_find_end(r, o) : NULL;
     struct account a;
-    account_derive(r, o, &a);
-    if (names_reason(i) && !a.fact)
+    if (end && end->kind == FACT_SHUTDOWN) {
+        free(TAKE_PTR(i->account));
+        replace_cause(t, i, CAUSE_STANDBY, text_format("%s was shut down", i->name));
         return;
-    replace_record_steps(t, i, r, o);
+    }
+    account_derive(r, o, &a);
+    if (!has_reason || a.fact)
+        replace_record_steps(t, i, r, o);
     i->is_row_outdated = true;
     tracker_touch(t, i);
-    if (names_reason(i))
+    if (has_reason)
         return;
     /* The other causes have their reason. */
-    const bool is_unexplained = lacks_sure_cause(t, i) && o->gap_ms > 0;
-    const bool is_reason =
-        a.fact && (i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN || is_unexplained);
-    tracker_set_string(t, &i->account, is_reason || !a.fact ? a.name : ACCOUNT_NONE);
-    if (!is_reason)
-        return;
-    _cleanup_free_ char *summary = is_unexplained || !i->summary
-                                       ? text_format("%s was lost: %s", i->name, a.text)
-                                       : text_format("%s: %s", i->summary, a.text);
-    tracker_check(t, summary ? 0 : -ENOMEM);
-    tracker_set_string(t, &i->summary, summary);
-    i->cause = is_unexplained ? CAUSE_NODE_LOST : i->cause;
+    const bool needs_reason =
+        i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN || is_unexplained;
+    tracker_set_string(t, &i->account, needs_reason || !a.fact ? a.name : ACCOUNT_NONE);
+    if (a.fact && is_unexplained)
+        replace_cause(t, i, CAUSE_NODE_LOST, text_format("%s was lost: %s", i->name, a.text));
+    else if (a.fact && needs_reason && i->summary)
+        replace_cause(t, i, i->cause, text_format("%s: %s", i->summary, a.text));
 }
 
-/* ---- gaps ---- */
+/* ---- blind periods ---- */
 
-/* Returns the node's stop within a gap, or NULL. */
-static const struct node_fact *find_stop_in_gap(const struct incidents *t, const char *node,
+/* Returns the node's stop without a shutdown within a gap, or NULL. */
+static const struct node_fact *find_stop_in_gap(const struct incidents *t, const struct node *n,
                                                 int64_t ended_ns, int64_t gap_ms)
 {
-    const struct witness *w = gap_ms > 0 ? map_get(t->witnesses, node) : NULL;
-    const struct seen_outage o = {.began_ms = ended_ns / NS_PER_MS, .gap_ms = gap_ms};
-    return w ? account_find_stop(&w->record, &o) : NULL;
+    const struct known_node *k = gap_ms > 0 ? map_get(t->nodes, n->o.id) : NULL;
+    const struct seen_outage o = {t->timing, .began_ms = ended_ns / NS_PER_MS, .gap_ms = gap_ms};
+    const struct node_fact *end = k ? account_find_end(&k->record, &o) : NULL;
+    return end && end->kind == FACT_STOPPED ? end : NULL;
 }
 
-/* Nobody has seen a node go down that was back before the end of the gap. */
-static void add_missed_outage(struct incidents *t, const struct node *n, const struct witness *w)
+static int64_t time_of_fact(const struct incidents *t, int64_t wall_ms)
 {
-    const struct node_fact *stop = find_stop_in_gap(t, n->o.name, t->resumed_ns, t->gap_ms);
-    const struct incident *last = map_get(t->latest, n->o.id);
-    if (!stop || n->o.state == NODE_DOWN || incident_is_open(last) ||
-        (last && (last->id == 0 || incident_end_ns(last) / NS_PER_MS >= stop->from_ms)))
+    return tracker_time_of(t, MIN(MAX(wall_ms, 0), LATEST_NS / NS_PER_MS) * NS_PER_MS);
+}
+
+/* Nobody has seen a node go down that was back before this term. */
+static void add_missed_outage(struct incidents *t, const struct node *n,
+                              const struct node_record *r)
+{
+    const int64_t resumed_ms = tracker_time_of(t, t->term.began_ns);
+    const struct seen_outage o = {t->timing, .began_ms = t->term.began_ns / NS_PER_MS,
+                                  .gap_ms = resumed_ms - t->term.blind_since_ms};
+    const struct node_fact *end = o.gap_ms >= REPORT_MS ? account_find_end(r, &o) : NULL;
+    const struct incident *last = tracker_latest(t, n->o.id);
+    if (!end || n->o.state == NODE_DOWN || (last && last->id == 0) ||
+        incident_lasts_beyond(last, time_of_fact(t, end->from_ms)))
         return;
     struct incident *i = begin_incident(t, &n->o);
     if (!i)
         return;
-    const int64_t now_ms = i->began_ns / NS_PER_MS, by_ms = account_stopped_by_ms(stop);
-    const struct seen_outage o = {.began_ms = t->resumed_ns / NS_PER_MS, .gap_ms = t->gap_ms};
-    i->spans = (struct spans){0};
-    cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
-    steps_remove_kind(i, STEP_GAP);
-    steps_begin_earlier(i, t->clock.now_ms - limit_time(now_ms - MIN(by_ms, o.began_ms)));
-    spans_add(&i->spans, SPAN_DOUBT, -limit_time(i->began_ns / NS_PER_MS - stop->from_ms), 0);
-    i->has_gap = false;
+    i->is_dated = true;
+    steps_begin_earlier(i, MIN(time_of_fact(t, account_stopped_by_ms(end)), resumed_ms));
+    cause_take(
+        t, i,
+        &(struct cause_fact){.unnoticed_ms = MAX(i->began_ms - time_of_fact(t, end->from_ms), 0)});
     steps_add_first_gap(t, i);
     outcome_update(t, i);
-    const int64_t booted_ms = stop->until_ms - i->began_ns / NS_PER_MS;
     if (!incident_is_open(i))
-        steps_end_earlier(i, MAX(i->duration_ms - limit_time(now_ms - o.began_ms), 0));
+        steps_end_earlier(i, resumed_ms);
     /* The node may have joined at any time after its boot. */
-    spans_add(&i->spans, SPAN_UNSEEN, MIN(limit_time(booted_ms), i->duration_ms), i->duration_ms);
-    tracker_set_string(t, &i->account, ACCOUNT_AWAITED);
-    add_account(t, i, &w->record, &o);
+    spans_add(&i->spans, SPAN_UNSEEN, time_of_fact(t, end->until_ms), i->until_ms);
+    add_account(t, i, r, &o);
 }
 
-/* One of two nodes can be paused and back before the other may lead alone. No state shows that afterwards, and it may be too short
- * for a gap. The engine notes this node's own pauses. */
-static void add_missed_pause(struct incidents *t, const struct node *n, const struct node_record *r)
+/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a second before its fact. */
+static void add_missed_pauses(struct incidents *t, const struct node *n,
+                              const struct node_record *r)
 {
-    const struct incident *last = map_get(t->latest, n->o.id);
-    const int64_t resumed_ms = t->resumed_ns / NS_PER_MS;
-    if (t->leaderless_ms < REPORT_MS || t->unpaused_ms > 0 || incident_is_open(last))
-        return;
-    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
-        if (f->kind == FACT_PAUSED && f->until_ms - f->from_ms >= SHORTEST_PAUSE_MS &&
-            f->from_ms < resumed_ms - t->leaderless_ms &&
-            f->until_ms > resumed_ms - t->leaderless_ms && f->until_ms < resumed_ms + REPORT_MS &&
-            !(last && incident_end_ns(last) / NS_PER_MS >= f->from_ms))
-            ledger_add_pause(t, n->o.name, MAX(f->from_ms - REPORT_MS, 0) * NS_PER_MS,
-                             f->until_ms * NS_PER_MS);
-}
-
-static void join_same_loss(const struct incidents *t, struct incident *i)
-{
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e)) {
-        const struct incident *other = e->value;
-        if (other != i && !other->is_outage && is_same_text(other->key, i->key)) {
-            i->cause_id = other->cause_id;
-            return;
-        }
+    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
+        const int64_t from_ms = f->from_ms - REPORT_MS;
+        if (f->kind == FACT_PAUSED && f->until_ms - from_ms >= SHORTEST_PAUSE_MS && from_ms > 0 &&
+            f->until_ms <= r->alive_ms &&
+            !incident_lasts_beyond(tracker_latest(t, n->o.id), time_of_fact(t, f->from_ms)))
+            blind_add_pause(t, n->o.name, from_ms * NS_PER_MS, f->until_ms * NS_PER_MS);
     }
 }
 
 /* A clone has no host if Pacemaker has forgotten all its instances. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
-    const char *host = i->promoted_from ? i->promoted_from : i->from;
+    const char *host = incident_host(i);
     if (i->id == 0 || i->is_outage || !(host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN))
         return;
-    struct map_entry *e = map_first(t->witnesses);
-    while (e && ((host && strcmp(host, e->key) != 0) ||
-                 !find_stop_in_gap(t, e->key, i->began_ns, i->gap_ms)))
-        e = map_next(t->witnesses, e);
-    if (!e)
+    MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
+        if ((host && strcmp(host, n->o.name) != 0) ||
+            !find_stop_in_gap(t, n, i->began_ns, i->gap_ms))
+            continue;
+        replace_cause(t, i, CAUSE_NODE_LOST,
+                      text_format("%s stopped running without a shutdown", n->o.name));
+        free(TAKE_PTR(i->resource_id));
+        free(TAKE_PTR(i->advice));
+        free(i->key);
+        i->key = tracker_require(t, text_format("power loss before %" PRId64, i->began_ms));
+        cause_link_by_key(t, i);
         return;
-    _cleanup_free_ char *summary = text_format("%s stopped running without a shutdown", e->key);
-    _cleanup_free_ char *key = text_format("power loss before %" PRId64, i->began_ms);
-    tracker_check(t, summary && key ? 0 : -ENOMEM);
-    i->cause = CAUSE_NODE_LOST;
-    i->is_row_outdated = true;
-    tracker_set_string(t, &i->summary, summary);
-    tracker_set_string(t, &i->key, key);
-    free(TAKE_PTR(i->resource_id));
-    free(TAKE_PTR(i->advice));
-    join_same_loss(t, i);
-    tracker_touch(t, i);
+    }
 }
 
 /* Names the gap if all nodes can have stopped at the same moment. Remote nodes have names in place of numbers, and no record. */
 static void explain_last_gap(struct incidents *t)
 {
-    const struct map *nodes = model_objects(t->model, OBJECT_NODE);
     int64_t after_ms = INT64_MAX, by_ms = INT64_MIN, last_sign_ms = INT64_MIN, due_ms = INT64_MAX;
     char stopped[ACCOUNT_TEXT_SIZE];
-    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
-        const struct node *n = e->value;
-        const struct node_fact *f = find_stop_in_gap(t, n->o.name, t->resumed_ns, t->gap_ms);
+    MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
+        const struct node_fact *f = find_stop_in_gap(t, n, t->term.began_ns, t->term.gap_ms);
         if (!f && isdigit((unsigned char)*n->o.id))
             return;
         if (!f)
@@ -368,115 +328,68 @@ static void explain_last_gap(struct incidents *t)
         due_ms = MIN(due_ms, account_stopped_by_ms(f));
     }
     if (by_ms > INT64_MIN && last_sign_ms <= due_ms)
-        ledger_explain_gap(t, t->resumed_ns, "all nodes ",
-                           account_format_stop(after_ms, by_ms, stopped));
+        blind_name_power_loss(t, account_format_stop(after_ms, by_ms, stopped));
 }
 
 /* ---- timeouts ---- */
 
-bool witness_is_timeout(const char *failure)
-{
-    return failure && (strstr(failure, " timed out") || strstr(failure, " did not finish within "));
-}
-
-static bool has_step_at(const struct incident *i, int64_t offset_ms, const char *text)
-{
-    for (size_t k = 0; k < i->step_count; k++)
-        if (i->steps[k].offset_ms == offset_ms && is_same_text(i->steps[k].text, text))
-            return true;
-    return false;
-}
-
-/* Adds the pauses and the pressure during the last timeout on the node, at the end of that step. */
+/* Adds the pauses and the pressure during the last timeout on the node, at the end of that step. The embedded engine sends its record
+ * only with a timeout. */
 static void add_timeout_facts(struct incidents *t, struct incident *i, const char *node,
                               const struct node_record *r)
 {
-    const struct incident_step *last = NULL;
+    const struct incident_step *last = NULL, *told = steps_last(i, STEPS(RECORD), node);
     char text[2 * ACCOUNT_TEXT_SIZE];
     for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++)
-        if (s->kind == STEP_FAIL && witness_is_timeout(s->text) &&
-            (!tracker_is_mirror(t) || is_same_text(s->node, node)))
+        if (s->kind == STEP_FAIL &&
+            (tracker_is_mirror(t) ? s->has_timed_out && is_same_text(s->node, node)
+                                  : step_end_ms(s) == t->clock.now_ms))
             last = s;
-    if (!last)
+    if (!last || (told && told->at_ms == step_end_ms(last)))
         return;
-    const int64_t end_ms = last->offset_ms + last->duration_ms;
-    const int64_t until_ms = i->began_ns / NS_PER_MS + end_ms;
+    const struct incident_step step = {
+        .kind = STEP_RECORD, .at_ms = step_end_ms(last), .node = (char *)node};
+    const int64_t until_ms = step.at_ms + wall_shift_ms(i);
     const int64_t from_ms = until_ms - MAX(MAX(last->duration_ms, i->timeout_ms), TIMEOUT_LEAD_MS);
-    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
-        if ((f->kind != FACT_PAUSED && f->kind != FACT_PRESSURE) || f->until_ms < from_ms ||
-            f->from_ms > until_ms + SAME_SKEW_MS)
-            continue;
-        _cleanup_free_ char *step =
-            text_format("at that time %s", account_format_fact(f, node, text));
-        tracker_check(t, step ? 0 : -ENOMEM);
-        if (step && !has_step_at(i, end_ms, step))
-            add_record_step(t, i, node, end_ms, 0, step);
-    }
+    for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
+        if ((f->kind == FACT_PAUSED || f->kind == FACT_PRESSURE) && f->until_ms >= from_ms &&
+            f->from_ms <= until_ms + SAME_SKEW_MS)
+            steps_add(t, i, step, "at that time %s", account_format_fact(f, node, text));
 }
 
 /* ---- transactions ---- */
 
-void witness_resume(struct incidents *t)
+static void apply_record(struct incidents *t, struct incident *i, const char *node,
+                         const struct node_record *r)
 {
-    const struct map *nodes = model_objects(t->model, OBJECT_NODE);
-    t->resumed_ns = model_time(t->model);
-    t->has_new_record = true;
-    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
-        const struct node *n = e->value;
-        const struct incident *outage = map_get(t->latest, n->o.id);
-        load_untold_note(t, n);
-        if (t->gap_ms > 0 || t->leaderless_ms >= REPORT_MS ||
-            (outage && is_same_text(outage->account, ACCOUNT_AWAITED)))
-            witness_ask(t, n->o.name);
+    if (is_same_text(i->silent_node, node))
+        revise_silence(t, i, r);
+    /* The node may have been added or upgraded during its outage, so that nothing is awaited. */
+    if (i->is_outage && i->id > 0 && !i->is_planned && is_same_text(i->name, node) &&
+        (incident_is_open(i) || witness_awaited_by(i))) {
+        const struct seen_outage o = see_outage(t, i);
+        add_account(t, i, r, &o);
     }
-}
-
-static void take_new_record(struct incidents *t, const struct node *n, const struct witness *w)
-{
-    struct incident *outage = map_get(t->latest, n->o.id);
-    struct incident *earlier = map_remove(t->earlier_outages, n->o.id);
-    if (earlier)
-        store_untold_note(t, n->o.name, NULL);
-    /* The commit frees it, because it is replaced. */
-    if (earlier && list_append_once(&t->changed, earlier) == 0) {
-        const struct seen_outage o = see_outage(earlier);
-        tracker_set_string(t, &earlier->account, ACCOUNT_AWAITED);
-        add_account(t, earlier, &w->record, &o);
-    } else {
-        incident_free(earlier);
-    }
-    /* The node may have been added or upgraded during its outage. */
-    if (incident_is_open(outage) && outage->id > 0 && !outage->is_planned && !outage->account)
-        tracker_set_string(t, &outage->account, ACCOUNT_AWAITED);
-    if (outage && outage->account &&
-        (incident_is_open(outage) || is_same_text(outage->account, ACCOUNT_AWAITED))) {
-        const struct seen_outage o = see_outage(outage);
-        add_account(t, outage, &w->record, &o);
-    }
-    if (tracker_is_mirror(t)) {
-        add_missed_outage(t, n, w);
-        add_missed_pause(t, n, &w->record);
-    }
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
-        add_timeout_facts(t, e->value, n->o.name, &w->record);
+    add_timeout_facts(t, i, node, r);
 }
 
 void witness_commit(struct incidents *t)
 {
-    if (!t->has_new_record)
-        return;
-    t->has_new_record = false;
-    for (struct map_entry *e = map_first(t->witnesses); e; e = map_next(t->witnesses, e)) {
-        struct witness *w = e->value;
-        const struct node *n = model_node(t->model, e->key);
-        /* A record from before the resumption may be older than the outage. The node was asked again. */
-        if (n && w->is_new && t->transaction != t->resumed_in)
-            take_new_record(t, n, w);
-        w->is_new = false;
+    MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
+        const struct known_node *known = map_get(t->nodes, n->o.id);
+        if (!known || known->record_in != t->transaction)
+            continue;
+        LATEST_FOREACH (i, t) {
+            apply_record(t, i, n->o.name, &known->record);
+            witness_explain_gap_incident(t, i);
+        }
+        if (!tracker_is_mirror(t))
+            continue;
+        size_t k = t->changed.count;
+        for (take_untold(t, n->o.name); k < t->changed.count; k++)
+            apply_record(t, t->changed.items[k], n->o.name, &known->record);
+        add_missed_outage(t, n, &known->record);
+        add_missed_pauses(t, n, &known->record);
+        explain_last_gap(t);
     }
-    if (!tracker_is_mirror(t))
-        return;
-    for (struct map_entry *e = map_first(t->latest); e; e = map_next(t->latest, e))
-        witness_explain_gap_incident(t, e->value);
-    explain_last_gap(t);
 }

@@ -90,6 +90,7 @@ static void meet_deadlines(struct recording *r, int64_t until_ms)
 
 static void record_replayed_state(struct recording *r, const json_t *report)
 {
+    causes_prepare_state(r->tracker, report);
     if (!model_cluster(r->model)) {
         model_apply(r->model,
                     &(struct model_command){.kind = COMMAND_FORM_CLUSTER,

@@ -30,6 +30,7 @@ static void apply_report(struct leader *l, const json_t *report)
 {
     const char *kind = reported_text(report, "report");
     if (strcmp(kind, "state") == 0) {
+        causes_prepare_state(l->tracker, report);
         mirror_apply(l->model, report);
         causes_apply_state(l->tracker, report);
     } else if (strcmp(kind, "cause") == 0) {
@@ -89,9 +90,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     CHECK(l.model && text);
     for (char *rest = text; rest;)
         play_line(&l, strsep(&rest, "\n"));
-    if (archive_encode_open(l.model, false, 1, &l.clock, model_time(l.model), &open) == 0)
+    if (archive_encode_open(l.model, false, 1, &l.clock, model_time(l.model), -1, &open) == 0)
         check_json(open.data, open.size);
-    CHECK(archive_encode_gaps(l.model, &(struct archive_filter){0}, &gaps) == 0);
+    CHECK(archive_encode_gaps(l.model, &(struct archive_filter){0}, NULL, &gaps) == 0);
     check_json(gaps.data, gaps.size);
     json_auto_t *forecast = forecast_describe(l.model, "n1", NULL);
     CHECK(forecast);

@@ -9,6 +9,7 @@
 #include "base/guid.h"
 #include "base/log.h"
 #include "base/macro.h"
+#include "base/process_end.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/internal.h"
@@ -221,6 +222,9 @@ static void on_resource_loss(void *context, const char *resource_id, const char 
     if (m->model_is_broken || !is_checked_at_once(m, resource_id))
         return;
     transaction_begin(m, &actor, &out);
+    if (m->recorder.tracker)
+        incidents_note_kill(m->recorder.tracker, m->options->node_id, what,
+                            process_end_lacks_memory());
     failover_note_loss(m->failover, resource_id, what);
     transaction_end(m, &out);
 }

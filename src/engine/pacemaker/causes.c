@@ -13,6 +13,11 @@ static int64_t reported_number(const json_t *o, const char *name)
     return json_integer_value(json_object_get(o, name));
 }
 
+static int64_t reported_duration(const json_t *o, const char *name)
+{
+    return MIN(MAX(reported_number(o, name), 0), LONGEST_AGO_MS);
+}
+
 json_t *causes_encode_question(const struct incident_question *q)
 {
     return json_pack("{s:s, s:I, s:s, s:o*, s:o*, s:o*, s:o*, s:o*}", "command", "why", "question",
@@ -40,6 +45,25 @@ void causes_tell_kill(const struct engine_options *o, const char *owner, const c
         o->host.tell_leader(o->host.context, &in);
 }
 
+void causes_prepare_state(struct incidents *t, const json_t *report)
+{
+    const json_t *timing = json_object_get(report, "timing"),
+                 *nodes = json_object_get(report, "nodes");
+    if (timing)
+        incidents_set_timing(
+            t, &(struct cluster_timing){.token_ms = reported_duration(timing, "token_ms"),
+                                        .membership_ms = reported_duration(timing, "membership_ms"),
+                                        .device_ms = reported_duration(timing, "device_ms"),
+                                        .fencing_ms = reported_duration(timing, "fencing_ms"),
+                                        .reaction_ms = reported_duration(timing, "reaction_ms")});
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *n = json_array_get(nodes, i);
+        incidents_note_node(t, reported_text(n, "id"),
+                            strcmp(reported_text(n, "state"), "Down") == 0,
+                            json_is_true(json_object_get(n, "stopping")));
+    }
+}
+
 void causes_apply_state(struct incidents *t, const json_t *report)
 {
     const json_t *o;
@@ -50,12 +74,12 @@ void causes_apply_state(struct incidents *t, const json_t *report)
                                     .kind = step_kind_of_name(reported_text(o, "kind")),
                                     .resource_id = reported_text(o, "resource"),
                                     .node_id = reported_text(o, "node"),
-                                    .ago_ms = reported_number(o, "ago_ms"),
-                                    .duration_ms = reported_number(o, "duration_ms"),
+                                    .ago_ms = reported_duration(o, "ago_ms"),
+                                    .duration_ms = reported_duration(o, "duration_ms"),
                                     .is_unanswered = json_is_true(json_object_get(o, "unanswered")),
+                                    .has_timed_out = json_is_true(json_object_get(o, "timed_out")),
                                     .is_migration = json_is_true(json_object_get(o, "migration")),
                                     .is_repeated = json_is_true(json_object_get(o, "repeated"))});
-    incidents_review(t);
 }
 
 void causes_apply_cause(struct incidents *t, const json_t *report)
@@ -69,8 +93,8 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
             (struct step_fact){.kind = step_kind_of_name(reported_text(step, "kind")),
                                .text = reported_text(step, "text"),
                                .node = reported_text(step, "node"),
-                               .ago_ms = reported_number(step, "ago_ms"),
-                               .duration_ms = reported_number(step, "duration_ms"),
+                               .ago_ms = reported_duration(step, "ago_ms"),
+                               .duration_ms = reported_duration(step, "duration_ms"),
                                .is_estimated = json_is_true(json_object_get(step, "estimated"))};
     }
     const struct cause_fact fact = {
@@ -88,10 +112,10 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
         .resource_id = reported_text(report, "resource"),
         .group_id = reported_text(report, "group"),
         .node_id = reported_text(report, "node"),
-        .began_ago_ms = reported_number(report, "began_ago_ms"),
-        .ended_ago_ms = reported_number(report, "ended_ago_ms"),
-        .unnoticed_ms = reported_number(report, "unnoticed_ms"),
-        .decided_ago_ms = reported_number(report, "decided_ago_ms"),
+        .began_ago_ms = reported_duration(report, "began_ago_ms"),
+        .ended_ago_ms = reported_duration(report, "ended_ago_ms"),
+        .unnoticed_ms = reported_duration(report, "unnoticed_ms"),
+        .decided_ago_ms = reported_duration(report, "decided_ago_ms"),
         .steps = steps,
         .step_count = step_count,
         .dependents = json_object_get(report, "dependents")};
@@ -111,7 +135,7 @@ void causes_apply_fencing(struct incidents *t, const json_t *report)
         .client = reported_text(report, "client"),
         .has_succeeded = json_is_true(json_object_get(report, "succeeded")),
         .is_estimated = json_is_true(json_object_get(report, "estimated")),
-        .ago_ms = reported_number(report, "ago_ms"),
-        .duration_ms = reported_number(report, "duration_ms")};
+        .ago_ms = reported_duration(report, "ago_ms"),
+        .duration_ms = reported_duration(report, "duration_ms")};
     incidents_record_fencing(t, &fact);
 }

@@ -38,6 +38,9 @@ struct own_record {
     struct own_link links[MAX_OWN_LINKS];
     json_t *nodes;         /* the last reported state and detail of each node, by its id */
     unsigned wanted_ticks; /* for how long the leader has wanted the record */
+    unsigned
+        unasked_ticks; /* for how long it is still offered, because the leader cannot know of a pause */
+    bool is_stopping, has_lacked_memory; /* Pacemaker shuts down, and why it may have begun to */
 };
 
 /* ---- links ---- */
@@ -132,10 +135,24 @@ static bool note_node_states(struct own_record *o, const json_t *report)
     return has_changed;
 }
 
+/* No leader records the shutdown of the last nodes. `node` is NULL when Pacemaker has ended. */
+static void read_own_shutdown(struct own_record *o, const json_t *node)
+{
+    const bool is_stopping = json_is_true(json_object_get(node, "stopping"));
+    if (is_stopping && !o->is_stopping)
+        o->has_lacked_memory = process_end_lacks_memory();
+    if (!is_stopping && o->is_stopping && !o->has_lacked_memory) {
+        node_recorder_set(o->recorder, FACT_SHUTDOWN, NULL, true, 0);
+        node_recorder_set(o->recorder, FACT_SHUTDOWN, NULL, false, 0);
+    }
+    o->is_stopping = is_stopping;
+}
+
 void own_record_read_report(struct own_record *o, const json_t *report)
 {
     const char *kind = reported_text(report, "report");
     const json_t *quorate = json_object_get(report, "quorate");
+    const json_t *nodes = json_object_get(report, "nodes");
     const bool is_state = strcmp(kind, "state") == 0;
     if (!o)
         return;
@@ -143,13 +160,17 @@ void own_record_read_report(struct own_record *o, const json_t *report)
         daemons_expect(o->daemons, is_state);
     if (is_state)
         read_own_links(o, report);
+    else if (strcmp(kind, "unavailable") == 0)
+        read_own_shutdown(o, NULL);
+    for (size_t k = 0; is_state && k < json_array_size(nodes); k++)
+        if (strcmp(reported_text(json_array_get(nodes, k), "id"), o->local) == 0)
+            read_own_shutdown(o, json_array_get(nodes, k));
     /* The adapter also reports no quorum when Corosync has ended. */
     if (json_is_boolean(quorate))
         node_recorder_set(o->recorder, FACT_NO_QUORUM, NULL,
                           json_is_false(quorate) && daemons_have_corosync(o->daemons), 0);
     /* The change may be this node's shutdown, after the kill of a process that is not watched. */
-    if (is_state && json_array_size(json_object_get(report, "nodes")) > 0 &&
-        process_end_lacks_memory())
+    if (is_state && json_array_size(nodes) > 0 && process_end_lacks_memory())
         causes_tell_kill(o->options, NULL, NULL);
     /* When this node sees others go, they may see it go. */
     if (is_state &&
@@ -181,8 +202,10 @@ static void tell_own_record(struct own_record *o)
     const struct engine_options *options = o->options;
     const struct node_record *record = node_recorder_read(o->recorder);
     _cleanup_(buffer_fini) struct buffer json = {0};
+    const bool has_news = o->unasked_ticks > 0;
+    o->unasked_ticks -= has_news;
     if (!record || !options->host.tell_leader || !model_node(options->model, options->node_name) ||
-        !incidents_want_record(options->model, options->node_name, record->run)) {
+        !(has_news || incidents_want_record(options->model, options->node_name, record->run))) {
         o->wanted_ticks = 0;
         return;
     }
@@ -209,7 +232,9 @@ static void on_own_record_tick(void *record, bool was_paused)
 
 static void on_own_record_pause(void *record, int64_t ms)
 {
-    const struct own_record *o = record;
+    struct own_record *o = record;
+    if (ms >= SHORTEST_PAUSE_MS)
+        o->unasked_ticks = EAGER_TICKS;
     o->paused(o->context, ms);
 }
 

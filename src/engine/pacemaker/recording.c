@@ -12,9 +12,6 @@
 
 /* Runs the engine's transactions, and records forecasts and incidents in them. */
 
-#define RECENT_PAUSE_NS (30 * NS_PER_S)
-#define SHORTEST_GAP_MS 3000
-
 int send_adapter_command(struct pacemaker *p, json_t *command)
 {
     _cleanup_(buffer_fini) struct buffer line = {0};
@@ -152,9 +149,9 @@ void record_lost_view(struct pacemaker *p)
 }
 
 /* While the only node that could lead is paused, nobody records anything. It may lead only afterwards. */
-static void record_recent_pause(struct pacemaker *p, _unused_ const json_t *line)
+static void record_last_pause(struct pacemaker *p, _unused_ const json_t *line)
 {
-    if (clock_now_ns(CLOCK_REALTIME) - p->unpaused_ns < RECENT_PAUSE_NS)
+    if (p->unpaused_ns > 0)
         incidents_note_pause(p->recorder.tracker, p->options->node_name, p->paused_ns,
                              p->unpaused_ns);
 }
@@ -162,11 +159,11 @@ static void record_recent_pause(struct pacemaker *p, _unused_ const json_t *line
 void record_pause(void *engine, int64_t ms)
 {
     struct pacemaker *p = engine;
-    if (ms < SHORTEST_GAP_MS)
+    if (ms < SHORTEST_PAUSE_MS)
         return;
     p->unpaused_ns = clock_now_ns(CLOCK_REALTIME);
     p->paused_ns = p->unpaused_ns - ms * NS_PER_MS;
-    record_while_leading(p, record_recent_pause, NULL);
+    record_while_leading(p, record_last_pause, NULL);
 }
 
 void record_cause(struct pacemaker *p, const json_t *line)
@@ -193,10 +190,12 @@ void begin_to_record(struct pacemaker *p, const json_t *report)
 {
     struct model *m = p->options->model;
     json_t *memory = NULL;
+    if (p->recorder.tracker)
+        causes_prepare_state(p->recorder.tracker, report);
     if (p->recorder.tracker && (!p->adapter_leads || p->is_suspended)) {
         incidents_resume(p->recorder.tracker, p->options->recorded_until_ns,
                          json_integer_value(json_object_get(report, "seen_ms")));
-        record_recent_pause(p, NULL);
+        record_last_pause(p, NULL);
     }
     p->is_suspended = false;
     if (p->adapter_leads)

@@ -102,11 +102,11 @@ static int encode_open_match(const struct incident_search *s, int64_t id,
     const int64_t now_ns = clock_now_ns(CLOCK_REALTIME);
     if (s->request->service->options->is_replayed)
         return archive_encode_open(m, is_outage, id, &(struct incident_clock){.name = "-"},
-                                   model_time(m), out);
+                                   model_time(m), -1, out);
     if (pipeline_knows_states(p))
-        return archive_encode_open(m, is_outage, id, clock, now_ns, out);
+        return archive_encode_open(m, is_outage, id, clock, now_ns, -1, out);
     const int64_t unknown_ms = MAX(now_ns - pipeline_knew_states_until(p), 0) / NS_PER_MS;
-    return archive_encode_last_known(m, is_outage, id, clock, now_ns, unknown_ms, out);
+    return archive_encode_open(m, is_outage, id, clock, now_ns, unknown_ms, out);
 }
 
 /* Appends a stored row. The advice to resume the node that the group has left is dropped once that node is no longer paused. Within
@@ -165,15 +165,20 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
 static int append_gaps(const struct incident_search *s, struct buffer *out)
 {
     const struct pipeline *p = s->request->service->pipeline;
-    const int r = archive_encode_gaps(request_model(s->request), &s->filter, out);
-    if (r == 0 && !pipeline_knows_states(p))
-        archive_add_open_gap(&s->filter, pipeline_knew_states_until(p),
-                             s->request->service->options->is_replayed
-                                 ? "the files end without quorum"
-                             : pipeline_lacks_only_leader(p) ? "this node has no ClusPort leader"
-                                                             : "this node has no quorum",
-                             out);
-    return buffer_failed(out) ? -ENOMEM : r;
+    struct archive_gap open = {.began_ns = pipeline_knew_states_until(p),
+                               .text = "this node has no quorum",
+                               .reason = blind_reason_name(BLIND_NO_MAJORITY)};
+    if (s->request->service->options->is_replayed) {
+        open.text = "the files end without quorum";
+    } else if (pipeline_corosync_wait(p)) {
+        open.text = "Corosync is waiting";
+        open.reason = blind_reason_name(BLIND_COROSYNC_WAITS);
+    } else if (pipeline_lacks_only_leader(p)) {
+        open.text = "this node has no ClusPort leader";
+        open.reason = blind_reason_name(BLIND_ELECTION);
+    }
+    return archive_encode_gaps(request_model(s->request), &s->filter,
+                               pipeline_knows_states(p) ? NULL : &open, out);
 }
 
 static uint32_t set_found_incidents(const struct incident_search *s)

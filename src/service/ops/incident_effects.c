@@ -7,7 +7,7 @@
 #include "model/json_text.h"
 
 #define SLACK_MS 1000
-#define SHUTDOWN_MS 600000 /* groups may leave this long before their node shuts down */
+#define ASSUMED_LEAD_MS 600000 /* for a shutdown whose beginning is not recorded, as up to 1.1.0 */
 
 /* An incident that an outage, or another incident of that time, has caused. */
 struct effect_candidate {
@@ -52,10 +52,12 @@ int outage_effects_add(struct outage_effects *e, const char *json, size_t size,
         return -ENOMEM;
     period.began_ms -= SLACK_MS;
     period.ended_ms += period.ended_ms > 0 ? SLACK_MS : 0;
-    const struct searched_outage o = {
-        .record = record,
-        .period = period,
-        .lead_ms = has_record_text(record, "cause", "standby") ? SHUTDOWN_MS : 0};
+    const int64_t lead_ms = json_integer_value(json_object_get(record, "lead_ms"));
+    const int64_t assumed_ms = has_record_text(record, "cause", "standby") ? ASSUMED_LEAD_MS : 0;
+    const struct searched_outage o = {.record = record,
+                                      .period = period,
+                                      .lead_ms =
+                                          lead_ms > 0 ? MIN(lead_ms, LONGEST_MS) : assumed_ms};
     if (buffer_append(&e->outages, &o, sizeof(o)) < 0)
         return -ENOMEM;
     record = NULL;

@@ -61,7 +61,7 @@ static void append_rare_fields(const json_t *i, struct buffer *out)
 {
     static const char *const names[] = {"planned",   "by",         "reason",  "advice",
                                         "caused_by", "supersedes", "has_gap", "steps_left_out",
-                                        "account"};
+                                        "account",   "estimated",  "lead_ms"};
     for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
         const json_t *value = json_object_get(i, names[k]);
         if (json_is_true(value))
@@ -113,10 +113,11 @@ static void report_gaps(const struct model *m, history_printer *print)
     _cleanup_(buffer_fini) struct buffer text = {0};
     const json_t *gap;
     size_t k;
-    assert_int_equal(archive_encode_gaps(m, &(struct archive_filter){0}, &text), 0);
+    assert_int_equal(archive_encode_gaps(m, &(struct archive_filter){0}, NULL, &text), 0);
     json_auto_t *gaps = parse_object(text.data, text.size);
-    json_array_foreach(gaps, k, gap) print("gap from %s to %s: %s", text_of(gap, "began"),
-                                           text_of(gap, "ended"), text_of(gap, "text"));
+    json_array_foreach(gaps, k, gap)
+        print("gap from %s to %s (%s): %s", text_of(gap, "began"), text_of(gap, "ended"),
+              text_of(gap, "reason"), text_of(gap, "text"));
 }
 
 void history_report(const struct model *m, const char *state_dir, bool of_nodes,
@@ -135,7 +136,7 @@ void history_report(const struct model *m, const char *state_dir, bool of_nodes,
         json_auto_t *row = parse_object(k->json, strlen(k->json));
         if (json_is_null(json_object_get(row, "ended")))
             assert_int_equal(archive_encode_open(m, of_nodes, number_of(row, "id"), &clock,
-                                                 clock_now_ns(CLOCK_REALTIME), &open),
+                                                 clock_now_ns(CLOCK_REALTIME), -1, &open),
                              0);
         json_auto_t *now = open.size > 0 ? parse_object(open.data, open.size) : NULL;
         report_incident(now ? now : row, of_nodes, print);

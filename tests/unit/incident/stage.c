@@ -195,16 +195,18 @@ static void add_operations(char *words)
         const char *kind = strsep(&word, ":"), *resource = strsep(&word, "@");
         assert_non_null(word);
         const bool is_unanswered = strcmp(kind, "unanswered") == 0;
+        const bool is_timeout = strcmp(kind, "timeout") == 0;
         const bool is_migration = strcmp(kind, "migrate") == 0;
         json_array_append_new(json_object_get(the.state, "operations"),
-                              json_pack("{s:I, s:s, s:b, s:b, s:s, s:s%, s:i, s:i, s:b}", "id",
+                              json_pack("{s:I, s:s, s:b, s:b, s:b, s:s, s:s%, s:i, s:i, s:b}", "id",
                                         ++the.operation_count, "kind",
-                                        is_unanswered  ? "fail"
-                                        : is_migration ? "start"
-                                                       : kind,
-                                        "unanswered", is_unanswered, "migration", is_migration,
-                                        "resource", resource, "node", word, strcspn(word, "+-"),
-                                        "duration_ms", duration ? atoi(duration) : 0, "ago_ms",
+                                        is_unanswered || is_timeout ? "fail"
+                                        : is_migration              ? "start"
+                                                                    : kind,
+                                        "unanswered", is_unanswered, "timed_out", is_timeout,
+                                        "migration", is_migration, "resource", resource, "node",
+                                        word, strcspn(word, "+-"), "duration_ms",
+                                        duration ? atoi(duration) : 0, "ago_ms",
                                         ago ? -atoi(ago) : 0, "repeated", ago != NULL));
     }
 }
@@ -371,6 +373,8 @@ static void play_step(const char *word, char *rest)
                             json_integer(atoi(rest)));
     } else if (strcmp(word, "seen") == 0) {
         json_object_set_new(the.state, "seen_ms", json_integer(atoi(rest)));
+    } else if (strcmp(word, "timing") == 0) {
+        json_object_set_new(the.state, "timing", parse_members(rest));
     } else if (strcmp(word, "unseen") == 0) {
         change_states(rest);
     } else if (strcmp(word, "mark") == 0 || strcmp(word, "say") == 0) {
@@ -423,6 +427,7 @@ static bool play_scenario(sd_event *loop)
     history_clear();
     the = (struct stage){
         .state = parse_members("'report':'state','whole':true,'cluster':'lab','cluster_id':'c',"
+                               "'timing':{'token_ms':1000,'membership_ms':4000},"
                                "'seen_ms':3600000,'groups':[],'resources':[],'nodes':["
                                "{'id':'1','name':'node1','state':'Up'},"
                                "{'id':'2','name':'node2','state':'Up'},"

@@ -104,7 +104,8 @@ static const struct example {
 static void each_fault_has_its_account(_unused_ void **state)
 {
     for (const struct example *e = examples; e < examples + ARRAY_SIZE(examples); e++) {
-        const struct seen_outage o = {.began_ms = BEGAN_MS,
+        const struct seen_outage o = {.timing = {.token_ms = 1000, .membership_ms = 3000},
+                                      .began_ms = BEGAN_MS,
                                       .silence_ms = e->sight == LOST ? 4000 : 0,
                                       .gap_ms = e->sight == IN_GAP ? 55000 : 0};
         struct node_record r = {0};

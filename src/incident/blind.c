@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: MIT */
+#include "incident/archive.h"
+#include "incident/internal.h"
+
+/* Keeps the list of blind periods. Those that are gaps are also told to users, from NOTE_GAPS. */
+
+void blind_add(struct incidents *t, struct blind_period p)
+{
+    struct blind_period *all = reallocarray(t->blind, t->blind_count + 1, sizeof(*all));
+    if (!tracker_require(t, all))
+        return;
+    t->blind = all;
+    t->blind[t->blind_count++] = p;
+    LATEST_FOREACH (i, t)
+        if (incident_lasts_beyond(i, p.from_ms))
+            tracker_touch(t, i);
+}
+
+/* ---- before a leader records ---- */
+
+/* A leader may have been gone for a while when the others notice that. */
+static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_ns)
+{
+    return MIN(MAX(t->last_change_ns, noticed_ns - tracker_notice_ms(t) * NS_PER_MS), noticed_ns);
+}
+
+void blind_add_gap(struct incidents *t, enum blind_reason reason, int64_t began_ns,
+                   const char *text)
+{
+    const int64_t now_ms = t->clock.now_ms;
+    const int64_t from_ms = MIN(tracker_time_of(t, estimate_last_record(t, began_ns)), now_ms - 1);
+    /* The embedded engine starts nothing while it does not run. */
+    const bool may_start = tracker_is_mirror(t) || reason == BLIND_OLD_RELEASE;
+    const int64_t starts_ms = may_start ? shutdowns_limit_starts(t, now_ms - from_ms) : 0;
+    t->term.gap_ms = now_ms - from_ms;
+    t->term.blind_since_ms = from_ms;
+    blind_add(t, (struct blind_period){reason, from_ms, now_ms, from_ms + starts_ms});
+    ledger_append(t, NOTE_GAPS,
+                  json_pack("[I, I, s, s]", (json_int_t)began_ns, (json_int_t)model_time(t->model),
+                            text, blind_reason_name(reason)));
+}
+
+/* Returns whether a group has changed its state or node while no tracker ran. */
+static bool has_unseen_states(const struct incidents *t)
+{
+    MODEL_FOREACH (struct group, g, t, OBJECT_GROUP)
+        if (g->o.state_sequence > 0 && MAX(g->o.state_ns, g->moved_ns) > t->counters[SEEN_NS])
+            return true;
+    return false;
+}
+
+/* One of two nodes may lead alone only when the other has been fenced. */
+static int64_t find_longest_election_ms(const struct incidents *t)
+{
+    MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
+        const struct known_node *k = map_get(t->nodes, n->o.id);
+        if (k && k->is_down &&
+            (n->o.state != NODE_DOWN || incident_is_open(tracker_latest(t, n->o.id))))
+            return tracker_notice_ms(t) + t->timing.reaction_ms + t->timing.fencing_ms;
+    }
+    return tracker_notice_ms(t);
+}
+
+void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
+{
+    int64_t began_ns = recorded_until_ns > 0 ? recorded_until_ns : t->last_change_ns;
+    enum blind_reason reason = recorded_until_ns > 0 ? BLIND_NO_MAJORITY : BLIND_NO_SERVICE;
+    const char *text = recorded_until_ns > 0 ? "no majority of the nodes was connected"
+                       : tracker_is_mirror(t)
+                           ? "for some or all of this time, no majority of the nodes ran clusportd"
+                           : "for some or all of this time, clusportd did not run";
+    const int64_t now_ms = t->clock.now_ms, suspended_ns = t->counters[SUSPENDED_NS];
+    t->counters[SUSPENDED_NS] = 0;
+    if (suspended_ns > 0 && suspended_ns < began_ns &&
+        now_ms - tracker_time_of(t, suspended_ns) > seen_ms) {
+        began_ns = suspended_ns;
+        reason = BLIND_NO_PACEMAKER;
+        text = "the leading node had no connection to Pacemaker";
+    }
+    const int64_t from_ms = began_ns > 0 ? tracker_time_of(t, began_ns) : now_ms;
+    /* The engine tells afterwards what it has seen during an election. Its memory does not reach further. */
+    const bool is_election = now_ms - from_ms <= MIN(seen_ms, find_longest_election_ms(t));
+    if (has_unseen_states(t)) {
+        blind_add_gap(t, BLIND_OLD_RELEASE, t->counters[SEEN_NS],
+                      "a release that records no incidents was in charge");
+        t->counters[SEEN_NS] = MAX(t->counters[SEEN_NS], model_time(t->model));
+    } else if (!is_election && now_ms - from_ms >= REPORT_MS) {
+        blind_add_gap(t, reason, began_ns, text);
+    } else if (reason == BLIND_NO_MAJORITY) {
+        t->term.blind_since_ms = from_ms;
+        blind_add(t, (struct blind_period){BLIND_ELECTION, from_ms, now_ms, from_ms});
+    }
+}
+
+void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
+{
+    if (t->term.transaction)
+        t->last_change_ns = model_time(t->model);
+    const int64_t noticed_ns =
+        recorded_until_ns > 0 && !t->term.transaction ? recorded_until_ns : t->last_change_ns;
+    if (!t->counters[SUSPENDED_NS])
+        t->counters[SUSPENDED_NS] = estimate_last_record(t, MIN(noticed_ns, model_time(t->model)));
+    shutdowns_note_end_of_record(t);
+    ledger_store(t);
+}
+
+void blind_name_power_loss(struct incidents *t, const char *stopped)
+{
+    json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
+    for (size_t k = 0; k < json_array_size(gaps); k++) {
+        const struct archive_gap gap = archive_read_gap(gaps, k);
+        if (gap.ended_ns != t->term.began_ns || gap.node)
+            continue;
+        json_t *named =
+            json_pack("[I, I, s+, s]", (json_int_t)gap.began_ns, (json_int_t)gap.ended_ns,
+                      "all nodes ", stopped, blind_reason_name(BLIND_POWER_LOSS));
+        tracker_check(t, json_array_set_new(gaps, k, named));
+        model_record_json_note(t->model, NOTE_GAPS, gaps);
+    }
+}
+
+/* ---- pauses ---- */
+
+/* Returns false if the pause has been told, perhaps by another leader or with slightly different times. */
+static bool tell_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
+{
+    const int64_t middle_ns = began_ns / 2 + ended_ns / 2;
+    json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
+    for (size_t k = 0; k < json_array_size(gaps); k++) {
+        const struct archive_gap gap = archive_read_gap(gaps, k);
+        if (is_same_text(gap.node, node) && gap.began_ns < middle_ns && gap.ended_ns > middle_ns)
+            return false;
+    }
+    return ledger_append(t, NOTE_GAPS,
+                         json_pack("[I, I, s+, s, s]", (json_int_t)began_ns, (json_int_t)ended_ns,
+                                   node, " was paused, or its clusportd was",
+                                   blind_reason_name(BLIND_PAUSE), node));
+}
+
+void blind_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
+{
+    const int64_t from_ms = tracker_time_of(t, began_ns), until_ms = tracker_time_of(t, ended_ns);
+    if (until_ms >= t->term.blind_since_ms && tell_pause(t, node, began_ns, ended_ns))
+        blind_add(t, (struct blind_period){BLIND_PAUSE, from_ms, until_ms, from_ms});
+}
+
+void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
+{
+    const int64_t from_ms = tracker_time_of(t, began_ns), until_ms = tracker_time_of(t, ended_ns);
+    const enum blind_reason reason =
+        until_ms - from_ms < t->timing.token_ms ? BLIND_PAUSE : BLIND_LONG_PAUSE;
+    /* Another leader has recorded the time of an earlier pause. */
+    if (!t->term.transaction || until_ms < t->term.blind_since_ms - tracker_notice_ms(t))
+        return;
+    tell_pause(t, node, began_ns, ended_ns);
+    /* The reports that have waited follow just after it. */
+    blind_add(t, (struct blind_period){reason, from_ms, until_ms + REPORT_MS, until_ms});
+}
+
+/* A leader that wakes up sees the other nodes leave and return, whether they have rebooted or not. A real reboot can also look like a
+ * loss of quorum, or like a cleanup that finds resources stopped. */
+const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,
+                                                enum incident_cause cause)
+{
+    const bool may_be_reboot =
+        cause == CAUSE_UNKNOWN || cause == CAUSE_QUORUM_LOST || cause == CAUSE_RESOURCE_FAILED;
+    for (size_t k = 0; may_be_reboot && k < t->blind_count; k++) {
+        const struct blind_period *p = &t->blind[k];
+        if (p->reason == BLIND_LONG_PAUSE && p->from_ms < i->began_ms &&
+            i->began_ms < p->until_ms + tracker_notice_ms(t))
+            return p;
+    }
+    return NULL;
+}
