@@ -383,6 +383,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSync(HCLUSTER hCluster, ULONGLONG *pullRev
 
 /* Reports whether the program's node has quorum: it belongs to a majority of the cluster, and may act. Without quorum
  * the node executes no requests, and other nodes may have taken over. A cluster of one node always has quorum.
+ * While Corosync waits for a silent node, the quorum stays and requests wait: see ClusportGetJournalStatus().
  *
  * When the quorum changes, every port gets an event: "port.quorum-lost" or "port.quorum-regained" here,
  * CLUSTER_CHANGE_QUORUM_STATE with the cluster's name in version 1, and the same flag of QUORUM, with no id and an
@@ -494,6 +495,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
  * "lacks_only_leader" is true if ClusPort has no leader although Corosync has not reported a loss of quorum. "warning"
  * says why the objects may not be those of Pacemaker. "follows_crash" is true if this node has no majority, and its
  * previous boot ended without a shutdown. All three are missing otherwise.
+ * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the last known ones. It has the times
+ * "since" and "until" (at most), "node" (null if unknown), "overdue" and a "text". "timing", if known, has Corosync's
+ * "token_ms", and "membership_ms": the longest time from a silence to a new membership.
  *   lpszStatus  UTF-8 with a NUL; may be NULL
  *   lpcbStatus  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
  * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a

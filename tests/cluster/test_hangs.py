@@ -2,8 +2,10 @@
 # SPDX-License-Identifier: MIT
 """A process hangs on a real node. The other nodes take over, or say that their states are stale."""
 
-from harness import until
-from nodes import Nodes, main
+import json
+
+from harness import LIMIT, until
+from nodes import CLUSPORT, Nodes, main
 
 
 class ThreeNodes(Nodes):
@@ -63,6 +65,32 @@ class ThreeNodes(Nodes):
     def test_pacemaker_of_leader(self):
         """pacemakerd hangs too, because it would restart the other daemon."""
         self.see_stale_until_woken("based", "gets no news from its Pacemaker", "pacemakerd", "pacemaker-based")
+
+    def set_token(self, ms):
+        """knet keeps its short timeouts, so that it soon misses a node, and soon has it back."""
+        for node in self.nodes:
+            for key, value in (("interface.0.knet_ping_interval", 250), ("interface.0.knet_ping_timeout", 1000), ("token", ms)):
+                self.inside(node, "corosync-cmapctl", "-s", f"totem.{key}", "u32", str(value))
+
+    def test_corosync_within_its_token(self):
+        leader, other = self.roles()
+        self.set_token(40000)
+        self.addCleanup(self.set_token, 1000)
+        pid, = self.hang(other, "corosync")
+        request = self.spawn([leader], CLUSPORT, "group", "create", "patient")
+        until(lambda: self.status(leader).get("corosync_wait", {}).get("node") == self.name_of(other), "the silent node's name")
+        status = self.status(leader)
+        self.assertEqual((status["quorate"], status["stale"], status["corosync_wait"]["overdue"]), (True, True, False))
+        self.assertGreaterEqual(status["timing"]["token_ms"], 40000)
+        self.assertIsNone(self.state(leader, "group", "patient"))
+        self.assertIn("Corosync is waiting", self.refused(leader, "check"))
+        self.assertIsNone(json.loads(self.clusport(leader, "history", "--format", "json"))["gaps"][-1]["ended"])
+        # That node cannot ask its Corosync for the new token.
+        until(lambda: self.status(other).get("corosync_wait", {}).get("overdue"), "an overdue membership")
+        self.assertFalse(self.status(other)["quorate"])
+        self.inside(other, "kill", "-CONT", pid)
+        self.assertEqual(request.wait(LIMIT), 0)
+        until(lambda: not any(self.status(node)["stale"] for node in self.nodes), "current states")
 
 
 class TwoNodes(ThreeNodes):
