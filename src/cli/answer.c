@@ -6,6 +6,7 @@
 
 #include "cli/reconstruction.h"
 #include "cli/text.h"
+#include "cli/times.h"
 #include "cli/utf8.h"
 
 /* Parses and frees the answer of a call that has returned `error`. */
@@ -29,6 +30,31 @@ static json_t *take_field(json_t *object, const char *key)
     json_t *field = json_incref(json_object_get(object, key));
     json_decref(object);
     return field;
+}
+
+json_t *fetch_journal_status(HCLUSTER cluster)
+{
+    json_t *journals = NULL;
+    char *text = NULL;
+    DWORD size = 0, r = ClusportGetJournalStatus(cluster, NULL, &size);
+    while (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) { /* the text may grow between two calls */
+        free(text);
+        text = or_exit(malloc(size));
+        r = ClusportGetJournalStatus(cluster, text, &size);
+        if (r == ERROR_SUCCESS) {
+            journals = json_loads(text, 0, NULL);
+            break;
+        }
+    }
+    free(text);
+    return journals ? journals : json_null();
+}
+
+char *fetch_corosync_wait(HCLUSTER cluster)
+{
+    json_auto_t *status = fetch_journal_status(cluster);
+    const json_t *wait = json_object_get(status, "corosync_wait");
+    return wait ? with_local_times(json_text_field(wait, "text")) : NULL;
 }
 
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error)

@@ -21,6 +21,10 @@ DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, cons
 /* Works as fetch_history(), and returns only the array of incidents. */
 json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                         DWORD *ret_error);
+/* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
+json_t *fetch_journal_status(HCLUSTER cluster);
+/* Returns a malloc'ed sentence while Corosync is waiting, and otherwise NULL. */
+char *fetch_corosync_wait(HCLUSTER cluster);
 /* Returns the gap that has not ended, or NULL if this node knows the present. */
 const json_t *find_open_gap(const json_t *gaps);
 

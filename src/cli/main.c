@@ -11,6 +11,7 @@
 #include "base/macro.h"
 #include "base/quote.h"
 #include "base/signals.h"
+#include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/connection.h"
@@ -151,6 +152,10 @@ static int run_verb(struct cli *cli, int argc, char **argv)
     }
     if (exit_code == 0)
         exit_code = cli_open(cli);
+    char *wait = exit_code == 0 ? fetch_corosync_wait(cli->cluster) : NULL;
+    if (wait)
+        cli_note(cli, "%s; states are the last known ones", wait);
+    free(wait);
     if (exit_code == 0)
         exit_code = send_request_reason(cli);
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);

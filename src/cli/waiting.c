@@ -9,6 +9,7 @@
 #include <jansson.h>
 
 #include "base/macro.h"
+#include "cli/answer.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/names.h"
@@ -109,7 +110,8 @@ static int check_target(struct cli *cli, const struct target *t)
     if (!is_reached && !has_failed)
         return NOT_YET;
     json_int_t status = read_status_bits(cli, t->type, target_key(t));
-    if (status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
+    _cleanup_free_ char *corosync_wait = fetch_corosync_wait(cli->cluster);
+    if (corosync_wait || status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
         return CHECK_AGAIN;
     if (is_reached)
         return EXIT_DONE;

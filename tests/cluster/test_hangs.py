@@ -85,6 +85,8 @@ class ThreeNodes(Nodes):
         self.assertIsNone(self.state(leader, "group", "patient"))
         self.assertIn("Corosync is waiting", self.refused(leader, "check"))
         self.assertIsNone(json.loads(self.clusport(leader, "history", "--format", "json"))["gaps"][-1]["ended"])
+        self.assertIn("Corosync is waiting", self.attempt(leader, "node", "list").stderr)
+        self.clusport(leader, "wait", "--for", "state=up", "node", self.name_of(other), "--timeout", "1s", codes=(124,))
         # That node cannot ask its Corosync for the new token.
         until(lambda: self.status(other).get("corosync_wait", {}).get("overdue"), "an overdue membership")
         self.assertFalse(self.status(other)["quorate"])

@@ -364,6 +364,11 @@ void channel_set_on(struct channel *c, bool is_on)
     sd_event_source_set_enabled(c->rejoin, SD_EVENT_ONESHOT);
 }
 
+bool channel_reaches_corosync(const struct channel *c)
+{
+    return c->is_on && !c->has_complained;
+}
+
 uint32_t channel_self(const struct channel *c)
 {
     return c->self;

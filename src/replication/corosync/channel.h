@@ -42,7 +42,8 @@ bool channel_has_bulk(const struct channel *c); /* true while bulk messages wait
 void channel_rejoin(struct channel *c);
 /* Makes the channel join or leave the group. Initially it is on. */
 void channel_set_on(struct channel *c, bool is_on);
-uint32_t channel_self(const struct channel *c); /* 0 before the first join */
+bool channel_reaches_corosync(const struct channel *c); /* at the last attempt to join */
+uint32_t channel_self(const struct channel *c);         /* 0 before the first join */
 int channel_configured(struct channel *c, struct group_node *nodes, size_t max);
 
 #endif

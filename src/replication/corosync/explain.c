@@ -135,6 +135,9 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (participation != NODE_TAKES_PART)
         return text_format("the disk of this node cannot store the cluster's journal; free some "
                            "space there or repair it");
+    if (c->membership.member_count == 0 && channel_reaches_corosync(c->channel))
+        return text_format("Corosync has not admitted this service yet, and may be waiting for a "
+                           "node; 'corosync-cfgtool -s' shows its links");
     if (!c->replica || c->membership.member_count == 0)
         return text_format("Corosync is not running on this node; start the cluster, for example "
                            "with 'pcs cluster start'");

@@ -11,7 +11,7 @@ simulated_nodes = {'sources': ['nodes.c', 'nodes_assert.c', journal_fixture], 'n
 replication_tests = {
   'channel': {},
   'copy': {'sources': journal_fixture},
-  'explain': {'wrap': ['replica_get_info', 'journal_last_revision', 'channel_self', 'corosync_begin_history']},
+  'explain': {'wrap': ['replica_get_info', 'journal_last_revision', 'channel_self', 'channel_reaches_corosync', 'corosync_begin_history']},
   'follower': {'sources': 'steps.c', 'needs': no_memory_dep},
   'leaving': simulated_nodes,
   'local': {'sources': journal_fixture, 'wrap': ['journal_commit', 'journal_test_disk', 'journal_room']},

@@ -32,6 +32,14 @@ WRAP(uint32_t, channel_self, const struct channel *channel)
     return 1;
 }
 
+static bool reaches_corosync;
+
+WRAP(bool, channel_reaches_corosync, const struct channel *channel)
+{
+    (void)channel;
+    return reaches_corosync;
+}
+
 WRAP(int, corosync_begin_history, struct journal *j, uint32_t self, uint64_t promised)
 {
     (void)j;
@@ -139,6 +147,9 @@ static void test_why_there_is_no_leader(void **state)
     assert_reason("this node's journal belongs to another history");
     c.replica = NULL;
     assert_reason("Corosync is not running");
+    set_nodes("vvv");
+    reaches_corosync = true;
+    assert_reason("Corosync has not admitted this service");
     for (size_t i = NODE_OUT_UNTIL_RETRY; i < ARRAY_SIZE(absences); i++) {
         c.membership.participation = (enum participation)i;
         assert_reason(absences[i]);
