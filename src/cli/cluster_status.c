@@ -214,25 +214,6 @@ static json_t *read_quorum(HCLUSTER cluster)
                                                                     : json_null();
 }
 
-/* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
-static json_t *read_journals(HCLUSTER cluster)
-{
-    json_t *journals = NULL;
-    char *text = NULL;
-    DWORD size = 0, r = ClusportGetJournalStatus(cluster, NULL, &size);
-    while (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) { /* the text may grow between two calls */
-        free(text);
-        text = or_exit(malloc(size));
-        r = ClusportGetJournalStatus(cluster, text, &size);
-        if (r == ERROR_SUCCESS) {
-            journals = json_loads(text, 0, NULL);
-            break;
-        }
-    }
-    free(text);
-    return journals ? journals : json_null();
-}
-
 /* Puts the warning of this node's service before that of the cluster. */
 static void add_service_warning(json_t *summary)
 {
@@ -350,7 +331,7 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_t *summary = build_status(objects, was_lost || json_is_false(quorate), quorate,
                                    read_maintenance(cluster));
     json_decref(objects);
-    json_t *journals = reconstruction() ? json_null() : read_journals(cluster);
+    json_t *journals = reconstruction() ? json_null() : fetch_journal_status(cluster);
     json_put(summary, "journals", journals);
     json_object_set(summary, "timing", json_object_get(journals, "timing"));
     json_object_set(summary, "corosync_wait", json_object_get(journals, "corosync_wait"));
