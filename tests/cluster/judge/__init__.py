@@ -15,5 +15,6 @@ The others need no nodes:
   outages.py         judges its gaps and its outages of nodes, and accounts.py the nodes' own accounts
   alerts.py          judges the messages of clusport-notify; receiver.py has logged them
   reconstruction.py  gets the histories from Pacemaker's files
+  tapes.py           plays what has reached the engines again, for a new history
   forgeries.py       falsifies histories, to test the verdict
   report.py          prints records and their verdicts; `python3 -m judge.report RECORD...` judges kept ones again"""

@@ -59,8 +59,14 @@ class Case:
         began, timing = told["span"][0], self.truth.timing
         earliest, latest = self.with_gaps((began, began))
         if not self.is_live:
-            return earliest, max(latest, began + max(timing.monitor + timing.monitor_timeout + 2, timing.membership))
+            return earliest - timing.transition, max(latest, began + max(timing.monitor + timing.monitor_timeout + 2, timing.membership))
         return earliest, max(latest, began + timing.estimate * (told["cause"] in ("node-lost", "fenced", "quorum-lost", "unknown")))
+
+    def may_be_unseen(self, told):
+        """Returns whether an incident or outage began in a gap, or while a daemon that was killed started again."""
+        truth = self.truth
+        restarts = truth.kills(True) + [step for step in truth.kills(False) if not truth.fencings_during(step)]
+        return touches(self.beginning(told), self.gaps + [(step["began"], step["undone"] + truth.timing.notice) for step in restarts])
 
     def show(self, span):
         return f"{span[0] - self.record['began']:.1f} to {span[1] - self.record['began']:.1f}"

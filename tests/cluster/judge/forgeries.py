@@ -6,6 +6,7 @@ import re
 
 from judge.accounts import NO_REASON, OWN_ACCOUNT
 from judge.case import Case
+from judge.spans import touches
 from judge.verdict import OF_HISTORY, complaints
 
 CAUSES = ["request", "resource-failed", "node-lost", "fenced", "standby", "quorum-lost", "configuration", "attribute", "time", "dependency",
@@ -70,7 +71,13 @@ def another_cause(case):
 
 
 def cause_unknown(case):
-    return (changed(case, each, cause="unknown") for each in known(case))
+    """One unknown cause at a gap is nothing false."""
+    return (changed(case, each, cause="unknown") for each in known(case) if not touches(case.beginning(each), case.gaps))
+
+
+def all_causes_unknown(case):
+    if known(case):
+        yield {**case.history, **{key: [{**each, "cause": "unknown"} for each in case.history[key]] for key in ("incidents", "outages")}}
 
 
 def incident_dropped(case):
@@ -99,7 +106,7 @@ def gap_longer_by_a_minute(case):
 
 
 KINDS = [wrong_account, wrong_target, bounds_halved, bounds_doubled, bounds_of_a_day, planned_flipped, another_cause, cause_unknown,
-         incident_dropped, outage_dropped, wrong_node_in_summary, one_gap_for_all, gap_longer_by_a_minute]
+         all_causes_unknown, incident_dropped, outage_dropped, wrong_node_in_summary, one_gap_for_all, gap_longer_by_a_minute]
 
 
 def is_refused(case, history):

@@ -45,7 +45,7 @@ class Presence:
     def losers(self, step):
         """Of two nodes that have lost each other, the history is that of the one that has won the race for the fencing."""
         fenced = [each["node"] for each in self.fencings_during(step) if each["is_done"]]
-        return fenced if fenced and step["name"] == "cut" and len(self.nodes) == 2 else self.struck(step)
+        return fenced if fenced and step["name"] in ("cut", "pause") and len(self.nodes) == 2 else self.struck(step)
 
     def fencings_during(self, step):
         return [each for each in self.fencings if step["began"] <= each["time"] <= step["undone"] + self.timing.aftermath]

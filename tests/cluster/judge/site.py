@@ -72,6 +72,12 @@ def whole_lines(path):
     return read(path).split("\n")[:-1]
 
 
+def first_process(node):
+    """Returns its folder in /proc."""
+    outer, inner = (read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}"))
+    return f"/proc/{outer}/root/proc/{inner}"
+
+
 class Site:
     def __init__(self, plan):
         self.plan, self.nodes, self.timing, self.groups = plan, plan.nodes, plan.timing, groups(plan.timing)
@@ -140,6 +146,12 @@ class Site:
             return None
 
     def lab(self, *arguments, limit=30):
+        """Enters a node by itself. tools/lab starts a dozen programs for that, which makes a step late on a busy machine."""
+        if arguments[0] in self.nodes:
+            first = first_process(arguments[0])
+            spaces = [f"--{kind}={first}/ns/{kind.replace('mount', 'mnt')}" for kind in ("mount", "uts", "ipc", "net", "pid")]
+            return self.attempt("nsenter", *spaces, f"--root={first}/root", "--wdns=/", "setpriv", "--pdeathsig", "TERM", *arguments[1:],
+                                limit=limit, env={**Nodes.environment(arguments[0]), "TZ": "IST-5:30"})
         return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": TAPING_BUILD})
 
     def clusport(self, node, *arguments, limit=30):
@@ -147,9 +159,7 @@ class Site:
 
     @staticmethod
     def is_on(node):
-        """Waits ask this often, so it starts no program."""
-        outer, inner = (read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}"))
-        return os.path.exists(f"/proc/{outer}/root/proc/{inner}/exe")
+        return os.path.exists(f"{first_process(node)}/exe")
 
     def statuses(self, moment):
         """Returns what each node that is on says now. A status is None if the command fails."""

@@ -205,7 +205,7 @@ class Run:
                 each["began"] for each in self.site.operations() if each["action"] in ("stop", "probe") and each["began"] > done and
                 each["resource"] == step["what"] and each["node"] in step["nodes"])])
         elif step["name"] in ("power", "cut", "pause") and step["undone"]:
-            known += timing.token / 3  # the links take a while to come up
+            known += timing.token  # the links take a while to come up
         elif step["name"] in ("power", "cut", "pause") or step["what"] == "corosync":
             known += timing.membership
         return time.time() > known + timing.reaction + 5

@@ -80,13 +80,15 @@ class Truth(Presence):
         gives up, and the first seconds of a crash or hang if the resource was stopped for another reason, or lost its node, before
         Pacemaker acted on it."""
         hidden = [(step["began"], min(step["undone"], step["done"] + self.timing.membership)) for step in self.named("pause")
-                  if not any(each["node"] in step["nodes"] and each["time"] < step["undone"] for each in self.fencings_during(step))]
+                  if not any(each["node"] in step["nodes"] and each["is_done"] for each in self.fencings_during(step))]
         for step in self.named("crash", "hang"):
             if self.group_of(step["what"]) == group and not any(
                     each["resource"] == step["what"] and each["node"] in step["nodes"] and each["action"] == "monitor" and
                     touches(each["span"], [(step["began"], step["done"] + self.blind_time(group))]) and self.was_acted_on(each)
                     for each in self.failed):
-                hidden.append((step["began"], step["done"] + self.blind_time(group)))
+                stops = [span[1] for node in step["nodes"] for span, _ in self.stops_of(node)]
+                stops += [each["began"] for node in step["nodes"] for each in self.has_done("stop", group, node, self.run)]
+                hidden.append((step["began"], min([step["done"] + self.blind_time(group), *(each for each in stops if each > step["done"])])))
         return without(self.outages(group), hidden + self.offline_on_request(group))
 
     def maybe_down(self, group, has_accounts=True):
@@ -155,9 +157,13 @@ class Truth(Presence):
 
     def times_without_quorum(self):
         """Returns when some node may have lacked quorum. Two nodes without a quorum device lack it only after a start."""
-        away = [[widen(span, 0, self.timing.notice) for span in self.times_away(node)] for node in self.nodes]
         return unite([(step["began"], step["undone"] + self.timing.notice) for step in self.losses if step["name"] in ("cut", "pause")] +
-                     [span for pair in itertools.combinations(away, 2) for span in within(*pair)])
+                     self.times_without_majority())
+
+    def times_without_majority(self):
+        """Returns when no node may have had quorum."""
+        away = [[widen(span, 0, self.timing.notice) for span in self.times_away(node)] for node in self.nodes]
+        return unite(span for pair in itertools.combinations(away, 2) for span in within(*pair))
 
     def outages_without_substitute(self, group, time):
         """Leaves out an outage of a clone that a start has ended before a node's loss at that time could be noticed."""
@@ -193,6 +199,11 @@ class Truth(Presence):
         ended += timing.aftermath if touches((began, ended + timing.transition), waits) else timing.transition
         return Event((began, ended), {self.group_of(group)} if group else set(self.groups), causes, is_planned, set(nodes or self.nodes))
 
+    def events_of_absence(self, node, began, back, causes, is_planned):
+        """A node's absence causes incidents until it is back, and its return from then on."""
+        yield Event((began, back), set(self.groups), causes, is_planned, {node})
+        yield self.event(min(self.back(node, began), back), back, {"rebalance"}, is_planned, nodes=[node])
+
     def follows_kill(self, shutdown, node):
         watched = [step for step in self.named("crash") if step["what"] in ("app", "db")]
         return any(node in kill["nodes"] and touches((kill["began"], kill["done"] + OOM_POLICY), [widen((shutdown["began"],) * 2, 0, 1)])
@@ -202,13 +213,13 @@ class Truth(Presence):
         for step in self.named(*WORK):
             name, nodes = step["name"], None if step["name"] == "move" else step["nodes"]
             group = {"move": "web", "ban": "web", "switch-over": "db-clone"}.get(name) or step["what"]
-            yield self.event(step["began"], step["undone"], WORK[name] - {"rebalance"}, True, group, nodes)
             if name in CLEAN_STOPS:
                 for node in nodes:
-                    yield self.event(step["undoing"], self.back(node, step["undoing"]), {"rebalance"}, True, nodes=[node])
-                    if self.follows_kill(step, node):
-                        yield self.event(step["began"], self.back(node, step["undoing"]), WORK[name], False, nodes=[node])
-            elif step["undoing"]:
+                    for is_planned in {True, not self.follows_kill(step, node)}:
+                        yield from self.events_of_absence(node, step["began"], self.back(node, step["undoing"]), {"standby"}, is_planned)
+                continue
+            yield self.event(step["began"], step["undone"], WORK[name] - {"rebalance"}, True, group, nodes)
+            if step["undoing"]:
                 yield self.event(step["undoing"], step["undone"], WORK[name], True, group, nodes)
                 for repair in self.named("repair"):  # it undoes the work once more, which a node may have brought back
                     yield self.event(repair["began"], repair["undone"], WORK[name] | {"configuration"}, None, group, nodes)
@@ -228,23 +239,24 @@ class Truth(Presence):
     def events_of_nodes(self):
         for step in self.losses:
             # If all are cut off, only two nodes can go on. The others lose their quorum, and no node.
-            if step["name"] != "cut" or step["nodes"] != self.nodes or len(self.nodes) == 2:
-                # After a kill, operations that were under way fail, and the node loses its attributes, with the promotion score.
-                causes = {"node-lost", "resource-failed", "attribute"} if step["name"] == "kill" else {"node-lost"}
-                yield self.event(step["began"], step["undone"], causes, False, nodes=self.losers(step))
+            is_split = step["name"] == "cut" and len(step["nodes"]) > 2
             for node in self.losers(step):
-                yield self.event(step["undoing"], self.recovery(step, node), {"rebalance"}, False, nodes=[node])
+                yield from self.events_of_absence(node, step["began"], self.recovery(step, node), set() if is_split else {"node-lost"}, False)
+        for step in self.kills(False):  # operations that were under way fail, and the node loses its promotion score
+            yield self.event(step["began"], step["undone"], {"resource-failed"}, False, nodes=step["nodes"])
+            yield from (self.event(step["began"], step["undone"], {"attribute"}, False, group, step["nodes"])
+                        for group, about in self.groups.items() if about["is_promotable"])
         for each in self.fencings:
             node, time = each["node"], each["time"]
             is_off = any(node in step["nodes"] and step["began"] < time < step["undoing"] for step in self.named("power"))
             is_asked_for = any(node in step["nodes"] and each in self.fencings_during(step) for step in self.named("fence"))
             causes = {"fenced"} if is_asked_for or not self.losses else {"node-lost"} if is_off else {"node-lost", "fenced"}
-            yield self.event(time - self.timing.fencing - self.timing.notice, time, causes, False, nodes=[node])
-            yield self.event(time, self.back(node, time + 1), {"rebalance"}, False, nodes=[node])
+            yield from self.events_of_absence(node, time - self.timing.fencing - self.timing.notice, self.back(node, time + 1), causes, False)
         # An administrator who stops the majority has planned the rest too, or has not.
         stops = self.named(*CLEAN_STOPS)
         if self.fencings or self.losses or all(step["nodes"] != self.nodes for step in stops):
-            yield from (self.event(*span, {"quorum-lost"}, None if stops else False) for span in self.times_without_quorum())
+            yield from (Event(span, set(self.groups), {"quorum-lost"}, None if stops else False, set(self.nodes))
+                        for span in self.times_without_majority())
 
     def planned_outages(self, group):
         """Returns the outages that planned work alone has caused, from their beginning to their end, while ClusPort ran."""

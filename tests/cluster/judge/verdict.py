@@ -76,7 +76,8 @@ def failures_are_unplanned(case):
         span = widen(failure.span, truth.slack(failure.span))
         if touches(span, case.gaps):
             continue
-        if failure.needs_incident and not touches(span, [case.own_time(each) for each in case.of(failure.group) if not each["planned"]]):
+        unplanned = [case.own_time(each) for each in case.of(failure.group) if not each["planned"]]
+        if failure.needs_incident and not touches(widen(span, 0, truth.timing.token), unplanned):
             yield f"{failure.text} ({case.show(failure.span)}), but {failure.group} has no unplanned incident then"
         for each in case.of(failure.group):
             if each["planned"] and each["span"][0] < span[0] and span[1] < each["span"][1]:
@@ -129,6 +130,18 @@ def causes_were_injected(case):
                                             if incident["group"] in each.groups and touches(each.span, [(earliest, latest)])])
 
 
+def lost_nodes_had_the_group(case):
+    """The loss of any node can hold up what is under way, or cause a gap. But it begins an incident only for the groups of that node."""
+    truth = case.truth
+    for each in case.incidents:
+        if each["cause"] in ("node-lost", "fenced") and not each["has_gap"] and not each.get("supersedes"):
+            group, span = each["group"], widen(case.beginning(each), truth.blind_time(each["group"]) + truth.timing.aftermath, 0)
+            for node in re.findall(r"node\d", each["summary"])[:1]:
+                work = [done["span"] for done in truth.operations if (done["group"], done["node"]) == (group, node) and done["action"] != "probe"]
+                if not touches(span, truth.answered(group, node, in_any_role=True) + work):
+                    yield f"{each['name']} blames a node that {group} was not on: {each['summary']}"
+
+
 def outages_have_their_causes(case):
     for outage in case.outages:
         yield from misfits(case, outage, [
@@ -138,12 +151,11 @@ def outages_have_their_causes(case):
 
 
 def causes_are_known(case):
-    """A cause is unknown only if ClusPort has missed something: in a gap, or because a daemon was killed. And most of a run's are known."""
+    """A cause is unknown only if ClusPort has missed something, and most of a run's are known."""
     everything = case.incidents + case.outages
     unknown = [each for each in everything if each["cause"] == "unknown"]
-    missed = case.gaps + [(step["began"], step["undone"] + case.truth.timing.notice) for step in case.truth.named("kill")]
     for each in unknown:
-        if not touches(case.beginning(each), missed):
+        if not case.may_be_unseen(each):
             yield f"{each['name']} has no cause, though nothing was missed then: {each['summary']}"
     if len(unknown) > max(len(everything) / 2, 1):
         yield f"{len(unknown)} of {len(everything)} causes are unknown"
@@ -216,7 +228,7 @@ def files_tell_nothing_wrong(case):
 
 
 OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.departures_are_outages, outages.freezes_are_told],
-              "wrong cause": [causes_were_injected, outages_have_their_causes, accounts_fit],
+              "wrong cause": [causes_were_injected, lost_nodes_had_the_group, outages_have_their_causes, accounts_fit],
               "failure called planned": [failures_are_unplanned, outages.losses_are_unplanned],
               "work called unplanned": [planned_work_is_planned],
               "bound off": [downtime_is_within_bounds],
