@@ -5,7 +5,7 @@ import collections
 import datetime
 import re
 
-from judge.presence import OURS
+from judge.presence import HEARTBEAT, OURS
 from judge.spans import touches, widen
 
 NO_REASON = (None, "awaited", "none", "missing")
@@ -35,6 +35,8 @@ def fitting_accounts(case, outage):
             # A pause that lasts until the fencing looks like a loss of power, and so does any end of a node without its service.
             if step["name"] == "pause" or step["what"] in OURS:
                 found.add("stopped")
+            if step["name"] == "pause" and step["undoing"] - step["done"] < HEARTBEAT:  # too short to see; it wakes up alone
+                found.add("cut-off")
             if fault_of(step) == "starve" and "killed" not in outage["summary"]:  # an older kernel does not tell the signal
                 found.add("corosync-ended")
         elif step["name"] == "cut" and len(truth.nodes) == 2:

@@ -9,7 +9,7 @@ from judge.spans import touches, unite, widen
 OURS = ("clusportd", "clusport-pacemaker")
 CLEAN_STOPS = ("shutdown", "leave")
 TAKEOVER = 15  # ClusPort promises to have a leader again after so many seconds
-HEARTBEAT = 4  # a node's own record tells its end or its pause this closely
+HEARTBEAT, IDLE_HEARTBEAT = 4, 12  # a node's own record tells its end this closely: after a sign of trouble, and without one
 
 # A member has stopped during `span`, and was a member again at `back`. The kind is "power loss", "fencing" or "shutdown".
 Departure = collections.namedtuple("Departure", "span node kind back")
@@ -103,5 +103,5 @@ class Presence:
         for span in unite(spans):
             have_all_stopped = all(touches(span, [each for each, _ in self.stops_of(node)] +
                                            [(each.span[0], each.back) for each in self.departures if each.node == node]) for node in self.nodes)
-            found.append(Blindness(widen(span, HEARTBEAT, TAKEOVER), anything | {"power-loss"} if have_all_stopped else anything, self.nodes))
+            found.append(Blindness(widen(span, IDLE_HEARTBEAT, TAKEOVER), anything | {"power-loss"} if have_all_stopped else anything, self.nodes))
         return found

@@ -73,9 +73,13 @@ def whole_lines(path):
 
 
 def first_process(node):
-    """Returns its folder in /proc."""
+    """Returns its folder in /proc, or None if the node is off. A stale number is another process by now."""
     outer, inner = (read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}"))
-    return f"/proc/{outer}/root/proc/{inner}"
+    process = f"/proc/{outer}/root/proc/{inner}"
+    with contextlib.suppress(OSError):
+        if f"{FOLDER}/{node}" in read(f"{process}/cmdline").split("\0"):
+            return process
+    return None
 
 
 class Site:
@@ -147,8 +151,7 @@ class Site:
 
     def lab(self, *arguments, limit=30):
         """Enters a node by itself. tools/lab starts a dozen programs for that, which makes a step late on a busy machine."""
-        if arguments[0] in self.nodes:
-            first = first_process(arguments[0])
+        if arguments[0] in self.nodes and (first := first_process(arguments[0])):
             spaces = [f"--{kind}={first}/ns/{kind.replace('mount', 'mnt')}" for kind in ("mount", "uts", "ipc", "net", "pid")]
             return self.attempt("nsenter", *spaces, f"--root={first}/root", "--wdns=/", "setpriv", "--pdeathsig", "TERM", *arguments[1:],
                                 limit=limit, env={**Nodes.environment(arguments[0]), "TZ": "IST-5:30"})
@@ -159,7 +162,7 @@ class Site:
 
     @staticmethod
     def is_on(node):
-        return os.path.exists(f"{first_process(node)}/exe")
+        return bool(first_process(node))
 
     def statuses(self, moment):
         """Returns what each node that is on says now. A status is None if the command fails."""
@@ -251,10 +254,13 @@ class Site:
                 len(answers["db-clone"]) == len(answers["cache-clone"]) == len(self.nodes))
 
     def is_busy(self, node):
-        """Returns whether the node's controller is joining or has work to do, such as a fencing."""
+        """Returns whether the node's controller is joining or has work to do, such as a fencing. It exits if the node has
+        rebooted soon enough to hear of its own fencing."""
         with open(f"{FOLDER}/{node}/log/pacemaker/pacemaker.log", "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as log:
             last = log.rfind(b"State transition S_")
-            return self.is_on(node) and not re.search(b"-> S_(IDLE|NOT_DC|STOPPING|TERMINATE)", log[last:last + 60])
+            pid, state = re.search(r"\[(\d+)\].* -> S_(\w+)", log[log.rfind(b"\n", 0, last):last + 70].decode()).groups()
+        first = first_process(node)
+        return state not in ("IDLE", "NOT_DC") and bool(first) and os.path.exists(f"{first}/root/proc/{pid}")
 
     def rests(self, seconds):
         """Returns whether Pacemaker is idle, and the agent has only monitored for that long."""
