@@ -83,12 +83,13 @@ class Survey:
         for incident in filter(self.cursor.has_news, self.history["incidents"]):
             item, root = item_of_record("group", incident)._replace(cause=incident["cause"]), roots.get(incident["id"])
             item = item._replace(problem=item.problem._replace(key=root or item.problem.key))
+            may_have_stopped = incident["downtime_ms"] or incident.get("max_downtime_ms")
             if item.cause == "rebalance":
                 yield item._replace(kind="failback")
             elif (item.key() in lasting or not self.find_ending(item.name, [incident]) or
-                  (incident["downtime_ms"] and (incident["ended"] or self.cursor.is_new(incident)))):
+                  (may_have_stopped and (incident["ended"] or self.cursor.is_new(incident)))):
                 yield item
-            elif not root and item.cause not in ("node-lost", "fenced"):
+            elif not root and not any(incident["id"] in each.get("affected", []) for each in self.history["outages"]):
                 yield item._replace(kind="fault")
 
     def find_ending(self, name: str, incidents: List[Json]) -> str:

@@ -91,7 +91,8 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     first, title = parts[0].item, describe_state([each for each in parts if each.rank() == parts[0].rank()])
     lasting = [each.item for each in parts if not each.item.ending]
     lines = [f"Cluster {context.cluster}: {title}{describe_cause(first)}"]
-    lines += [f"Why: {plain(line)}" for each in lasting[:1] for line in each.problem.why.splitlines()]
+    lines += ([f"Still wrong: {plain(each.problem.summary)}" for each in lasting[:1]] if first.ending else
+              [f"Why: {plain(line)}" for line in first.problem.why.splitlines()])
     stuck = [each.name for each in lasting if STUCK in each.marks]
     lines += [f"Nothing is starting {name_some(stuck)}."] * bool(stuck)
     lines += [f"Next: {plain(line)}" for each in lasting[:1] for line in each.problem.advice.splitlines()]

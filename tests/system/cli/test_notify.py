@@ -109,7 +109,7 @@ class Delivery(PacemakerTest):
         self.notify()
         self.change(["web"], "Offline", "2")
         self.await_log("status 400: no database for /.../...")
-        self.change(["db"], "Offline", "2")
+        self.change(["db"], "Offline", "2", cause="attribute")
         self.await_text("prod: db is DOWN")
         self.webhook.refuses = lambda text: False
         self.await_text("prod: web is DOWN")

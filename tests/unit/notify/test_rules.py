@@ -166,8 +166,8 @@ class Failures(Cluster):
         self.assert_sent("warning: node2, node3 are down: node2 was lost")
 
     def test_what_has_come_and_gone_is_no_alarm(self):
-        self.end(self.begin("web"), downtime_ms=1200, max_downtime_ms=26000)
-        self.assert_sent("info: web runs on node1 again after 1.2 s to 26 s: app failed")
+        self.end(self.begin("web"), downtime_ms=0, max_downtime_ms=26000)
+        self.assert_sent("info: web runs on node1 again after 0 s to 26 s: app failed")
         self.end(self.begin("db"), downtime_ms=0)
         self.assert_sent("info: db kept running: app failed")
         self.end(self.lose("node2")[0])
