@@ -80,10 +80,10 @@ class Told(NamedTuple):
         for key, entry in self.entries.items():
             item = entry.item
             wait_s = quiet_s if item.wait_s is None else item.wait_s
+            if item.is_hidden or item.kind == "failback" or not (item.ending or entry.is_worse() or entry.is_flapping):
+                continue
             if entry.is_flapping and not entry.is_worse():
                 wait_s = quiet_s if item.ending else min(self.series.get(entry.series(), Series()).longest_s + LONGER_S, quiet_s)
-            elif item.kind == "failback" or not (item.ending or entry.is_worse()):
-                continue
             elif entry.topics() & recovering and (item.ending or item.kind not in ("group", "sight")):
                 wait_s = quiet_s
             elif item.ending and entry.told is None:
@@ -156,7 +156,7 @@ def decide(before: Told, items: List[Item], now: float, context: wording.Context
     follows_silence = before.is_silenced and not told.is_silenced
     if now < told.due_at(context.quiet_s) and not follows_silence:
         return told, []
-    news, entries = select_news(told, now, context.quiet_s), told.entries
+    news, entries = select_news(told, now, context.quiet_s), {key: each for key, each in told.entries.items() if not each.item.is_hidden}
     if follows_silence:
         news |= {key for key, each in entries.items() if each.told is not None or each.item.wait_s is not None}
     after, topics = mark_as_told(told, news, now), {topic for key in news for topic in entries[key].topics()}

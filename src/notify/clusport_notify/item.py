@@ -33,6 +33,7 @@ class Item(NamedTuple):
     ending: str = ""  # "over" or "offline"; empty while it lasts
     downtime: List[int] = []  # the bounds in ms, once it has ended
     node: str = ""  # where a group runs again
+    is_hidden: bool = False  # it is unknown whether this is still true, so it gets no message
 
     def key(self) -> str:
         return f"{self.kind} {self.name}"
@@ -41,7 +42,7 @@ class Item(NamedTuple):
         return self.kind == "group" and not self.ending
 
     def end(self, ending: str = "over") -> "Item":
-        return self._replace(ending=ending, wait_s=GATHER_S)
+        return self._replace(ending=ending, wait_s=GATHER_S, is_hidden=False)
 
 
 def is_up(node: Json) -> bool:

@@ -111,7 +111,7 @@ class Lookout:
         b = self.blindness = self.blindness or Blindness(sight.began, self.is_starting)
         b.waited_s += (sight.now - b.seen_at) * sight.is_corosync_waiting()
         b.clear_since, b.seen_at, was_due = None, sight.now, b.is_due
-        items = {key: each._replace(wait_s=None) for key, each in self.told.items().items()}  # no good news is due now
+        items = {key: each._replace(is_hidden=True) for key, each in self.told.items().items()}
         b.is_due = b.is_due or (not sight.is_corosync_waiting() and self.is_due(sight, b, quiet_s))
         if b.is_due:
             view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
@@ -131,7 +131,7 @@ class Lookout:
             self.blindness = b if sight.now - b.clear_since < STEADY_S else None
             length_ms = int(b.clear_since - b.began) * 1000 * b.is_due
         survey = Survey(Check(0, status), self.told.cursor, {})
-        return [survey.follow(each, False) if each.kind != "sight" else
+        return [survey.follow(each._replace(is_hidden=False), False) if each.kind != "sight" else
                 each.end()._replace(wait_s=STEADY_S, downtime=each.downtime or [length_ms] * 2, problem=each.problem._replace(cause=""))
                 for each in self.told.items().values()]
 

@@ -189,6 +189,8 @@ class Notifier:
         if clock >= self.next_check() or (self.is_clear and clock >= self.pulse_at and not self.is_unchanged()):
             self.check(clock)
             self.pulse_at = time.monotonic() + PULSE_S
+        if self.is_clear and self.sender.hook_position is None:
+            self.events.keep_running()
         self.collect_results()
         self.start_attempts()
         self.wake.wait(min(min(self.next_check(), self.pulse_at) - time.monotonic(), BUSY_S if self.outbox.letters else PULSE_S))
@@ -206,8 +208,6 @@ class Notifier:
 
     def run(self) -> None:
         while not self.must_stop:
-            if self.is_clear:
-                self.events.keep_running()
             self.step()
         self.finish()
 

@@ -13,13 +13,12 @@ MOST_LETTERS = 100
 UNREACHABLE_DELAY_S = 8  # the longest delays between two attempts
 REFUSED_DELAY_S = 60
 LONGEST_RETRY_AFTER_S = 3600
-ORDERED_REFUSALS = 3  # after this many, later messages of a series no longer wait for one
+ORDERED_REFUSALS = 3  # after this many, later messages no longer wait for one
 LATE_S = 60
 HANDOVER_S = 10
 
 
 class Message(NamedTuple):
-    series: str  # the messages of a series keep their order
     lines: List[str]
     severity: str  # critical, warning, info, or ok for the end of an alarm
     title: str = ""
@@ -96,13 +95,13 @@ class Outbox:
         """Returns the letter to try now. Those that the receiver has refused less often come first."""
         if clock < self.outages.get(recipient, Failures()).retry_at:
             return None
-        due, blocked = [], set()
+        due = []
         for letter in self.waiting_for(recipient):
             refusals = self.refusals.get((letter.id, recipient), Failures())
-            if letter.message.series not in blocked and clock >= refusals.retry_at:
+            if clock >= refusals.retry_at:
                 due.append((refusals.number, letter))
             if refusals.number < ORDERED_REFUSALS:
-                blocked.add(letter.message.series)
+                break
         return min(due, key=lambda each: each[0])[1] if due else None
 
     def lines_of(self, letter: Letter, recipient: str, now: float) -> List[str]:

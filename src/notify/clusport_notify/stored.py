@@ -37,8 +37,8 @@ def convert_version_1(told: List[Any], letters: List[Any], checked_at: float, po
     cursor = Cursor({"incidents": incident, "outages": outage}, gap, {f"incidents {key}": each for key, each in counts.items()}, {}, checked_at)
     letters = letters + [[name, held, changed_at, True] for name, (_, changed_at, _, held) in series.items() if held]
     return Stored(Told(cursor, {each.item.key(): each for each in (convert_entry(*fields) for fields in entries.values())}),
-                  [Letter(number, Message(name, lines, "critical" if is_alarm else "ok"), *rest)
-                   for number, (name, lines, is_alarm), *rest in letters], position)
+                  [Letter(number, Message(lines, "critical" if is_alarm else "ok"), *rest)
+                   for number, (_, lines, is_alarm), *rest in letters], position)
 
 
 def from_json(value: Any) -> Optional[Stored]:

@@ -84,7 +84,7 @@ class Survey:
             item, root = item_of_record("group", incident)._replace(cause=incident["cause"]), roots.get(incident["id"])
             item = item._replace(problem=item.problem._replace(key=root or item.problem.key))
             may_have_stopped = incident["downtime_ms"] or incident.get("max_downtime_ms")
-            if item.cause == "rebalance":
+            if item.cause in ("rebalance", "time"):
                 yield item._replace(kind="failback")
             elif (item.key() in lasting or not self.find_ending(item.name, [incident]) or
                   (may_have_stopped and (incident["ended"] or self.cursor.is_new(incident)))):
@@ -125,23 +125,26 @@ class Survey:
 
     def is_hidden(self, item: Item) -> bool:
         """Returns whether a problem may have left the list only because a worse one hides it, or the forecast is not current."""
+        if item.problem.key.startswith("link:"):
+            return bool(self.down_nodes)
         return any(not self.find_ending(name, []) or
                    (effect == "at-risk" and self.check.reports_risks and self.groups[name].get("at_risk") is not False)
                    for name, effect in item.groups.items() if self.find_ending(name, []) != "offline")
 
     def follow(self, item: Item, is_listed: bool) -> Item:
-        if item.kind in ("group", "fault", "failback"):
+        if item.kind in ("group", "failback"):
             return self.follow_group(item, is_listed)
         if item.kind == "node":
             return self.follow_node(item)
-        return item if is_listed or item.ending else item._replace(wait_s=None) if self.is_hidden(item) else item.end()
+        return item if is_listed or item.ending else item._replace(is_hidden=True) if self.is_hidden(item) else item.end()
 
     def find_items(self) -> List[Item]:
         """Returns the items that last, and those that are over but still known or not told yet."""
         listed = {item.key(): item for each in reversed(self.problems) for item in self.read_problem(each)}
         items = dict(self.known)
         for item in [*self.read_news(listed), *listed.values()]:
-            old = items.get(item.key(), item)
+            fault = items.pop(f"fault {item.name}", item) if item.kind == "group" else item  # it has not kept running after all
+            old = items.get(item.key(), fault)
             items[item.key()] = item._replace(records={**old.records, **item.records}, cause=item.cause or old.cause)
         for gap in self.cursor.new_gaps(self.history["gaps"]):
             length_ms = int((seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
@@ -149,5 +152,5 @@ class Survey:
                 problem = Problem(f"node:{gap['node']}", "warning", gap["text"], "its groups did not serve meanwhile", since=gap["began"])
                 pause = Item("pause", gap["node"], problem, None, cause=f"pause {length_ms.bit_length()}", downtime=[length_ms] * 2).end()
                 items[pause.key()] = pause
-        has_node = any(each.kind == "node" for each in items.values())  # a failback is only a part of the news of a node
-        return [self.follow(item, key in listed) for key, item in items.items() if has_node or item.kind != "failback"]
+        has_return = any(each.kind == "node" and each.name not in self.down_nodes for each in items.values())
+        return [self.follow(item, key in listed) for key, item in items.items() if has_return or item.kind != "failback"]

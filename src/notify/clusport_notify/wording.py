@@ -50,7 +50,7 @@ def describe_downtime(items: List[Item]) -> str:
     least, most = (max(each.downtime[i] for each in items) for i in (0, 1))
     if len(items) > 1:
         return f"up to {duration(most)}"
-    return duration(least) + f" to {duration(most)}" * (most - least > max(least // 4, 1000))
+    return duration(least) + f" to {duration(most)}" * (not least or most - least > max(least // 4, 1000))
 
 
 def describe_state(parts: List[Part]) -> str:
@@ -86,7 +86,7 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
               if each["key"] not in keys and (each["urgent"] or each["severity"] == "critical" or (follows_silence and each["lasting"] != "info"))]
     if not parts:
         title = "the silence is over"
-        return Message("", [f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
+        return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
     parts = sorted(parts, key=lambda each: (not (each.is_news or each.item.is_down()), each.rank(), each.item.name))
     first, title = parts[0].item, describe_state([each for each in parts if each.rank() == parts[0].rank()])
     lasting = [each.item for each in parts if not each.item.ending]
@@ -103,4 +103,4 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     for each in parts[:LISTED] if len(parts) > 1 else []:
         lines.append(f"- {describe_state([each])}" + describe_cause(each.item) * (each.item.problem.cause != first.problem.cause))
     lines += [f"and {len(parts) - LISTED} more"] * (len(parts) > LISTED)
-    return Message(first.key(), [*lines, *others[:3], f"Details: {name_command(first)}"], find_severity(parts), title)
+    return Message([*lines, *others[:3], f"Details: {name_command(first)}"], find_severity(parts), title)

@@ -134,7 +134,7 @@ class Delivery(PacemakerTest):
         until(lambda: len(glob.glob(f"{self.folder}/mail?")) == 2)
         self.await_log("exit code 65 for a@example.org: 550 no such user")
         self.assertEqual(read(f"{self.folder}/arguments"), "-oi -- b@example.org\n")
-        for number, verb in enumerate(("is DOWN", r"runs on node3 again after [\d.]+ m?s")):
+        for number, verb in enumerate(("is DOWN", r"runs on node3 again after [^:]+")):
             with open(f"{self.folder}/mail{number}", "rb") as file:
                 mail = email.message_from_binary_file(file, policy=email.policy.default)
             self.assertEqual((mail["To"], mail["Bcc"], mail.defects), ("a@example.org, b@example.org", None, []))

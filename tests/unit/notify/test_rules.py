@@ -185,6 +185,15 @@ class Failures(Cluster):
         self.end(incident)
         self.assert_sent("ok: resolved: db failed on node1")
 
+    def test_the_history_is_ahead_of_the_status(self):
+        incident = self.record("incidents", group="web", cause="resource-failed", summary="app failed", downtime_ms=0)
+        self.wait(0.5)
+        self.problem("group:web", "app failed", "web")
+        self.wait(0.5)
+        self.end(incident, downtime_ms=900)
+        self.assert_sent("info: web runs on node1 again after 0.9 s: app failed")
+        self.assertNotIn("kept running", self.texts[0])
+
     def test_it_gets_worse(self):
         self.lose("node2", "web")
         self.wait(60)
@@ -335,7 +344,7 @@ class Failures(Cluster):
         entries = {"node node2": entry("node", "node2"), "risk 1": entry("risk", "web"), "group 1": entry("down", "web")}
         state = stored.decode(zlib.compress(json.dumps([1, [[0, 0, {}, 0], entries, {"s": [5, 1, True, ["s", ["held"], False]]}],
                                                         [["id", ["s", ["unsent"], True], 2, True, ["tag"]]], 3, 4]).encode()))
-        self.assertEqual([(each.message[1:3], each.done) for each in state.letters], [((["unsent"], "critical"), ["tag"]), ((["held"], "ok"), [])])
+        self.assertEqual([(each.message[:2], each.done) for each in state.letters], [((["unsent"], "critical"), ["tag"]), ((["held"], "ok"), [])])
         self.told = state.told
         self.wait(60)
         self.assertRegex("".join(self.texts), "(?s)(?=.*web runs)(?=.*node2 is back)(?=.*resolved: web is at risk)")
@@ -371,6 +380,22 @@ class PlannedWork(Cluster):
         self.assert_sent("warning: node3 is down: node3 was lost", within=QUIET)
         self.end(late)
         self.assertEqual(len(self.wait(QUIET)), 1)
+
+    def test_a_risk_that_has_changed_its_root_is_told_once(self):
+        self.set("web", "whole", at_risk=True)
+        for key, cause in ("node:node2", "node2 is paused"), ("group:web", "web is banned"):
+            self.problem(key, cause, "web", effect="at-risk", urgent=False)
+            self.assert_silent(QUIET - 9)
+        self.assert_sent("warning: web is banned", within=QUIET)
+
+    def test_a_link_is_not_repaired_by_the_loss_of_its_node(self):
+        self.problem("link:1", "link 1 is down", urgent=False)
+        self.assert_sent("warning: link 1 is down", within=2 * QUIET)
+        outage, _ = self.lose("node2")
+        self.wait(QUIET)
+        self.assertNotIn("resolved", "".join(self.texts))
+        self.end(outage)
+        self.assertIn("ok: resolved: link 1 is down", self.wait(60))
 
     def test_risks(self):
         self.set("web", "whole", at_risk=True)
@@ -501,8 +526,8 @@ class Delivery(unittest.TestCase):
     def setUp(self):
         self.outbox, self.clock, self.attempts = Outbox(), 0, []
 
-    def add(self, name, series=None):
-        self.outbox.letters.append(Letter(name, Message(series or name, [name], "critical"), self.clock, True))
+    def add(self, name):
+        self.outbox.letters.append(Letter(name, Message([name], "critical"), self.clock, True))
 
     def wait(self, seconds, answer=lambda *_: Result()):
         """Returns the recipients and messages that were accepted."""
@@ -518,12 +543,12 @@ class Delivery(unittest.TestCase):
         return " ".join(accepted)
 
     def test_no_refusal_holds_up_others(self):
-        for name, series in ("1", "web"), ("2", "web"), ("3", "db"):
-            self.add(name, series)
+        for name in "123":
+            self.add(name)
 
         def refuse(recipient, name):
             return Result("no", True) if recipient == "b" or name == "1" else Result()
-        self.assertEqual((self.wait(1, refuse), self.wait(9, refuse)), ("a3", "a2"))
+        self.assertEqual((self.wait(1, refuse), self.wait(3, refuse)), ("", "a2 a3"))
         self.assertIn("delayed", self.outbox.lines_of(self.outbox.letters[0], "a", self.clock)[-1])
         self.assertEqual(sorted(self.wait(60).split()), ["a1", "b1", "b2", "b3"])
         self.assertEqual(self.outbox.letters, [])
@@ -536,7 +561,7 @@ class Delivery(unittest.TestCase):
         self.assertEqual(self.wait(8), "a1 a2 b1 b2")
 
     def test_letters_that_other_clocks_have_dated(self):
-        self.outbox.replace_shared([Letter(name, Message("web", [name], "critical"), at, True) for name, at in (("1", 0), ("2", -1e6))])
+        self.outbox.replace_shared([Letter(name, Message([name], "critical"), at, True) for name, at in (("1", 0), ("2", -1e6))])
         self.outbox.prune(["a", "b"], self.clock)
         self.assertEqual(self.wait(1), "a1 a2 b1 b2")
 
