@@ -117,7 +117,7 @@ def claims_are_true(case):
                 reasons[claim.name] = "it could see the cluster, or Corosync was only waiting" if claim[:2] == ("sight", "down") else f"it was not {claim.state}"
         for group in truth.groups if not is_alarm(message.claims[0]) else []:
             alarm = standing_alarm(messages, "group", group, message.time)
-            is_listed = about([message], "group", group) or re.search(f"^Also wrong: .*{group}", message.text, re.M)
+            is_listed = about([message], "group", group) or re.search(f"^(Also|Still) wrong: .*{group}", message.text, re.M)
             if alarm and not is_listed and not without([(alarm.time, message.time)], truth.surely_down(group)):
                 reasons[group] = "the good news hides that it is still down"
         yield from (f"{quote(case, message)} is wrong about {name}: {reason}" for name, reason in reasons.items() if reason)
@@ -252,7 +252,8 @@ def patience(truth):
 def contradict_list(truth, node, span, status):
     problems = status["problems"]
     if status["stale"] or "corosync_wait" in status:
-        if not touches(span, times_blind(truth, node) + times_of_takeover(truth)):
+        may_wait = "corosync_wait" in status or truth.losses or truth.departures or truth.named("kill", "pause")
+        if not touches(span, times_blind(truth, node) + times_of_takeover(truth) * bool(may_wait)):
             yield "has no current status"
         if not any(each["key"].startswith("cluster:") for each in problems):
             yield "cannot see the cluster, and lists no problem for that"

@@ -41,10 +41,11 @@ def times_blind(truth, node):
 
 
 def times_of_takeover(truth):
-    """Returns when Corosync may have been waiting, or the leader or the sender may have changed."""
+    """Returns when Corosync may have been waiting, or the leader or the sender may have changed. A link takes up to a token
+    timeout to come up again."""
     timing, spans = truth.timing, []
     for step in truth.named("power", "cut", "pause") + truth.kills(False):
-        spans.append((step["began"], step["undone"] + timing.token / 3 if truth.is_tolerated(step) else step["done"] + timing.notice))
+        spans.append((step["began"], step["undone"] + timing.token if truth.is_tolerated(step) else step["done"] + timing.notice))
     spans += [widen(each.span, 0, timing.notice) for each in truth.departures if each.kind == "fencing" and
               not touches(each.span, [(step["done"] + timing.membership, step["undoing"]) for step in truth.named("cut", "pause")])]
     return spans + [(step["began"], step["done"] + TAKEOVER) for step in truth.named("kill", *CLEAN_STOPS)]
