@@ -16,7 +16,7 @@
 #define MAX_REPLAYS 256
 #define FENCING_MEMORY_MS 600000
 #define MAX_FENCINGS 64
-#define REPEATED_MS 60000 /* a new leader hears of the operations of this time */
+#define TAKEOVER_MS 60000 /* a service leads this soon after the cluster lets it */
 
 struct question {
     json_int_t number;
@@ -125,13 +125,13 @@ static void add_connection_monitor(const struct timeline *t, const struct outage
 {
     for (uint64_t n = timeline_last(t); timeline_get(t, n); n--) {
         const struct timeline_entry *e = timeline_get(t, n);
-        if (e->at_ms < o->began_ms - REPEATED_MS)
-            return;
         TIMELINE_FOREACH_OPERATION(op, e)
         {
-            if (e->at_ms > o->began_ms || !op->has_failed || op->interval_ms == 0 ||
-                strcmp(op->resource, o->node) != 0)
+            if (e->at_ms > o->began_ms || strcmp(op->resource, o->node) != 0 ||
+                op->kind == TIMELINE_STOP)
                 continue;
+            if (!op->has_failed || op->interval_ms == 0)
+                return;
             cause_answer_add_monitor(answer, o->node, op->interval_ms + op->duration_ms);
             const json_t *steps = json_object_get(answer, "steps");
             json_set_value(json_array_get(steps, json_array_size(steps) - 1), "ago_ms",
@@ -145,15 +145,9 @@ static json_t *describe_outage_now(const struct cause_watch *w, const struct out
                                    int64_t shown_ms)
 {
     const int64_t silence_ms = o->has_left_corosync ? estimate_silence_ms(w, o->had_link) : 0;
-    json_t *answer = outage_describe(o, silence_ms, shown_ms, adapter_now_ms());
-    /* On a busy node the state of the link can be out of date. */
-    if (o->has_left_corosync && o->had_link && cause_answer_is(answer, CAUSE_NODE_LOST))
-        json_set_value(answer, "unnoticed_ms",
-                       json_integer(estimate_silence_ms(w, false) - silence_ms));
-    /* Its return has cut Corosync's wait short. */
-    if (o->has_rejoined)
-        json_set_value(answer, "unnoticed_ms", json_integer(estimate_silence_ms(w, false)));
-    else if (!o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
+    json_t *answer =
+        outage_describe(o, silence_ms, estimate_silence_ms(w, false), shown_ms, adapter_now_ms());
+    if (!o->has_rejoined && !o->has_left_corosync && cause_answer_is(answer, CAUSE_NODE_LOST))
         add_connection_monitor(w->past.timeline, o, answer);
     return answer;
 }
@@ -442,8 +436,11 @@ static void note_view(struct cause_watch *w, bool is_whole, int64_t now_ms)
 /* Operations get a report even if they have changed no state. */
 static void add_operations(struct cause_watch *w, json_t **report, bool is_whole, int64_t now_ms)
 {
+    /* A new leader hears of all since its predecessor can have gone silent. With two nodes it has waited for the fencing too. */
+    const struct cluster_timing *timing = objects_timing(w->snapshot->objects);
+    const int64_t unled_ms = timing_stall_ms(timing) + timing->fencing_ms + TAKEOVER_MS;
     const int64_t repeats_ms =
-        is_whole && w->seeing_ms ? MAX(now_ms - REPEATED_MS, w->seeing_ms) : INT64_MAX;
+        is_whole && w->seeing_ms ? MAX(now_ms - unled_ms, w->seeing_ms) : INT64_MAX;
     operations_note_state(w->operations, w->snapshot, *report);
     json_t *list = operations_list(w->operations, w->past.timeline, w->reported, repeats_ms);
     if (json_array_size(list) == 0) {
@@ -481,12 +478,14 @@ void cause_watch_report(struct cause_watch *w, json_t **report)
 struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
                                        const struct cause_surroundings *surroundings)
 {
+    const struct cluster_timing *timing = objects_timing(snapshot->objects);
     struct cause_watch *w = g_new(struct cause_watch, 1);
-    *w = (struct cause_watch){.snapshot = snapshot,
-                              .around = *surroundings,
-                              .past = {timeline_create(), outages_create(), disturbances_create()},
-                              .operations = operations_create(),
-                              .cache.replays = g_ptr_array_new_with_free_func(replay_destroy)};
+    *w = (struct cause_watch){
+        .snapshot = snapshot,
+        .around = *surroundings,
+        .past = {timeline_create(timing), outages_create(timing), disturbances_create()},
+        .operations = operations_create(),
+        .cache.replays = g_ptr_array_new_with_free_func(replay_destroy)};
     return w;
 }
 

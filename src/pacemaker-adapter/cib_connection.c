@@ -465,9 +465,10 @@ static void write_next(struct cib_connection *c)
     c->last_write = c->last_write % G_MAXUINT + 1;
     c->in_flight = c->last_write;
     void *number = GUINT_TO_POINTER(c->in_flight);
+    const int stall_s = (int)(timing_stall_ms(&c->snapshot->external.timing) / 1000);
     int call = send_write(c->cib, w);
     if (call > 0)
-        c->cib->cmds->register_callback(c->cib, call, WRITE_SECONDS, FALSE, number,
+        c->cib->cmds->register_callback(c->cib, call, WRITE_SECONDS + stall_s, FALSE, number,
                                         "on_cib_written", on_cib_written);
     else
         on_cib_written(NULL, 0, call < 0 ? call : -EIO, NULL, number);

@@ -32,11 +32,21 @@ struct corosync_monitor {
     GHashTable *links; /* name of a statistic → its cmap_track_handle_t */
     guint sources[3], retry;
     bool is_quorate; /* quorum as it was last reported */
+    /* From a new membership to its quorum Corosync answers no call. That lasts until a quorum device has voted. */
+    bool is_syncing;
+    bool has_unread_changes; /* its maps have changed in that time */
 };
 
 static const struct {
     const char *network, *interface;
 } state_names[] = {{"Down", "Unreachable"}, {"Up", "Up"}};
+
+/* Returns whether a call would block. The maps are then read after the quorum. */
+static bool postpone_corosync_read(struct corosync_monitor *c)
+{
+    c->has_unread_changes |= c->is_syncing;
+    return c->is_syncing;
+}
 
 /* ---- networks: each link of knet is one ---- */
 
@@ -112,6 +122,8 @@ static void append_or_abort(json_t *list, json_t *o)
 /* Each node sees only its own links. A link is up when it reaches another node. */
 static void read_corosync_links(struct corosync_monitor *c)
 {
+    if (postpone_corosync_read(c))
+        return;
     json_t *networks = json_array(), *interfaces = json_array(), *configured = json_object();
     const char *cluster = c->external->cluster;
     uint32_t local = (uint32_t)strtoul(c->external->local, NULL, 10);
@@ -235,10 +247,11 @@ static void follow_links(struct corosync_monitor *c)
 /* ---- timeouts ---- */
 
 /* The keys "runtime" have the defaults and token_coefficient applied. */
-static void read_corosync_timing(const struct corosync_monitor *c)
+static void read_corosync_timing(struct corosync_monitor *c)
 {
     uint32_t token, consensus, device = DEFAULT_QUORUM_DEVICE_MS;
-    if (cmap_get_uint32(c->config, "runtime.config.totem.token", &token) != CS_OK ||
+    if (postpone_corosync_read(c) ||
+        cmap_get_uint32(c->config, "runtime.config.totem.token", &token) != CS_OK ||
         cmap_get_uint32(c->config, "runtime.config.totem.consensus", &consensus) != CS_OK)
         return;
     cmap_get_uint32(c->config, "quorum.device.sync_timeout", &device);
@@ -284,6 +297,7 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
                            const uint32_t *members)
 {
     json_t *ids = json_object();
+    uint32_t new_count = 0;
     for (uint32_t i = 0; i < count; i++) {
         char id[16];
         snprintf(id, sizeof(id), "%u", members[i]);
@@ -293,8 +307,11 @@ static void report_members(const struct corosync_monitor *c, uint32_t count,
                        known      ? json_incref(known)
                        : is_dated ? json_integer(adapter_now_ms())
                                   : json_true());
-        if (!known)
-            c->external->joined_ms = adapter_now_ms();
+        new_count += !known;
+    }
+    if (new_count > 0) {
+        c->external->joined_ms = adapter_now_ms();
+        c->external->are_most_new = 2 * new_count > count;
     }
     json_decref(c->external->members);
     c->external->members = ids;
@@ -334,10 +351,18 @@ static bool open_statistics(struct corosync_monitor *c)
 static void on_corosync_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring,
                                uint32_t count, const uint32_t *members)
 {
-    const void *c;
+    const void *context;
     (void)ring, (void)count, (void)members;
-    if (quorum_context_get(handle, &c) == CS_OK)
-        report_quorum((struct corosync_monitor *)c, quorate != 0);
+    if (quorum_context_get(handle, &context) != CS_OK)
+        return;
+    struct corosync_monitor *c = (struct corosync_monitor *)context;
+    c->is_syncing = false;
+    report_quorum(c, quorate != 0);
+    if (c->has_unread_changes) {
+        c->has_unread_changes = false;
+        read_corosync_timing(c);
+        read_corosync_links(c);
+    }
 }
 
 static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count,
@@ -348,6 +373,7 @@ static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ri
     (void)ring, (void)joined_count, (void)joined;
     if (quorum_context_get(handle, &c) != CS_OK)
         return;
+    ((struct corosync_monitor *)c)->is_syncing = true;
     /* A node that reboots within the token timeout leaves and joins in one step. */
     for (uint32_t i = 0; i < left_count; i++) {
         char id[16];
@@ -391,6 +417,7 @@ static void disconnect_corosync(struct corosync_monitor *c)
     if (c->statistics)
         cmap_finalize(c->statistics);
     c->quorum = c->config = c->statistics = 0;
+    c->is_syncing = false;
     g_hash_table_remove_all(c->links);
     json_decref(external->members);
     json_decref(external->networks);

@@ -69,6 +69,7 @@ if has_adapter
     'report/report.c',
     'report/resource.c',
     'report/text.c',
+    'report/timing.c',
     'report/unreported.c',
     'scheduler/simulated_cib.c',
     'scheduler/transition.c',

@@ -23,7 +23,7 @@
  * of the CIB, removes elements from it, and waits for a group that moves. */
 
 #define KEPT_ANSWERS 256
-#define EFFECT_MS 10000 /* longest wait for the effect of crm_resource */
+#define EFFECT_MS 10000 /* longest wait for the effect of crm_resource, while Corosync works */
 #ifndef MOVE_IDLE_MS    /* the tests are less patient */
 #define MOVE_IDLE_MS 10000
 #endif
@@ -336,7 +336,9 @@ static void await_effect(struct adapter_request *r, enum request_wait wait)
 {
     r->wait = wait;
     if (!r->timer)
-        r->timer = g_timeout_add(EFFECT_MS, on_effect_overdue, r);
+        r->timer =
+            g_timeout_add(EFFECT_MS + (guint)timing_stall_ms(&r->runner->snapshot->external.timing),
+                          on_effect_overdue, r);
 }
 
 /* Takes the next step when the failures have left the CIB. A resource that is wanted before that is reported as failed, and

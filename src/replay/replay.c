@@ -6,7 +6,7 @@
 #include "replay/restart.h"
 #include "replay/step.h"
 
-#define LONGEST_SILENCE_MS 66000 /* clusters in clouds have a token timeout of 30 s */
+#define LONGEST_SILENCE_MS 66000 /* applies without corosync.conf: clouds have a token of 30 s */
 #define LATE_MS 30000            /* a transition begins at once, unless it waits for a fencing */
 
 /* The reasons for a gap. Of several, the last one in this list is told. */
@@ -17,7 +17,6 @@ struct replay_run {
     const struct sequence *sequence;
     struct player *player;
     struct replay_result result;
-    int64_t least_silence_ms, most_silence_ms;
     enum gap_reason gap; /* the record has ended at `gap_began_ms` */
     int64_t gap_began_ms;
     enum gap_reason
@@ -102,15 +101,16 @@ static struct file_step prepare_step(const struct replay_run *r, const struct in
                                      const xmlNode *cib)
 {
     const int64_t since_ms = player_now_ms(r->player) + 1;
-    return (struct file_step){.player = r->player,
-                              .later = cib,
-                              .since_ms = since_ms,
-                              .until_ms = i->time * 1000,
-                              .results =
-                                  results_find(player_snapshot(r->player), cib, r->sequence->clocks,
-                                               since_ms, i->time * 1000),
-                              .least_silence_ms = r->least_silence_ms,
-                              .most_silence_ms = r->most_silence_ms};
+    const struct cluster_timing *timing = objects_timing(player_snapshot(r->player)->objects);
+    return (struct file_step){
+        .player = r->player,
+        .later = cib,
+        .since_ms = since_ms,
+        .until_ms = i->time * 1000,
+        .results = results_find(player_snapshot(r->player), cib, r->sequence->clocks, since_ms,
+                                i->time * 1000),
+        .timing = timing,
+        .most_silence_ms = r->in->corosync_conf ? timing->membership_ms : LONGEST_SILENCE_MS};
 }
 
 /* What a minority sees is no fact about the others. But the results that it has are older than the loss of quorum. */
@@ -217,12 +217,7 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
                                      struct player *player, replay_progress *progress)
 {
     const guint count = sequence->links->len;
-    const int64_t silence_ms = player_snapshot(player)->external.timing.membership_ms;
-    struct replay_run r = {.in = in,
-                           .sequence = sequence,
-                           .player = player,
-                           .least_silence_ms = silence_ms,
-                           .most_silence_ms = in->corosync_conf ? silence_ms : LONGEST_SILENCE_MS};
+    struct replay_run r = {.in = in, .sequence = sequence, .player = player};
     for (guint k = 0; k < count; k++) {
         const struct link *l = sequence_at(sequence, k);
         xmlDoc *doc = inputs_parse(in, l->input);

@@ -9,8 +9,9 @@
 
 #define ROUNDING_MS 999
 #define LAST_CALL "2000000000"
-#define REACTION_MS 3000  /* an idle DC runs the scheduler within this time after a change */
-#define ELECTION_MS 20000 /* the same with an election, or the vote of a quorum device */
+#define REACTION_MS                                                                                \
+    3000 /* an idle DC runs the scheduler within this time after a change and transition-delay */
+#define ELECTION_MS 20000 /* the same with an election */
 
 static const xmlNode *present_status(const struct file_step *s)
 {
@@ -163,7 +164,7 @@ static int64_t find_earliest_change(const struct file_step *s, int64_t reaction_
 {
     const struct cluster_state *state = player_snapshot(s->player)->state;
     const GArray *results = s->results.all;
-    const int64_t idle_ms = s->until_ms - reaction_ms;
+    const int64_t idle_ms = s->until_ms - reaction_ms - s->timing->reaction_ms;
     bool was_busy = false;
     for (guint k = 0; k < results->len; k++) {
         const struct result *r = &g_array_index(results, struct result, k);
@@ -176,7 +177,8 @@ static int64_t find_earliest_change(const struct file_step *s, int64_t reaction_
 
 int64_t step_find_earliest_loss(const struct file_step *s)
 {
-    return find_earliest_change(s, ELECTION_MS) - s->most_silence_ms;
+    return find_earliest_change(s, MAX(ELECTION_MS, REACTION_MS + s->timing->device_ms)) -
+           s->most_silence_ms;
 }
 
 static bool is_member_state(const xmlNode *node)
@@ -223,7 +225,7 @@ static bool play_memberships(const struct file_step *s, int64_t earliest_ms, int
         if (is_running_state(old) && !is_running_state(node))
             c.earliest_ms = lost_ms;
         if (is_member_state(old) && !is_member_state(node) && cib_has(node, "expected", "member"))
-            c.silence_ms = s->least_silence_ms;
+            c.silence_ms = s->timing->membership_ms;
     }
     return play_cause(s, c);
 }

@@ -15,8 +15,9 @@ struct file_step {
     struct results results;
     bool has_one_author; /* the configuration has changed at most once */
     bool has_new_dc;
-    bool is_opening;                           /* the earlier CIB is made up: opening.h */
-    int64_t least_silence_ms, most_silence_ms; /* Corosync takes this long to give up a node */
+    bool is_opening; /* the earlier CIB is made up: opening.h */
+    const struct cluster_timing *timing;
+    int64_t most_silence_ms; /* Corosync takes at most this long to give up a node */
 };
 
 bool step_play_results(const struct file_step *s);

@@ -74,7 +74,7 @@ class Causes(Nodes):
         self.assertEqual(incident["cause"], cause, incident)
         self.assertRegex(incident["summary"], pattern)
         if cause != "dependency":
-            is_asked_for = cause in ("request", "standby", "configuration", "rebalance")
+            is_asked_for = cause in ("request", "standby", "configuration", "rebalance") or (cause == "time" and "expired" not in pattern)
             self.assertEqual(incident["planned"], is_asked_for)
         return incident
 

@@ -32,9 +32,6 @@ static void add_node_departure(struct comparison *c, const struct cib_node *n, b
 static void compare_node(struct comparison *c, const struct cib_node *old, const struct cib_node *n)
 {
     const struct outage *o = outages_find(c->past->outages, n->id);
-    const int64_t returned_ms = outages_find_return(c->past->outages, n->id);
-    const bool was_away =
-        (o && !o->ended_ms) || (returned_ms && c->at_ms - returned_ms < RETURN_MS);
     if (n->internal)
         return;
     if (old->online && !n->online && n->kind != CIB_NODE_GUEST)
@@ -45,7 +42,7 @@ static void compare_node(struct comparison *c, const struct cib_node *old, const
         add_node_departure(c, n, false);
     else if (old->standby && !n->standby && n->online)
         finding_add_return(c, n, "was taken out of standby");
-    else if (!old->online && n->online && was_away)
+    else if (!old->online && n->online && ((o && !o->ended_ms) || finding_is_returning(c, n)))
         finding_add_return(c, n, "came back");
 }
 
@@ -114,6 +111,7 @@ static void add_turned_rule(struct comparison *c, const xmlNode *rule)
                                      constraint ? "constraint" : "rule", id ? id : "",
                                      resource ? " of " : "",
                                      resource ? obstacle_element_name(resource) : "");
+    json_set_value(answer, "planned", json_true()); /* the administrator has chosen the time */
     scope_add_configured(c->after, rule, finding_add(c, answer)->groups);
 }
 

@@ -99,12 +99,6 @@ static const struct cib_node *find_enclosing_node(const struct comparison *c, co
     return n ? scope_find_node(c->after, cib_attribute(n, "id")) : NULL;
 }
 
-static bool has_just_returned(const struct comparison *c, const struct cib_node *n)
-{
-    const int64_t returned_ms = outages_find_return(c->past->outages, n->id);
-    return returned_ms && returned_ms <= c->at_ms && c->at_ms - returned_ms < RETURN_MS;
-}
-
 static void add_attribute_readers(const struct comparison *c, const struct cib_node *n,
                                   const char *name, GHashTable *groups)
 {
@@ -134,11 +128,13 @@ static void add_attribute_edit(struct comparison *c, const struct cib_node *n, c
         findings_add_fail_count(c, n, name, from, to);
         return;
     }
-    json_t *answer;
-    if (!c->author && !old && has_just_returned(c, n) && cib_number(to, 0) > 0) {
-        answer = cause_answer_create(
-            CAUSE_REBALANCE, "%s came back, and set its attribute %s to %s", n->name, name, to);
-        json_set_value(answer, "planned", json_boolean(finding_follows_shutdown(c, n)));
+    /* A replica's score may rise in steps while it catches up. */
+    const bool is_gain = (!old || g_str_has_prefix(name, "master-")) &&
+                         cib_number(to, 0) > MAX(cib_number(from, 0), 0);
+    json_t *answer = !c->author && is_gain ? finding_describe_arrival(c, n) : NULL;
+    if (answer) {
+        cause_answer_set(answer, "summary", "%s, and set its attribute %s to %s",
+                         json_field_text(answer, "summary"), name, to);
     } else {
         answer = cause_answer_create(choose_edit_kind(c, strcmp(name, "maintenance") == 0
                                                              ? CAUSE_CONFIGURATION

@@ -5,7 +5,7 @@
 #include "base/quote.h"
 #include "pacemaker-adapter/cause/finding.h"
 #include "pacemaker-adapter/cib/failures.h"
-#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
 /* Finds failures of resources, and their end by a cleanup or by failure-timeout. The summaries quote no agent, because its
@@ -72,21 +72,36 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
     return answer;
 }
 
+/* Pacemaker restarts the machine of a guest node whose connection has failed. Returns NULL for other resources. */
+static struct finding *add_lost_guest(struct comparison *c, const struct cib_resource *connection)
+{
+    const struct cib_node *guest = scope_find_node(c->after, connection->id);
+    if (!guest || guest->kind != CIB_NODE_GUEST || !finding_add_outage(c, guest->id))
+        return NULL;
+    struct finding *f = c->findings->pdata[c->findings->len - 1];
+    SCOPE_FOREACH_RESOURCE(r, c->after)
+    {
+        if (g_strcmp0(cib_plain_meta(r->xml, "remote-node"), guest->name) == 0)
+            g_hash_table_add(f->groups, (char *)r->group);
+    }
+    return f;
+}
+
 static void add_failed_operation(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->after, o->node);
     const struct cib_resource *r = n ? find_failed_instance(c->after, o->resource, n) : NULL;
     if (!r || !(r->failed || (r->has_response && r->on_fail != ON_FAIL_IGNORE)))
         return;
+    struct finding *f = add_lost_guest(c, r);
     /* Pacemaker counts the failure a moment after it has recorded it. */
-    json_t *answer =
-        describe_resource_failure(c, r, n, cib_read_failures(n->state, r->id).count + 1);
+    const int64_t count = cib_read_failures(n->state, r->id).count + 1;
+    f = f ? f : finding_add(c, describe_resource_failure(c, r, n, count));
     if (o->interval_ms > 0)
         cause_answer_add_monitor(
-            answer, n->name,
+            f->answer, n->name,
             o->interval_ms + o->duration_ms +
                 timeline_measure_unwatched_ms(c->past->timeline, c->to.position, o));
-    struct finding *f = finding_add(c, answer);
     scope_add_named(c->after, o->resource, f->groups);
     if (n->failed_resource && n->on_fail == ON_FAIL_STANDBY)
         scope_add_hosted(c->before, n->id, f->groups);

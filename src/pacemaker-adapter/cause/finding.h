@@ -6,8 +6,13 @@
 
 /* The parts of a comparison. Each function adds its findings. */
 
-/* A node joins, is probed and sets its attributes within this time after it has come back. */
-#define RETURN_MS 60000
+/* The operations with which Pacemaker responds to an event: the starts on a node that is back, or the stops after a failure. */
+struct response {
+    int64_t since_ms; /* 0 if the event has not happened */
+    enum timeline_operation_kind kind;
+    const char *node;      /* NULL stands for all */
+    GHashTable *resources; /* XML ids; NULL stands for all */
+};
 
 /* finding.c */
 
@@ -16,8 +21,12 @@ struct finding *finding_add(struct comparison *c, json_t *answer);
 void finding_destroy(void *finding);
 /* Adds the outage of the node with this id. Returns false if the node was not down at the time of the comparison. */
 bool finding_add_outage(struct comparison *c, const char *node_id);
-/* Returns whether the node is just coming back from a clean shutdown. */
-bool finding_follows_shutdown(const struct comparison *c, const struct cib_node *n);
+/* Returns whether the response was still going on at the time of the comparison. */
+bool finding_is_in_response(const struct comparison *c, struct response r);
+/* Returns whether the node has come back, and its starts are not over. */
+bool finding_is_returning(const struct comparison *c, const struct cib_node *n);
+/* Returns the answer if the node has come back or left its standby, and its starts are not over; otherwise NULL. */
+json_t *finding_describe_arrival(const struct comparison *c, const struct cib_node *n);
 void finding_add_return(struct comparison *c, const struct cib_node *n, const char *what);
 
 /* failure.c */

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cause/finding.h"
 #include "pacemaker-adapter/cause/search.h"
 #include "pacemaker-adapter/cib/option.h"
 
 #define MAX_NAMED_CHANGES 3
 #define MAX_HIDDEN_INPUTS 16
-#define MAX_WITHDRAWAL_MS 60000 /* a later change of a promotion score has its own reason */
 
 static const struct comparison *compare_moments(const struct recollection *past,
                                                 struct inquiry_cache *cache, struct moment from,
@@ -150,7 +150,7 @@ static struct moment find_transition_start(const struct timeline *t, uint64_t nu
 static const struct comparison *find_first_operation(const struct recollection *past,
                                                      struct inquiry_cache *cache,
                                                      const struct disturbance *d,
-                                                     struct search_goal *goal, bool *ret_is_found)
+                                                     struct search_goal *goal)
 {
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
@@ -166,7 +166,7 @@ static const struct comparison *find_first_operation(const struct recollection *
                     goal->node = outages_find_name(past->outages, o->node);
                 }
                 goal->end = find_transition_start(past->timeline, n, o->transition);
-                *ret_is_found = true;
+                goal->has_begun = true;
                 return NULL;
             }
             const struct comparison *c = compare_entry(past, cache, n);
@@ -202,12 +202,11 @@ static const struct finding *find_earlier_failure(const struct comparison *c,
     const struct disturbances *all = c->past->disturbances;
     const struct disturbance *d = disturbances_find(all, disturbances_find_group_id(all, group));
     struct search_goal goal;
-    bool has_operation;
     if (!d || d->position > c->to.position || (d->is_over && d->ended_ms < c->at_ms) ||
-        c->at_ms - d->began_ms > MAX_WITHDRAWAL_MS)
+        !finding_is_in_response(
+            c, (struct response){d->began_ms, TIMELINE_STOP, .resources = d->members}))
         return NULL;
-    return find_direct_finding(find_first_operation(c->past, cache, d, &goal, &has_operation),
-                               group);
+    return find_direct_finding(find_first_operation(c->past, cache, d, &goal), group);
 }
 
 /* Adds what the first cause says to the answer for a dependent group. */
@@ -477,16 +476,15 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
                                       const struct disturbance *d)
 {
     struct search_goal goal = {d->members, TIMELINE_STOP, {d->position, d->time}};
-    bool has_operation = false;
     const struct comparison *failure = find_own_death(past, cache, d);
-    failure = failure ? failure : find_first_operation(past, cache, d, &goal, &has_operation);
+    failure = failure ? failure : find_first_operation(past, cache, d, &goal);
     /* The result of a replica's failure can be held up until the loss of the primary is noticed. */
     if (failure && !d->has_lost_primary)
         return conclude_directly(failure, d->group);
     /* A stop has a reason of its own. But if one report shows it with the loss of a node, the worse of the two decides. */
     const bool is_new_loss = d->outage && (d->has_lost_primary ||
                                            (d->outage->began_ms == d->began_ms && !d->has_failure));
-    if (is_new_loss || (d->outage && !(has_operation && goal.kind == TIMELINE_STOP)))
+    if (is_new_loss || (d->outage && !(goal.has_begun && goal.kind == TIMELINE_STOP)))
         return (struct inquiry_result){.answer = json_must(json_deep_copy(d->outage->answer)),
                                        .outage = d->outage};
 

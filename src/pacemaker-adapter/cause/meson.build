@@ -11,7 +11,6 @@ cause_sources = files(
   'scope.c',
   'search.c',
   'timeline.c',
-  'replay.c',
-  '../report/timing.c')
+  'replay.c')
 cause_watch_source = files('../cause_watch.c')
 cause_io_sources = cause_watch_source

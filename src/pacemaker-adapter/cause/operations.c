@@ -6,7 +6,6 @@
 #include "pacemaker-adapter/json_fields.h"
 
 #define MIN_LATE_MS 1000 /* a busy node can take this long to run the agent and to report */
-#define MAX_LATE_MS 60000
 
 /* A history names a resource by its XML id, which the instances of an anonymous clone and the replicas of a bundle share. They
  * differ by their node. A stop ends when the state no longer has the instance, so the ids are remembered. */
@@ -75,8 +74,8 @@ static int64_t find_operation_end(const struct timeline *t, uint64_t number,
                                   const struct timeline_operation *o)
 {
     const int64_t arrived_ms = timeline_get(t, number)->at_ms;
-    for (const struct timeline_entry *e; !o->has_failed && (e = timeline_get(t, --number)) &&
-                                         e->at_ms > arrived_ms - o->duration_ms - MAX_LATE_MS;) {
+    for (const struct timeline_entry *e;
+         !o->has_failed && (e = timeline_get(t, --number)) && !e->is_gap;) {
         TIMELINE_FOREACH_OPERATION(pending, e)
         {
             if (!pending->is_pending || pending->id != o->id)
@@ -86,6 +85,21 @@ static int64_t find_operation_end(const struct timeline *t, uint64_t number,
         }
     }
     return arrived_ms;
+}
+
+/* Pacemaker ends a live migration with a stop on its source, where nothing runs by then. */
+static bool is_end_of_migration(const struct timeline *t, uint64_t number,
+                                const struct timeline_operation *o)
+{
+    for (const struct timeline_entry *e;
+         strcmp(o->result, "stop") == 0 && (e = timeline_get(t, --number)) && !e->is_gap;) {
+        TIMELINE_FOREACH_OPERATION(earlier, e)
+        {
+            if (earlier->result && strcmp(earlier->history, o->history) == 0)
+                return earlier->is_migration && strcmp(earlier->node, o->node) != 0;
+        }
+    }
+    return false;
 }
 
 json_t *operations_list(const struct operations *all, const struct timeline *t, uint64_t reported,
@@ -100,7 +114,7 @@ json_t *operations_list(const struct operations *all, const struct timeline *t, 
         TIMELINE_FOREACH_OPERATION(o, e)
         {
             const char *resource = o->result ? find_resource_id(all, o) : NULL;
-            if (resource &&
+            if (resource && !is_end_of_migration(t, n, o) &&
                 json_array_append_new(
                     list,
                     json_pack("{s:I, s:s, s:s, s:s, s:I, s:I, s:b, s:o*, s:o*, s:o*}", "id",

@@ -4,24 +4,29 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/cib/option.h"
 
-/* A fencing that has been pending for longer is stuck, and does not explain a loss. */
-#define MAX_FENCING_MS 120000
+/* A quorum device adds its own time to the first two. */
 #define QUORUM_LAG_MS 2000 /* Corosync reports the loss of quorum after that of the members */
 #define RETURN_MS 10000    /* a node that has returned has corrected its view by then */
 #define MIN_WAIT_MS 100    /* a shorter wait is not worth a step */
 
 struct followed_node {
     char *id, *name;
+    const struct cluster_timing *timing;
     bool is_down, is_stopping;
-    int64_t returned_ms;
+    bool is_away;     /* it has not been online since it was down, or first seen */
+    bool has_standby; /* the configuration has it in standby */
+    struct arrival arrival;
+    int64_t unlinked_ms,
+        relinked_ms;       /* its last time without a link; the end is INT64_MAX while it lasts */
     struct outage *outage; /* the latest one, or NULL */
     struct fencing_facts fencing;
     char *fencing_client; /* NULL unless a fencing is under way */
 };
 
 struct outages {
+    const struct cluster_timing *timing;
     GHashTable *nodes; /* id → struct followed_node */
 };
 
@@ -95,13 +100,17 @@ static bool has_controller(const struct cib_node *n)
            cib_number(cib_attribute(n->state, "crmd"), 0) > 0;
 }
 
-/* After a quick reboot a node is back in Corosync before Pacemaker has missed it. */
-static bool has_rejoined_corosync(const struct external_state *external, const struct cib_node *n,
-                                  int64_t now_ms)
+static bool is_join_recent(const struct followed_node *f, int64_t joined_ms, int64_t now_ms)
 {
-    const int64_t joined_ms = json_integer_value(json_object_get(external->members, n->id));
-    return n->kind == CIB_NODE_MEMBER && n->unclean && !has_controller(n) && joined_ms > 0 &&
-           now_ms - joined_ms < RETURN_MS;
+    return now_ms - joined_ms < RETURN_MS + f->timing->device_ms;
+}
+
+/* After a quick reboot a node is back in Corosync before Pacemaker has missed it. */
+static bool has_rejoined_corosync(const struct followed_node *f,
+                                  const struct external_state *external, int64_t now_ms)
+{
+    const int64_t joined_ms = json_integer_value(json_object_get(external->members, f->id));
+    return joined_ms > f->arrival.returned_ms && is_join_recent(f, joined_ms, now_ms);
 }
 
 static bool has_working_link(const struct external_state *external, const struct cib_node *n)
@@ -117,10 +126,16 @@ static bool has_working_link(const struct external_state *external, const struct
     return false;
 }
 
+/* A fencing that has had no effect by its timeout, to which the fencer adds a fifth, explains no later loss. */
+static bool may_fencing_act(const struct followed_node *f, int64_t since_ms, int64_t now_ms)
+{
+    return now_ms - since_ms < f->timing->fencing_ms * 6 / 5 + timing_stall_ms(f->timing);
+}
+
 static bool is_fenced_on_request(const struct followed_node *f, int64_t now_ms)
 {
     return f->fencing_client && !fencing_client_is_controller(f->fencing_client) &&
-           now_ms - f->fencing.began_ms < MAX_FENCING_MS;
+           may_fencing_act(f, f->fencing.began_ms, now_ms);
 }
 
 /* A shutdown stops all managed resources before the node leaves Corosync. */
@@ -131,7 +146,7 @@ static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
     {
         for (size_t i = 0; r->managed && i < r->node_count; i++)
             if (r->nodes[i] == n)
-                return has_left_corosync(&snapshot->external, n);
+                return true;
     }
     return false;
 }
@@ -146,7 +161,8 @@ static json_t *explain_outage(const struct followed_node *f,
                               const struct cluster_snapshot *snapshot, const struct cib_node *n,
                               bool is_after_gap, int64_t now_ms)
 {
-    const bool has_left = has_left_corosync(&snapshot->external, n);
+    const bool has_left = has_left_corosync(&snapshot->external, n) ||
+                          has_rejoined_corosync(f, &snapshot->external, now_ms);
     if (n->failed_resource && n->on_fail == ON_FAIL_FENCE)
         return describe_fencing_for_failure(snapshot, n);
     if (is_fenced_on_request(f, now_ms))
@@ -154,24 +170,24 @@ static json_t *explain_outage(const struct followed_node *f,
     if (cib_true(cib_node_attribute(n, "terminate"), false))
         return cause_answer_create(
             CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
+    if (n->kind != CIB_NODE_MEMBER && !n->is_dismissed && !is_after_gap)
+        return cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
     if ((n->stopping || f->is_stopping || has_just_departed(n)) && !n->unclean &&
-        !has_left_resources_behind(snapshot, n))
+        !(has_left && has_left_resources_behind(snapshot, n)))
         return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
     /* A Pacemaker that has just started takes all nodes for unclean that it has not seen yet. */
     if (is_after_gap && !(n->unclean && cib_has(n->state, "expected", "member")))
         return cause_answer_create(CAUSE_UNKNOWN, "%s went down while Pacemaker did not answer",
                                    n->name);
     if (n->kind != CIB_NODE_MEMBER)
-        return n->is_dismissed
-                   ? cause_answer_create(CAUSE_UNKNOWN, "the connection to %s was closed", n->name)
-                   : cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
-    if (has_left || has_rejoined_corosync(&snapshot->external, n, now_ms))
+        return cause_answer_create(CAUSE_UNKNOWN, "the connection to %s was closed", n->name);
+    if (has_left)
         return cause_answer_create(CAUSE_NODE_LOST, "%s was lost", n->name);
     if (!n->unclean)
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
     /* A node that returns can write its old view of the others into the CIB, or replace the whole CIB. */
     if (!cib_attribute(n->state, "in_ccm") ||
-        (!has_controller(n) && now_ms - snapshot->external.joined_ms < RETURN_MS))
+        (!has_controller(n) && is_join_recent(f, snapshot->external.joined_ms, now_ms)))
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker has lost track of %s", n->name);
     if (!has_controller(n))
         return cause_answer_create(CAUSE_NODE_LOST, "Pacemaker on %s was lost", n->name);
@@ -182,26 +198,52 @@ static json_t *explain_outage(const struct followed_node *f,
 
 /* ---- what happens to the nodes ---- */
 
+static void note_arrival(struct followed_node *f, const struct cluster_snapshot *snapshot,
+                         const struct cib_node *n, bool is_down, int64_t now_ms)
+{
+    const struct cib_subject about = {.now = snapshot->state->now};
+    const bool has_standby =
+        cib_true(cib_option(n->xml, "instance_attributes", "standby", NULL, &about), false);
+    if (f->has_standby && !has_standby) {
+        json_decref(f->arrival.author);
+        f->arrival.author = json_incref(snapshot->external.author);
+        f->arrival.resumed_ms = now_ms;
+    }
+    if (f->is_away && !is_down)
+        f->arrival.returned_ms = now_ms;
+    f->is_away = is_down || (f->is_away && !n->online);
+    f->has_standby = has_standby;
+}
+
+static void note_node_link(struct followed_node *f, bool has_link, int64_t now_ms)
+{
+    if (!has_link && f->relinked_ms != INT64_MAX)
+        f->unlinked_ms = now_ms;
+    f->relinked_ms = has_link ? MIN(f->relinked_ms, now_ms) : INT64_MAX;
+}
+
 static void note_node_state(struct followed_node *f, const struct cluster_snapshot *snapshot,
                             const struct cib_node *n, bool is_down, bool is_after_gap,
                             int64_t now_ms)
 {
     /* The outcome of a fencing on request can arrive before the loss of the node. */
     const bool is_known =
-        f->outage && !f->outage->ended_ms && now_ms - f->outage->began_ms < MAX_FENCING_MS;
-    if (is_down && !f->is_down && !is_known) {
+        f->outage && !f->outage->ended_ms && may_fencing_act(f, f->outage->began_ms, now_ms);
+    if (is_down && !f->is_down) {
         struct outage *o =
-            begin_outage(f, explain_outage(f, snapshot, n, is_after_gap, now_ms), now_ms);
+            is_known
+                ? f->outage
+                : begin_outage(f, explain_outage(f, snapshot, n, is_after_gap, now_ms), now_ms);
         o->has_left_corosync = !is_after_gap && has_left_corosync(&snapshot->external, n);
-        o->has_rejoined = has_rejoined_corosync(&snapshot->external, n, now_ms);
+        o->has_rejoined = has_rejoined_corosync(f, &snapshot->external, now_ms);
         o->had_link = has_working_link(&snapshot->external, n);
-        o->not_before_ms = is_fenced_on_request(f, now_ms) ? f->fencing.began_ms : 0;
-        o->fencing_ms = o->not_before_ms;
+        o->unlinked_ms = is_join_recent(f, f->relinked_ms, now_ms) ? f->unlinked_ms : 0;
+        if (is_fenced_on_request(f, now_ms))
+            o->not_before_ms = o->fencing_ms = f->fencing.began_ms;
     }
-    if (!is_down && f->is_down) {
-        f->returned_ms = now_ms;
+    note_arrival(f, snapshot, n, is_down, now_ms);
+    if (!is_down && f->is_down)
         f->fencing.position = 0;
-    }
     if (!is_down && f->is_down && f->outage)
         f->outage->ended_ms = now_ms;
     /* The attribute "shutdown" can be erased before the node is reported as down. */
@@ -213,7 +255,8 @@ static void note_node_state(struct followed_node *f, const struct cluster_snapsh
 static void note_minority_view(const struct followed_node *f, int64_t now_ms)
 {
     struct outage *o = f ? f->outage : NULL;
-    if (!o || o->ended_ms || !o->has_left_corosync || now_ms - o->began_ms > QUORUM_LAG_MS ||
+    if (!o || o->ended_ms || !o->has_left_corosync ||
+        now_ms - o->began_ms > QUORUM_LAG_MS + f->timing->device_ms ||
         !cause_answer_is(o->answer, CAUSE_NODE_LOST))
         return;
     json_t *answer = cause_answer_create(CAUSE_QUORUM_LOST, "the cluster lost quorum");
@@ -237,7 +280,10 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
         struct followed_node *f = g_hash_table_lookup(all->nodes, o->id);
         if (!f) {
             f = g_new(struct followed_node, 1);
-            *f = (struct followed_node){.id = g_strdup(o->id), .is_down = is_down};
+            *f = (struct followed_node){.id = g_strdup(o->id),
+                                        .timing = all->timing,
+                                        .is_down = is_down,
+                                        .is_away = !o->node->online};
             g_hash_table_insert(all->nodes, f->id, f);
         }
         g_free(f->name);
@@ -247,6 +293,8 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
     for (i = 0; i < snapshot->state->node_count; i++) {
         const struct cib_node *n = &snapshot->state->nodes[i];
         struct followed_node *f = g_hash_table_lookup(all->nodes, n->id);
+        if (f && snapshot->external.interfaces)
+            note_node_link(f, has_working_link(&snapshot->external, n), now_ms);
         if (f && n->unclean && (!f->fencing_client || !f->fencing.position))
             f->fencing.position = position;
         if (snapshot->external.cluster && !snapshot->external.is_quorate)
@@ -287,8 +335,10 @@ struct fencing_facts outages_end_fencing(struct outages *all, const char *node, 
     /* A fencing on request is an outage of its own, unless the node is already lost. */
     const bool is_lost =
         f->is_down && f->outage && !cause_answer_is(f->outage->answer, CAUSE_STANDBY);
-    if (has_succeeded && !is_lost && !fencing_client_is_controller(client))
-        begin_outage(f, describe_requested_fencing(node, client), now_ms);
+    if (has_succeeded && !is_lost && !fencing_client_is_controller(client)) {
+        struct outage *o = begin_outage(f, describe_requested_fencing(node, client), now_ms);
+        o->not_before_ms = o->fencing_ms = facts.began_ms;
+    }
     f->fencing.began_ms = 0;
     g_clear_pointer(&f->fencing_client, g_free);
     return facts;
@@ -302,7 +352,7 @@ struct outage *outages_find(const struct outages *all, const char *id)
     struct outage *o = f ? f->outage : NULL;
     /* A fencing on request may have been reported after the node's return, or have had no effect. */
     const bool is_void =
-        o && !o->ended_ms && !f->is_down && adapter_now_ms() - o->began_ms >= MAX_FENCING_MS;
+        o && !o->ended_ms && !f->is_down && !may_fencing_act(f, o->began_ms, adapter_now_ms());
     return is_void ? NULL : o;
 }
 
@@ -312,14 +362,14 @@ const char *outages_find_name(const struct outages *all, const char *id)
     return f ? f->name : NULL;
 }
 
-int64_t outages_find_return(const struct outages *all, const char *id)
+struct arrival outages_find_arrival(const struct outages *all, const char *id)
 {
     const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
-    return f ? f->returned_ms : 0;
+    return f ? f->arrival : (struct arrival){0};
 }
 
-json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t shown_ms,
-                        int64_t now_ms)
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t longest_ms,
+                        int64_t shown_ms, int64_t now_ms)
 {
     json_t *answer = json_must(json_deep_copy(o->answer));
     const bool is_lost = cause_answer_is(answer, CAUSE_NODE_LOST);
@@ -331,8 +381,14 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t show
     }
     if (o->has_rejoined && is_lost)
         json_set_value(answer, "has_rejoined", json_true());
-    if (o->has_left_corosync && (is_lost || o->not_before_ms))
+    if (o->has_rejoined) /* its return has cut Corosync's wait short */
+        silence_ms = o->unlinked_ms ? MIN(o->began_ms - o->unlinked_ms, longest_ms) : 0;
+    if (o->not_before_ms || (is_lost && (o->has_left_corosync || o->has_rejoined))) {
+        const int64_t earliest_ms = MAX(o->began_ms - longest_ms, o->not_before_ms);
         died_ms = MAX(o->began_ms - silence_ms, o->not_before_ms);
+        if (earliest_ms < died_ms)
+            json_set_value(answer, "unnoticed_ms", json_integer(died_ms - earliest_ms));
+    }
     json_set_value(answer, "began_ago_ms", json_integer(now_ms - died_ms));
     if (died_ms < o->began_ms) {
         g_autofree char *text = g_strdup_printf("Corosync noticed the loss of %s", o->node);
@@ -357,14 +413,16 @@ static void free_followed_node(void *node)
     struct followed_node *f = node;
     outage_unref(f->outage);
     g_free(f->fencing_client);
+    json_decref(f->arrival.author);
     g_free(f->name);
     g_free(f->id);
     g_free(f);
 }
 
-struct outages *outages_create(void)
+struct outages *outages_create(const struct cluster_timing *timing)
 {
     struct outages *all = g_new(struct outages, 1);
+    all->timing = timing;
     all->nodes = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, free_followed_node);
     return all;
 }

@@ -16,6 +16,7 @@ struct outage {
     bool has_rejoined;     /* it was back in Corosync before Pacemaker had missed it */
     bool is_minority_view; /* this node has lost quorum with it, so the other one may be well */
     bool had_link;         /* a link to the node still worked when it left Corosync */
+    int64_t unlinked_ms;   /* when its last link went down before it rejoined; 0 if none did */
     int64_t not_before_ms; /* the node was alive at this time; 0 if unknown */
     int64_t fencing_ms;    /* when its first fencing began; 0 if none has */
 };
@@ -26,9 +27,16 @@ struct fencing_facts {
     uint64_t position; /* a CIB from which the scheduler has concluded it; 0 if there is none */
 };
 
+/* When a node last became able to take resources. A time is 0 if that was not seen. */
+struct arrival {
+    int64_t returned_ms; /* it has joined */
+    int64_t resumed_ms;  /* its standby has ended */
+    json_t *author;      /* as in author.h, for the end of the standby; may be NULL */
+};
+
 struct outages;
 
-struct outages *outages_create(void);
+struct outages *outages_create(const struct cluster_timing *timing); /* keeps the pointer */
 void outages_destroy(struct outages *all);
 
 /* Reads the list "nodes" of a `state` report, which may be NULL. `is_after_gap` says that patches were missed. */
@@ -45,14 +53,13 @@ bool fencing_client_is_controller(const char *client);
 struct outage *outages_find(const struct outages *all, const char *id);
 /* Returns the name of the node with this id, or NULL if it was never reported. */
 const char *outages_find_name(const struct outages *all, const char *id);
-/* Returns when the node with this id last came back, or 0. */
-int64_t outages_find_return(const struct outages *all, const char *id);
+struct arrival outages_find_arrival(const struct outages *all, const char *id);
 struct outage *outage_ref(struct outage *o);
 void outage_unref(struct outage *o); /* accepts NULL */
 
-/* Returns the answer with its steps and `began_ago_ms`. Corosync takes `silence_ms` to give up a node; 0 means unknown.
- * The CIB has shown the loss at `shown_ms`, which may be 0. */
-json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t shown_ms,
-                        int64_t now_ms);
+/* Returns the answer with its steps and `began_ago_ms`. A node that has left Corosync had been silent for
+ * `silence_ms`, and at most for `longest_ms`. The CIB has shown the loss at `shown_ms`, which may be 0. */
+json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t longest_ms,
+                        int64_t shown_ms, int64_t now_ms);
 
 #endif

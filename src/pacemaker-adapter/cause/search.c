@@ -6,9 +6,9 @@
 /* After these steps the latest edit is tried, because an election can put a dozen moments between it and its effect. */
 #define STEPS_BEFORE_EDIT 2
 #define MAX_MOMENTS_AFTER_EDIT 32
-/* A change can be undone between the scheduler's run and its first operation. */
+/* A change can be undone between the scheduler's run and its first operation, which notifications can delay by minutes. */
 #define MAX_UNDONE_MOMENTS 4
-#define MAX_UNDONE_SECONDS 2
+#define MAX_UNDONE_SECONDS 2 /* applies only if no operation was seen */
 
 struct candidate {
     struct moment moment;
@@ -98,7 +98,7 @@ static bool find_latest_wanted(struct search *s, guint *ret)
 {
     for (guint i = 0; i < MIN(s->candidates->len, MAX_UNDONE_MOMENTS + 1); i++) {
         const struct candidate *c = candidate_at(s, i);
-        if (c->moment.time < s->goal->end.time - MAX_UNDONE_SECONDS)
+        if (!s->goal->has_begun && c->moment.time < s->goal->end.time - MAX_UNDONE_SECONDS)
             return false;
         if (is_wanted_at(s, i)) {
             *ret = i;

@@ -10,6 +10,7 @@ struct search_goal {
     GHashTable *resources; /* the keys are XML ids */
     enum timeline_operation_kind kind;
     struct moment end; /* the scheduler is believed to want it at this moment */
+    bool has_begun;    /* the operation was seen, so the scheduler has wanted it at some time */
     /* Unless they are NULL, only the stop of this resource on the node of this name counts. */
     const char *instance, *node;
 };

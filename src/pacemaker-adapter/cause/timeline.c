@@ -14,7 +14,8 @@
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
-#define MAX_DELAY_S 60 /* a result that seems to be later comes from a node with a wrong clock */
+/* A result that seems this much later than Corosync can explain comes from a node with a wrong clock. */
+#define MAX_DELAY_S 60
 
 enum {
     STATUS_PENDING = -1,
@@ -25,6 +26,7 @@ enum {
 };
 
 struct timeline {
+    const struct cluster_timing *timing;
     struct timeline_entry ring[MAX_ENTRIES];
     uint64_t first, last;
     uint64_t last_whole; /* the entry that begins the last segment */
@@ -94,7 +96,8 @@ static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode
                                    const xmlNode *record, const struct timeline_operation *o)
 {
     const int64_t late_s = e->time - MAX(cib_number(cib_attribute(record, "last-rc-change"), 0), 0);
-    const int64_t late_ms = late_s > 0 && late_s <= MAX_DELAY_S ? late_s * 1000 : 0;
+    const int64_t late_ms =
+        late_s > 0 && late_s <= MAX_DELAY_S + e->stall_ms / 1000 ? late_s * 1000 : 0;
     if (o->has_timed_out)
         return monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
     return late_s > 1 ? late_ms : 0;
@@ -346,6 +349,7 @@ static struct timeline_entry *append_timeline_entry(struct timeline *t, const xm
     struct timeline_entry *e = &t->ring[++t->last % MAX_ENTRIES];
     *e = (struct timeline_entry){.time = time,
                                  .at_ms = adapter_now_ms(),
+                                 .stall_ms = timing_stall_ms(t->timing),
                                  .version = format_cib_version(version),
                                  .operations =
                                      g_array_new(FALSE, FALSE, sizeof(struct timeline_operation))};
@@ -400,6 +404,7 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
             e->is_input = e->is_input || !changes_only_bookkeeping(change);
         if (cib_first(change, "lrm"))
             note_rewritten_history(t, path);
+        e->is_attribute = e->is_attribute || strstr(path, "/transient_attributes");
         e->is_edit = e->is_edit || g_str_has_prefix(path, "/cib/configuration/resources") ||
                      g_str_has_prefix(path, "/cib/configuration/constraints");
         if (g_str_has_prefix(path, "/cib/configuration") && !e->author)
@@ -496,9 +501,10 @@ xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)
     return cib;
 }
 
-struct timeline *timeline_create(void)
+struct timeline *timeline_create(const struct cluster_timing *timing)
 {
     struct timeline *t = g_new0(struct timeline, 1);
+    t->timing = timing;
     t->first = 1;
     return t;
 }

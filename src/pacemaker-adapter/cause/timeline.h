@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_CAUSE_TIMELINE_H
 
 #include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/report/external.h"
 
 /* The timeline keeps the latest patches of the CIB as strings, and rebuilds the CIB as it was after any of them. Entries are
  * numbered from 1. A position is the CIB after the entry with that number. */
@@ -32,15 +33,17 @@ struct timeline_operation {
 };
 
 struct timeline_entry {
-    int64_t time;  /* arrival, in seconds since 1970 */
-    int64_t at_ms; /* the same by adapter_now_ms() */
-    char *text;    /* the patch, or the resulting CIB if `is_whole` is set */
-    char *version; /* version of the resulting CIB */
+    int64_t time;     /* arrival, in seconds since 1970 */
+    int64_t at_ms;    /* the same by adapter_now_ms() */
+    int64_t stall_ms; /* Corosync may have held it up for this long */
+    char *text;       /* the patch, or the resulting CIB if `is_whole` is set */
+    char *version;    /* version of the resulting CIB */
     bool is_whole;
     bool is_gap;        /* the changes before this entry are unknown */
     bool is_input;      /* it changes more than the progress of operations */
     bool is_erasure;    /* it erases the history of a resource, as a cleanup does */
     bool is_edit;       /* it changes resources or constraints */
+    bool is_attribute;  /* it changes transient attributes of a node */
     char *wiped_node;   /* id of a member whose whole history it deletes, or NULL */
     bool is_incomplete; /* the CIB lacks a history that was rewritten a moment later */
     json_t *author;     /* as in author.h; NULL unless it changes the configuration */
@@ -55,7 +58,7 @@ struct timeline_entry {
 
 struct timeline;
 
-struct timeline *timeline_create(void);
+struct timeline *timeline_create(const struct cluster_timing *timing); /* keeps the pointer */
 void timeline_destroy(struct timeline *t);
 
 void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time);

@@ -47,7 +47,8 @@ struct history_reading {
     bool is_surely_on_other;
     bool start_failed;
     int64_t start_failure_time, success_time;
-    bool is_stranded; /* a migration failed, and the resource stayed here */
+    bool has_migrated; /* a migration has taken the resource from here */
+    bool is_stranded;  /* a migration failed, and the resource stayed here */
 };
 
 static struct cib_operation parse_history_entry(const xmlNode *xml)
@@ -316,6 +317,7 @@ static void read_migration(struct history_reading *r, const struct cib_operation
                                  ? has_newer(there, &half, NULL)
                                  : has_newer(there, o, answered ? &half : NULL);
     if (answered && half.status == STATUS_DONE && half.rc == RC_OK) {
+        r->has_migrated = true;
         r->role = CIB_STOPPED;
     } else if (!answered && other->node.online && !has_known_result(there)) {
         return; /* a probe will tell */
@@ -424,7 +426,7 @@ static void take_failure(struct history_reading *r, const struct cib_operation *
 /* Applies an operation that has no result yet (rule 20). */
 static void take_pending(struct history_reading *r, const struct cib_operation *o)
 {
-    if (is_probe(o))
+    if (is_probe(o) || (r->has_migrated && r->role == CIB_STOPPED && strcmp(o->task, "stop") == 0))
         return;
     if (strcmp(o->task, "monitor") != 0)
         r->pending = o->task;

@@ -18,6 +18,7 @@ struct external_state {
     /* The keys of this object are the ids of the members. One that has joined while this node had quorum has the time of that. */
     json_t *members;    /* NULL if unknown */
     int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */
+    bool are_most_new;  /* the majority was new then, so this node is the one that was away */
     json_t *configured; /* like `members`, for the nodes of corosync.conf */
     json_t *networks;   /* array of networks as they are reported; NULL if unknown */
     json_t *interfaces; /* like `networks`, for interfaces */
@@ -28,6 +29,12 @@ struct external_state {
     /* The keys of this object are the ids of nodes that have changed their history since they came back. */
     json_t *heard;
 };
+
+/* Returns for how long Corosync can hold up all messages, and so each write to the CIB. */
+static inline int64_t timing_stall_ms(const struct cluster_timing *t)
+{
+    return t->membership_ms + t->device_ms;
+}
 
 /* Returns whether the node is no longer in corosync.conf. Pacemaker shows a removed node again when it loses another one. */
 static inline bool node_is_removed(const struct external_state *external, const struct cib_node *n)

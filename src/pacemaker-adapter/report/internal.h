@@ -12,10 +12,9 @@
 /* The state that the files of a report share. report.c reports the cluster, its nodes, groups and networks, resource.c
  * the resources, and objects.c remembers what was reported. */
 
-/* Pacemaker starts a resource elsewhere within two seconds of the loss of its node. */
-#define FAILOVER_MS 10000
-/* Between two operations of a start or move nothing is pending; Pacemaker's scheduler may take this long. */
-#define NEXT_OPERATION_MS 3000
+/* These times, each with transition-delay, limit how long a state is shown as pending while no operation is. */
+#define FAILOVER_MS 10000      /* from the fencing of a resource's node to its start elsewhere */
+#define NEXT_OPERATION_MS 3000 /* between two operations of a start or move */
 /* The DC usually rewrites the status of a replaced CIB within a tenth of a second. */
 #define REBUILD_MS 5000
 
@@ -24,6 +23,13 @@ enum departure {
     DEPARTURE_NONE,
     DEPARTURE_LEAVING, /* the node's controller is exiting, and the CIB looks as if it were joining */
     DEPARTURE_LEFT,
+};
+
+/* A node can be back in Corosync before the CIB shows its loss: NONE -> UNNOTICED -> NOTICED -> NONE in the next report. */
+enum absence {
+    ABSENCE_NONE,
+    ABSENCE_UNNOTICED, /* the node has left Corosync, and the CIB still has its earlier state */
+    ABSENCE_NOTICED,   /* its history has just been replaced, which shows what has ended with it */
 };
 
 struct reported_object {
@@ -40,11 +46,13 @@ struct reported_object {
     char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
-    bool is_stopping;         /* the node was last reported as shutting down */
-    bool is_unmanaged;        /* Pacemaker did not manage the resource when it was last active */
-    bool is_unheard;          /* the node was down, and has not yet reported what runs there */
-    bool recovers;            /* the resource has failed, and `given_up_at` has not come */
-    bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
+    enum absence absence;
+    int64_t joined_ms; /* the node's last time in external_state.members */
+    bool is_stopping;  /* the node was last reported as shutting down */
+    bool is_unmanaged; /* Pacemaker did not manage the resource when it was last active */
+    bool is_unheard;   /* the node was down, and has not yet reported what runs there */
+    bool recovers;     /* the resource has failed, and `given_up_at` has not come */
+    bool is_missing;   /* the resource is wanted but stopped, perhaps because of another object */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;
     bool is_failing_over;       /* the resource's node was lost, and `last` no longer names it */
@@ -112,8 +120,10 @@ static inline const char *report_node_id(const struct cib_node *n)
 /* Corosync sees a loss before the CIB does. */
 static inline bool report_is_lost(const struct report_builder *b, const struct cib_node *n)
 {
-    return n->kind == CIB_NODE_MEMBER && b->external->members &&
-           !json_object_get(b->external->members, n->id);
+    if (n->kind != CIB_NODE_MEMBER || !b->external->members)
+        return false;
+    const struct reported_object *e = g_hash_table_lookup(b->all->by_id, n->id);
+    return !json_object_get(b->external->members, n->id) || (e && e->absence != ABSENCE_NONE);
 }
 
 /* ---- objects.c ---- */
@@ -139,6 +149,7 @@ json_t *report_with_fail_counts(const struct report_builder *b, json_t *shown, c
 /* ---- resource.c ---- */
 
 bool report_is_starting(const struct cib_resource *r);
+/* Begins or continues a hold of this length plus transition-delay. Returns false when it is over. */
 bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms);
 void report_put_nodes(struct report_builder *b, json_t *o, const char *list, const char *id,
                       bool (*counts)(const xmlNode *constraint, const struct cib_subject *node));

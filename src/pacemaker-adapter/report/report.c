@@ -14,16 +14,48 @@
 
 /* ---- nodes ---- */
 
+static bool was_node_up(const struct reported_object *e)
+{
+    const char *last = json_field_text(e ? e->last : NULL, "state");
+    return strcmp(last, "Up") == 0 || strcmp(last, "Paused") == 0;
+}
+
+/* Keeps a node down that has left Corosync, until Pacemaker has dealt with that. After a quick reboot of the DC the CIB may never
+ * show it as down. */
+static void note_absence(struct report_builder *b, struct reported_object *e,
+                         const struct cib_node *n)
+{
+    const struct external_state *external = b->external;
+    const json_t *member = json_object_get(external->members, n->id);
+    const int64_t joined_ms = json_integer_value(member);
+    const bool has_left = was_node_up(e) && (!member || joined_ms != e->joined_ms);
+    const bool was_away_itself = member && (!joined_ms || external->are_most_new);
+    e->joined_ms = joined_ms;
+    if (n->kind != CIB_NODE_MEMBER || !external->members || was_away_itself ||
+        !(n->online || n->pending) || e->absence == ABSENCE_NOTICED) {
+        e->absence = ABSENCE_NONE;
+        e->held_until = 0;
+    } else if (has_left) {
+        e->absence = ABSENCE_UNNOTICED;
+    }
+    if (e->absence == ABSENCE_NONE || !member)
+        return;
+    if ((!has_left && json_object_get(external->heard, n->id)) ||
+        !report_hold(b, e, b->all->timing.fencing_ms)) {
+        e->absence = ABSENCE_NOTICED;
+        b->until = b->now_ms;
+    }
+}
+
 /* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
 static void note_departure(const struct report_builder *b, struct reported_object *e,
                            const struct cib_node *n)
 {
-    const char *last = json_field_text(e->last, "state");
-    const bool was_up = strcmp(last, "Up") == 0 || strcmp(last, "Paused") == 0;
     const bool is_gone = !n->online || report_is_lost(b, n);
     if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
         e->departure = DEPARTURE_NONE;
-    else if (e->departure == DEPARTURE_LEAVING || (was_up && (n->stopping || n->is_dismissed)))
+    else if (e->departure == DEPARTURE_LEAVING ||
+             (was_node_up(e) && (n->stopping || n->is_dismissed)))
         e->departure =
             n->is_dismissed && n->pending && !n->is_idle ? DEPARTURE_LEAVING : DEPARTURE_LEFT;
 }
@@ -43,7 +75,7 @@ static const char *reported_node_state(const struct report_builder *b,
 static void note_return(const struct report_builder *b, struct reported_object *e,
                         const struct cib_node *n, bool is_down, bool was_down)
 {
-    if (is_down)
+    if (is_down && e->absence != ABSENCE_NOTICED)
         json_object_del(b->external->heard, report_node_id(n));
     /* If it is lost again, Corosync knows that before the CIB does. */
     e->is_unheard = is_down ? e->is_unheard && n->online && !n->unclean
@@ -69,13 +101,12 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
         return;
     g_autoptr(GString) notes = g_string_new(NULL);
     struct reported_object *e = report_entry(b, report_node_id(n));
+    note_absence(b, e, n);
     note_departure(b, e, n);
     const char *state = reported_node_state(b, e, n);
     const char *fencing = json_field_text(b->external->fenced, n->name);
     bool is_down = strcmp(state, "Down") == 0;
     bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
-    const bool lacks_pacemaker =
-        is_down && !*fencing && !n->unclean && n->pending && !report_is_lost(b, n);
     e->is_stopping = !is_down && (n->stopping || (e->is_stopping && n->is_erased));
     if (e->is_stopping)
         add_note(notes, "shutting down");
@@ -84,10 +115,10 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     if (!is_down)
         config_note_health(notes, n);
     if (is_down)
-        add_note(notes, *fencing          ? fencing
-                        : n->unclean      ? "not yet fenced"
-                        : lacks_pacemaker ? "Pacemaker does not run there"
-                                          : "");
+        add_note(notes, *fencing                              ? fencing
+                        : n->unclean                          ? "not yet fenced"
+                        : n->pending && !report_is_lost(b, n) ? "Pacemaker does not run there"
+                                                              : "");
     note_node_failure(e, notes, n, is_down);
     if (is_down && e->last && !was_down && e->departure == DEPARTURE_NONE)
         b->has_failover = true;
@@ -99,8 +130,6 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
                                     config_node_settings(n)));
     if (e->is_stopping)
         json_set_value(o, "stopping", json_true());
-    if (lacks_pacemaker)
-        json_set_value(o, "lacks_pacemaker", json_true());
     if (n->standby)
         json_set_text(o, "drains_to", n->drain_target ? n->drain_target : "");
     report_show(b, "nodes", (struct cib_object){.kind = OBJECT_NODE, .node = n}, o);
@@ -343,9 +372,7 @@ static bool has_view_of_newcomer(const struct reported_objects *all, const struc
                                  const struct external_state *external, int64_t now_ms)
 {
     const struct reported_object *e = g_hash_table_lookup(all->by_id, external->local);
-    const char *last = json_field_text(e ? e->last : NULL, "state");
-    if (now_ms - external->joined_ms >= REBUILD_MS || !e || e->is_stopping ||
-        (strcmp(last, "Up") != 0 && strcmp(last, "Paused") != 0))
+    if (now_ms - external->joined_ms >= REBUILD_MS || !e || e->is_stopping || !was_node_up(e))
         return false;
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
         if (n->kind == CIB_NODE_MEMBER && strcmp(n->id, external->local) == 0)

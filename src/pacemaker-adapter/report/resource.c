@@ -8,7 +8,8 @@
 #include "pacemaker-adapter/report/internal.h"
 #include "pacemaker-adapter/report/text.h"
 
-/* A cleanup, or a node that joins, erases the history of a resource. Pacemaker may take this long to probe it again. */
+/* A cleanup, or a node that joins, erases the history of a resource. Its last state is shown until the probe, or until Pacemaker has
+ * been idle for this long. */
 #define PROBE_MS 60000
 
 /* A probe that is under way says nothing yet. */
@@ -117,11 +118,34 @@ static const struct cib_node *find_node_by_id(const struct report_builder *b, co
 bool report_hold(struct report_builder *b, struct reported_object *e, int64_t time_ms)
 {
     if (e->held_until == 0)
-        e->held_until = b->now_ms + time_ms;
+        e->held_until = b->now_ms + time_ms + b->all->timing.reaction_ms;
     if (e->held_until <= b->now_ms)
         return false;
     b->until = MIN(b->until, e->held_until);
     return true;
+}
+
+/* The next transition waits for the operations of this one. A name of NULL stands for any. */
+static bool has_pending_operation(const struct cluster_state *s, const char *name)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (r->pending_operation && (!name || strcmp(r->pending_operation, name) == 0))
+            return true;
+    return false;
+}
+
+/* `history` is what the node has of the resource since the erasure, which can only be a pending probe; or NULL. */
+static bool hold_until_probe(struct report_builder *b, struct reported_object *e,
+                             const xmlNode *history)
+{
+    if (cib_first(history, "lrm_rsc_op") || has_pending_operation(b->state, NULL))
+        e->held_until = 0;
+    return report_hold(b, e, PROBE_MS + timing_stall_ms(&b->all->timing));
+}
+
+static int64_t find_next_operation_due(const struct report_builder *b)
+{
+    return b->now_ms + NEXT_OPERATION_MS + b->all->timing.reaction_ms;
 }
 
 static const GPtrArray *locations_of(struct report_builder *b, const char *id)
@@ -207,20 +231,23 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     else if (!r->managed && is_left_running(b, e, n))
         return HELD_RUNNING;
     if (!is_stopped && strcmp(state, "OnlinePending") == 0 && is_unheard(b, r->owner) &&
-        report_hold(b, e, PROBE_MS))
+        hold_until_probe(b, e, NULL))
         return HELD_LAST;
-    if (is_reloaded_primary(b, e, r) && report_hold(b, e, PROBE_MS))
+    if (is_reloaded_primary(b, e, r) && hold_until_probe(b, e, NULL))
         return HELD_LAST;
     if (!is_stopped || !was_active || (!n && !is_away)) {
         e->held_until = 0;
         return HELD_NOT;
     }
     if (!is_away)
-        return !has_history(b->cib, n, r->id) && report_hold(b, e, PROBE_MS) ? HELD_LAST : HELD_NOT;
+        return !has_history(b->cib, n, r->id) &&
+                       hold_until_probe(b, e, find_history(b->cib, n, r->id))
+                   ? HELD_LAST
+                   : HELD_NOT;
     if (was_failing_over && may_be_next(b, r))
         e->held_until = INT64_MAX;
     else if (e->held_until == INT64_MAX)
-        e->held_until = b->now_ms + NEXT_OPERATION_MS;
+        e->held_until = find_next_operation_due(b);
     e->is_failing_over = r->wanted && r->managed && report_hold(b, e, FAILOVER_MS);
     return e->is_failing_over ? HELD_FAILOVER : HELD_NOT;
 }
@@ -237,9 +264,10 @@ static bool may_restart(struct report_builder *b, struct reported_object *e,
         e->given_up_at = 0;
         return false;
     }
-    if (e->given_up_at == 0)
-        e->given_up_at = b->now_ms + NEXT_OPERATION_MS +
-                         cib_duration_ms(obstacle_cluster_option(b->state, "transition-delay"));
+    /* Its dependents stop first, however long that takes. */
+    if (e->given_up_at == 0 ||
+        (e->recovers && r->role != CIB_STOPPED && has_pending_operation(b->state, "stop")))
+        e->given_up_at = find_next_operation_due(b);
     if (e->given_up_at <= b->now_ms)
         return false;
     b->until = MIN(b->until, e->given_up_at);
@@ -379,7 +407,7 @@ static bool waits_for_start(struct report_builder *b, struct reported_object *e,
     else if (find_progress(b, r) == PROGRESS_COMING)
         e->starts_by = INT64_MAX;
     else if (e->starts_by == INT64_MAX)
-        e->starts_by = b->now_ms + NEXT_OPERATION_MS;
+        e->starts_by = find_next_operation_due(b);
     if (e->starts_by <= b->now_ms)
         return false;
     b->until = MIN(b->until, e->starts_by);
@@ -557,9 +585,9 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
     if (*json_field_text(j, "failure") && node->online && !has_history(b->cib, node, id))
         forget_reported_failure(j);
-    if (is_left ||
-        (is_active_state(json_field_text(j, "state")) && node->online && !report_is_lost(b, node) &&
-         !has_history(b->cib, node, id) && report_hold(b, e, PROBE_MS))) {
+    if (is_left || (is_active_state(json_field_text(j, "state")) && node->online &&
+                    !report_is_lost(b, node) && !has_history(b->cib, node, id) &&
+                    hold_until_probe(b, e, find_history(b->cib, node, id)))) {
         b->has_held[group] = b->has_unknown[group] = true;
     } else {
         _cleanup_free_ char *reason =

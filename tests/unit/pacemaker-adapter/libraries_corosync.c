@@ -200,6 +200,7 @@ cs_error_t quorum_dispatch(quorum_handle_t handle, cs_dispatch_flags_t flags)
 {
     const json_t *ids = json_object_get(corosync.event, "members");
     const struct quorum_ring_id ring = {0};
+    const uint32_t left = (uint32_t)int_field(corosync.event, "left");
     uint32_t members[8], count = (uint32_t)json_array_size(ids);
     PRE(flags == CS_DISPATCH_ALL);
     if (!take_event(handle))
@@ -207,7 +208,7 @@ cs_error_t quorum_dispatch(quorum_handle_t handle, cs_dispatch_flags_t flags)
     for (uint32_t i = 0; i < count; i++)
         members[i] = (uint32_t)json_integer_value(json_array_get(ids, i));
     if (ids)
-        corosync.model.nodelist_notify_fn(handle, ring, count, members, 0, NULL, 0, NULL);
+        corosync.model.nodelist_notify_fn(handle, ring, count, members, 0, NULL, left > 0, &left);
     else
         corosync.model.quorum_notify_fn(handle, (uint32_t)int_field(corosync.event, "quorate"),
                                         ring, 0, NULL);

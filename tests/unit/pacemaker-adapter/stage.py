@@ -207,6 +207,8 @@ class Stage:
             each.pop("promotable", None)
         for name in "number", "seen_ms", "operations":  # the scenarios of causes show them
             report.pop(name, None)
+        if "timing" not in self.shown:
+            report.pop("timing", None)
         is_whole, gone, actor = report.pop("whole", False), report.pop("gone", []), report.pop("actor", {})
         self.note(" ".join(["whole state," if is_whole else "state,", report.pop("reason"), *actor.values()]))
         if report:
@@ -555,13 +557,15 @@ class Stage:
 
     # ---- Corosync ----
 
-    def announce(self):
-        self.queue += [{"to": "corosync", "handle": QUORUM, "members": self.members},
+    def announce(self, left=0):
+        self.queue += [{"to": "corosync", "handle": QUORUM, "members": self.members, "left": left},
                        {"to": "corosync", "handle": QUORUM, "quorate": int(len(self.members) > 1)}]
 
-    def do_members(self, *members):
+    def do_members(self, *members, rebooted=0, voted=True):
         self.members = members
-        self.announce()
+        self.announce(rebooted)
+        if not voted:
+            self.queue.pop()
         self.settle()
 
     def do_key(self, key, value, notify=True):

@@ -27,7 +27,8 @@ int main(int argc, char *argv[])
     xmlDoc *doc = argc == 2 ? xmlReadFile(argv[1], NULL, XML_PARSE_NONET) : NULL;
     if (!doc)
         return 2;
-    struct timeline *t = timeline_create();
+    static const struct cluster_timing timing;
+    struct timeline *t = timeline_create(&timing);
     g_autoptr(GMainLoop) loop = g_main_loop_new(NULL, FALSE);
     const struct scheduler_options options = {.time = time(NULL), .explains = true};
     timeline_add_cib(t, xmlDocGetRootElement(doc), options.time);

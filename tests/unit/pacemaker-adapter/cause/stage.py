@@ -27,7 +27,6 @@ class CauseStage(base.Stage):
         os.symlink(SCHEDULER, "crm_simulate")
         self.elapsed_ms = self.transition = self.utc_offset = 0
         self.questions, self.fencing_history = [], []
-        self.has_second_connection = False
         self.maps[base.CONFIG] |= {"runtime.config.totem.token": 3000, "runtime.config.totem.consensus": 3600}
 
     def now(self):
@@ -35,6 +34,10 @@ class CauseStage(base.Stage):
 
     def do_zone(self, hours):
         self.utc_offset, self.zone = hours, f"LOCAL{-hours:+}"
+
+    def do_cloud(self):
+        self.do_key("runtime.config.totem.token", 30000)
+        self.do_key("runtime.config.totem.consensus", 36000)
 
     def do_wait(self, ms):
         self.elapsed_ms += ms
@@ -120,16 +123,6 @@ class CauseStage(base.Stage):
         self.send("fencer", "event", id="f1", target=entry["target"], client=entry["client"], action="reboot", code=code, by=by,
                   origin="node1")
 
-    def on_corosync_connect(self, handle):
-        """The adapter reads Corosync's timeouts through a second connection."""
-        self.has_second_connection = handle in self.connected
-        return 0 if self.has_second_connection else super().on_corosync_connect(handle)
-
-    def on_corosync_disconnect(self, handle):
-        if not self.has_second_connection:
-            super().on_corosync_disconnect(handle)
-        self.has_second_connection = False
-
     def on_fencer_history(self, node):
         return self.fencing_history
 
@@ -148,7 +141,7 @@ class CauseStage(base.Stage):
             if kind == "state":
                 for each in report.get("operations", []) if "operations" in self.shown else []:
                     self.note(f"{each['kind']} {self.names[each['resource']]} on {each['node']}, {each['ago_ms']} ms ago" +
-                              ", repeated" * each["repeated"])
+                              ", repeated" * each["repeated"] + ", timed out" * ("timed_out" in each))
                 self.is_quiet = True
                 self.note_state(report)
                 self.is_quiet = False

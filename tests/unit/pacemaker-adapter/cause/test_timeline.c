@@ -29,7 +29,8 @@ static xmlDoc *parse_formatted(const char *format, ...)
 
 static struct timeline *create_long_timeline(int patches)
 {
-    struct timeline *t = timeline_create();
+    static const struct cluster_timing timing;
+    struct timeline *t = timeline_create(&timing);
     for (int i = 0; i < patches; i++) {
         xmlDoc *cib = parse_formatted("<cib num_updates='%d'/>", i);
         xmlDoc *patch =
