@@ -68,7 +68,8 @@ class Sender:
         unfinished = history.read_open(self.library, "incidents")
         events = commands.read_incident_events(self.clusport, position) if position else None
         begun = [event["new"]["id"] for event in events or [] if event["kind"] == "incident.began" and event["new"]["count"] == 1]
-        unfinished += [event["new"] for event in events or [] if event["kind"] == "incident.ended"]
+        unfinished += [each for event in events or [] if event["kind"] == "incident.ended"
+                       for each in history.search(self.library, "incidents", id=event["new"]["id"])["incidents"]]
         last = min(begun) - 1 if begun else last
         # A crash loop can continue one of the last incidents.
         followed = history.search(self.library, "incidents", newest=len(check.status["groups"]) + 1)["incidents"]
@@ -77,7 +78,7 @@ class Sender:
         for each in unfinished if events is not None else []:
             if each["id"] <= last and not each["planned"]:
                 item = item_of_record("group", each)
-                entries[item.key()] = Entry(item, check.now, [f"resource {name}" for name in each.get("failed", [])])
+                entries[item.key()] = Entry(item, check.now, [f"resource {name}" for name in each["failed"]])
         self.told = Told(Cursor({"incidents": last, "outages": outage}, history.read_gap_ends(self.library)[-1], faults), entries)
         self.position = position or check.status["revision"]
 
