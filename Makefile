@@ -131,9 +131,11 @@ check-wine:      ## Windows programs, run by Wine
 	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents clusapi-w16
 	@wine/test/test_wine.py $(abspath $(BUILD))
 
-bench-cluster: setup build-tests ## how soon a program knows what Pacemaker says, beside an alert agent and crm_mon (root)
+bench-cluster: build-tests ## how soon a program knows what Pacemaker says, and what ClusPort costs a node (root)
+	@tools/setup bench
 	@bench/pacemaker.py $(BUILD)
 	@bench/forecast.py $(BUILD)
+	@bench/cost.py $(BUILD)
 
 bench-agents: setup build-tests ## how soon a crash of the installed common applications is noticed (root)
 	@bench/stock_agents.py $(BUILD)
