@@ -8,8 +8,8 @@ import re
 from judge.claims import about, is_alarm, mentions, read_messages, short_names, standing_alarm
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import WORK
-from judge.voices import (FRESH, PROMISED, PROMISED_WITHOUT_MAJORITY, deadline, delay_of_delivery, times_blind, times_of, times_of_making,
-                          times_of_takeover)
+from judge.voices import (FRESH, PROMISED, PROMISED_WITHOUT_MAJORITY, deadline, delay_of_delivery, times_away, times_blind, times_of,
+                          times_of_making, times_of_takeover)
 
 
 def quote(case, message):
@@ -31,15 +31,15 @@ def messages_per_fault(record):
 # ---- what may be said ----
 
 def times_lost(truth, node):
-    return unite(truth.times_away(node) + truth.times_given_up(node))
+    return unite(times_away(truth, node) + truth.times_given_up(node))
 
 
 def times_called_down(truth, group, speaker=None):
     """Returns when no instance answered, but for those that were starting or stopping, or whose node the cluster had lost."""
     def times_of_service(node):
         doubts = [each["span"] for each in truth.operations if (each["group"], each["node"]) == (group, node) and each["action"] != "monitor"]
-        doubts += truth.doubts(group, node, False) + [(step["began"], truth.recovery(step, node)) for step in truth.losses
-                                                      if node in truth.struck(step) and (node != speaker or step["name"] == "kill")]
+        is_killed = any(node in step["nodes"] for step in truth.kills(False))
+        doubts += truth.doubts(group, node, False) + times_away(truth, node) * (node != speaker or is_killed)
         return without(truth.answered(group, node), doubts)
     return without([truth.run], [span for node in truth.nodes for span in times_of_service(node)])
 
@@ -64,16 +64,15 @@ def contradict_recovery(truth, message, claim):
         up = [span for node in truth.nodes if claim.on in (None, node) for span in truth.answered(claim.name, node)]
     else:
         down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
-    down = within(down, [(0, message.time)])
-    if not down:
+    if not touches((0, message.time), down):
         return "it had not been down"
-    known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if ended > down[0][0] + 2]
+    known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if began > down[0][0] or ended >= down[0][1]]
     if not within(known, times_of_making(truth, message)):
         return "it did not answer" + f" on {claim.on}" * bool(claim.on)
     if claim.kind == "group" and claim.after:
         outages = [ended - began for began, ended in truth.surely_down(claim.name) if ended <= message.time]
-        tolerance = truth.slack((down[0][0], message.time)) + 1 + truth.timing.estimate * bool(truth.losses or truth.fencings)
-        if claim.after[0] > length(down) + tolerance or claim.after[1] < min(outages, default=0) - tolerance:
+        tolerance = truth.slack((down[0][0], message.time)) + 1 + truth.timing.estimate * bool(truth.losses)
+        if claim.after[0] > length(within(down, [(0, message.time)])) + tolerance or claim.after[1] < min(outages, default=0) - tolerance:
             return f"its outages took {', '.join(f'{each:.1f} s' for each in outages)}"
     return None
 

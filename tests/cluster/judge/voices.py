@@ -22,6 +22,12 @@ def times_off(truth, node):
             [(step["began"], truth.back(node, step["undoing"])) for step in truth.named(*CLEAN_STOPS) if node in step["nodes"]])
 
 
+def times_away(truth, node):
+    """A fencing can boot a node before its power step is undone, so only the departure tells that end."""
+    return unite(times_off(truth, node) + [(step["began"], truth.recovery(step, node)) for step in truth.losses
+                                           if node in truth.struck(step) and step["name"] != "power"])
+
+
 def times_alone(truth, node, times_gone):
     others = [times_gone(each) for each in truth.nodes if each != node]
     return unite(others[0]) if len(others) == 1 else within(*others)
@@ -31,7 +37,7 @@ def times_blind(truth, node):
     """Returns when a node may have had no current status. Of three nodes, the loss of one blinds only that one. Of two, it blinds the
     other until the fencing, or for longer if that one has been away too."""
     def times_gone(each):
-        return truth.times_away(each) + times_of(truth.kills(True), each, 1)
+        return times_away(truth, each) + times_of(truth.kills(True), each, 1)
     own, alone = times_gone(node), times_alone(truth, node, times_gone)
     if len(truth.nodes) == 2:
         proofs = [each["time"] for each in truth.fencings if each["is_done"] and each["node"] != node]
