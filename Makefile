@@ -109,6 +109,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_why.py $(abspath $(BUILD))
 	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
 	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute TwoNodes
+	@tests/cluster/test_paging.py $(abspath $(BUILD))
 	@tests/cluster/test_shown.py $(abspath $(BUILD))
 	@tests/cluster/test_site.py $(abspath $(BUILD))
 	@tests/cluster/test_remote.py $(abspath $(BUILD))

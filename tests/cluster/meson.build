@@ -25,6 +25,7 @@ if has_adapter and has_corosync
 endif
 
 test('judge-verdict', files('test_verdict.py'), args: [meson.project_build_root()], suite: 'plain')
+test('judge-messages', files('test_forged_messages.py'), args: [meson.project_build_root()], suite: 'plain')
 
 if has_corosync
   # Real Corosync nodes, without Pacemaker.
