@@ -18,7 +18,7 @@ from judge import forgeries
 from judge.case import Case
 from judge.verdict import reasons_against_verdict
 
-SAMPLE = int(os.environ.get("CLUSPORT_ROUNDS", 100))  # of each kind
+SAMPLE = int(os.environ.get("CLUSPORT_ROUNDS", 300))  # of each kind
 
 
 def records():

@@ -3,6 +3,7 @@
 
 import datetime
 
+from judge.presence import TAKEOVER
 from judge.spans import touches, unite, widen
 from judge.truth import Truth
 
@@ -60,13 +61,12 @@ class Case:
         earliest, latest = self.with_gaps((began, began))
         if not self.is_live:
             return earliest - timing.transition, max(latest, began + max(timing.monitor + timing.monitor_timeout + 2, timing.membership))
-        return earliest, max(latest, began + timing.estimate * (told["cause"] in ("node-lost", "fenced", "quorum-lost", "unknown")))
+        is_estimate = not told["planned"] and told["cause"] in ("node-lost", "fenced", "quorum-lost", "unknown")
+        return earliest, max(latest, began + timing.estimate * is_estimate)
 
     def may_be_unseen(self, told):
-        """Returns whether an incident or outage began in a gap, or while a daemon that was killed started again."""
-        truth = self.truth
-        restarts = truth.kills(True) + [step for step in truth.kills(False) if not truth.fencings_during(step)]
-        return touches(self.beginning(told), self.gaps + [(step["began"], step["undone"] + truth.timing.notice) for step in restarts])
+        """Returns whether an incident or outage began in a gap, or while ClusPort recovered from a kill."""
+        return touches(self.beginning(told), self.gaps + [(step["began"], step["undone"] + TAKEOVER) for step in self.truth.kills(True)])
 
     def show(self, span):
         return f"{span[0] - self.record['began']:.1f} to {span[1] - self.record['began']:.1f}"

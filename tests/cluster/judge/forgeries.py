@@ -6,6 +6,7 @@ import re
 
 from judge.accounts import NO_REASON, OWN_ACCOUNT
 from judge.case import Case
+from judge.presence import CLEAN_STOPS
 from judge.spans import touches
 from judge.verdict import OF_HISTORY, complaints
 
@@ -71,8 +72,8 @@ def another_cause(case):
 
 
 def cause_unknown(case):
-    """One unknown cause at a gap is nothing false."""
-    return (changed(case, each, cause="unknown") for each in known(case) if not touches(case.beginning(each), case.gaps))
+    """One unknown cause at a gap or a kill of ClusPort is nothing false."""
+    return (changed(case, each, cause="unknown") for each in known(case) if not case.may_be_unseen(each))
 
 
 def all_causes_unknown(case):
@@ -91,7 +92,10 @@ def outage_dropped(case):
 
 
 def wrong_node_in_summary(case):
-    return (changed(case, each, summary=other) for each in known(case) if (other := with_next_node(case, each["summary"])) != each["summary"])
+    """If all nodes were stopped together, an incident is right to name any."""
+    together = [(step["began"], step["undone"]) for step in case.truth.named("power", *CLEAN_STOPS) if step["nodes"] == case.truth.nodes]
+    return (changed(case, each, summary=other) for each in known(case) if "node" in each or not touches(case.beginning(each), together)
+            if (other := with_next_node(case, each["summary"])) != each["summary"])
 
 
 def one_gap_for_all(case):

@@ -43,9 +43,11 @@ class Presence:
         return self.nodes if step["name"] in ("cut", "pause") and len(self.nodes) == 2 else step["nodes"]
 
     def losers(self, step):
-        """Of two nodes that have lost each other, the history is that of the one that has won the race for the fencing."""
+        """Of two nodes that have lost each other, the history is that of the one that has won the race for the fencing. The
+        files of a single node can be those of either."""
         fenced = [each["node"] for each in self.fencings_during(step) if each["is_done"]]
-        return fenced if fenced and step["name"] in ("cut", "pause") and len(self.nodes) == 2 else self.struck(step)
+        is_race = step["name"] in ("cut", "pause") and len(self.nodes) == 2
+        return fenced if fenced and is_race and not self.record.get("is_one_sided") else self.struck(step)
 
     def fencings_during(self, step):
         return [each for each in self.fencings if step["began"] <= each["time"] <= step["undone"] + self.timing.aftermath]

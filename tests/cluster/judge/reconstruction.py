@@ -18,7 +18,7 @@ def reconstruct(clusport, report, nodes):
 
 def as_record(record, name):
     """Returns a record with that history in place of the live ones."""
-    return {**record, "expected_cause": None, "histories": {name: record["reconstructions"][name]}}
+    return {**record, "expected_cause": None, "is_one_sided": name != "all", "histories": {name: record["reconstructions"][name]}}
 
 
 def unknown_times(case):

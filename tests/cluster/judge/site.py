@@ -92,8 +92,7 @@ class Site:
         with contextlib.suppress(PermissionError):  # with the priority of the nodes, a step takes effect at its time
             os.setpriority(os.PRIO_PROCESS, 0, -10)
         lab("up", str(len(self.nodes)), "--untidy", "--timing", self.timing.name, *["--qdevice"] * (self.plan.site == "qdevice"),
-            build=TAPING_BUILD,
-            check=True, stdout=subprocess.DEVNULL)
+            build=TAPING_BUILD, check=True, stdout=subprocess.DEVNULL)
         os.mkdir(f"{FOLDER}/agents/judge")
         shutil.copy(f"{HERE}/agent", f"{FOLDER}/agents/judge")
         shutil.copy(f"{HERE}/server.py", FOLDER)

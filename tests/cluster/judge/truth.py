@@ -8,7 +8,6 @@ from judge.presence import CLEAN_STOPS, HEARTBEAT, TAKEOVER, Presence
 from judge.spans import length, touches, unite, widen, within, without
 from judge.timing import Timing
 
-NOTICE = 12  # Timing.notice of a fast site
 OOM_POLICY = 5  # a shutdown so soon after a kill on its node passes for systemd's answer to a lack of memory: clusport-failures(7)
 # The causes that planned work may have, and those of its undoing.
 WORK = {"move": {"request"}, "restart": {"request"}, "offline": {"request"}, "drain": {"standby", "request", "rebalance"},
@@ -242,15 +241,16 @@ class Truth(Presence):
             is_split = step["name"] == "cut" and len(step["nodes"]) > 2
             for node in self.losers(step):
                 yield from self.events_of_absence(node, step["began"], self.recovery(step, node), set() if is_split else {"node-lost"}, False)
-        for step in self.kills(False):  # operations that were under way fail, and the node loses its promotion score
-            yield self.event(step["began"], step["undone"], {"resource-failed"}, False, nodes=step["nodes"])
+        for step in self.kills(False):  # the node loses its promotion score, and its monitors fail with the daemon that runs them
+            if step["what"] == "pacemaker-execd":
+                yield self.event(step["began"], step["undone"], {"resource-failed"}, False, nodes=step["nodes"])
             yield from (self.event(step["began"], step["undone"], {"attribute"}, False, group, step["nodes"])
                         for group, about in self.groups.items() if about["is_promotable"])
         for each in self.fencings:
             node, time = each["node"], each["time"]
-            is_off = any(node in step["nodes"] and step["began"] < time < step["undoing"] for step in self.named("power"))
+            is_silent = any(node in self.losers(step) and step["began"] < time < step["undoing"] for step in self.losses if step["name"] != "kill")
             is_asked_for = any(node in step["nodes"] and each in self.fencings_during(step) for step in self.named("fence"))
-            causes = {"fenced"} if is_asked_for or not self.losses else {"node-lost"} if is_off else {"node-lost", "fenced"}
+            causes = {"fenced"} if is_asked_for or not self.losses else {"node-lost"} if is_silent else {"node-lost", "fenced"}
             yield from self.events_of_absence(node, time - self.timing.fencing - self.timing.notice, self.back(node, time + 1), causes, False)
         # An administrator who stops the majority has planned the rest too, or has not.
         stops = self.named(*CLEAN_STOPS)
