@@ -122,6 +122,13 @@ def claims_are_true(case):
         yield from (f"{quote(case, message)} is wrong about {name}: {reason}" for name, reason in reasons.items() if reason)
 
 
+def has_failed(truth, resource, action, node):
+    return (any((each["resource"], each["action"], each["node"]) == (resource, action, node) for each in truth.failed) or
+            any(step["what"] == resource and node in step["nodes"] for step in truth.named("crash", "hang")) or
+            any(each["resource"] == resource for each in truth.record.get("lost_results", [])) or
+            any(node in step["nodes"] for step in truth.losses + truth.named("pause")))
+
+
 def causes_name_the_right_node(case):
     """To a node that is cut off or has just started, all others look lost."""
     truth = case.truth
@@ -133,9 +140,10 @@ def causes_name_the_right_node(case):
         struck = lost | {node for each in truth.events() if "quorum-lost" not in each.causes and touches(before, [each.span]) for node in each.nodes}
         struck |= {node for node in truth.nodes if touches(before, times_of(faults_of(case.record), node))}
         for cause in {claim.cause for claim in message.claims}:
-            for node in sorted((set(re.findall(r"node\d", cause)[:1]) - struck) |
-                               (set(re.findall(r"(node\d) (?:was lost|is lost|was fenced|lost)", cause)) - lost)):
-                yield f"{quote(case, message)} blames {node}, to which that has not happened"
+            wrong = set(re.findall(r"node\d", cause)[:1]) - struck
+            wrong |= set(re.findall(r"(node\d) (?:was lost|is lost|was fenced|lost)", cause)) - lost
+            wrong |= {each[2] for each in re.findall(r"(\w+): (\w+) on (node\d) failed", cause) if not has_failed(truth, *each)}
+            yield from (f"{quote(case, message)} blames {node}, to which that has not happened" for node in sorted(wrong))
 
 
 def news_follows_a_fault(case):
