@@ -16,7 +16,7 @@ from .wording import Context
 GRACE_S = 20  # a node may be blind for this long after Corosync has stopped waiting, as during an election
 STOPPED_S = 8  # a Pacemaker that has not answered for this long is not merely slow
 STOP_S = 60  # an orderly stop explains what happens within this time after it was last seen
-CRASHED_S = 45  # after a crash the other nodes get this time to join, from Pacemaker's start
+CRASHED_S = 45  # after a crash the other nodes get this time and a new membership to join, from Pacemaker's start
 SHUTTING_DOWN = "shutting down"  # this note is the only form in which the journal has that fact
 
 
@@ -102,7 +102,8 @@ class Lookout:
         b.follows_crash |= not self.up_at and bool(((sight.status or {}).get("journals") or {}).get("follows_crash"))
         if sight.view and b.running_since is None:
             b.running_since = sight.began
-        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= CRASHED_S:
+        membership_s = (sight.status or {}).get("timing", {}).get("membership_ms", 0) / 1000
+        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= CRASHED_S + membership_s:
             return True
         return (sight.now - b.began - b.waited_s >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))

@@ -32,9 +32,9 @@ def item_of_record(kind: str, record: Json) -> Item:
 
 
 def end_with_records(item: Item, records: List[Json]) -> Item:
-    """The last record has better words than the problem had, such as a node's own account."""
+    """The words of a problem are no longer true when it is over. Those of its last record are, and have a node's own account."""
     if not records or item.downtime:
-        return item
+        return item if item.downtime else item._replace(problem=item.problem._replace(cause=""))
     last, failures = ([each for each in records if count_faults(each)] or records)[-1], sum(map(count_faults, records))
     cause = (last["summary"] or item.problem.cause) + f" ({failures} failures in all)" * (failures > 1)
     bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
@@ -120,7 +120,7 @@ class Survey:
             return item.end("offline")
         is_busy = any("Pending" in each["state"] for each in self.status["resources"]) or any(
             each["cause"] == "rebalance" and not each["ended"] for each in self.history["incidents"])
-        wait_s = None if is_busy else RETURN_S + self.status.get("timing", {}).get("reaction_ms", 0) / 1000
+        wait_s = None if is_busy else RETURN_S
         return end_with_records(item._replace(ending="over", downtime=[], wait_s=wait_s), [each for each in mine if each["ended"]])
 
     def is_hidden(self, item: Item) -> bool:

@@ -430,7 +430,8 @@ class OwnView(unittest.TestCase):
     def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, **more):
         status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": [],
                   "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
-                  "journals": {"follows_crash": follows_crash}, **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
+                  "journals": {"follows_crash": follows_crash}, "timing": {"membership_ms": 66000},
+                  **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
         sent = []
         for self.now in range(self.now + 1, self.now + 1 + seconds):
             sight = Sight(self.now, self.now, status if answers else None, **more)
@@ -442,7 +443,7 @@ class OwnView(unittest.TestCase):
         self.assertEqual(self.wait(15, True, view=view()) + self.wait(10), [])
         self.assertEqual(self.wait(25, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
         self.assertEqual(self.wait(QUIET, True, view=view()), [])
-        self.assertRegex(*self.wait(QUIET), "^db runs again")
+        self.assertRegex(*self.wait(QUIET), "^db runs again$")
         self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
 
     def test_a_minority_does_not_speak_for_the_groups(self):
@@ -512,7 +513,7 @@ class OwnView(unittest.TestCase):
         self.lookout = Lookout("node2", True)
         self.assertEqual(self.wait(300, True, follows_crash=True, is_orderly=True), [])
         alone = {"follows_crash": True, "view": view(quorum="false")}
-        self.assertEqual((len(self.wait(45, True, **alone)), len(self.wait(1, True, **alone))), (0, 1))
+        self.assertEqual((len(self.wait(45 + 66, True, **alone)), len(self.wait(1, True, **alone))), (0, 1))
         self.assertIn("node2 has booted after a crash", self.text)
         self.assertEqual(len(self.wait(9, is_stopping=True)), 1)
         self.assertEqual(self.wait(QUIET - 1, True, follows_crash=True, view=view('online="false"', quorum="false")), [])
