@@ -215,7 +215,7 @@ static void begin_term(struct incidents *t)
         i->question = 0;
         i->report = i->setback.report = 0;
         tracker_touch(t, i);
-        if (i->is_outage && i->is_planned && incident_is_open(i))
+        if (i->is_outage && i->id > 0 && incident_is_open(i))
             shutdowns_take_outage(t, i);
     }
 }
