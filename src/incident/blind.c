@@ -121,14 +121,17 @@ void blind_name_power_loss(struct incidents *t, const char *stopped)
 
 /* ---- pauses ---- */
 
-/* Returns false if the pause has been told, perhaps by another leader or with slightly different times. */
+/* Returns false if the pause has been told, perhaps with slightly different times, or lies within a gap of all nodes. */
 static bool tell_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
 {
     const int64_t middle_ns = began_ns / 2 + ended_ns / 2;
     json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
     for (size_t k = 0; k < json_array_size(gaps); k++) {
         const struct archive_gap gap = archive_read_gap(gaps, k);
-        if (is_same_text(gap.node, node) && gap.began_ns < middle_ns && gap.ended_ns > middle_ns)
+        if (gap.ended_ns > middle_ns &&
+            (gap.node
+                 ? is_same_text(gap.node, node) && gap.began_ns < middle_ns
+                 : gap.began_ns <= began_ns && gap.ended_ns + REPORT_MS * NS_PER_MS >= ended_ns))
             return false;
     }
     return ledger_append(t, NOTE_GAPS,

@@ -54,11 +54,11 @@ static bool concerns_node(const struct incident *i, const struct node *n)
            (i->is_down && steps_last(i, STEPS_ALL, n->o.name));
 }
 
-/* A node can be back before any state has shown it as down. An earlier leader has recorded what precedes this one's blind period. */
+/* A node can be back before any state has shown it as down. The fencer also repeats what is older than any record. */
 static void begin_unshown_outage(struct incidents *t, const struct node *n,
                                  const struct incident_step *fencing)
 {
-    if (n->o.state == NODE_DOWN || step_end_ms(fencing) < t->term.blind_since_ms ||
+    if (step_end_ms(fencing) < t->term.blind_since_ms - tracker_notice_ms(t) ||
         incident_lasts_beyond(tracker_latest(t, n->o.id), fencing->at_ms))
         return;
     struct incident *i = begin_incident(t, &n->o);
@@ -84,7 +84,9 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
     if (!tracker_require(t, sentence))
         return;
     record_fencing_event(t, n, f, sentence);
-    if (f->has_succeeded && !is_same_text(f->action, "on"))
+    /* Files that begin with a lost node only suggest its fencing. */
+    if (f->has_succeeded && !(f->is_estimated && n->o.state == NODE_DOWN) &&
+        !is_same_text(f->action, "on"))
         begin_unshown_outage(t, n, &step);
     LATEST_FOREACH (i, t) {
         /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */

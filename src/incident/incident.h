@@ -116,7 +116,7 @@ struct operation_fact {
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
     bool is_unanswered;          /* it has failed because no result has come from its node */
     bool has_timed_out;
-    bool is_migration; /* it is the start or the stop of a live migration */
+    bool is_migration; /* it is the start that ends a live migration */
     bool is_repeated;  /* an earlier report had it, so an earlier leader may know it */
 };
 

@@ -286,7 +286,7 @@ char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, st
 bool witness_ask(struct incidents *t, const char *node);
 /* Returns the name of the node whose record the incident awaits, or NULL. */
 const char *witness_awaited_by(const struct incident *i);
-/* Replaces the unknown cause of an incident that began in a gap, if the group's node has stopped running in it. */
+/* Replaces the unknown cause of an incident that began in a gap, if its node has stopped running in it. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i);
 void witness_commit(struct incidents *t);
 void witness_forget(struct incidents *t, const char *node);

@@ -112,7 +112,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     if (o->fact.is_migration)
         spans_add(&i->spans, SPAN_UNSEEN, i->began_ms, t->clock.now_ms);
     steps_add(t, i, step, "%s %s", r->o.name,
-              o->fact.is_migration && step.kind == STEP_START ? "was migrated" : words[step.kind]);
+              o->fact.is_migration ? "was migrated" : words[step.kind]);
 }
 
 void operation_add_steps(struct incidents *t)

@@ -193,5 +193,7 @@ void outcome_update(struct incidents *t, struct incident *i)
         update_group_outcome(t, i, (const struct group *)o);
     else if (o->state == NODE_UP || o->state == NODE_PAUSED)
         i->outcome = OUTCOME_RECOVERED;
+    else
+        i->may_reopen = false; /* the node has been missed */
     i->is_down = i->is_down && incident_is_open(i);
 }

@@ -207,13 +207,7 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
                             !is_same_text(i->account, ACCOUNT_NONE) &&
                             !is_same_text(i->account, ACCOUNT_MISSING);
     const bool is_unexplained = lacks_sure_cause(t, i) && o->gap_ms > 0;
-    const struct node_fact *end = is_unexplained ? account_find_end(r, o) : NULL;
     struct account a;
-    if (end && end->kind == FACT_SHUTDOWN) {
-        free(TAKE_PTR(i->account));
-        replace_cause(t, i, CAUSE_STANDBY, text_format("%s was shut down", i->name));
-        return;
-    }
     account_derive(r, o, &a);
     if (!has_reason || a.fact)
         replace_record_steps(t, i, r, o);
@@ -248,6 +242,23 @@ static int64_t time_of_fact(const struct incidents *t, int64_t wall_ms)
     return tracker_time_of(t, MIN(MAX(wall_ms, 0), LATEST_NS / NS_PER_MS) * NS_PER_MS);
 }
 
+/* Explains and dates an outage by its node's shutdown in the gap. Returns false if there was none. */
+static bool take_shutdown(struct incidents *t, struct incident *i, const struct node_record *r,
+                          const struct seen_outage *o)
+{
+    const struct node_fact *end = account_find_end(r, o);
+    if (!end || end->kind != FACT_SHUTDOWN || !(i->is_planned || lacks_sure_cause(t, i)))
+        return false;
+    i->began_down = false; /* it may have been back in between */
+    steps_begin_earlier(i, end->from_ms - wall_shift_ms(i));
+    i->is_row_outdated = true;
+    tracker_touch(t, i);
+    free(TAKE_PTR(i->account));
+    if (!i->is_planned)
+        replace_cause(t, i, CAUSE_STANDBY, text_format("%s was shut down", i->name));
+    return true;
+}
+
 /* Nobody has seen a node go down that was back before this term. */
 static void add_missed_outage(struct incidents *t, const struct node *n,
                               const struct node_record *r)
@@ -274,7 +285,8 @@ static void add_missed_outage(struct incidents *t, const struct node *n,
         steps_end_earlier(i, resumed_ms);
     /* The node may have joined at any time after its boot. */
     spans_add(&i->spans, SPAN_UNSEEN, time_of_fact(t, end->until_ms), i->until_ms);
-    add_account(t, i, r, &o);
+    if (!take_shutdown(t, i, r, &o))
+        add_account(t, i, r, &o);
 }
 
 /* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a second before its fact. */
@@ -294,6 +306,12 @@ static void add_missed_pauses(struct incidents *t, const struct node *n,
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
     const char *host = incident_host(i);
+    const struct known_node *own =
+        i->is_outage && i->id > 0 ? map_get(t->nodes, i->object_id) : NULL;
+    if (own) {
+        const struct seen_outage o = see_outage(t, i);
+        take_shutdown(t, i, &own->record, &o);
+    }
     if (i->id == 0 || i->is_outage || !(host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN))
         return;
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
@@ -380,8 +398,8 @@ void witness_commit(struct incidents *t)
         if (!known || known->record_in != t->transaction)
             continue;
         LATEST_FOREACH (i, t) {
-            apply_record(t, i, n->o.name, &known->record);
             witness_explain_gap_incident(t, i);
+            apply_record(t, i, n->o.name, &known->record);
         }
         if (!tracker_is_mirror(t))
             continue;
