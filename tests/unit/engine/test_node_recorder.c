@@ -190,6 +190,30 @@ static void a_node_attribute_alone_is_no_reason_to_write(_unused_ void **state)
     own_record_destroy(o);
 }
 
+static void only_the_own_shutdown_is_a_fact(_unused_ void **state)
+{
+    const struct engine_options options = {.loop = the.loop, .state_dir = "."};
+    json_auto_t *ended = json_pack("{ss}", "report", "unavailable");
+    struct own_record *o;
+    end_recorder(true);
+    assert_int_equal(own_record_create(&options, on_test_pause, NULL, &o), 0);
+    for (int k = 0; k < 2; k++) {
+        finish_record_jobs();
+        json_auto_t *report =
+            json_pack("{ss sb ss s[{ss sb}]}", "report", "state", "whole", true, "local", "1",
+                      "nodes", "id", k ? "1" : "2", "stopping", true);
+        own_record_read_report(o, report);
+        finish_record_jobs();
+        own_record_read_report(o, ended);
+        finish_record_jobs();
+    }
+    clock_thaw_system();
+    own_record_destroy(o);
+    start_recorder();
+    assert_int_equal(node_recorder_read(the.recorder)->count, 2);
+    assert_int_equal(node_recorder_read(the.recorder)->facts[1].kind, FACT_SHUTDOWN);
+}
+
 static void only_a_boot_without_a_clean_stop_is_a_fact(_unused_ void **state)
 {
     run_for_seconds(15);
@@ -272,6 +296,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(it_writes_seldom_unless_something_happens),
         TEST(a_node_attribute_alone_is_no_reason_to_write),
+        TEST(only_the_own_shutdown_is_a_fact),
         TEST(only_a_boot_without_a_clean_stop_is_a_fact),
         TEST(pauses_and_pressure_are_noted_while_the_disk_hangs),
         TEST(a_lack_of_memory_needs_sigkill_and_a_fresh_count),
