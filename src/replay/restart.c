@@ -89,11 +89,13 @@ bool restart_of_one_node(const struct neighbours *pair)
 {
     const struct cluster_state *s = pair->snapshot->state;
     const struct input *i = sequence_at(pair->sequence, pair->index)->input;
-    for (size_t k = 0; s && k < s->node_count && input_has_history(i); k++) {
+    /* A node that returns can replace all histories. So does a refresh, which may well find one resource dead. */
+    const unsigned needed = input_has_history(i) ? 1 : 2;
+    for (size_t k = 0; s && k < s->node_count; k++) {
         const struct cib_node *n = &s->nodes[k];
         const struct input_node *later = input_find_node(i, g_intern_string(n->id));
         if (later && later->is_member && !later->is_dismissed && !later->has_history && n->online &&
-            !n->unclean && !n->stopping && count_witnesses(pair->snapshot, n, NULL) > 0 &&
+            !n->unclean && !n->stopping && count_witnesses(pair->snapshot, n, NULL) >= needed &&
             await_probes(pair, n) == FOUND_STOPPED)
             return true;
     }
