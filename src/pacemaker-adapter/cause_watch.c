@@ -452,6 +452,25 @@ static void add_operations(struct cause_watch *w, json_t **report, bool is_whole
     json_set_value(*report, "operations", list);
 }
 
+/* A node can go down and come back while no service leads. */
+static void add_ended_outages(const struct cause_watch *w, json_t *report, int64_t now_ms)
+{
+    json_auto_t *list = json_must(json_array());
+    const json_t *node;
+    size_t i;
+    json_array_foreach(json_object_get(report, "nodes"), i, node)
+    {
+        const char *id = json_field_text(node, "id");
+        const struct outage *o = outages_find(w->past.outages, id);
+        if (o && o->ended_ms && w->seeing_ms && o->began_ms >= w->seeing_ms)
+            json_array_append_new(list, json_pack("{s:s, s:I, s:I}", "node", id, "ago_ms",
+                                                  (json_int_t)(now_ms - o->ended_ms), "duration_ms",
+                                                  (json_int_t)(o->ended_ms - o->began_ms)));
+    }
+    if (json_array_size(list) > 0)
+        json_set_value(report, "outages", json_incref(list));
+}
+
 void cause_watch_report(struct cause_watch *w, json_t **report)
 {
     const bool is_whole = json_is_true(json_object_get(*report, "whole"));
@@ -470,6 +489,8 @@ void cause_watch_report(struct cause_watch *w, json_t **report)
                        json_integer(w->seeing_ms ? now.began_ms - w->seeing_ms : 0));
     outages_note_state(w->past.outages, w->snapshot, json_object_get(*report, "nodes"),
                        now.position, w->is_after_gap, now.began_ms);
+    if (is_whole)
+        add_ended_outages(w, *report, now.began_ms);
     disturbances_note_state(w->past.disturbances, w->snapshot, *report, w->past.outages, &now);
     w->reported = now.position;
     w->is_after_gap = false;

@@ -384,7 +384,9 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t long
     if (o->has_rejoined) /* its return has cut Corosync's wait short */
         silence_ms = o->unlinked_ms ? MIN(o->began_ms - o->unlinked_ms, longest_ms) : 0;
     if (o->not_before_ms || (is_lost && (o->has_left_corosync || o->has_rejoined))) {
-        const int64_t earliest_ms = MAX(o->began_ms - longest_ms, o->not_before_ms);
+        /* A busy node hears late that a fencing has begun, so Corosync's wait counts in full. */
+        const int64_t earliest_ms =
+            MIN(o->began_ms - silence_ms, MAX(o->began_ms - longest_ms, o->not_before_ms));
         died_ms = MAX(o->began_ms - silence_ms, o->not_before_ms);
         if (earliest_ms < died_ms)
             json_set_value(answer, "unnoticed_ms", json_integer(died_ms - earliest_ms));

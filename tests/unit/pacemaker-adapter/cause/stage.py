@@ -142,6 +142,8 @@ class CauseStage(base.Stage):
                 for each in report.get("operations", []) if "operations" in self.shown else []:
                     self.note(f"{each['kind']} {self.names[each['resource']]} on {each['node']}, {each['ago_ms']} ms ago" +
                               ", repeated" * each["repeated"] + ", timed out" * ("timed_out" in each))
+                if "outages" in self.shown and "outages" in report:
+                    self.note(json.dumps(report["outages"]))
                 self.is_quiet = True
                 self.note_state(report)
                 self.is_quiet = False
