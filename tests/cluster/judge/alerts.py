@@ -142,7 +142,7 @@ def causes_name_the_right_node(case):
         for cause in {claim.cause for claim in message.claims}:
             wrong = set(re.findall(r"node\d", cause)[:1]) - struck
             wrong |= set(re.findall(r"(node\d) (?:was lost|is lost|was fenced|lost)", cause)) - lost
-            wrong |= {each[2] for each in re.findall(r"(\w+): (\w+) on (node\d) failed", cause) if not has_failed(truth, *each)}
+            wrong |= {each[2] for each in re.findall(r"(\w+)(?:@\w+)?: (\w+) on (node\d) failed", cause) if not has_failed(truth, *each)}
             yield from (f"{quote(case, message)} blames {node}, to which that has not happened" for node in sorted(wrong))
 
 
@@ -156,8 +156,9 @@ def news_follows_a_fault(case):
     for message in messages:
         touched = {group for span, groups in faults if span[0] <= message.time <= span[1] for group in groups}
         follows_alarm = any(is_alarm(claim) for each in messages if each.time < message.time for claim in each.claims)
+        may_have_failback = any(claim[:2] == ("node", "up") for claim in message.claims)
         for claim in message.claims:
-            is_ending = follows_alarm and (claim.state == "unharmed" or (claim.state == "up" and claim.kind != "group"))
+            is_ending = follows_alarm and (claim.state == "unharmed" or (claim.state == "up" and (claim.kind != "group" or may_have_failback)))
             if not ((claim.name in touched if claim.kind == "group" else touched) or claim.state == "paused" or is_ending or
                     standing_alarm(messages, claim.kind, claim.name, message.time)):
                 yield f"no fault explains {quote(case, message)}"
