@@ -78,6 +78,11 @@ class Recorded(unittest.TestCase):
         """The controller is back before the scheduler runs, so no file shows its crash."""
         self.assertEqual(self.told("crash_with_controller"), [("web", "unknown", "restarted")])
 
+    def test_a_reboot_that_replaces_all_histories(self):
+        """The node of web had booted before a token of 30 s was over. Clients waited 64.5 s."""
+        history = reconstruction.reconstruct(CLUSPORT, f"{SOURCE}/tests/cluster/quick_reboot.tar.xz", [])["all"]
+        self.assertGreater(max(each["max_downtime_ms"] for each in history["incidents"] if each["group"] == "web"), 64500)
+
     def test_a_clock_that_differs(self):
         run = "node_is_lost_after_shutdown"
         right = self.told(run)
