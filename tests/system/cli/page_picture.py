@@ -71,7 +71,7 @@ class Picture(ClusterInBrowser):
     def test_picture(self):
         self.live_a_day()
         self.open()
-        self.browser.wait_for_text("problem-list", "Also affected")
+        self.browser.wait_for_text("problem-list", "Affects")
         self.browser.resize(1200, self.browser.run("document.body.scrollHeight") - 40)
         self.browser.picture(f"{BUILD}/page.png")
 

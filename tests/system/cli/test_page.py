@@ -21,6 +21,7 @@ from files import write_script
 from harness import CLUSPORT, LIMIT, main, until
 from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 from service import Service
+from webhook import NOTIFY, notify_environment
 
 HOSTILE = "<img src=x onerror=alert(1)>"
 MINUTE_MS = 60_000
@@ -187,6 +188,12 @@ class Page(unittest.TestCase):
         bounds = [{"downtime_ms": 1200, "max_downtime_ms": 26000}, {"downtime_ms": 40000, "max_downtime_ms": 50000}, {"downtime_ms": 200}]
         self.assertEqual(self.browser.run(f"{json.dumps(bounds)}.map(downtimeOf)"), ["1.2 s to 26 s", "40 s", "0.2 s"])
 
+    def test_a_silence_is_shown(self):
+        self.assertEqual(self.browser.text("silence"), "")
+        subprocess.run([NOTIFY, "silence", "2h", "--reason", HOSTILE], check=True, capture_output=True, timeout=LIMIT,
+                       env=notify_environment(os.environ))
+        self.browser.wait_for_text("silence", HOSTILE)
+
     def test_names_are_text(self):
         done("group", "create", HOSTILE)
         done("resource", "create", HOSTILE + "<script>alert(2)</script>", "--group", HOSTILE, "--type", "ocf:heartbeat:Dummy")
@@ -267,13 +274,12 @@ class Cluster(ClusterInBrowser):
         self.causes = dict.fromkeys(["2", *map(guid, names)], lost)
         self.report(nodes=[{**NODES[1], "state": "Down"}])
         self.report_groups(names, "Offline", "2")
-        self.browser.wait_for_text("summary", "3 problems")
-        self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage 1"),
-                         r"(?s)^node2 Node.*Also affected: \w+ \(ongoing\), \w+ \(ongoing\)\s+Since .*Also affected: web-r \(Offline\), group db")
+        self.assertRegex(self.browser.wait_for_text("problem-list", "are DOWN: node2 was lost"), r"(?s)^✕ Critical\s+Since .*Affects: .*Open outage 1$")
+        self.assertIn("1 problem,", self.browser.text("summary"))
         self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
                   origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
         self.report_groups(names, "Online", "3")
-        self.browser.wait_for_text("problem-list", "web (node2 → node3)")
+        self.assertNotIn("DOWN", self.browser.wait_for_text("problem-list", "Warning"))
 
         # Ten minutes pass.
         self.browser.run(f"now = () => Date.now() + {10 * MINUTE_MS}; showAll()")
@@ -304,12 +310,25 @@ class Cluster(ClusterInBrowser):
         self.start(groups=[group("web", "Offline")], resources=[resource("page", "web", "Offline")])
         report_replica("Online")
         self.open()
-        self.assertRegex(self.browser.wait_for_text("problem-list", "Down"), "^web ")
+        self.browser.wait_for_text("problem-list", "web is DOWN")
         self.forecast(stopped_by_design=[group("web")["id"]])
         report_replica("Offline")
-        self.assertNotIn("web", self.browser.wait_for_text("problem-list", "Degraded"))
+        self.assertNotIn("web", self.browser.wait_for_text("problem-list", "degraded"))
         report_replica("Online")
         self.browser.wait_for_text("summary", "No problems")
+
+    def test_lone_resources_with_one_cause_are_one_card(self):
+        names = [f"rsc_application_{n}" for n in range(9)]
+        self.start(groups=[group(name) for name in ("disk", *names)], resources=[resource(f"{name}-r", name) for name in ("disk", *names)])
+        self.open(width=360)
+        failed = {"cause": "resource-failed", "planned": False, "summary": "disk-r failed on node1", "key": "disk"}
+        self.causes = {guid("disk"): failed, **dict.fromkeys(map(guid, names), {**failed, "cause": "dependency", "group": guid("disk")})}
+        self.report_groups(["disk"], "Failed", "1")
+        self.wait_for_incident(1)
+        self.report_groups(names, "Offline", "1")
+        self.assertIn(names[-1], self.browser.wait_for_text("problem-list", "more are DOWN: disk-r failed on node1"))
+        self.browser.wait_for("$('problem-list').children.length === 1")
+        self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
 
     def test_keys(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("web-r", "web"), resource("db-r", "db")])
@@ -336,15 +355,14 @@ class Cluster(ClusterInBrowser):
         self.open()
         self.forecast(groups=[fate("web", "node1", None, summary="page can run nowhere else", reasons=[
             {"kind": "failures", "node": "node2", "text": "page failed twice", "remedy": "clusport resource cleanup page"}])])
-        self.assertRegex(self.browser.wait_for_text("risk-list", "clusport resource cleanup page"), r"(?s)loss of node1.*node2: page failed twice")
-        self.assertIn("1 group at risk", self.browser.text("summary"))
+        self.assertRegex(self.browser.wait_for_text("problem-list", "clusport resource cleanup page"), r"(?s)web is at risk.*node2: page failed twice")
+        self.assertIn("⚠ 1 problem", self.browser.text("summary"))
         self.assertIn("at risk", self.browser.text("group-list"))
-        self.assertEqual(self.browser.text("maintenance"), "")
         self.report(settings={"maintenance-mode": "true"})
-        self.browser.wait_for_text("maintenance", "Maintenance mode")
+        self.browser.wait_for_text("problem-list", "maintenance off")
         self.report(quorate=False)
         self.browser.wait_for_text("group-list", "Online?")
-        self.assertIn("Last seen with quorum at", self.browser.text("problem-list"))
+        self.assertIn("quorum", self.browser.text("problem-list"))
         self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")
         self.wait_for_look("web", 5, "gap")
 

@@ -38,7 +38,7 @@ function isWanted(...strings) {
 
 const STATE_LOOKS = {
     good: ["✓", "Online", "Up"],
-    bad: ["✕", "Failed", "Down", "Unavailable", "Unreachable", "Partitioned", "No quorum", "No leader", "Warning"],
+    bad: ["✕", "Failed", "Down", "Unavailable", "Unreachable", "Partitioned"],
     off: ["○", "Offline"],
     busy: ["…"], // any other state
 };

@@ -7,7 +7,6 @@ const REST = 5; // the pause after a refresh is this many times its duration, so
 
 let lastStatus = null, record = null, isConnected = false;
 let lastAnswer = null, lastTrusted = null; // times of the last status, and of the last one with quorum
-let forecast = {check: null, source: "", time: 0};
 
 /* ---- drawing ---- */
 
@@ -17,7 +16,7 @@ function describeCluster() {
     const incidents = record.since("incident", period.from), isStale = lastStatus.stale || !isConnected;
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
     return {
-        status: lastStatus, record, period, incidents, isStale, lastTrusted,
+        status: lastStatus, record, period, incidents, isStale,
         outages: record.since("outage", period.from),
         gaps: isStale ? [...record.gaps, {from: lastKnown, to: Infinity}] : record.gaps,
         incidentsOf: groupBy(incidents, i => i.group_id),
@@ -29,12 +28,11 @@ function showAll() {
     if (!record)
         return;
     noteDegradedGroups(lastStatus);
-    const cluster = describeCluster(), problems = problemsOf(cluster);
-    showSummary(lastStatus, problems.length, isConnected);
-    showProblems(problems, cluster);
-    showRisks(lastStatus, forecast.check);
+    const cluster = describeCluster();
+    showSummary(lastStatus, isConnected);
+    showProblems(lastStatus.problems);
     showTimeline(cluster);
-    showIncidents(cluster, problems.length > 0);
+    showIncidents(cluster, lastStatus.problems.some(p => p.severity === "critical"));
     showEvents(cluster);
     showOpenIncident(record);
 }
@@ -66,15 +64,6 @@ function updateRecord(mustStartOver) {
     record.update();
 }
 
-/* The reasons are read when the status shows other risks, and otherwise seldom. The status has the risks without them. */
-async function updateForecast(status) {
-    const source = JSON.stringify([status.forecast, status.maintenance, status.groups.map(g => g.risk)]);
-    if (!status.forecast || (source === forecast.source && now() - forecast.time < CHECK))
-        return;
-    const check = await readJson("check", {}, 5 * SECOND).catch(() => null);
-    forecast = {check, source, time: check ? now() : 0};
-}
-
 async function refresh() {
     const began = performance.now();
     isReading = true;
@@ -82,7 +71,6 @@ async function refresh() {
     try {
         const status = await readJson("status", {}, 5 * SECOND);
         const isOther = status.revision < lastStatus?.revision || status.cluster !== lastStatus?.cluster;
-        await updateForecast(status);
         lastStatus = status;
         lastAnswer = now();
         lastTrusted = status.stale ? lastTrusted : lastAnswer;
