@@ -81,7 +81,8 @@ static void examine_node(struct problem_survey *s, const json_t *node)
     json_array_extend(json_object_get(p, "incidents"), json_object_get(outage, "affected"));
 }
 
-/* A node without any link is away, or the only one left, and no link is to blame. A single machine needs none of its devices. */
+/* While a node is down, one without any link is that node or the only one left. Corosync notices the loss of an only link itself.
+ * A single machine needs none of its devices. */
 static void examine_links(const struct problem_survey *s)
 {
     const json_t *interfaces = json_object_get(s->facts->status, "interfaces");
@@ -89,8 +90,10 @@ static void examine_links(const struct problem_survey *s)
     JSON_FOREACH (row, interfaces) {
         const char *node = json_text_field(row, "node"), *link = json_text_field(row, "network");
         const bool is_device = json_has_text(row, "state", "Failed");
-        if (json_has_text(row, "state", "Up") ||
-            (!is_device && !json_find(json_object_get(by_node, node), "state", "Up")))
+        const json_t *own = json_object_get(by_node, node);
+        const bool is_of_node =
+            json_array_size(own) == 1 || (s->down_node && !json_find(own, "state", "Up"));
+        if (json_has_text(row, "state", "Up") || (is_of_node && !is_device))
             continue;
         const size_t prefix = strncmp(link, "link ", strlen("link ")) == 0 ? strlen("link ") : 0;
         json_t *p =

@@ -72,7 +72,7 @@ class Changes(CliTest):
         self.done("resource", "restart", "app")
         self.assertEqual((self.head(), self.show("app")["needs_restart"]), (fine, False))
         self.done("resource", "unset", "app", "Own")
-        self.assertIn("needs a restart to apply Own", self.head()[1])
+        self.assertIn("needs a restart to apply Own", self.head()[2])
 
     def test_the_empty_core_group_is_no_problem(self):
         self.assertNotIn("Cluster Group", self.done("status"))
