@@ -7,7 +7,7 @@ import re
 from judge.accounts import NO_REASON, OWN_ACCOUNT
 from judge.case import Case
 from judge.presence import CLEAN_STOPS
-from judge.spans import touches
+from judge.spans import touches, widen
 from judge.verdict import OF_HISTORY, complaints
 
 CAUSES = ["request", "resource-failed", "node-lost", "fenced", "standby", "quorum-lost", "configuration", "attribute", "time", "dependency",
@@ -72,8 +72,8 @@ def another_cause(case):
 
 
 def cause_unknown(case):
-    """One unknown cause at a gap or a kill of ClusPort is nothing false."""
-    return (changed(case, each, cause="unknown") for each in known(case) if not case.may_be_unseen(each))
+    """One unknown cause at a gap is nothing false."""
+    return (changed(case, each, cause="unknown") for each in known(case) if not touches(widen(each["span"][:1] * 2, 1), case.gaps))
 
 
 def all_causes_unknown(case):

@@ -23,10 +23,11 @@ def departures_are_outages(case):
 
 
 def outages_have_happened(case):
-    """A node has an outage only while it is away, or while nobody can tell."""
+    """A node has an outage only while it is away or waits for its fencing, or while nobody can tell."""
     truth = case.truth
     for outage in case.outages:
-        possible = [widen(span, truth.timing.estimate, TAKEOVER) for span in truth.times_away(outage["host"]) + case.gaps]
+        away = truth.times_away(outage["host"]) + truth.times_given_up(outage["host"])
+        possible = [widen(span, truth.timing.estimate, TAKEOVER) for span in away + case.gaps]
         if rest := without([outage["span"]], possible):
             yield f"{outage['name']} includes {case.show(rest[0])}, when {outage['host']} was a member"
         elif not outage["ended"]:
@@ -38,6 +39,15 @@ def losses_are_unplanned(case):
         told = outages_for(case, departure)
         if departure.kind != "shutdown" and told and all(each["planned"] for each in told):
             yield f"{told[0]['name']} is planned, despite the {departure.kind} of {departure.node} ({case.show(departure.span)})"
+
+
+def orders_are_known(case):
+    """A fencing or a shutdown has its cause even in a gap, unless a killed ClusPort could not record it."""
+    killed = [(step["began"], step["undone"] + TAKEOVER) for step in case.truth.kills(True)]
+    for departure in case.truth.departures:
+        told = outages_for(case, departure)
+        if departure.kind != "power loss" and {each["cause"] for each in told} == {"unknown"} and not touches(departure.span, killed):
+            yield f"{told[0]['name']} has no cause, though it is the {departure.kind} of {departure.node}"
 
 
 def gaps_were_injected(case):

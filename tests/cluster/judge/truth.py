@@ -115,14 +115,16 @@ class Truth(Presence):
             found.append((began, next((span[1] for span, _ in self.stops_of(node) if span[1] >= began), self.run[1])))
         return found
 
-    def uncertainties(self, group):
-        """Returns the times in which nobody in the cluster can know whether a group serves. Only these and gaps widen the bounds."""
+    def uncertainties(self, group, gaps):
+        """Returns the times in which nobody in the cluster can know whether a group serves. Only these widen the bounds."""
         timing, blind = self.timing, self.blind_time(group)
         found = [(each["span"][1] - blind, each["span"][1]) for each in self.failed if each["group"] == group and each["action"] in ("monitor", "probe")]
         found += [widen((step["began"], step["done"]), 0, blind) for step in self.named("crash", "hang") if self.group_of(step["what"]) == group]
         found += [widen((each.span[1], each.span[1]), timing.estimate / 2) for each in self.departures if each.kind != "shutdown"]
         found += [span for node in self.nodes for span in self.times_given_up(node)]
-        # What runs on a node that returns without a fencing is known only after its probes.
+        found += gaps + [(ended, each["span"][1]) for _, ended in gaps for each in self.operations
+                         if (each["group"], each["action"]) == (group, "probe") and 0 < each["began"] - ended < timing.election + timing.notice]
+        # As after a gap, what runs on a node that returns without a fencing is known only after its probes.
         return found + [(step["began"] - timing.token, self.recovery(step, node) + timing.transition) for step in self.losses
                         for node in self.struck(step) if step["name"] != "power" or step["undoing"] < step["done"] + timing.membership]
 

@@ -165,7 +165,7 @@ def bounds_are_close(case):
     """The bounds differ by no more than the time in which nobody could know."""
     for each in case.incidents:
         reach = case.reach(each)
-        unknowable = length(span for span in case.truth.uncertainties(each["group"]) + case.gaps if touches(span, [reach]))
+        unknowable = length(span for span in case.truth.uncertainties(each["group"], case.gaps) if touches(span, [reach]))
         if each["most"] - each["least"] > unknowable + case.truth.slack(reach):
             yield f"{each['name']} has the bounds {each['least']:.1f} to {each['most']:.1f} s, but only {unknowable:.1f} s were uncertain"
 
@@ -233,7 +233,7 @@ OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.depart
               "work called unplanned": [planned_work_is_planned],
               "bound off": [downtime_is_within_bounds],
               "wide bounds": [bounds_are_close],
-              "unknown cause": [causes_are_known],
+              "unknown cause": [causes_are_known, outages.orders_are_known],
               "invented": [nothing_is_invented, outages.outages_have_happened],
               "gap": [outages.gaps_were_injected],
               "nodes disagree": [nodes_agree]}
