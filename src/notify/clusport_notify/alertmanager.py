@@ -8,15 +8,15 @@ import json
 import os
 import time
 import zlib
-from typing import Any, Dict, List, Optional
+from typing import Dict, List, Optional
 
 from . import node_state
 from .courier import Attempt
+from .item import Json
 from .library import CallFailed, Library
 from .log import complain_once
 from .outbox import Result
 
-Json = Dict[str, Any]
 Alerts = Dict[str, Json]  # by severity and key; only those that are over have "endsAt"
 
 NAME = "alerts"

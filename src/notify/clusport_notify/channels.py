@@ -18,8 +18,8 @@ NO_SENDMAIL = "there is no program sendmail; install a mail server, or a client 
 NO_APPRISE = "the Python library Apprise is not installed; its package is apprise or python3-apprise"
 # These services interpret markup although Apprise sends them plain text.
 CHATS = ("discord", "guilded", "mattermost", "rocket", "slack", "teams", "zulip", "google chat", "ryver", "gitter", "webex")
-# Each message opens an incident at these services. The numbers limit the bytes, where Apprise would allow more.
-PAGERS = {"pagerduty": 1024, "opsgenie": 15000, "pagertree": 15000, "splunk": 15000}
+PAGERS = ("pager duty", "opsgenie", "pagertree")  # each message opens an incident there
+PAGERDUTY_BYTES = 1024  # Apprise does not know this limit
 APPRISE_TYPES = {"critical": "failure", "warning": "warning", "ok": "success"}
 WEBHOOK_BYTES = 4000  # Slack splits a longer text, and Google Chat refuses it
 DISCORD_BYTES = 2000  # its webhook takes our body at an address that ends with /slack
@@ -134,8 +134,7 @@ def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> 
     if not services.add(url):
         return Result(f"Apprise does not accept the URL that begins with {url.partition(':')[0]}://")
     service, kind = services[0], str(services[0].service_name).lower()
-    pager_limits = [limit for pager, limit in PAGERS.items() if pager in kind.replace(" ", "")]
-    if pager_limits and severity in ("ok", "info"):
+    if kind in PAGERS and severity in ("ok", "info"):
         return Result()
 
     def render(text: str) -> str:
@@ -145,7 +144,7 @@ def send_with_apprise(url: str, lines: List[str], severity: str, title: str) -> 
     title = " ".join(re.sub(r"[^\w.,:;-]|\b_+|_+\b", " ", title or lines[0]).split())
     title = fit([title], min(service.title_maxlen, 100, service.body_maxlen // 4), str) if service.title_maxlen > 0 else ""
     # Some services count the title as a part of the body. Apprise escapes the body for HTML.
-    text = fit(lines, min([service.body_maxlen, *pager_limits]) - len(f"# {title}\r\n".encode()), render)
+    text = fit(lines, (PAGERDUTY_BYTES if kind == "pager duty" else service.body_maxlen) - len(f"# {title}\r\n".encode()), render)
     if services.notify(body=text, title=title, notify_type=APPRISE_TYPES.get(severity, "info"), body_format="text"):
         return Result()
     return Result(f"{name} has not accepted the message{describe_reason(log.getvalue(), url)}", True)

@@ -67,10 +67,9 @@ def run_silence(program: str) -> int:
     options = parser.parse_args(sys.argv[2:])
     try:
         print(silence.change(require_clusport(program), options.length, options.reason))
+        return 0
     except (BadSettings, OSError) as error:
-        complain(str(error))
-        return 1
-    return 0
+        sys.exit(f"clusport-notify: {error}")
 
 
 def run(program: str, options: argparse.Namespace) -> int:

@@ -7,9 +7,10 @@ import json
 import os
 import re
 import time
-from typing import Any, Dict, Optional
+from typing import Optional
 
 from . import commands, node_state
+from .item import Json
 from .library import RPC_S_SERVER_UNAVAILABLE, CallFailed, Library
 from .settings import BadSettings
 from .text import moment, plain, seconds_of
@@ -21,7 +22,7 @@ FURTHEST_S = LONGEST_S + 3600  # a later end comes from a wrong clock, and mutes
 ERROR_ACCESS_DENIED = 5
 
 
-def is_on(status: Optional[Dict[str, Any]], is_clear: bool) -> bool:
+def is_on(status: Optional[Json], is_clear: bool) -> bool:
     """In the copy, `shared` is the end that the cluster has. `until` differs from it after a command without a majority."""
     copy = old = {"shared": 0.0, "until": 0.0, **node_state.load(NAME)}
     if status:
