@@ -57,7 +57,6 @@ class Survey:
         if severity == "info":
             return
         problem = Problem(*(listed[field] for field in Problem._fields))._replace(severity=severity)
-        problem = problem if self.check.reports_risks or severity == "critical" else problem._replace(summary=problem.cause)
         wait_s = STEADY_S if listed["urgent"] else None
         affects = [each for each in listed["affects"] if self.check.reports_risks or each["effect"] != "at-risk"]
         down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
