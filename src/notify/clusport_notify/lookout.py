@@ -26,7 +26,6 @@ class Sight(NamedTuple):
     status: Optional[Json]  # None if the service does not answer
     view: Optional[View] = None  # only needed without a current status
     is_orderly: Optional[bool] = None  # whether this node's daemons were stopped on purpose, or have failed; None if unknown
-    has_recorded_stop: bool = False  # a node was shut down recently, perhaps too quickly for the status to show it
 
     def is_clear(self) -> bool:
         return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
@@ -73,10 +72,12 @@ class Lookout:
         self.up_at.update(dict.fromkeys(up | self.up, sight.now))
         self.awaited, self.up = self.awaited & down, up
 
-    def has_recent_stop(self, open_outages: List[Json], now: float) -> bool:
-        recent = [each for each in open_outages
-                  if each["node"] in self.up or now - self.up_at.get(each["node"], now - each["duration_ms"] / 1000) < STOP_S]
-        return bool(recent) and all(each["planned"] for each in recent)
+    def sees_stop(self, status: Json, sight: Sight) -> bool:
+        """A node can shut down between two checks."""
+        recent = [each for each in status["problems"] if each["outage"] and
+                  (each["name"] in self.up or (not sight.is_clear() and sight.now - self.up_at.get(each["name"], -math.inf) < STOP_S))]
+        return (any(is_up(each) and SHUTTING_DOWN in each["detail"] for each in status["nodes"]) or
+                (not self.blindness and {each["kind"] for each in recent} == {"node-down"}))
 
     def describe(self, sight: Sight, view: View, blindness: Blindness) -> Problem:
         journals, facts = (sight.status or {}).get("journals") or {}, view.losses + view.troubles
@@ -149,10 +150,10 @@ class Lookout:
         return Context(self.cluster, quiet_s, is_silenced, sight.status["problems"] if sight.status and sight.is_clear() else [])
 
     def decide(self, sight: Sight, now: float, context: Context, has_failed: bool = False) -> List[Message]:
-        status = sight.status or {"nodes": [], "groups": []}
+        status = sight.status or {"nodes": [], "groups": [], "problems": []}
         self.groups = {each["name"] for each in status["groups"]} or self.groups
         self.has_pacemaker |= sight.view is not None or "forecast" in status
-        if sight.is_orderly or sight.has_recorded_stop or any(is_up(each) and SHUTTING_DOWN in each["detail"] for each in status["nodes"]):
+        if sight.is_orderly or self.sees_stop(status, sight):
             self.stop_seen_at = sight.now
         items = self.survey_clear(sight, status) if sight.is_clear() else self.survey_blind(sight, context.quiet_s)
         text = f"clusport-notify fails on {self.host}, so messages may be missing"

@@ -9,7 +9,7 @@ import time
 import traceback
 from typing import Optional
 
-from . import alertmanager, commands, history, machine, node_state, silence, stored
+from . import alertmanager, commands, machine, node_state, silence, stored
 from .courier import Attempt, Courier
 from .item import is_up
 from .library import CallFailed
@@ -80,11 +80,7 @@ class Notifier:
             return sight
         view = None if sight.is_clear() or sight.is_corosync_waiting() else commands.read_view()
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
-        outages = []
-        if status and not self.lookout.blindness:
-            with contextlib.suppress(CallFailed):
-                outages = history.read_open(self.sender.library, "outages")
-        return Sight(began, time.monotonic(), status, view, is_orderly, self.lookout.has_recent_stop(outages, began))
+        return Sight(began, time.monotonic(), status, view, is_orderly)
 
     def check(self, began: float) -> None:
         self.check_began, last_event = began, self.events.last_incident

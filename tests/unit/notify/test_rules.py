@@ -427,8 +427,8 @@ class OwnView(unittest.TestCase):
         self.now, self.lookout = 0, Lookout("node2", False)
         self.wait(5)
 
-    def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, **more):
-        status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": [],
+    def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, problems=(), **more):
+        status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": problems,
                   "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
                   "journals": {"follows_crash": follows_crash}, "timing": {"membership_ms": 66000},
                   **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
@@ -475,7 +475,7 @@ class OwnView(unittest.TestCase):
 
     def test_orderly_stops_and_boots_wait(self):
         clean = view('online="false"', quorum="false")
-        for before, during in (({"is_stopping": True}, {"view": clean}), ({}, {"has_recorded_stop": True}),
+        for before, during in (({"is_stopping": True}, {"view": clean}), ({}, {"problems": [{"name": "node1", "kind": "node-down", "outage": 1}]}),
                                ({}, {"answers": False, "is_orderly": True}), (None, {"view": view()})):
             self.setUp()
             if before is None:
