@@ -98,17 +98,3 @@ bool has_any_resource(const struct cli_object *o)
     json_decref(names);
     return has_some;
 }
-
-json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,
-                                const char *key)
-{
-    _cleanup_object_ struct cli_object o =
-        cli_object_find(cluster, type, json_text_field(row, "name"));
-    json_t *all =
-        ask_properties(o.handle, type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTIES
-                                                   : CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
-    const json_t *value = json_object_get(all, key);
-    json_int_t number = value ? json_integer_value(value) : -1;
-    json_decref(all);
-    return number;
-}

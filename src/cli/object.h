@@ -40,8 +40,4 @@ json_t *cli_object_related_names(const struct cli_object *o, DWORD kind);
 json_t *cli_object_resource_names(const struct cli_object *o);
 bool has_any_resource(const struct cli_object *o);
 
-/* Returns a common property of a group, or a read-only one of a resource; -1 if it has none or is gone. */
-json_int_t read_number_property(HCLUSTER cluster, enum cli_object_type type, const json_t *row,
-                                const char *key);
-
 #endif

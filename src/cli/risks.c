@@ -15,12 +15,8 @@ bool forecast_has_outcome(const json_t *group, const char *outcome)
 static void add_group_risks(json_t *rows, const json_t *forecast)
 {
     const bool is_unknown = strcmp(json_text_field(forecast, "state"), "unknown") == 0;
-    json_t *entries = or_exit(json_object()), *group;
+    json_t *entries = json_index_by(json_object_get(forecast, "groups"), "id"), *group;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "groups"), i, group)
-    {
-        json_object_set(entries, json_text_field(group, "id"), group);
-    }
     json_t *stopped = or_exit(json_object()), *id;
     json_array_foreach(json_object_get(forecast, "stopped_by_design"), i, id)
     {

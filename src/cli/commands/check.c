@@ -142,14 +142,15 @@ static void print_group_forecast(const struct cli *cli, const json_t *group, int
         print_risk_reasons(json_object_get(group, "reasons"), indent, "");
 }
 
-/* Maps the name of each group to the key of its problem; only of those with this effect, unless that is NULL. */
-static json_t *index_affected_groups(const json_t *forecast, const char *effect)
+/* Maps the name of each group to the key of its problem; with `only_down`, of those that a critical one keeps down. */
+static json_t *index_affected_groups(const json_t *forecast, bool only_down)
 {
     json_t *keys = or_exit(json_object());
     JSON_FOREACH (p, json_object_get(forecast, "problems")) {
         JSON_FOREACH (each, json_object_get(p, "affects")) {
             if (json_has_text(each, "type", "group") &&
-                (!effect || json_has_text(each, "effect", effect)))
+                (!only_down || (json_has_text(each, "effect", "down") &&
+                                json_has_text(p, "severity", "critical"))))
                 json_object_set(keys, json_text_field(each, "name"), json_object_get(p, "key"));
         }
     }
@@ -159,7 +160,7 @@ static json_t *index_affected_groups(const json_t *forecast, const char *effect)
 /* Gives the same "fold" to the groups that fail the check in the same way, and for one cause. Returns them by that. */
 static json_t *fold_forecast_groups(const json_t *forecast)
 {
-    json_auto_t *keys = index_affected_groups(forecast, NULL);
+    json_auto_t *keys = index_affected_groups(forecast, false);
     JSON_FOREACH (group, json_object_get(forecast, "groups")) {
         const char *key = json_text_field(keys, json_text_field(group, "name"));
         json_put(group, "fold",
@@ -273,7 +274,7 @@ static json_t *list_groups_with_health(const json_t *forecast, const char *healt
 /* Returns those of the names whose groups are not just on their way, as the keys of an object. */
 static json_t *find_failed_groups(const json_t *forecast, const json_t *names)
 {
-    json_auto_t *down = index_affected_groups(forecast, "down");
+    json_auto_t *down = index_affected_groups(forecast, true);
     json_t *failed = or_exit(json_object());
     JSON_FOREACH (name, names) {
         if (!json_object_get(forecast, "problems") ||

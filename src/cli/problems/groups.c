@@ -199,13 +199,13 @@ static struct problem_root trace_group(const struct problem_survey *s, const str
 /* ---- symptoms ---- */
 
 /* Without a forecast, a group is stuck if nothing at all is starting or stopping. */
-static bool is_group_stuck(const struct problem_survey *s, const struct group_case *g, bool is_busy)
+static bool is_group_stuck(const struct problem_survey *s, const struct group_case *g)
 {
     const json_t *forecast = json_object_get(s->facts->status, "forecast");
     if (json_has_text(g->row, "state", "Pending"))
         return s->is_forecast_current && json_object_get(g->row, "down");
     return json_has_text(g->row, "state", "Failed") || json_object_get(g->row, "down") ||
-           (!is_busy && !forecast && !s->is_stale);
+           (!s->is_busy && !forecast && !s->is_stale);
 }
 
 static enum symptom_weight weigh_group(const struct problem_survey *s, const struct group_case *g,
@@ -226,10 +226,13 @@ static enum symptom_weight weigh_group(const struct problem_survey *s, const str
                                           : SYMPTOM_WEAKNESS;
     if (is_fault || (is_stuck && !is_planned))
         return SYMPTOM_OUTAGE;
-    return is_stuck ? SYMPTOM_HELD : SYMPTOM_UNDER_WAY;
+    /* Nothing shows that a start will come, and the controller may hang. */
+    const bool is_idle = !s->is_busy && !g->incident;
+    return is_stuck ? SYMPTOM_HELD : SYMPTOM_UNDER_WAY | (is_idle ? SYMPTOM_WEAKNESS : 0);
 }
 
-static void name_group_cause(json_t *p, const struct group_case *g, const char *kind)
+static void name_group_cause(json_t *p, const struct group_case *g, enum symptom_weight weight,
+                             const char *kind)
 {
     if (g->failed && !json_has_text(g->origin, "cause", "resource-failed"))
         problem_set_cause(p, kind, "%s has failed", json_text_field(g->failed, "name"));
@@ -241,7 +244,7 @@ static void name_group_cause(json_t *p, const struct group_case *g, const char *
         problem_set_cause(p, kind, "%s", json_text_field(g->row, "detail"));
     else
         problem_set_cause(p, kind, "%s",
-                          strcmp(kind, "pending") == 0
+                          weight == SYMPTOM_UNDER_WAY
                               ? "the cluster is starting or moving resources"
                           : g->is_down ? "nothing is starting it"
                                        : "a resource is missing or reports a problem");
@@ -257,7 +260,7 @@ static void add_group_trouble(const struct problem_survey *s, const struct group
                                                        : "down";
     const bool has_failed = g->failed || json_has_text(g->origin, "cause", "resource-failed");
     json_t *p = problem_raise(s, root.type, root.name, weight);
-    name_group_cause(p, g,
+    name_group_cause(p, g, weight,
                      strcmp(root.type, "node") == 0      ? "node"
                      : strcmp(root.type, "cluster") == 0 ? root.name
                      : has_failed                        ? "failure"
@@ -323,7 +326,6 @@ void problems_examine_groups(const struct problem_survey *s)
 {
     enum { ROOTS, DEPENDENTS, RISKS };
     const json_t *rows = json_object_get(s->facts->status, "groups");
-    const bool is_busy = json_find(rows, "state", "Pending");
     for (int pass = ROOTS; pass <= RISKS; pass++) {
         JSON_FOREACH (row, rows) {
             const struct group_case g = read_group_case(s, json_text_field(row, "name"));
@@ -331,7 +333,7 @@ void problems_examine_groups(const struct problem_survey *s)
                 add_group_risk(s, &g);
                 add_due_restarts(s, &g);
             } else if (g.is_down || g.is_degraded) {
-                const bool is_stuck = is_group_stuck(s, &g, is_busy);
+                const bool is_stuck = is_group_stuck(s, &g);
                 const struct problem_root root = trace_group(s, &g, is_stuck);
                 if (pass == (strcmp(root.name, g.name) == 0 ? ROOTS : DEPENDENTS))
                     add_group_trouble(s, &g, root, is_stuck);

@@ -27,6 +27,7 @@ struct problem_survey {
     json_t *groups, *members, *incidents, *forecasts; /* by the name of the group */
     const char *down_node;                            /* any node that is down, or NULL */
     bool is_stale, is_forecast_current;
+    bool is_busy; /* a group is starting or stopping */
 };
 
 /* ---- list.c ---- */

@@ -185,17 +185,18 @@ json_t *problems_derive(const struct problem_facts *f)
                 *members = json_group_by(json_object_get(f->status, "resources"), "group"),
                 *incidents = json_index_by(json_object_get(f->history, "incidents"), "group"),
                 *forecasts = json_index_by(json_object_get(f->forecast, "groups"), "name");
-    struct problem_survey s = {f,
-                               found,
-                               nodes,
-                               outages,
-                               groups,
-                               members,
-                               incidents,
-                               forecasts,
-                               .is_stale = json_is_set(f->status, "stale"),
-                               .is_forecast_current =
-                                   json_has_text(f->forecast, "state", "current")};
+    struct problem_survey s = {
+        f,
+        found,
+        nodes,
+        outages,
+        groups,
+        members,
+        incidents,
+        forecasts,
+        .is_busy = json_find(json_object_get(f->status, "groups"), "state", "Pending"),
+        .is_stale = json_is_set(f->status, "stale"),
+        .is_forecast_current = json_has_text(f->forecast, "state", "current")};
     if (s.is_stale)
         explain_stale_status(&s);
     JSON_FOREACH (node, json_object_get(f->status, "nodes"))

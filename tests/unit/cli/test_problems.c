@@ -112,6 +112,8 @@ static void test_planned_work_is_not_urgent(_unused_ void **state)
 {
     expect_problems("'groups':[" PENDING("a") "," PENDING("b") "]",
                     "cluster:pending info/critical a b");
+    expect_problems("'groups':[{'name':'a','state':'Offline','health':'down'}]",
+                    "cluster:pending warning/critical a");
     expect_problems(CAUSE("a", "a", "'cause':'dependency'") "'groups':[" PENDING("a") "]",
                     "cluster:pending info/critical a");
     expect_problems(CAUSE("a", "a", "'cause':'time'") "'groups':[" PENDING("a") "]",
