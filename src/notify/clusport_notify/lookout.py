@@ -73,11 +73,11 @@ class Lookout:
         self.awaited, self.up = self.awaited & down, up
 
     def sees_stop(self, status: Json, sight: Sight) -> bool:
-        """A node can shut down between two checks."""
+        """A node can shut down between two checks. While no node is up, the problems call none lost."""
         recent = [each for each in status["problems"] if each["outage"] and
                   (each["name"] in self.up or (not sight.is_clear() and sight.now - self.up_at.get(each["name"], -math.inf) < STOP_S))]
         return (any(is_up(each) and SHUTTING_DOWN in each["detail"] for each in status["nodes"]) or
-                (not self.blindness and {each["kind"] for each in recent} == {"node-down"}))
+                (not self.blindness and any(map(is_up, status["nodes"])) and {each["kind"] for each in recent} == {"node-down"}))
 
     def describe(self, sight: Sight, view: View, blindness: Blindness) -> Problem:
         journals, facts = (sight.status or {}).get("journals") or {}, view.losses + view.troubles
