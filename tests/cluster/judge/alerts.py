@@ -65,7 +65,9 @@ def contradict_recovery(truth, message, claim):
     else:
         down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
     if not touches((0, message.time), down):
-        return "it had not been down"
+        were_all_blind = all(touches((0, message.time), times_blind(truth, node)) for node in truth.nodes)
+        is_only_possible = claim.after and claim.after[0] == 0 and were_all_blind and within(up, times_of_making(truth, message))
+        return None if is_only_possible else "it had not been down"
     known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if began > down[0][0] or ended >= down[0][1]]
     if not within(known, times_of_making(truth, message)):
         return "it did not answer" + f" on {claim.on}" * bool(claim.on)
