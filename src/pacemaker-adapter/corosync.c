@@ -41,11 +41,20 @@ static const struct {
     const char *network, *interface;
 } state_names[] = {{"Down", "Unreachable"}, {"Up", "Up"}};
 
-/* Returns whether a call would block. The maps are then read after the quorum. */
-static bool postpone_corosync_read(struct corosync_monitor *c)
+/* The keys "runtime" have the defaults and token_coefficient applied. */
+static void read_corosync_timing(const struct corosync_monitor *c)
 {
-    c->has_unread_changes |= c->is_syncing;
-    return c->is_syncing;
+    uint32_t token, consensus, device = DEFAULT_QUORUM_DEVICE_MS;
+    if (cmap_get_uint32(c->config, "runtime.config.totem.token", &token) != CS_OK ||
+        cmap_get_uint32(c->config, "runtime.config.totem.consensus", &consensus) != CS_OK)
+        return;
+    cmap_get_uint32(c->config, "quorum.device.sync_timeout", &device);
+    _cleanup_free_ char *model = corosync_read_text(c->config, "quorum.device.model");
+    _cleanup_free_ char *transport = corosync_read_text(c->config, "totem.transport");
+    c->external->has_knet = !transport || strcmp(transport, "knet") == 0;
+    c->external->timing = (struct cluster_timing){.token_ms = token,
+                                                  .membership_ms = (int64_t)token + consensus,
+                                                  .device_ms = model ? device : 0};
 }
 
 /* ---- networks: each link of knet is one ---- */
@@ -122,8 +131,6 @@ static void append_or_abort(json_t *list, json_t *o)
 /* Each node sees only its own links. A link is up when it reaches another node. */
 static void read_corosync_links(struct corosync_monitor *c)
 {
-    if (postpone_corosync_read(c))
-        return;
     json_t *networks = json_array(), *interfaces = json_array(), *configured = json_object();
     const char *cluster = c->external->cluster;
     uint32_t local = (uint32_t)strtoul(c->external->local, NULL, 10);
@@ -191,12 +198,21 @@ static void read_corosync_links(struct corosync_monitor *c)
     c->changed(c->context);
 }
 
+static void read_corosync_maps(struct corosync_monitor *c)
+{
+    c->has_unread_changes = c->is_syncing;
+    if (c->is_syncing)
+        return;
+    read_corosync_timing(c);
+    read_corosync_links(c);
+}
+
 static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
                             const char *key, struct cmap_notify_value now,
                             struct cmap_notify_value before, void *corosync)
 {
     (void)map, (void)track, (void)event, (void)key, (void)now, (void)before;
-    read_corosync_links(corosync);
+    read_corosync_maps(corosync);
 }
 
 /* Corosync tracks changes of a statistic only by its full name. */
@@ -223,62 +239,28 @@ static void on_links_changed(cmap_handle_t map, cmap_track_handle_t track, int32
         g_hash_table_remove(c->links, key);
     }
     if (g_str_has_suffix(key, ".connected"))
-        read_corosync_links(c);
+        read_corosync_maps(c);
 }
 
-static void follow_links(struct corosync_monitor *c)
+static void follow_corosync_maps(struct corosync_monitor *c)
 {
+    static const char *const settings[] = {"nodelist.", "runtime.config.totem.token",
+                                           "runtime.config.totem.consensus", "quorum.device."};
     const int32_t come_and_go = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_PREFIX;
     cmap_iter_handle_t i;
     char key[CMAP_KEYNAME_MAXLEN + 1];
     size_t size;
     cmap_value_types_t type;
     cmap_track_handle_t track;
-    cmap_track_add(c->config, "nodelist.", come_and_go | CMAP_TRACK_MODIFY, on_cmap_changed, c,
-                   &track);
+    for (size_t k = 0; k < G_N_ELEMENTS(settings); k++)
+        cmap_track_add(c->config, settings[k], come_and_go | CMAP_TRACK_MODIFY, on_cmap_changed, c,
+                       &track);
     cmap_track_add(c->statistics, "stats.knet.", come_and_go, on_links_changed, c, &track);
     if (cmap_iter_init(c->statistics, "stats.knet.", &i) != CS_OK)
         return;
     while (cmap_iter_next(c->statistics, i, key, &size, &type) == CS_OK)
         follow_link(c, key);
     cmap_iter_finalize(c->statistics, i);
-}
-
-/* ---- timeouts ---- */
-
-/* The keys "runtime" have the defaults and token_coefficient applied. */
-static void read_corosync_timing(struct corosync_monitor *c)
-{
-    uint32_t token, consensus, device = DEFAULT_QUORUM_DEVICE_MS;
-    if (postpone_corosync_read(c) ||
-        cmap_get_uint32(c->config, "runtime.config.totem.token", &token) != CS_OK ||
-        cmap_get_uint32(c->config, "runtime.config.totem.consensus", &consensus) != CS_OK)
-        return;
-    cmap_get_uint32(c->config, "quorum.device.sync_timeout", &device);
-    _cleanup_free_ char *model = corosync_read_text(c->config, "quorum.device.model");
-    _cleanup_free_ char *transport = corosync_read_text(c->config, "totem.transport");
-    c->external->has_knet = !transport || strcmp(transport, "knet") == 0;
-    c->external->timing = (struct cluster_timing){.token_ms = token,
-                                                  .membership_ms = (int64_t)token + consensus,
-                                                  .device_ms = model ? device : 0};
-    c->changed(c->context);
-}
-
-static void on_timing_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
-                              const char *key, struct cmap_notify_value now,
-                              struct cmap_notify_value before, void *corosync)
-{
-    (void)map, (void)track, (void)event, (void)key, (void)now, (void)before;
-    read_corosync_timing(corosync);
-}
-
-static void follow_corosync_timing(struct corosync_monitor *c)
-{
-    const int32_t all = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY | CMAP_TRACK_PREFIX;
-    cmap_track_handle_t track;
-    cmap_track_add(c->config, "runtime.config.totem.", all, on_timing_changed, c, &track);
-    cmap_track_add(c->config, "quorum.device.", all, on_timing_changed, c, &track);
-    read_corosync_timing(c);
 }
 
 /* ---- members and quorum ---- */
@@ -358,11 +340,8 @@ static void on_corosync_quorum(quorum_handle_t handle, uint32_t quorate, struct 
     struct corosync_monitor *c = (struct corosync_monitor *)context;
     c->is_syncing = false;
     report_quorum(c, quorate != 0);
-    if (c->has_unread_changes) {
-        c->has_unread_changes = false;
-        read_corosync_timing(c);
-        read_corosync_links(c);
-    }
+    if (c->has_unread_changes)
+        read_corosync_maps(c);
 }
 
 static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count,
@@ -500,9 +479,8 @@ static gboolean on_corosync_retry(void *corosync)
         return G_SOURCE_CONTINUE;
     }
     c->retry = 0;
-    follow_corosync_timing(c);
-    follow_links(c);
-    read_corosync_links(c);
+    follow_corosync_maps(c);
+    read_corosync_maps(c);
     return G_SOURCE_REMOVE;
 }
 

@@ -146,6 +146,10 @@ void report_put_other(json_t *o, const char *setting, const char *value, const c
 json_t *report_with_fail_counts(const struct report_builder *b, json_t *shown, const char *resource,
                                 int64_t timeout_ms);
 
+/* ---- timing.c: adds the CIB's times to Corosync's, for objects_timing() too ---- */
+
+json_t *report_timing(const struct report_builder *b);
+
 /* ---- resource.c ---- */
 
 bool report_is_starting(const struct cib_resource *r);

@@ -10,7 +10,6 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/report/text.h"
-#include "pacemaker-adapter/report/timing.h"
 
 /* ---- nodes ---- */
 
@@ -255,12 +254,7 @@ static void report_cluster(struct report_builder *b)
                             id, "local", external->local ? external->local : "", "quorate",
                             external->cluster ? external->is_quorate : b->state->has_quorum,
                             "detail", warning, "settings", settings));
-    const struct cluster_timing t = b->all->timing = timing_derive(b->state, b->cib, external);
-    json_set_value(j, "timing",
-                   json_pack("{s:I, s:I, s:I, s:I, s:I}", "token_ms", (json_int_t)t.token_ms,
-                             "membership_ms", (json_int_t)t.membership_ms, "device_ms",
-                             (json_int_t)t.device_ms, "fencing_ms", (json_int_t)t.fencing_ms,
-                             "reaction_ms", (json_int_t)t.reaction_ms));
+    json_set_value(j, "timing", report_timing(b));
     e->is_there = true;
     bool is_known = e->last && json_equal(e->last, j);
     json_decref(e->last);

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-#include "pacemaker-adapter/report/timing.h"
-
-#include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/cib/internal.h"
+#include "pacemaker-adapter/report/internal.h"
 
 #define DEFAULT_FENCING_TIMEOUT_MS 60000
 
@@ -63,11 +61,14 @@ static int64_t estimate_fencing_ms(const struct cluster_state *s, const xmlNode 
            read_option_ms(s, "stonith-watchdog-timeout", "fencing-watchdog-timeout");
 }
 
-struct cluster_timing timing_derive(const struct cluster_state *s, const xmlNode *cib,
-                                    const struct external_state *external)
+json_t *report_timing(const struct report_builder *b)
 {
-    struct cluster_timing timing = external->timing;
-    timing.fencing_ms = estimate_fencing_ms(s, cib);
-    timing.reaction_ms = read_option_ms(s, "transition-delay", NULL);
-    return timing;
+    struct cluster_timing *t = &b->all->timing;
+    *t = b->external->timing;
+    t->fencing_ms = estimate_fencing_ms(b->state, b->cib);
+    t->reaction_ms = read_option_ms(b->state, "transition-delay", NULL);
+    return json_pack("{s:I, s:I, s:I, s:I, s:I}", "token_ms", (json_int_t)t->token_ms,
+                     "membership_ms", (json_int_t)t->membership_ms, "device_ms",
+                     (json_int_t)t->device_ms, "fencing_ms", (json_int_t)t->fencing_ms,
+                     "reaction_ms", (json_int_t)t->reaction_ms);
 }
