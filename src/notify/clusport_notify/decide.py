@@ -123,7 +123,7 @@ def update_told(told: Told, items: List[Item], now: float, quiet_s: int) -> Told
 def select_news(told: Told, now: float, quiet_s: int) -> Set[str]:
     """Returns the items that are due, and those that would otherwise get a message of their own soon."""
     schedule, entries = told.schedule(quiet_s), told.entries
-    due = {key for key, at in schedule.items() if at <= now}
+    due = {key for key, at in schedule.items() if at <= now + STEADY_S}
     topics = {topic for key in due for topic in entries[key].topics()}
     has_waited = any(entries[key].item.wait_s is None for key in due)
     for key, at in schedule.items():

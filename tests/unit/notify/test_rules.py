@@ -234,6 +234,13 @@ class Failures(Cluster):
             self.end(later)
             self.assertRegex(*self.wait(QUIET * 2), "^ok: db runs on node1 again after 4.0 s")
 
+    def test_good_news_does_not_overtake_an_alarm(self):
+        self.end(self.begin("web"))
+        self.wait(2)
+        self.set("db", "down")
+        self.problem("group:db", "its disk failed", "db")
+        self.assert_sent("critical: db is DOWN: its disk failed")
+
     def test_good_news_names_what_is_still_wrong(self):
         self.begin("db", summary="its disk failed")
         self.wait(9)
