@@ -81,17 +81,14 @@ static bool overlaps_filter(const struct archive_filter *f, int64_t began_ms, in
            (f->since_ms == 0 || ended_ms == 0 || ended_ms >= f->since_ms);
 }
 
-enum { INDEX_BEGAN, INDEX_ENDED, INDEX_CAUSE_ID, INDEX_NUMBERS };
-
 /* A search runs this 10,000 times, on text that has no NUL and may be damaged. */
-static void read_index_numbers(const char *index, size_t size, int64_t ret[INDEX_NUMBERS])
+struct archive_period archive_read_period(const char *index, size_t size)
 {
-    for (size_t k = 0, at = 1; k < INDEX_NUMBERS; k++, at++) {
-        uint64_t number = 0;
+    uint64_t numbers[3] = {0};
+    for (size_t k = 0, at = 1; k < ARRAY_SIZE(numbers); k++, at++)
         for (; at < size && index[at] >= '0' && index[at] <= '9'; at++)
-            number = number * 10 + (uint64_t)(index[at] - '0');
-        ret[k] = (int64_t)number;
-    }
+            numbers[k] = numbers[k] * 10 + (uint64_t)(index[at] - '0');
+    return (struct archive_period){(int64_t)numbers[0], (int64_t)numbers[1], (int64_t)numbers[2]};
 }
 
 static bool has_index_name(const char *index, size_t size, const char *name)
@@ -101,20 +98,12 @@ static bool has_index_name(const char *index, size_t size, const char *name)
 
 bool archive_matches(const struct archive_filter *f, const char *index, size_t size)
 {
-    int64_t numbers[INDEX_NUMBERS];
     if (f->names[0] && !has_index_name(index, size, f->names[0]) &&
         !has_index_name(index, size, f->names[1]))
         return false;
-    read_index_numbers(index, size, numbers);
-    return overlaps_filter(f, numbers[INDEX_BEGAN], numbers[INDEX_ENDED]) &&
-           (f->cause_id == 0 || f->cause_id == numbers[INDEX_CAUSE_ID]);
-}
-
-struct archive_period archive_read_period(const char *index, size_t size)
-{
-    int64_t numbers[INDEX_NUMBERS];
-    read_index_numbers(index, size, numbers);
-    return (struct archive_period){numbers[INDEX_BEGAN], numbers[INDEX_ENDED]};
+    const struct archive_period p = archive_read_period(index, size);
+    return overlaps_filter(f, p.began_ms, p.ended_ms) &&
+           (f->cause_id == 0 || f->cause_id == p.cause_id);
 }
 
 /* ---- rows ---- */
@@ -247,33 +236,18 @@ int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
     return r == -EBADMSG ? -ENOENT : r < 0 ? r : incident_encode(i, out);
 }
 
-static void put_gap_time(struct buffer *out, const char *name, int64_t ns)
-{
-    char text[INCIDENT_TIME_SIZE];
-    incident_format_time(ns, text);
-    json_key(out, name);
-    if (ns > 0)
-        json_put_text(out, text);
-    else
-        json_put_null(out);
-}
-
 static void put_matching_gap(const struct archive_filter *f, const struct archive_gap *gap,
                              struct buffer *out)
 {
     if (!gap->text || !overlaps_filter(f, gap->began_ns / NS_PER_MS, gap->ended_ns / NS_PER_MS))
         return;
     json_begin(out, '{');
-    put_gap_time(out, "began", gap->began_ns);
-    put_gap_time(out, "ended", gap->ended_ns);
-    json_key(out, "text");
-    json_put_text(out, gap->text);
-    json_key(out, "reason");
-    json_put_text(out, gap->reason ? gap->reason : blind_reason_name(BLIND_UNKNOWN));
-    if (gap->node) {
-        json_key(out, "node");
-        json_put_text(out, gap->node);
-    }
+    incident_put_time(out, "began", gap->began_ns);
+    incident_put_time(out, "ended", gap->ended_ns);
+    incident_put_text(out, "text", gap->text);
+    incident_put_text(out, "reason", gap->reason ? gap->reason : blind_reason_name(BLIND_UNKNOWN));
+    if (gap->node)
+        incident_put_text(out, "node", gap->node);
     json_end(out, '}');
 }
 

@@ -30,6 +30,7 @@ int64_t archive_id_of_key(const char *key); /* 0 if the key has none */
 
 struct archive_period {
     int64_t began_ms, ended_ms; /* since 1970; `ended_ms` is 0 while it lasts */
+    int64_t cause_id;
 };
 
 struct archive_filter {

@@ -3,8 +3,6 @@
 
 /* Begins incidents, or continues those that had ended. */
 
-#define ROUNDING_MS 1000 /* files date operations in whole seconds */
-
 /* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
@@ -117,13 +115,28 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
     return i;
 }
 
+void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms)
+{
+    const struct node *n = model_node(t->model, id);
+    const int64_t ended_ms = t->clock.now_ms - ago_ms, began_ms = ended_ms - duration_ms;
+    /* An earlier leader has recorded it if the node's state has changed since, or if it has been told too. */
+    if (!n || tracker_time_of(t, n->o.state_ns) >= began_ms ||
+        tracker_time_of(t, t->counters[RESUMED_NS]) >= ended_ms ||
+        incident_lasts_beyond(tracker_latest(t, id), began_ms))
+        return;
+    struct incident *i = begin_incident(t, &n->o);
+    if (i)
+        outcome_date_outage(t, i, began_ms, ended_ms);
+}
+
 void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_ms)
 {
     const int64_t now_ms = t->clock.now_ms;
     spans_add(&i->spans, SPAN_DOUBT, sign_ms, now_ms);
     if (!t->latest_ms)
         return;
-    /* The return may be later than its date says. Nothing after the end counts, so that doubt is added here. */
-    spans_add(&i->spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - ROUNDING_MS, now_ms);
+    /* Files have whole seconds, so the return may be later than its date says.
+     * Nothing after the end counts, so that doubt is added here. */
+    spans_add(&i->spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - REPORT_MS, now_ms);
     spans_add(&i->spans, SPAN_UNSEEN, now_ms, t->latest_ms);
 }

@@ -143,7 +143,7 @@ static int64_t find_proven_end(const struct downtime *d)
     return is_return_seen && !d->input->is_from_files ? d->until_ms : MIN(end_ms, d->until_ms);
 }
 
-/* Pacemaker can miss the time for which a primary was promoted. */
+/* Pacemaker can miss the time for which a primary was promoted, or a group had started before its next stop. */
 static int64_t measure_proven(const struct downtime *d, const struct spans *spans)
 {
     const int64_t until_ms = find_proven_end(d);
@@ -151,7 +151,9 @@ static int64_t measure_proven(const struct downtime *d, const struct spans *span
     for (const struct incident_step *s = d->incident->steps; (s = find_evidence(d, s, NULL)); s++) {
         const struct incident_step *next = find_evidence(d, s + 1, s->node);
         const int64_t served_until_ms = next ? next->at_ms : until_ms;
-        if (s->kind != STEP_PROMOTE || served_until_ms < step_end_ms(s) + REPORT_MS)
+        const bool has_run =
+            s->kind == STEP_PROMOTE || (s->kind == STEP_START && next && next->kind == STEP_STOP);
+        if (!has_run || served_until_ms < step_end_ms(s) + REPORT_MS)
             continue;
         sum_ms += spans_least(spans, from_ms, step_end_ms(s));
         from_ms = MAX(from_ms, served_until_ms);

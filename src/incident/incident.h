@@ -143,6 +143,9 @@ void incidents_note_node(struct incidents *t, const char *id, bool is_down, bool
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
+/* Notes just after that call that the engine has seen an outage of a node, which has ended this long ago. */
+void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms,
+                           int64_t duration_ms);
 /* Works as incidents_resume() after a gap between two files. */
 void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
 /* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they

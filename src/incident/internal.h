@@ -72,6 +72,7 @@ enum tracker_counter {
     SEEN_NS, /* time of the last states that a tracker has seen */
     LAST_OPERATION,
     SUSPENDED_NS, /* since then the leader has not seen the cluster; or 0 */
+    RESUMED_NS,   /* the beginning of the last term on Pacemaker that has been committed */
     TRACKER_COUNTERS
 };
 
@@ -250,6 +251,9 @@ bool outcome_is_interrupted(const struct incidents *t, const struct incident *i,
 void outcome_name_recovery(struct incidents *t, struct incident *i);
 /* Brings the incident up to date with the model, and ends it if the group or node is back. */
 void outcome_update(struct incidents *t, struct incident *i);
+/* Gives its times to an outage that was over before a leader has heard of it. */
+void outcome_date_outage(struct incidents *t, struct incident *i, int64_t began_ms,
+                         int64_t ended_ms);
 /* Returns whether outcome_update() would end this incident of a group. Accepts NULL. */
 bool outcome_is_reached(const struct incidents *t, const struct incident *i);
 

@@ -115,6 +115,13 @@ static void observe_resource_state(struct incidents *t, const struct change *c,
         add_own_operation(t, c, r, past);
     if (node)
         tracker_set_string(t, &past->node, node->o.name);
+    const struct node *last = tracker_find_node(t, past->node);
+    struct incident *outage = last ? tracker_latest(t, last->o.id) : NULL;
+    if (incident_is_open(outage) && r->is_instance && c->old_value.number == RESOURCE_ONLINE &&
+        past->stopped_in != t->transaction) {
+        outage->has_abandoned = true;
+        tracker_touch(t, outage);
+    }
     free(TAKE_PTR(past->loss));
     past->changed_ms = t->clock.now_ms;
     past->transaction = t->transaction;
@@ -209,8 +216,6 @@ static void observe_owner(struct incidents *t, const struct change *c)
                       (struct incident_step){
                           .kind = STEP_GAP, .reason = BLIND_ELECTION, .at_ms = t->clock.now_ms},
                       "its stops and starts were not recorded");
-        if (i)
-            i->has_gap = true;
     }
     /* The change of a resource already names the new node. */
     if (incident_is_open(i) && i->transaction == t->transaction && i->id == 0)
@@ -274,7 +279,7 @@ static void note_work_on_node(struct incidents *t, const struct object *node)
 /* A new leader sees the loss of a group's node together with planned work that may have begun just before it. */
 static void note_loss_before_leading(struct incidents *t, struct incident *i)
 {
-    const struct node *n = i->from ? model_node(t->model, i->from) : NULL;
+    const struct node *n = tracker_find_node(t, i->from);
     const struct incident *outage = n ? tracker_latest(t, n->o.id) : NULL;
     if (!tracker_is_resuming(t) || i->transaction != t->transaction || !outage ||
         outage->transaction != t->transaction)

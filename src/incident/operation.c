@@ -5,8 +5,6 @@
 /* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a resource also becomes offline when its
  * node is fenced, and online when a controller that has crashed is back. */
 
-#define CLOCK_TOLERANCE_NS NS_PER_S
-
 struct seen_operation {
     struct operation_fact fact; /* its strings are no longer valid */
     const struct node *node;    /* NULL if users do not see it */
@@ -28,7 +26,8 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
 /* Returns how many of the operations an earlier leader has recorded. Only if its last one is not among them, the clocks decide. */
 static size_t count_recorded(const struct incidents *t)
 {
-    const int64_t recorded_ago_ns = model_time(t->model) - t->last_change_ns - CLOCK_TOLERANCE_NS;
+    const int64_t recorded_ago_ns =
+        model_time(t->model) - t->last_change_ns - REPORT_MS * NS_PER_MS;
     size_t count = 0;
     for (size_t k = tracker_is_resuming(t) ? t->operation_count : 0; k > 0; k--) {
         const struct operation_fact *f = &t->operations[k - 1].fact;

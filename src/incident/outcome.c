@@ -152,7 +152,8 @@ static bool may_have_abandoned_instance(const struct incidents *t, const struct 
     const unsigned ends = STEPS(STOP) | STEPS(NOTICE) | STEPS(FENCE);
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
         const struct incident *outage = tracker_latest(t, n->o.id);
-        if (incident_lasts_beyond(outage, i->began_ms) && !steps_last(outage, ends, NULL) &&
+        if (incident_lasts_beyond(outage, i->began_ms) &&
+            (!outage->is_planned || outage->has_abandoned) && !steps_last(outage, ends, NULL) &&
             !steps_last(i, ends, n->o.name))
             return true;
     }
@@ -196,4 +197,14 @@ void outcome_update(struct incidents *t, struct incident *i)
     else
         i->may_reopen = false; /* the node has been missed */
     i->is_down = i->is_down && incident_is_open(i);
+}
+
+void outcome_date_outage(struct incidents *t, struct incident *i, int64_t began_ms,
+                         int64_t ended_ms)
+{
+    i->is_dated = true;
+    steps_begin_earlier(i, began_ms);
+    outcome_update(t, i);
+    if (!incident_is_open(i))
+        steps_end_earlier(i, ended_ms);
 }

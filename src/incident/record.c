@@ -97,6 +97,7 @@ static const struct record_field note_fields[] = {
     {FIELD("settled_least_ms", NUMBER, spans.least_ms)},
     {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
     {FIELD("silent_node", STRING, silent_node), .is_optional = true},
+    {FIELD("abandoned", FLAG, has_abandoned), .is_optional = true},
     {FIELD("repeated", FLAG, is_repeated)},
     {FIELD("key", STRING, key)},
     {FIELD("resource_id", STRING, resource_id)},
@@ -289,13 +290,21 @@ void incident_advance(struct incident *i, int64_t until_ms)
 
 /* ---- JSON ---- */
 
-static void put_string_field(struct buffer *out, const char *name, const char *value)
+void incident_put_time(struct buffer *out, const char *name, int64_t ns)
 {
+    char text[INCIDENT_TIME_SIZE];
+    incident_format_time(ns, text);
     json_key(out, name);
-    if (value)
-        json_put_text(out, value);
+    if (ns > 0)
+        json_put_text(out, text);
     else
         json_put_null(out);
+}
+
+void incident_put_text(struct buffer *out, const char *name, const char *text)
+{
+    json_key(out, name);
+    json_put_text(out, text);
 }
 
 static bool is_field_set(const struct record_field *f, const void *record)
@@ -345,17 +354,14 @@ static int finish_record(const struct incident *i, struct buffer *out)
 
 int incident_encode(const struct incident *i, struct buffer *out)
 {
-    char began[INCIDENT_TIME_SIZE], ended[INCIDENT_TIME_SIZE];
-    incident_format_time(i->began_ns, began);
-    incident_format_time(incident_end_ns(i), ended);
     buffer_append(out, "{", 1);
     json_key(out, "id");
     json_put_number(out, i->id);
-    put_string_field(out, i->is_outage ? "node" : "group", i->name);
+    incident_put_text(out, i->is_outage ? "node" : "group", i->name);
     if (!i->is_outage)
-        put_string_field(out, "group_id", i->object_id);
-    put_string_field(out, "began", began);
-    put_string_field(out, "ended", i->outcome == OUTCOME_ONGOING ? NULL : ended);
+        incident_put_text(out, "group_id", i->object_id);
+    incident_put_time(out, "began", MAX(i->began_ns, 1));
+    incident_put_time(out, "ended", incident_is_open(i) ? 0 : MAX(incident_end_ns(i), 1));
     return finish_record(i, out);
 }
 

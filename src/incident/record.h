@@ -85,6 +85,7 @@ struct incident {
     struct spans spans;
     bool is_down, began_down;
     bool may_serve; /* although it is down, an instance that Pacemaker has lost track of may run */
+    bool has_abandoned;   /* the node of an outage has left without stopping an instance */
     bool is_repeated;     /* it is a crash loop */
     char *key;            /* see struct cause_fact */
     char *resource_id;    /* the resource whose failure is the cause */
@@ -129,8 +130,11 @@ static inline void incident_freep(struct incident **i)
 }
 void incident_step_fini(struct incident_step *s);
 
-/* Writes a time in nanoseconds since 1970 as RFC 3339 in UTC, with milliseconds. */
+/* Writes RFC 3339 in UTC, with milliseconds. */
 void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE]);
+/* These append a field. The time 0 becomes null. */
+void incident_put_time(struct buffer *out, const char *name, int64_t ns);
+void incident_put_text(struct buffer *out, const char *name, const char *text);
 const char *blind_reason_name(enum blind_reason reason);
 void incident_pass(struct incident *i, enum incident_trigger trigger);
 bool incident_needs_cause(const struct incident *i);

@@ -18,9 +18,8 @@ static size_t length_within(const char *s, size_t max)
 
 void tracker_set_string(struct incidents *t, char **s, const char *value)
 {
-    const bool has_value = value && *value;
-    char *copy = has_value ? strndup(value, length_within(value, LONGEST_STRING)) : NULL;
-    if (has_value && !tracker_require(t, copy))
+    char *copy = has_text(value) ? strndup(value, length_within(value, LONGEST_STRING)) : NULL;
+    if (has_text(value) && !tracker_require(t, copy))
         return;
     if (copy)
         text_make_utf8(copy);
@@ -54,6 +53,7 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
     if (!tracker_require(t, steps))
         return;
     i->steps = steps;
+    i->has_gap |= step.kind == STEP_GAP;
     /* The engine reports these kinds later, but they have led to the other steps of the same time. */
     const bool goes_first = step.kind == STEP_REQUEST || step.kind == STEP_NOTICE;
     size_t at = i->step_count++;
@@ -79,7 +79,6 @@ static void add_gap_step(struct incidents *t, struct incident *i, int64_t from_m
     for (size_t k = 0; k < t->blind_count; k++)
         if (t->blind[k].from_ms <= until_ms && from_ms <= t->blind[k].until_ms)
             step.reason = t->blind[k].reason;
-    i->has_gap = true;
     steps_add(t, i, step, "%s", text);
 }
 

@@ -166,6 +166,7 @@ void incidents_commit(struct incidents *t)
     }
     forget_changed(t);
     shutdowns_commit(t);
+    t->counters[RESUMED_NS] = tracker_is_mirror(t) ? t->term.began_ns : 0;
     ledger_store(t);
     t->transaction++;
 }

@@ -274,29 +274,27 @@ static void add_missed_outage(struct incidents *t, const struct node *n,
     struct incident *i = begin_incident(t, &n->o);
     if (!i)
         return;
-    i->is_dated = true;
-    steps_begin_earlier(i, MIN(time_of_fact(t, account_stopped_by_ms(end)), resumed_ms));
+    outcome_date_outage(t, i, MIN(time_of_fact(t, account_stopped_by_ms(end)), resumed_ms),
+                        resumed_ms);
     cause_take(
         t, i,
         &(struct cause_fact){.unnoticed_ms = MAX(i->began_ms - time_of_fact(t, end->from_ms), 0)});
     steps_add_first_gap(t, i);
-    outcome_update(t, i);
-    if (!incident_is_open(i))
-        steps_end_earlier(i, resumed_ms);
     /* The node may have joined at any time after its boot. */
     spans_add(&i->spans, SPAN_UNSEEN, time_of_fact(t, end->until_ms), i->until_ms);
     if (!take_shutdown(t, i, r, &o))
         add_account(t, i, r, &o);
 }
 
-/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a second before its fact. */
+/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a second before its fact. A service
+ * also stalls while its node joins. */
 static void add_missed_pauses(struct incidents *t, const struct node *n,
                               const struct node_record *r)
 {
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
         const int64_t from_ms = f->from_ms - REPORT_MS;
-        if (f->kind == FACT_PAUSED && f->until_ms - from_ms >= SHORTEST_PAUSE_MS && from_ms > 0 &&
-            f->until_ms <= r->alive_ms &&
+        if (f->kind == FACT_PAUSED && f->until_ms - from_ms >= SHORTEST_PAUSE_MS &&
+            from_ms > MAX(n->o.state_ns / NS_PER_MS, 0) && f->until_ms <= r->alive_ms &&
             !incident_lasts_beyond(tracker_latest(t, n->o.id), time_of_fact(t, f->from_ms)))
             blind_add_pause(t, n->o.name, from_ms * NS_PER_MS, f->until_ms * NS_PER_MS);
     }

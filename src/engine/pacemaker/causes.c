@@ -64,6 +64,15 @@ void causes_prepare_state(struct incidents *t, const json_t *report)
     }
 }
 
+void causes_resume(struct incidents *t, int64_t recorded_until_ns, const json_t *report)
+{
+    const json_t *outages = json_object_get(report, "outages"), *o;
+    incidents_resume(t, recorded_until_ns, reported_duration(report, "seen_ms"));
+    for (size_t i = 0; (o = json_array_get(outages, i)); i++)
+        incidents_note_outage(t, reported_text(o, "node"), reported_duration(o, "ago_ms"),
+                              reported_duration(o, "duration_ms"));
+}
+
 void causes_apply_state(struct incidents *t, const json_t *report)
 {
     const json_t *o;

@@ -13,6 +13,7 @@
 json_t *causes_encode_question(const struct incident_question *q);
 /* Passes on what the tracker needs of a report `state` before it resumes, and before the model has the state. */
 void causes_prepare_state(struct incidents *t, const json_t *report);
+void causes_resume(struct incidents *t, int64_t recorded_until_ns, const json_t *report);
 /* These pass on the reports `state`, `cause` and `fenced`, within a transaction. The model has the state already. */
 void causes_apply_state(struct incidents *t, const json_t *report);
 void causes_apply_cause(struct incidents *t, const json_t *report);

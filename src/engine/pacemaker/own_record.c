@@ -233,8 +233,10 @@ static void on_own_record_tick(void *record, bool was_paused)
 static void on_own_record_pause(void *record, int64_t ms)
 {
     struct own_record *o = record;
-    if (ms >= SHORTEST_PAUSE_MS)
-        o->unasked_ticks = EAGER_TICKS;
+    /* The start of the service can take a while, and that time has no record anyway. */
+    if (ms < SHORTEST_PAUSE_MS || !*o->local)
+        return;
+    o->unasked_ticks = EAGER_TICKS;
     o->paused(o->context, ms);
 }
 

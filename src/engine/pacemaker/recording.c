@@ -193,8 +193,7 @@ void begin_to_record(struct pacemaker *p, const json_t *report)
     if (p->recorder.tracker)
         causes_prepare_state(p->recorder.tracker, report);
     if (p->recorder.tracker && (!p->adapter_leads || p->is_suspended)) {
-        incidents_resume(p->recorder.tracker, p->options->recorded_until_ns,
-                         json_integer_value(json_object_get(report, "seen_ms")));
+        causes_resume(p->recorder.tracker, p->options->recorded_until_ns, report);
         record_last_pause(p, NULL);
     }
     p->is_suspended = false;

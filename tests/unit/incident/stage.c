@@ -375,6 +375,8 @@ static void play_step(const char *word, char *rest)
         json_object_set_new(the.state, "seen_ms", json_integer(atoi(rest)));
     } else if (strcmp(word, "timing") == 0) {
         json_object_set_new(the.state, "timing", parse_members(rest));
+    } else if (strcmp(word, "seen-outage") == 0) {
+        json_object_set_new(the.state, "outages", json_pack("[o]", parse_members(rest)));
     } else if (strcmp(word, "unseen") == 0) {
         change_states(rest);
     } else if (strcmp(word, "mark") == 0 || strcmp(word, "say") == 0) {
