@@ -324,7 +324,7 @@ static void add_due_restarts(const struct problem_survey *s, const struct group_
 /* The first symptom names a problem's cause, so a root comes before its dependents, and a risk last. */
 void problems_examine_groups(const struct problem_survey *s)
 {
-    enum { ROOTS, DEPENDENTS, RISKS };
+    enum { ROOTS, DEPENDENTS, UNEXPLAINED, RISKS };
     const json_t *rows = json_object_get(s->facts->status, "groups");
     for (int pass = ROOTS; pass <= RISKS; pass++) {
         JSON_FOREACH (row, rows) {
@@ -335,7 +335,10 @@ void problems_examine_groups(const struct problem_survey *s)
             } else if (g.is_down || g.is_degraded) {
                 const bool is_stuck = is_group_stuck(s, &g);
                 const struct problem_root root = trace_group(s, &g, is_stuck);
-                if (pass == (strcmp(root.name, g.name) == 0 ? ROOTS : DEPENDENTS))
+                const bool has_cause = g.failed || g.origin || json_object_get(row, "down");
+                if (pass == (!has_cause                       ? UNEXPLAINED
+                             : strcmp(root.name, g.name) == 0 ? ROOTS
+                                                              : DEPENDENTS))
                     add_group_trouble(s, &g, root, is_stuck);
             }
         }

@@ -414,7 +414,7 @@ class Pacemaker(PacemakerTest):
                     resources=[resource("one", "b", "Failed"), resource("two", "b")])
         self.done("wait", "--for", "exists", "resource", "two")
         lines = self.done("top", "-1").splitlines()
-        self.assertEqual(lines[1:3], ["critical: a is DOWN: no node", "critical: b is DOWN: one has failed"])
+        self.assertEqual(lines[1:3], ["critical: b is DOWN: one has failed", "critical: a is DOWN: no node"])
         self.assertEqual([line.split()[0] for line in lines[10:17]], "a no b one two web page".split())
         self.assertIn("\nGROUP  STATE   OWNER  NOTE\na      Failed  node1  no node\n", self.done("status", "a"))
         for state in "Joining", "Up":
