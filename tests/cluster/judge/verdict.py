@@ -26,6 +26,7 @@ def outages_are_told(case):
             # loop continues it.
             before = (outage[0] - max(case.truth.timing.notice, case.truth.timing.transition), outage[0] - 0.1)
             busy = case.truth.maybe_down(group, has_accounts=False) + case.gaps
+            busy += [span for node in case.truth.nodes for span in case.truth.times_given_up(node)]
             if length(within([outage], case.truth.surely_down(group))) > 1 and not touches(before, busy):
                 for each in case.of(group):
                     if each["span"][0] < before[0] and each["span"][1] > outage[1] - 1 and each.get("count", 1) == 1:
