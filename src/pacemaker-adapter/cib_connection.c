@@ -59,9 +59,10 @@ struct cib_connection {
     GQueue writes;       /* the first write is under way if in_flight is set */
     guint in_flight;
     guint last_write;
-    bool is_pinging; /* a ping is under way */
-    bool is_silent;  /* neither an answer nor a patch has come since the last ping */
-    bool is_in_done; /* a done() callback runs, and its writes go first */
+    int64_t pinged_ms; /* pings come every second, so a late one shows a pause of this node */
+    bool is_pinging;   /* a ping is under way */
+    bool is_silent;    /* neither an answer nor a patch has come since the last ping */
+    bool is_in_done;   /* a done() callback runs, and its writes go first */
 };
 
 /* libcib's callbacks have no context of their own. */
@@ -378,6 +379,10 @@ static void on_cib_pinged(xmlNode *message, int call, int result, xmlNode *outpu
 /* The query is for the attributes of <cib> alone, so its cost does not depend on the size of the CIB. */
 bool cib_connection_ping(struct cib_connection *c)
 {
+    struct external_state *external = &c->snapshot->external;
+    if (c->pinged_ms && adapter_now_ms() - c->pinged_ms > external->timing.membership_ms)
+        external->woke_ms = adapter_now_ms();
+    c->pinged_ms = adapter_now_ms();
     if (!c->snapshot->tree)
         return c->trouble != NULL; /* the service knows of the trouble */
     const bool has_answered = !c->is_silent;

@@ -69,7 +69,8 @@ static const char *find_resource_id(const struct operations *all,
     return id ? id : g_hash_table_lookup(all->ids, o->history);
 }
 
-/* While Corosync waits for a lost node, no result arrives. The record that the operation is pending then dates it better. */
+/* While Corosync waits for a lost node, no result arrives. The record that the operation is pending then dates it better.
+ * If that was held up too, only its own date remains. */
 static int64_t find_operation_end(const struct timeline *t, uint64_t number,
                                   const struct timeline_operation *o)
 {
@@ -81,6 +82,8 @@ static int64_t find_operation_end(const struct timeline *t, uint64_t number,
             if (!pending->is_pending || pending->id != o->id)
                 continue;
             const int64_t ended_ms = e->at_ms + o->duration_ms;
+            if (ended_ms > arrived_ms + MIN_LATE_MS)
+                return arrived_ms - CLAMP((o->age_s - 1) * 1000 - o->duration_ms, 0, e->stall_ms);
             return ended_ms < arrived_ms - MIN_LATE_MS ? ended_ms : arrived_ms;
         }
     }

@@ -93,14 +93,13 @@ static int64_t read_duration_ms(const xmlNode *record, const char *name)
 /* Returns the time from the beginning of a failed monitor until its result arrived. Pacemaker records no duration for one that has
  * timed out. While Corosync waits for a lost node no result arrives, which the date of its end shows in whole seconds. */
 static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode *cib,
-                                   const xmlNode *record, const struct timeline_operation *o)
+                                   const struct timeline_operation *o)
 {
-    const int64_t late_s = e->time - MAX(cib_number(cib_attribute(record, "last-rc-change"), 0), 0);
     const int64_t late_ms =
-        late_s > 0 && late_s <= MAX_DELAY_S + e->stall_ms / 1000 ? late_s * 1000 : 0;
+        o->age_s > 0 && o->age_s <= MAX_DELAY_S + e->stall_ms / 1000 ? o->age_s * 1000 : 0;
     if (o->has_timed_out)
         return monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
-    return late_s > 1 ? late_ms : 0;
+    return o->age_s > 1 ? late_ms : 0;
 }
 
 static const xmlNode *find_node_state(const xmlNode *cib, const char *node)
@@ -154,6 +153,8 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .interval_ms = cib_number(cib_attribute(record, "interval"), 0),
         .duration_ms =
             read_duration_ms(record, "exec-time") + read_duration_ms(record, "queue-time"),
+        .age_s =
+            e->time - CLAMP(cib_number(cib_attribute(record, "last-rc-change"), 0), 0, e->time),
         .result = is_new ? result : NULL,
         .id = g_str_hash(key ? key : e->version),
         .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
@@ -164,7 +165,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
                                         cib_number(cib_attribute(record, "op-status"), 0) ==
                                             STATUS_NOT_CONNECTED)};
     if (has_failed && o.interval_ms > 0) {
-        o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, record, &o));
+        o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, &o));
         o.is_first_run = !has_monitor_succeeded(cib, record, resource, node);
     }
     g_array_append_val(e->operations, o);

@@ -19,6 +19,7 @@ struct external_state {
     json_t *members;    /* NULL if unknown */
     int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */
     bool are_most_new;  /* the majority was new then, so this node is the one that was away */
+    int64_t woke_ms;    /* end of this node's last pause that cost it its membership, or 0 */
     json_t *configured; /* like `members`, for the nodes of corosync.conf */
     json_t *networks;   /* array of networks as they are reported; NULL if unknown */
     json_t *interfaces; /* like `networks`, for interfaces */
