@@ -9,7 +9,7 @@ from judge.claims import about, is_alarm, mentions, read_messages, short_names, 
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import WORK
 from judge.voices import (FRESH, PROMISED, PROMISED_WITHOUT_MAJORITY, deadline, delay_of_delivery, times_away, times_blind, times_of,
-                          times_of_making, times_of_takeover)
+                          times_of_making, times_of_takeover, times_off)
 
 
 def quote(case, message):
@@ -64,10 +64,10 @@ def contradict_recovery(truth, message, claim):
         up = [span for node in truth.nodes if claim.on in (None, node) for span in truth.answered(claim.name, node)]
     else:
         down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
+    if claim.after and claim.after[0] == 0 and all(touches((0, message.time), times_blind(truth, node)) for node in truth.nodes):
+        down = [(0, 0), *down]  # it claims no outage, and no node could rule one out
     if not touches((0, message.time), down):
-        were_all_blind = all(touches((0, message.time), times_blind(truth, node)) for node in truth.nodes)
-        is_only_possible = claim.after and claim.after[0] == 0 and were_all_blind and within(up, times_of_making(truth, message))
-        return None if is_only_possible else "it had not been down"
+        return "it had not been down"
     known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if began > down[0][0] or ended >= down[0][1]]
     if not within(known, times_of_making(truth, message)):
         return "it did not answer" + f" on {claim.on}" * bool(claim.on)
@@ -96,8 +96,8 @@ def times_of_claim(truth, message, claim):
     if claim.state == "paused":
         pauses = times_of(truth.named("pause"), name) + [span for span in truth.record["stalls"] if length([span]) > FRESH]
         return since(min((began for began, _ in pauses), default=math.inf))
-    if claim.kind == "node":
-        return times_lost(truth, name)
+    if claim.kind == "node":  # a node that has kept running knows better than its peers
+        return times_lost(truth, name) if name != message.node or truth.kills(False) else times_off(truth, name)
     if claim.state == "unharmed":
         return without([truth.run], [(noticed_at(truth, began, name), ended) for began, ended in truth.surely_down(name)])
     if claim.state == "offline":
