@@ -123,6 +123,11 @@ static bool was_running_on(const struct scope *s, const char *id, const struct c
 static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
+    /* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does. */
+    const struct outage *outage = outages_find(c->past->outages, o->node);
+    if (outage && outage->began_ms <= c->at_ms &&
+        (!outage->ended_ms || outage->ended_ms >= c->at_ms))
+        return;
     if (!n || !was_running_on(c->before, o->resource, n))
         return;
     const struct cib_resource *r = find_failed_instance(c->before, o->resource, n);

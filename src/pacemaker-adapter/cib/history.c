@@ -659,7 +659,9 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
     struct instance *i = r.i;
     if (r.role == CIB_STARTED)
         r.role = active_role(i);
-    if (r.role != CIB_STOPPED && !m->node.online && i->managed && !m->node.maintenance)
+    /* All nodes join each new DC, which can take as long as a fencing. They keep their resources. */
+    const bool is_there = m->node.online || (m->node.pending && !m->node.is_dismissed);
+    if (r.role != CIB_STOPPED && !is_there && i->managed && !m->node.maintenance)
         note_lost_node(c, m, i, c->fencing);
     if (!m->node.unclean)
         apply_failure_response(&r);

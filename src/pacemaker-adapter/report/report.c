@@ -66,10 +66,10 @@ static const char *reported_node_state(const struct report_builder *b,
 {
     if (report_is_lost(b, n) || n->is_idle || e->departure == DEPARTURE_LEAVING)
         return "Down";
-    return n->pending || n->connecting ? "Joining"
-           : !n->online                ? "Down"
-           : n->standby || n->closed   ? "Paused"
-                                       : "Up";
+    const bool joins_new_dc = n->pending && !n->is_dismissed && !n->unclean && was_node_up(e);
+    if ((n->pending || n->connecting) && !joins_new_dc)
+        return "Joining";
+    return !n->online && !joins_new_dc ? "Down" : n->standby || n->closed ? "Paused" : "Up";
 }
 
 /* Notes whether the node was down and has not changed its history since. */

@@ -231,7 +231,7 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     else if (!r->managed && is_left_running(b, e, n))
         return HELD_RUNNING;
     if (!is_stopped && strcmp(state, "OnlinePending") == 0 && is_unheard(b, r->owner) &&
-        hold_until_probe(b, e, NULL))
+        (r->owner->pending || hold_until_probe(b, e, NULL)))
         return HELD_LAST;
     if (is_reloaded_primary(b, e, r) && hold_until_probe(b, e, NULL))
         return HELD_LAST;
