@@ -16,7 +16,11 @@ static void check_accounts(const struct node_record *r)
     struct account a;
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
         const struct seen_outage outages[] = {
-            {f->from_ms, 0, 0}, {f->from_ms, 3600, 0}, {f->until_ms, 0, 60000}};
+            {.began_ms = f->from_ms},
+            {.timing = {.token_ms = 3000, .membership_ms = 6600},
+             .began_ms = f->from_ms,
+             .silence_ms = 3600},
+            {.began_ms = f->until_ms, .gap_ms = 60000, .was_fenced_first = true}};
         account_format_fact(f, "n1", text);
         CHECK(text_is_utf8(text, strlen(text)));
         for (size_t k = 0; k < ARRAY_SIZE(outages); k++) {
