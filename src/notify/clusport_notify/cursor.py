@@ -12,9 +12,8 @@ RECENT_S = 300  # a record is read for this long after its end, because a crash 
 
 def count_faults(record: Json) -> int:
     """An outage with an unknown cause proves nothing: the record may only have missed a shutdown."""
-    if "group" in record:
-        return 0 if record["planned"] else int(record["count"])
-    return int(record["was_fenced"] or not (record["planned"] or record["cause"] == "unknown"))
+    is_excused = record["planned"] or (record["cause"] == "unknown" and "group" not in record)
+    return 0 if is_excused and not record["was_fenced"] else int(record["count"])
 
 
 def name_record(record: Json) -> str:

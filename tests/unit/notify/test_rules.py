@@ -373,10 +373,12 @@ class PlannedWork(Cluster):
         self.assert_sent("ok: web runs on node1 again after 2.0 s: node2 was shut down", within=2 * QUIET)
 
     def test_a_node_is_fenced_during_its_shutdown(self):
-        outage, _ = self.lose("node2", planned=True, cause="standby")
+        outage, incidents = self.lose("node2", "web", planned=True, cause="standby")
         self.assert_silent(30)
         outage["was_fenced"] = True
-        self.assert_sent("warning: node2 is down: node2 was lost")
+        self.end(*incidents, was_fenced=True)
+        self.assert_sent("warning: web runs on node1 again after 2.0 s: node2 was lost")
+        self.assertIn("- node2 is down", self.texts[0])
 
     def test_nodes_are_fenced_because_they_boot_late(self):
         self.context = {"awaited": frozenset(["node2", "node3"])}
