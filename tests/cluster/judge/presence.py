@@ -80,9 +80,19 @@ class Presence:
         fenced = [self.back(node, each["time"] + 1) for each in self.fencings_during(step) if each["node"] == node and each["is_done"]]
         return max([min(self.back(node, step["undone"]), step["undone"] + self.timing.aftermath + self.timing.election), *fenced])
 
+    def reunion(self, node, time):
+        """Returns when a node first has company from that time on. One that boots during a cut is its own DC."""
+        others = set()
+        for each in (each for each in self.record.get("memberships", []) if each["node"] == node):
+            if others and each["time"] > time:
+                break
+            others = set() if node in each["joined"] else others.difference(each["left"]).union(each["joined"])
+            time = max(time, each["time"])
+        return time
+
     def times_away(self, node):
         """Returns when a node may have been no full member."""
-        return unite([(each.span[0], each.back) for each in self.departures if each.node == node] +
+        return unite([(each.span[0], self.reunion(node, each.back)) for each in self.departures if each.node == node] +
                      [(step["began"], self.recovery(step, node)) for step in self.losses + self.named(*CLEAN_STOPS) if node in self.struck(step)])
 
     def times_of_trouble(self):

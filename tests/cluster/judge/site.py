@@ -21,6 +21,7 @@ TAPING_BUILD = taping_build(BUILD)
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS, EVERY_NODE = "10.0.0.100", "10.0.0.255"
 RECEIVER, RECEIVER_PORT = "10.0.0.254", "8080"
+ENTRY = "--mount --uts --ipc --net --pid --root --wdns=/ setpriv --pdeathsig TERM"
 ZONE = datetime.timezone(datetime.timedelta(hours=5.5))  # that of an untidy lab
 CLIENTS = [f"web={ADDRESS}:8000", f"db-clone={EVERY_NODE}:8001", f"cache-clone={EVERY_NODE}:8002"]
 
@@ -72,9 +73,14 @@ def whole_lines(path):
     return read(path).split("\n")[:-1]
 
 
+def first_pids(node):
+    """Returns the number of the lab's first process, and that of the node's within the lab."""
+    return [read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}")]
+
+
 def first_process(node):
     """Returns its folder in /proc, or None if the node is off. A stale number is another process by now."""
-    outer, inner = (read(f"{folder}/pid").strip() for folder in (FOLDER, f"{FOLDER}/{node}"))
+    outer, inner = first_pids(node)
     process = f"/proc/{outer}/root/proc/{inner}"
     with contextlib.suppress(OSError):
         if f"{FOLDER}/{node}" in read(f"{process}/cmdline").split("\0"):
@@ -150,10 +156,10 @@ class Site:
 
     def lab(self, *arguments, limit=30):
         """Enters a node by itself. tools/lab starts a dozen programs for that, which makes a step late on a busy machine."""
-        if arguments[0] in self.nodes and (first := first_process(arguments[0])):
-            spaces = [f"--{kind}={first}/ns/{kind.replace('mount', 'mnt')}" for kind in ("mount", "uts", "ipc", "net", "pid")]
-            return self.attempt("nsenter", *spaces, f"--root={first}/root", "--wdns=/", "setpriv", "--pdeathsig", "TERM", *arguments[1:],
-                                limit=limit, env={**Nodes.environment(arguments[0]), "TZ": "IST-5:30"})
+        if arguments[0] in self.nodes and self.is_on(arguments[0]):
+            # The way leads through the lab, whose first process reaps a command that has timed out.
+            entry = [word for pid in first_pids(arguments[0]) for word in ("nsenter", "--target", pid, *ENTRY.split())]
+            return self.attempt(*entry, *arguments[1:], limit=limit, env={**Nodes.environment(arguments[0]), "TZ": "IST-5:30"})
         return self.attempt(*LAB, *arguments, limit=limit, env={**os.environ, "BUILD": TAPING_BUILD})
 
     def clusport(self, node, *arguments, limit=30):

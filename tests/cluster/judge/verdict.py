@@ -75,7 +75,11 @@ def failures_are_unplanned(case):
     truth = case.truth
     for failure in truth.failures():
         span = widen(failure.span, truth.slack(failure.span))
-        if touches(span, case.gaps):
+        if touches(span, case.gaps):  # it may be missing, but an outage that began with it is no planned work
+            down = [outage for outage in truth.outages(failure.group) if case.is_live and abs(outage[0] - failure.span[0]) < 2]
+            told = [each for each in case.of(failure.group) if touches(each["span"], down)]
+            if failure.needs_incident and told and all(each["planned"] for each in told):
+                yield f"{told[0]['name']} is planned, though {failure.text} ({case.show(failure.span)})"
             continue
         unplanned = [case.own_time(each) for each in case.of(failure.group) if not each["planned"]]
         if failure.needs_incident and not touches(widen(span, 0, truth.timing.token), unplanned):
