@@ -62,7 +62,7 @@ class Cluster(unittest.TestCase):
         for key, problem in list(self.problems.items()):
             problem["affects"] = [each for each in problem["affects"] if each["name"] not in groups]
             if not problem["affects"]:
-                problem["severity"] = "warning"
+                problem["severity"] = problem["lasting"] = "warning"
                 if self.nodes.get(problem["name"], {}).get("state") != "Down":
                     del self.problems[key]
 
