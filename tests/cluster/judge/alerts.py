@@ -69,6 +69,10 @@ def contradict_recovery(truth, message, claim):
     if not touches((0, message.time), down):
         return "it had not been down"
     known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if began > down[0][0] or ended >= down[0][1]]
+    # A server that crashes at the end of its promotion has never answered, but only its next monitor can tell.
+    known += [(each["ended"], each["ended"] + truth.blind_time(claim.name)) for step in truth.named("crash", "hang") for node in step["nodes"]
+              if truth.group_of(step["what"]) == claim.name and claim.on in (None, node)
+              for each in truth.has_done("promote", claim.name, node, (step["began"], step["done"]))]
     if not within(known, times_of_making(truth, message)):
         return "it did not answer" + f" on {claim.on}" * bool(claim.on)
     if claim.kind == "group" and claim.after:

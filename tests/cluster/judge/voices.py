@@ -52,6 +52,9 @@ def times_of_takeover(truth):
     timing, spans = truth.timing, []
     for step in truth.named("power", "cut", "pause") + truth.kills(False):
         spans.append((step["began"], step["undone"] + timing.token if truth.is_tolerated(step) else step["done"] + timing.notice))
+    # The timers of a paused node stand still, so it notices a loss that much later.
+    spans += [(step["began"], step["undone"] + timing.notice) for step in truth.named("pause") if step["has_worked"] and
+              any(each != step and touches((each["began"], each["done"] + timing.membership), times_of([step])) for each in truth.losses)]
     spans += [widen(each.span, 0, timing.notice) for each in truth.departures if each.kind == "fencing" and
               not touches(each.span, [(step["done"] + timing.membership, step["undoing"]) for step in truth.named("cut", "pause")])]
     return spans + [(step["began"], step["done"] + TAKEOVER) for step in truth.named("kill", *CLEAN_STOPS)]
