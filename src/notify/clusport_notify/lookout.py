@@ -8,7 +8,7 @@ from typing import Dict, List, NamedTuple, Optional, Set
 from .decide import Entry, Told, decide
 from .item import STEADY_S, Item, Json, Problem, is_up
 from .outbox import Message
-from .pacemaker import View
+from .pacemaker import NO_DC, View
 from .survey import Check, Survey
 from .text import plain
 from .wording import Context
@@ -117,7 +117,8 @@ class Lookout:
         b.is_due = b.is_due or (not sight.is_corosync_waiting() and self.is_due(sight, b, quiet_s))
         if b.is_due:
             view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
-            item = Item("sight", self.host, self.describe(sight, view, b), STEADY_S * was_due, view.losses + view.troubles if sight.view else [])
+            item = Item("sight", self.host, self.describe(sight, view, b), STEADY_S * was_due,
+                        [] if sight.view in (None, NO_DC) else view.losses + view.troubles)
             items[item.key()] = item
             for name in self.groups & view.serves.keys():
                 group = Item("group", name, item.problem._replace(cause="; ".join(view.losses[:3])), item.wait_s)

@@ -14,6 +14,9 @@ class View(NamedTuple):
     serves: Dict[str, bool] = {}  # by group; empty without quorum, because other nodes may have taken over
 
 
+NO_DC = View(troubles=["Pacemaker has no DC"])
+
+
 def is_true(element: ElementTree.Element, name: str) -> bool:
     return element.get(name) == "true"
 
@@ -64,7 +67,7 @@ def parse_view(xml: bytes) -> Optional[View]:
     if dc is None:
         return None
     if not is_true(dc, "present"):
-        return View([], ["Pacemaker has no DC"], [])  # before an election, all nodes look lost
+        return NO_DC  # before an election, all nodes look lost
     view = View([], [] if is_true(dc, "with_quorum") else ["Pacemaker has no quorum"], [], {})
     describe_nodes(root, view)
     healthy = [node.get("name", "") for node in root.iterfind("nodes/node") if is_true(node, "online") and not is_true(node, "unclean")]

@@ -50,6 +50,7 @@ class Survey:
         self.groups = {each["name"]: each for each in self.status["groups"]}
         self.down_nodes = {each["name"] for each in self.status["nodes"] if not is_up(each)}
         self.problems = [each for each in self.status["problems"] if check.reports_risks or not each["risk_only"]]
+        self.has_forecast = self.status.get("forecast", {}).get("state") == "current"
         self.failed = [each for each in self.status["resources"] if each["state"] == "Failed" and each.get("owner") not in self.down_nodes]
 
     def read_problem(self, listed: Json) -> Iterator[Item]:
@@ -62,7 +63,7 @@ class Survey:
         down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
         for name in down:
             marks = [f"resource {each['name']}" for each in self.failed if each["group"] == name]
-            is_stuck = "down" in self.groups[name] and len(self.down_nodes) < len(self.status["nodes"])
+            is_stuck = "down" in self.groups[name] and self.has_forecast and any(map(is_up, self.status["nodes"]))
             is_excused = not (marks or listed["incidents"]) and (self.check.is_starting or self.check.stopped)
             yield Item("group", name, problem, None if is_excused else wait_s, marks + [STUCK] * is_stuck)
         if listed["key"].startswith("node:") and listed["name"] in self.down_nodes:
@@ -78,6 +79,7 @@ class Survey:
         for outage in filter(self.cursor.has_news, self.history["outages"]):
             if outage["node"] not in self.check.awaited:  # Pacemaker fences a node that is late for a start
                 yield item_of_record("node", outage)._replace(cause=outage["cause"])
+        of_nodes = {number for each in self.history["outages"] for number in each.get("affected", [])}
         roots = {number: each["key"] for each in self.problems for number in each["incidents"]}
         for incident in filter(self.cursor.has_news, self.history["incidents"]):
             item, root = item_of_record("group", incident)._replace(cause=incident["cause"]), roots.get(incident["id"])
@@ -88,8 +90,8 @@ class Survey:
             elif (item.key() in lasting or not self.find_ending(item.name, [incident]) or
                   (may_have_stopped and (incident["ended"] or self.cursor.is_new(incident)))):
                 yield item
-            elif not root and not any(incident["id"] in each.get("affected", []) for each in self.history["outages"]):
-                yield item._replace(kind="fault")
+            elif incident["id"] not in of_nodes and (self.cursor.is_new(incident) or f"problem {root}" not in self.known):
+                yield item._replace(kind="fault", ending="over", wait_s=STEADY_S)  # its problem may end before it is told
 
     def find_ending(self, name: str, incidents: List[Json]) -> str:
         """A service of release 1.0 knows no health."""

@@ -43,7 +43,7 @@ class Cluster(unittest.TestCase):
         self.now, self.told, self.context, self.texts = START, Told(), {}, []
         self.nodes = {name: {"name": name, "state": "Up"} for name in ("node1", "node2", "node3")}
         self.groups, self.failed, self.problems, self.history = {}, {}, {}, {"incidents": [], "outages": [], "gaps": []}
-        self.has_history, self.is_silenced = True, False
+        self.has_history, self.is_silenced, self.forecast = True, False, "current"
         self.set("web", "whole")
 
     def set(self, name, health, **more):
@@ -100,6 +100,7 @@ class Cluster(unittest.TestCase):
         sent, end = [], self.now + seconds
         while self.now < end:
             status = {"nodes": list(self.nodes.values()), "groups": list(self.groups.values()), "problems": list(self.problems.values()),
+                      "forecast": {"state": self.forecast},
                       "resources": [{"name": name, "group": group, "state": "Failed"} for name, group in self.failed.items()]}
             check = Check(self.now, status, self.history if self.has_history else None, **self.context)
             items = Survey(check, self.told.cursor, self.told.items()).find_items()
@@ -185,6 +186,13 @@ class Failures(Cluster):
         self.end(incident)
         self.assert_sent("ok: resolved: db failed on node1")
 
+    def test_a_replica_is_back_before_its_problem_is_told(self):
+        incident = self.record("incidents", group="web", cause="resource-failed", summary="a replica failed", downtime_ms=0)
+        self.problem("group:web", "a replica failed", "web", effect="degraded", incidents=[1])
+        self.assert_silent(3)
+        self.end(incident)
+        self.assert_sent("info: web kept running: a replica failed")
+
     def test_the_history_is_ahead_of_the_status(self):
         incident = self.record("incidents", group="web", cause="resource-failed", summary="app failed", downtime_ms=0)
         self.wait(0.5)
@@ -198,6 +206,9 @@ class Failures(Cluster):
         self.lose("node2", "web")
         self.wait(60)
         self.set("web", "down", down="it can run nowhere")
+        self.forecast = "outdated"
+        self.assert_silent(60)
+        self.forecast = "current"
         self.assert_sent("critical: web is still DOWN: node2 was lost")
         self.assertIn("Nothing is starting web.", self.texts[-1])
         self.failed["disk"] = "web"
@@ -477,6 +488,7 @@ class OwnView(unittest.TestCase):
 
     def test_it_gets_worse(self):
         self.assertEqual(self.wait(25, answers=False, view=view('online="true"')), ["cannot see the cluster: its cluster service does not answer"])
+        self.assertEqual(self.wait(30, answers=False, view=view(dc="false")), [])
         self.assertEqual(len(self.wait(QUIET, answers=False, view=view())), 1)
 
     def test_glimpses_do_not_restart_the_time(self):
