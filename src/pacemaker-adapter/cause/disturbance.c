@@ -62,7 +62,8 @@ static void note_outage_of_host(struct disturbance *d, const struct cluster_snap
                            : NULL;
     if (o && !d->outage && !o->ended_ms &&
         (cause_answer_is(o->answer, CAUSE_NODE_LOST) || cause_answer_is(o->answer, CAUSE_FENCED) ||
-         o->is_minority_view))
+         o->is_minority_view ||
+         (object->node->unclean && cause_answer_is(o->answer, CAUSE_UNKNOWN))))
         d->outage = outage_ref(o);
 }
 

@@ -28,9 +28,9 @@ static void note_absence(struct report_builder *b, struct reported_object *e,
     const json_t *member = json_object_get(external->members, n->id);
     const int64_t joined_ms = json_integer_value(member);
     const bool has_left = was_node_up(e) && (!member || joined_ms != e->joined_ms);
-    const bool has_woken =
-        external->woke_ms && joined_ms - external->woke_ms < timing_stall_ms(&external->timing);
-    const bool was_away_itself = member && (!joined_ms || external->are_most_new || has_woken);
+    const bool has_woken = external->woke_ms && external->joined_ms - external->woke_ms <
+                                                    timing_stall_ms(&external->timing);
+    const bool was_away_itself = member && (external->are_most_new || has_woken);
     e->joined_ms = joined_ms;
     if (n->kind != CIB_NODE_MEMBER || !external->members || was_away_itself ||
         !(n->online || n->pending) || e->absence == ABSENCE_NOTICED) {
