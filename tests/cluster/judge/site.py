@@ -3,6 +3,7 @@
 
 import contextlib
 import datetime
+import glob
 import json
 import mmap
 import os
@@ -205,6 +206,14 @@ class Site:
         return [{"time": datetime.datetime.fromisoformat(when).timestamp(), "by": asker, "node": node, "is_done": result == "0",
                  "reboots": action == "reboot"} for when, asker, action, node, result in
                 re.findall(r"^(\S+) (node\d): (off|reboot) (node\d): (.*)", read(f"{FOLDER}/log"), re.M)]
+
+    def time_of_last_fencing(self):
+        """The lab logs a reboot only when the node is on again. Until then, the fence agent's pipe for the reply shows it."""
+        times = [0]
+        for pipe in glob.glob(f"{FOLDER}/reply.*"):
+            with contextlib.suppress(FileNotFoundError):
+                times.append(os.path.getmtime(pipe))
+        return max(times + [each["time"] for each in self.fencings() if each["is_done"]])
 
     def logged(self, program, pattern):
         """Returns the time, the node and the groups of each such line in the logs of corosync or pacemaker."""

@@ -212,13 +212,13 @@ class Run:
 
     def are_fencings_noticed(self):
         """After the fencing of a member, all controllers can be idle while Corosync waits for it."""
-        last = max((each["time"] for each in self.site.fencings() if each["is_done"]), default=0)
+        last = self.site.time_of_last_fencing()
         return time.time() > last + self.timing.membership + 2 or any(
             each["action"] in ("probe", "start", "promote") and each["began"] > last for each in self.site.operations())
 
     def await_rest(self):
         """Returns whether the site has come to rest. A trap can keep Pacemaker trying for ever."""
-        return self.site.comes_true(lambda: all(map(self.is_noticed, self.log)) and self.are_fencings_noticed() and self.site.rests(3),
+        return self.site.comes_true(lambda: all(map(self.is_noticed, self.log)) and self.site.rests(3) and self.are_fencings_noticed(),
                                     self.timing.aftermath + self.timing.monitor)
 
     def disturb(self):
