@@ -90,7 +90,7 @@ groups:
       - alert: ClusterGroupDegraded
         expr: max without (key, effect) (clusport_problem_group{effect="degraded"} and on (instance, key) clusport_problem{lasting!="info"})
         for: 10m
-        labels: {severity: warning}
+        labels: {severity: warning, health: degraded}
         annotations:
           summary: "Group {{ $labels.group }} serves, but lacks an instance or reports a problem"
           description: "`clusport status` says which."

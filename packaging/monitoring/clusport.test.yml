@@ -50,7 +50,7 @@ tests:
       - eval_time: 11m
         alertname: ClusterGroupDegraded
         exp_alerts:
-          - exp_labels: {severity: warning, instance: a, group: db}
+          - exp_labels: {severity: warning, instance: a, group: db, health: degraded}
             exp_annotations:
               summary: "Group db serves, but lacks an instance or reports a problem"
               description: "`clusport status` says which."
