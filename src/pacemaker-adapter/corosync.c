@@ -32,9 +32,6 @@ struct corosync_monitor {
     GHashTable *links; /* name of a statistic → its cmap_track_handle_t */
     guint sources[3], retry;
     bool is_quorate; /* quorum as it was last reported */
-    /* From a new membership to its quorum Corosync answers no call. That lasts until a quorum device has voted. */
-    bool is_syncing;
-    bool has_unread_changes; /* its maps have changed in that time */
 };
 
 static const struct {
@@ -128,8 +125,43 @@ static void append_or_abort(json_t *list, json_t *o)
         abort();
 }
 
-/* Each node sees only its own links. A link is up when it reaches another node. */
-static void read_corosync_links(struct corosync_monitor *c)
+/* Takes both lists. Each node sees only its own links. A link is up when it reaches another node. */
+static void publish_links(const struct corosync_monitor *c, json_t *networks, json_t *interfaces)
+{
+    json_t *network, *o;
+    size_t i, k;
+    json_array_foreach(networks, i, network)
+    {
+        json_t *own = NULL;
+        unsigned others = 0, reached = 0;
+        json_array_foreach(interfaces, k, o)
+        {
+            if (!json_equal(json_object_get(o, "network"), json_object_get(network, "id")))
+                continue;
+            own = strcmp(json_field_text(o, "node"), c->external->local) == 0 ? o : own;
+            others += o != own;
+            reached += o != own && strcmp(json_field_text(o, "state"), "Up") == 0;
+        }
+        const bool up = reached > 0 || others == 0;
+        json_set_text(network, "state", state_names[up].network);
+        if (own)
+            json_set_text(own, "state", state_names[up].interface);
+    }
+    json_decref(c->external->networks);
+    json_decref(c->external->interfaces);
+    c->external->networks = networks;
+    c->external->interfaces = interfaces;
+    c->changed(c->context);
+}
+
+static void make_interface_id(char id[REPORT_ID_SIZE], const char *cluster, unsigned node,
+                              unsigned link)
+{
+    g_autofree char *text = g_strdup_printf("%u/%u", node, link);
+    report_make_id(id, cluster, "interface", text);
+}
+
+static void read_corosync_maps(struct corosync_monitor *c)
 {
     json_t *networks = json_array(), *interfaces = json_array(), *configured = json_object();
     const char *cluster = c->external->cluster;
@@ -138,11 +170,12 @@ static void read_corosync_links(struct corosync_monitor *c)
     unsigned own_links = 0;
     if (!networks || !interfaces || !configured)
         abort();
+    read_corosync_timing(c);
     read_subnets(local, subnets, devices);
     for (unsigned link = 0; link < MAX_LINKS; link++) {
         char network[REPORT_ID_SIZE], id[REPORT_ID_SIZE], text[32];
         json_t *own = NULL;
-        unsigned others = 0, reached = 0;
+        unsigned others = 0;
         snprintf(text, sizeof(text), "%u", link);
         report_make_id(network, cluster, "network", text);
         for (unsigned i = 0;; i++) {
@@ -158,9 +191,7 @@ static void read_corosync_links(struct corosync_monitor *c)
             char *name = corosync_read_text(c->config, "nodelist.node.%u.name", i);
             if (address) {
                 bool up = node == local || is_link_connected(c, node, link);
-                snprintf(text, sizeof(text), "%u/%u", node, link);
-                report_make_id(id, cluster, "interface", text);
-                snprintf(text, sizeof(text), "%u", node);
+                make_interface_id(id, cluster, node, link);
                 g_autofree char *title = g_strdup_printf("%s - link %u", name ? name : text, link);
                 json_t *o = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s}", "id", id, "name", title,
                                       "network", network, "node", text, "address", address, "state",
@@ -168,43 +199,25 @@ static void read_corosync_links(struct corosync_monitor *c)
                 append_or_abort(interfaces, o);
                 own = node == local ? o : own;
                 others += node != local;
-                reached += node != local && up;
             }
             free(address);
             free(name);
         }
-        bool up = reached > 0 || others == 0;
-        if (own)
-            json_object_set_new(own, "state", json_string(state_names[up].interface));
         if (own && devices[own_links])
             json_object_set_new(own, "device", json_string(devices[own_links]));
         g_autofree char *title = g_strdup_printf("link %u", link);
         const char *subnet = own ? subnets[own_links++] : NULL;
         if (own || others > 0)
-            append_or_abort(networks,
-                            json_pack("{s:s, s:s, s:s, s:s*}", "id", network, "name", title,
-                                      "state", state_names[up].network, "subnet", subnet));
+            append_or_abort(networks, json_pack("{s:s, s:s, s:s, s:s*}", "id", network, "name",
+                                                title, "state", "", "subnet", subnet));
     }
     for (unsigned i = 0; i < MAX_LINKS; i++) {
         g_free(subnets[i]);
         g_free(devices[i]);
     }
-    json_decref(c->external->networks);
-    json_decref(c->external->interfaces);
     json_decref(c->external->configured);
-    c->external->networks = networks;
-    c->external->interfaces = interfaces;
     c->external->configured = configured;
-    c->changed(c->context);
-}
-
-static void read_corosync_maps(struct corosync_monitor *c)
-{
-    c->has_unread_changes = c->is_syncing;
-    if (c->is_syncing)
-        return;
-    read_corosync_timing(c);
-    read_corosync_links(c);
+    publish_links(c, networks, interfaces);
 }
 
 static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
@@ -215,13 +228,34 @@ static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_
     read_corosync_maps(corosync);
 }
 
+/* Asks Corosync nothing. A new membership may follow, and a call would then block until a quorum device has voted. */
+static void on_link_state_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
+                                  const char *key, struct cmap_notify_value now,
+                                  struct cmap_notify_value before, void *corosync)
+{
+    const struct corosync_monitor *c = corosync;
+    char id[REPORT_ID_SIZE];
+    unsigned node, link;
+    (void)map, (void)track, (void)event, (void)before;
+    if (now.len != 1 || sscanf(key, "stats.knet.node%10u.link%3u", &node, &link) != 2)
+        return;
+    make_interface_id(id, c->external->cluster, node, link);
+    json_t *interfaces = json_must(json_deep_copy(c->external->interfaces));
+    for (size_t i = 0; i < json_array_size(interfaces); i++)
+        if (strcmp(json_field_text(json_array_get(interfaces, i), "id"), id) == 0)
+            json_set_text(json_array_get(interfaces, i), "state",
+                          state_names[*(const uint8_t *)now.data != 0].interface);
+    publish_links(c, json_must(json_deep_copy(c->external->networks)), interfaces);
+}
+
 /* Corosync tracks changes of a statistic only by its full name. */
 static void follow_link(struct corosync_monitor *c, const char *key)
 {
     cmap_track_handle_t track;
     if (!g_str_has_suffix(key, ".connected") || g_hash_table_contains(c->links, key))
         return;
-    if (cmap_track_add(c->statistics, key, CMAP_TRACK_MODIFY, on_cmap_changed, c, &track) == CS_OK)
+    if (cmap_track_add(c->statistics, key, CMAP_TRACK_MODIFY, on_link_state_changed, c, &track) ==
+        CS_OK)
         g_hash_table_insert(c->links, g_strdup(key), GSIZE_TO_POINTER(track));
 }
 
@@ -333,15 +367,10 @@ static bool open_statistics(struct corosync_monitor *c)
 static void on_corosync_quorum(quorum_handle_t handle, uint32_t quorate, struct quorum_ring_id ring,
                                uint32_t count, const uint32_t *members)
 {
-    const void *context;
+    const void *c;
     (void)ring, (void)count, (void)members;
-    if (quorum_context_get(handle, &context) != CS_OK)
-        return;
-    struct corosync_monitor *c = (struct corosync_monitor *)context;
-    c->is_syncing = false;
-    report_quorum(c, quorate != 0);
-    if (c->has_unread_changes)
-        read_corosync_maps(c);
+    if (quorum_context_get(handle, &c) == CS_OK)
+        report_quorum((struct corosync_monitor *)c, quorate != 0);
 }
 
 static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ring, uint32_t count,
@@ -352,7 +381,6 @@ static void on_corosync_members(quorum_handle_t handle, struct quorum_ring_id ri
     (void)ring, (void)joined_count, (void)joined;
     if (quorum_context_get(handle, &c) != CS_OK)
         return;
-    ((struct corosync_monitor *)c)->is_syncing = true;
     /* A node that reboots within the token timeout leaves and joins in one step. */
     for (uint32_t i = 0; i < left_count; i++) {
         char id[16];
@@ -396,7 +424,6 @@ static void disconnect_corosync(struct corosync_monitor *c)
     if (c->statistics)
         cmap_finalize(c->statistics);
     c->quorum = c->config = c->statistics = 0;
-    c->is_syncing = false;
     g_hash_table_remove_all(c->links);
     json_decref(external->members);
     json_decref(external->networks);

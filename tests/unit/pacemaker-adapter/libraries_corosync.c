@@ -149,7 +149,8 @@ cs_error_t cmap_dispatch(cmap_handle_t map, cs_dispatch_flags_t flags)
     const int32_t type = strcmp(kind, "add") == 0      ? CMAP_TRACK_ADD
                          : strcmp(kind, "delete") == 0 ? CMAP_TRACK_DELETE
                                                        : CMAP_TRACK_MODIFY;
-    const struct cmap_notify_value none = {0};
+    const uint8_t byte = (uint8_t)int_field(corosync.event, "value");
+    const struct cmap_notify_value none = {0}, now = {CMAP_VALUETYPE_UINT8, 1, &byte};
     PRE(flags == CS_DISPATCH_ALL);
     if (!take_event(map))
         return CS_ERR_LIBRARY;
@@ -157,7 +158,7 @@ cs_error_t cmap_dispatch(cmap_handle_t map, cs_dispatch_flags_t flags)
         const struct track *t = &corosync.tracks[i];
         if (t->map == map && (t->types & type) &&
             (t->types & CMAP_TRACK_PREFIX ? g_str_has_prefix(key, t->key) : !strcmp(key, t->key)))
-            t->function(map, i, type, key, none, none, t->data);
+            t->function(map, i, type, key, now, none, t->data);
     }
     return CS_OK;
 }

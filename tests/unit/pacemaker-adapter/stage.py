@@ -557,6 +557,8 @@ class Stage:
 
     # ---- Corosync ----
 
+    is_syncing = False
+
     def announce(self, left=0):
         self.queue += [{"to": "corosync", "handle": QUORUM, "members": self.members, "left": left},
                        {"to": "corosync", "handle": QUORUM, "quorate": int(len(self.members) > 1)}]
@@ -564,6 +566,7 @@ class Stage:
     def do_members(self, *members, rebooted=0, voted=True):
         self.members = members
         self.announce(rebooted)
+        self.is_syncing = not voted
         if not voted:
             self.queue.pop()
         self.settle()
@@ -573,7 +576,7 @@ class Stage:
         kind = "delete" if value is None else "modify" if self.maps[handle].get(key) is not None else "add"
         self.maps[handle][key] = value
         if notify:
-            self.send("corosync", kind, handle=handle, key=key)
+            self.send("corosync", kind, handle=handle, key=key, value=value)
 
     def do_addresses(self, *addresses):
         self.addresses = addresses
@@ -588,6 +591,8 @@ class Stage:
         self.announce()
 
     def on_corosync_get(self, handle, key):
+        if self.is_syncing:
+            self.note("blocks in a call for " + key)
         return self.maps[handle].get(key)
 
     def on_corosync_list(self, handle, prefix):
