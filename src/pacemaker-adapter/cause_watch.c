@@ -462,10 +462,13 @@ static void add_ended_outages(const struct cause_watch *w, json_t *report, int64
     {
         const char *id = json_field_text(node, "id");
         const struct outage *o = outages_find(w->past.outages, id);
-        if (o && o->ended_ms && w->seeing_ms && o->began_ms >= w->seeing_ms)
-            json_array_append_new(list, json_pack("{s:s, s:I, s:I}", "node", id, "ago_ms",
-                                                  (json_int_t)(now_ms - o->ended_ms), "duration_ms",
-                                                  (json_int_t)(o->ended_ms - o->began_ms)));
+        const bool is_joining = strcmp(json_field_text(node, "state"), "Joining") == 0;
+        if (!o || o->is_minority_view || !(o->ended_ms || is_joining))
+            continue;
+        const json_int_t end_ms = o->ended_ms ? o->ended_ms : now_ms;
+        json_array_append_new(list,
+                              json_pack("{s:s, s:I, s:I}", "node", id, "ago_ms", now_ms - end_ms,
+                                        "duration_ms", end_ms - o->began_ms));
     }
     if (json_array_size(list) > 0)
         json_set_value(report, "outages", json_incref(list));

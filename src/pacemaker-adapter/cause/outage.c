@@ -274,10 +274,13 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
     {
         const struct cib_object *o =
             cluster_snapshot_find(snapshot, json_field_text(reported, "id"));
-        const bool is_down = strcmp(json_field_text(reported, "state"), "Down") == 0;
+        const char *state = json_field_text(reported, "state");
         if (!o || !o->node)
             continue;
         struct followed_node *f = g_hash_table_lookup(all->nodes, o->id);
+        /* A node that is back before its fencing has ended gets no further than joining. */
+        const bool is_down =
+            strcmp(state, "Down") == 0 || (strcmp(state, "Joining") == 0 && f && f->is_down);
         if (!f) {
             f = g_new(struct followed_node, 1);
             *f = (struct followed_node){.id = g_strdup(o->id),
