@@ -54,7 +54,7 @@ static int64_t find_longest_election_ms(const struct incidents *t)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
         const struct known_node *k = map_get(t->nodes, n->o.id);
-        if (k && k->is_down &&
+        if (k && k->is_away &&
             (n->o.state != NODE_DOWN || incident_is_open(tracker_latest(t, n->o.id))))
             return tracker_notice_ms(t) + t->timing.reaction_ms + t->timing.fencing_ms;
     }
@@ -104,16 +104,31 @@ void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
     ledger_store(t);
 }
 
-void blind_name_power_loss(struct incidents *t, const char *stopped)
+static void shorten_gap(struct incidents *t, int64_t from_ms)
+{
+    t->blind[0].from_ms = from_ms; /* it is this leader's first */
+    LATEST_FOREACH (i, t)
+        if (i->transaction >= t->term.transaction) {
+            spans_keep_within(&i->spans, MIN(from_ms, i->began_ms), INT64_MAX);
+            tracker_touch(t, i);
+        }
+}
+
+void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t quiet_ns)
 {
     json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
     for (size_t k = 0; k < json_array_size(gaps); k++) {
         const struct archive_gap gap = archive_read_gap(gaps, k);
         if (gap.ended_ns != t->term.began_ns || gap.node)
             continue;
-        json_t *named =
-            json_pack("[I, I, s+, s]", (json_int_t)gap.began_ns, (json_int_t)gap.ended_ns,
-                      "all nodes ", stopped, blind_reason_name(BLIND_POWER_LOSS));
+        /* Such a gap has been dated by the last change, which can be days older. */
+        const bool is_shorter = is_same_text(gap.reason, blind_reason_name(BLIND_NO_SERVICE)) &&
+                                quiet_ns > gap.began_ns;
+        if (is_shorter)
+            shorten_gap(t, tracker_time_of(t, quiet_ns));
+        json_t *named = json_pack(
+            "[I, I, s+, s]", (json_int_t)(is_shorter ? quiet_ns : gap.began_ns),
+            (json_int_t)gap.ended_ns, "all nodes ", stopped, blind_reason_name(BLIND_POWER_LOSS));
         tracker_check(t, json_array_set_new(gaps, k, named));
         model_record_json_note(t->model, NOTE_GAPS, gaps);
     }

@@ -147,18 +147,13 @@ static void link_to_cause(struct incidents *t, struct incident *i, const struct 
     tracker_touch(t, i);
 }
 
-/* One cause can affect all groups, so the search begins with the incident that was explained last. */
 void cause_link_by_key(struct incidents *t, struct incident *i)
 {
-    const struct incident *last = tracker_latest(t, t->last_explained);
-    if (last && last != i && last->id > 0 && is_same_text(i->key, last->key)) {
-        i->cause_id = last->cause_id;
-        return;
-    }
-    LATEST_FOREACH (other, t) {
-        if (other != i && other->id > 0 && !other->is_outage && is_same_text(i->key, other->key))
+    LATEST_FOREACH (other, t)
+        if (other != i && other->id > 0 && !other->is_outage && is_same_text(i->key, other->key)) {
             i->cause_id = other->cause_id;
-    }
+            return;
+        }
 }
 
 static void link_related(struct incidents *t, struct incident *i)
@@ -168,7 +163,6 @@ static void link_related(struct incidents *t, struct incident *i)
         link_to_cause(t, i, other);
     else if (i->key)
         cause_link_by_key(t, i);
-    tracker_set_string(t, &t->last_explained, i->object_id);
     /* Only Pacemaker stops a group because of another one. */
     if (!tracker_is_mirror(t))
         return;
@@ -265,7 +259,12 @@ static bool has_outrun_loss(const struct incidents *t, const struct incident *i,
 static bool is_new_incident(const struct incidents *t, const struct incident *i,
                             const struct cause_fact *f)
 {
-    if (i->is_planned && is_trouble(i, f))
+    /* Whatever has taken its node away, planned work would have stopped the group first. */
+    const char *node = name_of_node(tracker_find_node(t, i->setback.node_id));
+    const bool has_lost_host = !f->is_planned && is_same_text(node, incident_host(i)) &&
+                               !steps_last(i, STEPS_DOWN, node) &&
+                               !shutdowns_is_departing(t, node) && !f->has_gap;
+    if (i->is_planned && (is_trouble(i, f) || has_lost_host))
         return true;
     const bool is_same_cause =
         is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
@@ -360,8 +359,11 @@ static const struct incident_step *find_first_step(const struct incident *i)
     return NULL;
 }
 
-void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f)
+void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *fact)
 {
+    struct cause_fact completed = *fact, *f = &completed;
+    _cleanup_free_ char *summary = shutdowns_complete_cause(t, i, f);
+    f->summary = summary ? summary : f->summary;
     i->question = 0; /* a setback that is still pending gets the next one */
     tracker_touch(t, i);
     if (i->id > 0) {
@@ -393,11 +395,8 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     for (struct map_entry *e = map_first(t->latest); e && !(i && i->question == question);
          e = map_next(t->latest, e))
         i = e->value;
-    if (!i || i->question != question || !incident_needs_cause(i))
-        return;
-    struct cause_fact completed = *fact;
-    _cleanup_free_ char *summary = shutdowns_complete_cause(t, i, &completed);
-    completed.summary = summary ? summary : completed.summary;
-    cause_take(t, i, &completed);
-    witness_explain_gap_incident(t, i);
+    if (i && i->question == question && incident_needs_cause(i)) {
+        cause_take(t, i, fact);
+        witness_explain_gap_incident(t, i);
+    }
 }

@@ -58,8 +58,10 @@ static bool concerns_node(const struct incident *i, const struct node *n)
 static void begin_unshown_outage(struct incidents *t, const struct node *n,
                                  const struct incident_step *fencing)
 {
+    const struct incident *last = tracker_latest(t, n->o.id);
     if (step_end_ms(fencing) < t->term.blind_since_ms - tracker_notice_ms(t) ||
-        incident_lasts_beyond(tracker_latest(t, n->o.id), fencing->at_ms))
+        incident_lasts_beyond(last, step_end_ms(fencing)) ||
+        (last && last->began_ms >= fencing->at_ms - REPORT_MS))
         return;
     struct incident *i = begin_incident(t, &n->o);
     if (!i)
@@ -67,7 +69,7 @@ static void begin_unshown_outage(struct incidents *t, const struct node *n,
     i->began_down = false;
     i->may_reopen = true;
     steps_begin_earlier(i, fencing->at_ms);
-    begin_downtime(t, i, fencing->at_ms);
+    begin_downtime(t, i, i->began_ms);
 }
 
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)

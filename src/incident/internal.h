@@ -34,7 +34,7 @@ struct resource_past {
 
 /* What the model does not have of a node. */
 struct known_node {
-    bool is_down, is_stopping; /* as the engine has reported last */
+    bool is_away, is_stopping; /* as the engine has reported last */
     bool may_have_left;        /* its shutdown is over when it is up again */
     char *killed;              /* the last process that was killed there; NULL if it is unknown */
     int64_t killed_ms;
@@ -62,6 +62,7 @@ struct group_condition {
 struct recording_term {
     uint64_t transaction; /* its first one; 0 before that call */
     int64_t began_ns;
+    int64_t stored_ms;      /* the last sign of the term before it, whose later work may be lost */
     int64_t blind_since_ms; /* the beginning of the blind period before it, if there is one */
     int64_t gap_ms;         /* the length of that period if it is a gap, or 0 */
 };
@@ -95,7 +96,6 @@ struct incidents {
     struct map *requests;              /* id of a group or node → struct known_request */
     struct seen_operation *operations; /* those of this transaction */
     size_t operation_count;
-    char *last_explained; /* id of the group whose incident got its cause last, or NULL */
     int64_t deadline_ms;
     int64_t counters[TRACKER_COUNTERS], stored_counters[TRACKER_COUNTERS];
     json_t *departures;     /* see shutdown.c */
@@ -222,7 +222,7 @@ void begin_after_restart(struct incidents *t, struct incident *i);
 void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_ms);
 
 /* cause.c */
-void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *f);
+void cause_take(struct incidents *t, struct incident *i, const struct cause_fact *fact);
 /* Gives the incident the `cause_id` of the others with its key. */
 void cause_link_by_key(struct incidents *t, struct incident *i);
 
@@ -263,8 +263,8 @@ void blind_add(struct incidents *t, struct blind_period p);
 void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
 void blind_add_gap(struct incidents *t, enum blind_reason reason, int64_t began_ns,
                    const char *text);
-/* Tells of that gap that all nodes have `stopped`. */
-void blind_name_power_loss(struct incidents *t, const char *stopped);
+/* Tells of that gap that all nodes have `stopped`, and that all was quiet until that time. */
+void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t quiet_ns);
 void blind_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns);
 /* Returns the leader's pause that makes this cause of the incident doubtful, or NULL. */
 const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,

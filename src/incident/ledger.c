@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/json_write.h"
 #include "incident/internal.h"
 
 /* Reads and writes the notes that outlast single incidents. */
@@ -53,13 +52,11 @@ int ledger_load(struct incidents *t)
 
 void ledger_store(struct incidents *t)
 {
-    _cleanup_(buffer_fini) struct buffer json = {0};
     if (memcmp(t->counters, t->stored_counters, sizeof(t->counters)) == 0)
         return;
     memcpy(t->stored_counters, t->counters, sizeof(t->counters));
-    json_begin(&json, '[');
+    json_t *note = json_array();
     for (size_t k = 0; k < TRACKER_COUNTERS; k++)
-        json_put_number(&json, t->counters[k]);
-    json_end(&json, ']');
-    model_record_note(t->model, NOTE_COUNTERS, &json);
+        tracker_check(t, json_array_append_new(note, json_integer(t->counters[k])));
+    ledger_write(t, NOTE_COUNTERS, "", note);
 }

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/json_write.h"
 #include "base/macro.h"
 #include "model/json_text.h"
 
@@ -113,41 +112,22 @@ void node_record_continue(struct node_record *r, const struct node_record *store
 
 /* ---- JSON ---- */
 
-static void put_record_number(struct buffer *out, const char *name, int64_t number)
-{
-    json_key(out, name);
-    json_put_number(out, number);
-}
-
 int node_record_encode(const struct node_record *r, struct buffer *out)
 {
-    json_begin(out, '{');
-    json_key(out, "boot");
-    json_put_text(out, r->boot);
-    put_record_number(out, "boot_ms", r->boot_ms);
-    put_record_number(out, "serial", r->serial);
-    put_record_number(out, "run", r->run);
-    put_record_number(out, "alive_ms", r->alive_ms);
-    put_record_number(out, "next_ms", r->next_ms);
-    put_record_number(out, "earlier", (int64_t)r->earlier_count);
-    if (r->follows_crash) {
-        json_key(out, "crashed");
-        json_put_flag(out, true);
-    }
-    json_key(out, "facts");
-    json_begin(out, '[');
+    json_auto_t *json = json_pack(
+        "{s:s, s:I, s:I, s:I, s:I, s:I, s:i, s:o*, s:[]}", "boot", r->boot, "boot_ms",
+        (json_int_t)r->boot_ms, "serial", (json_int_t)r->serial, "run", (json_int_t)r->run,
+        "alive_ms", (json_int_t)r->alive_ms, "next_ms", (json_int_t)r->next_ms, "earlier",
+        (int)r->earlier_count, "crashed", r->follows_crash ? json_true() : NULL, "facts");
+    if (!json)
+        return -ENOMEM;
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
-        json_begin(out, '[');
-        json_put_text(out, fact_names[f->kind]);
-        json_put_number(out, f->from_ms);
-        json_put_number(out, f->until_ms);
-        json_put_flag(out, f->lasts);
-        json_put_text(out, f->name);
-        json_put_number(out, f->value);
-        json_end(out, ']');
+        json_t *fact = json_pack("[s, I, I, b, s, i]", fact_names[f->kind], (json_int_t)f->from_ms,
+                                 (json_int_t)f->until_ms, f->lasts, f->name, f->value);
+        if (json_array_append_new(json_object_get(json, "facts"), fact) < 0)
+            return -ENOMEM;
     }
-    json_end(out, ']');
-    json_end(out, '}');
+    json_text_append(json, out);
     buffer_append(out, "", 1);
     return buffer_failed(out) ? -ENOMEM : 0;
 }

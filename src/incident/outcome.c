@@ -202,9 +202,11 @@ void outcome_update(struct incidents *t, struct incident *i)
 void outcome_date_outage(struct incidents *t, struct incident *i, int64_t began_ms,
                          int64_t ended_ms)
 {
+    const struct known_node *k = map_get(t->nodes, i->object_id);
     i->is_dated = true;
     steps_begin_earlier(i, began_ms);
-    outcome_update(t, i);
+    if (!k || !k->is_away)
+        outcome_update(t, i);
     if (!incident_is_open(i))
         steps_end_earlier(i, ended_ms);
 }

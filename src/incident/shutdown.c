@@ -11,12 +11,12 @@
 #define NOTE_KILL "kill "            /* + id: [what was killed, or ""], until the node is back */
 #define AFTER_KILL_MS 5000
 
-void incidents_note_node(struct incidents *t, const char *id, bool is_down, bool is_stopping)
+void incidents_note_node(struct incidents *t, const char *id, bool is_away, bool is_stopping)
 {
     struct known_node *k = tracker_node(t, id);
     if (!k)
         return;
-    k->is_down = is_down;
+    k->is_away = is_away;
     k->is_stopping = is_stopping;
 }
 
@@ -182,7 +182,7 @@ static const char *find_departed(const struct incidents *t, const struct inciden
 
 char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)
 {
-    const bool is_unseen = f->cause == CAUSE_UNKNOWN && (f->has_gap || i->gap_ms > 0);
+    const bool is_unseen = f->cause == CAUSE_UNKNOWN && (f->has_gap || i->has_gap);
     const char *departed = is_unseen ? find_departed(t, i) : NULL;
     const struct node *n = tracker_find_node(t, departed ? departed : f->node_id);
     json_auto_t *shutdown = n ? ledger_read(t, NOTE_SHUTDOWN, n->o.id) : NULL;

@@ -11,18 +11,8 @@ bool spans_touch(const struct spans *s, enum span_kind kind, int64_t from_ms, in
     return false;
 }
 
-static bool is_surely_down(const struct spans *s, int64_t at_ms)
-{
-    return spans_touch(s, SPAN_DOWN, at_ms, at_ms) && !spans_touch(s, SPAN_UNSEEN, at_ms, at_ms);
-}
-
-static bool is_maybe_down(const struct spans *s, int64_t at_ms)
-{
-    return spans_touch(s, SPAN_DOWN, at_ms, at_ms) || spans_touch(s, SPAN_DOUBT, at_ms, at_ms);
-}
-
-static int64_t measure_spans(const struct spans *s, bool (*counts)(const struct spans *, int64_t),
-                             int64_t from_ms, int64_t until_ms)
+static int64_t measure_spans(const struct spans *s, bool is_least, int64_t from_ms,
+                             int64_t until_ms)
 {
     int64_t sum_ms = 0;
     while (from_ms < until_ms) {
@@ -31,7 +21,10 @@ static int64_t measure_spans(const struct spans *s, bool (*counts)(const struct 
             const int64_t edge_ms = p->from_ms > from_ms ? p->from_ms : p->until_ms;
             next_ms = edge_ms > from_ms ? MIN(next_ms, edge_ms) : next_ms;
         }
-        sum_ms += counts(s, from_ms) ? next_ms - from_ms : 0;
+        const bool is_shown = spans_touch(s, SPAN_DOWN, from_ms, from_ms);
+        if (is_least ? is_shown && !spans_touch(s, SPAN_UNSEEN, from_ms, from_ms)
+                     : is_shown || spans_touch(s, SPAN_DOUBT, from_ms, from_ms))
+            sum_ms += next_ms - from_ms;
         from_ms = next_ms;
     }
     return sum_ms;
@@ -39,12 +32,12 @@ static int64_t measure_spans(const struct spans *s, bool (*counts)(const struct 
 
 int64_t spans_least(const struct spans *s, int64_t from_ms, int64_t until_ms)
 {
-    return measure_spans(s, is_surely_down, from_ms, until_ms);
+    return measure_spans(s, true, from_ms, until_ms);
 }
 
 int64_t spans_most(const struct spans *s, int64_t until_ms)
 {
-    return measure_spans(s, is_maybe_down, INT64_MIN, until_ms);
+    return measure_spans(s, false, INT64_MIN, until_ms);
 }
 
 void spans_keep_within(struct spans *s, int64_t from_ms, int64_t until_ms)

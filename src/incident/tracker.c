@@ -207,7 +207,12 @@ static void begin_term(struct incidents *t)
 {
     if (!t->term.transaction)
         past_inherit(t);
-    t->term = (struct recording_term){t->transaction, model_time(t->model), t->clock.now_ms, 0};
+    const int64_t stored_ns = MAX(t->last_change_ns, t->counters[RESUMED_NS]);
+    t->term = (struct recording_term){.transaction = t->transaction,
+                                      .began_ns = model_time(t->model),
+                                      .stored_ms = stored_ns > 0 ? tracker_time_of(t, stored_ns)
+                                                                 : t->clock.now_ms,
+                                      .blind_since_ms = t->clock.now_ms};
     t->report = 0;
     shutdowns_note_end_of_record(t);
     LATEST_FOREACH (i, t) {
@@ -334,6 +339,5 @@ void incidents_destroy(struct incidents *t)
     json_decref(t->departures);
     free(t->operations);
     free(t->blind);
-    free(t->last_explained);
     free(t);
 }

@@ -120,10 +120,12 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
 static void revise_silence(struct incidents *t, struct incident *i, const struct node_record *r)
 {
     const int64_t silent_ms = i->began_ns / NS_PER_MS;
+    /* After a quick reboot only the upper bound may reach back to the stop. */
+    const int64_t earliest_ms = MIN(incident_end_ns(i) / NS_PER_MS - i->max_downtime_ms, silent_ms);
     const struct node_fact *end = r->facts;
-    while (
-        end < r->facts + r->count &&
-        !((end->kind == FACT_STOPPED || end->kind == FACT_NO_RECORD) && end->until_ms > silent_ms))
+    while (end < r->facts + r->count &&
+           !((end->kind == FACT_STOPPED || end->kind == FACT_NO_RECORD) &&
+             end->until_ms > earliest_ms))
         end++;
     const bool still_runs = end == r->facts + r->count;
     if (still_runs || (end->kind == FACT_STOPPED && end->from_ms > silent_ms + SKEW_MS)) {
@@ -265,7 +267,8 @@ static void add_missed_outage(struct incidents *t, const struct node *n,
 {
     const int64_t resumed_ms = tracker_time_of(t, t->term.began_ns);
     const struct seen_outage o = {t->timing, .began_ms = t->term.began_ns / NS_PER_MS,
-                                  .gap_ms = resumed_ms - t->term.blind_since_ms};
+                                  .gap_ms =
+                                      resumed_ms - MIN(t->term.blind_since_ms, t->term.stored_ms)};
     const struct node_fact *end = o.gap_ms >= REPORT_MS ? account_find_end(r, &o) : NULL;
     const struct incident *last = tracker_latest(t, n->o.id);
     if (!end || n->o.state == NODE_DOWN || (last && last->id == 0) ||
@@ -331,6 +334,7 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 static void explain_last_gap(struct incidents *t)
 {
     int64_t after_ms = INT64_MAX, by_ms = INT64_MIN, last_sign_ms = INT64_MIN, due_ms = INT64_MAX;
+    int64_t quiet_ms = INT64_MAX;
     char stopped[ACCOUNT_TEXT_SIZE];
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
         const struct node_fact *f = find_stop_in_gap(t, n, t->term.began_ns, t->term.gap_ms);
@@ -338,13 +342,18 @@ static void explain_last_gap(struct incidents *t)
             return;
         if (!f)
             continue;
+        const struct known_node *k = map_get(t->nodes, n->o.id);
+        for (const struct node_fact *e = k->record.facts; e <= f; e++)
+            if (time_of_fact(t, e->until_ms) >= t->term.blind_since_ms - SETTLE_MS)
+                quiet_ms = MIN(quiet_ms, e->from_ms);
         after_ms = MIN(after_ms, f->from_ms);
         last_sign_ms = MAX(last_sign_ms, f->from_ms);
         by_ms = MAX(by_ms, account_stopped_by_ms(f));
         due_ms = MIN(due_ms, account_stopped_by_ms(f));
     }
     if (by_ms > INT64_MIN && last_sign_ms <= due_ms)
-        blind_name_power_loss(t, account_format_stop(after_ms, by_ms, stopped));
+        blind_name_power_loss(t, account_format_stop(after_ms, by_ms, stopped),
+                              MAX(MIN(quiet_ms, after_ms), 0) * NS_PER_MS);
 }
 
 /* ---- timeouts ---- */

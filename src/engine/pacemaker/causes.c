@@ -58,8 +58,9 @@ void causes_prepare_state(struct incidents *t, const json_t *report)
                                         .reaction_ms = reported_duration(timing, "reaction_ms")});
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *n = json_array_get(nodes, i);
+        const char *state = reported_text(n, "state");
         incidents_note_node(t, reported_text(n, "id"),
-                            strcmp(reported_text(n, "state"), "Down") == 0,
+                            strcmp(state, "Down") == 0 || strcmp(state, "Joining") == 0,
                             json_is_true(json_object_get(n, "stopping")));
     }
 }

@@ -393,6 +393,8 @@ static void play_step(const char *word, char *rest)
         clock_freeze_system(now_ns + atoi(rest) * NS_PER_S, clock_now_ns(CLOCK_BOOTTIME));
     } else if (strcmp(word, "new-leader") == 0) {
         start_leader(*rest ? now_ns - atoi(rest) * NS_PER_MS : INT64_MAX);
+    } else if (strcmp(word, "boot") == 0) {
+        start_leader(0);
     } else if (strcmp(word, "follow") == 0 || strcmp(word, "old-release") == 0) {
         the.engine->methods->lead(the.engine, false);
         the.is_old_release = word[0] == 'o';
