@@ -62,8 +62,10 @@ static bool does_stop_fit(const struct node_record *r, const struct node_fact *f
     if (o->silence_ms == 0)
         return account_stopped_by_ms(f) <= o->began_ms &&
                account_stopped_by_ms(f) >= account_earliest_ms(o);
+    /* A node that rejoins cuts Corosync's wait short, so that its silence may have been longer. */
+    const int64_t unknown_ms = MAX(o->timing.membership_ms - o->silence_ms, 0) + SKEW_MS;
     return f->from_ms < o->began_ms + o->silence_ms / 2 &&
-           account_stopped_by_ms(f) >= o->began_ms - SKEW_MS;
+           account_stopped_by_ms(f) >= o->began_ms - unknown_ms;
 }
 
 const struct node_fact *account_find_end(const struct node_record *r, const struct seen_outage *o)
