@@ -64,7 +64,7 @@ def contradict_recovery(truth, message, claim):
         up = [span for node in truth.nodes if claim.on in (None, node) for span in truth.answered(claim.name, node)]
     else:
         down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
-    if claim.after and claim.after[0] == 0 and all(touches((0, message.time), times_blind(truth, node)) for node in truth.nodes):
+    if claim.after and claim.after[0] == 0 and touches((0, message.time), [each.span for each in truth.blindnesses()]):
         down = [(0, 0), *down]  # it claims no outage, and no node could rule one out
     if not touches((0, message.time), down):
         return "it had not been down"
@@ -203,7 +203,8 @@ def unplanned_troubles(truth):
             yield group, length(outages) > 1, text, began - truth.blind_time(group) - truth.timing.notice, ended
     for group in truth.groups:
         for began, ended in truth.surely_down(group):
-            noticed = noticed_at(truth, began, group)
+            start = max(span[0] for span in truth.outages(group) if span[0] <= began)  # a pause may have hidden the first part
+            noticed = max(noticed_at(truth, time, group) for time in (start, began))
             if ended > noticed + PROMISED / 2 and not is_work(began, group, {"rebalance"}):
                 yield group, True, f"{group} was down for {ended - began:.1f} s", began, noticed
     for each in truth.departures:
