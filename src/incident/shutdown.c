@@ -176,8 +176,7 @@ static const char *find_departed(const struct incidents *t, const struct inciden
         return NULL;
     if (shutdowns_is_departing(t, node) && (t->have_all_departed || !needs_all))
         return node;
-    return !i->is_outage && i->id == 0 && have_most_departed(t) ? "the majority of the nodes"
-                                                                : NULL;
+    return !i->is_outage && have_most_departed(t) ? "the majority of the nodes" : NULL;
 }
 
 char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)
