@@ -42,7 +42,7 @@ def fitting_accounts(case, outage):
         elif step["name"] == "cut" and len(truth.nodes) == 2:
             found.add("cut-off")
     # A fencing can end a node in a gap, or one that has just rejoined, without being a step of its outage.
-    fenced = (earliest - truth.timing.notice if outage["has_gap"] else began - 2, began + 2)
+    fenced = (earliest - truth.timing.notice if outage["has_gap"] else began - truth.timing.membership, began + 2)
     if any(each["node"] == node and each["is_done"] and fenced[0] < each["time"] < fenced[1] for each in truth.fencings):
         found.add("stopped")
     if any(last - first > 1 and touches((first, last), [widen((began, began), 5)]) for first, last in case.record["stalls"]):

@@ -173,8 +173,16 @@ class Truth(Presence):
         starts = [each["span"][1] for each in self.has_done("start", group, None, (time, time + 1)) if is_plain_clone]
         return [outage for outage in outages if not any(abs(outage[1] - ended) < 0.5 for ended in starts)]
 
+    def since_first_failure(self, operation):
+        """A monitor goes on failing until the stop, but Pacemaker hears only of the first time."""
+        stop = operation["action"] == "monitor" and self.next_stop(operation)
+        same = [each for each in self.failed if stop and each["action"] == "monitor" and
+                each["code"] == operation["code"] and self.next_stop(each) is stop]
+        return min(each["began"] for each in [operation, *same]), operation["span"][1]
+
     def failures(self):
-        found = [Failure(widen(each["span"], 0, self.timing.notice if self.losses or self.named("cut", "pause") else 2), each["group"],
+        delay = self.timing.notice if self.losses or self.named("cut", "pause") else 2
+        found = [Failure(widen(self.since_first_failure(each), 0, delay), each["group"],
                          f"the {each['action']} of {each['resource']} on {each['node']} failed")
                  for each in self.failed if each["action"] != "probe" and self.was_acted_on(each) and
                  (each["action"] != "monitor" or each["code"] not in (0, 8))]
