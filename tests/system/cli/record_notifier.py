@@ -18,9 +18,9 @@ class Recording(test_notify.Delivery):
         self.start_groups(*test_notify.RECORDED_GROUPS)
         self.webhook.start()
         notifier = self.notify(program=[f"{source}/src/notify/clusport-notify"])
-        for name, state, verb in ("over", "Offline", "began"), ("over", "Online", "ended"), ("open", "Offline", "began"):
+        for count, name, state in (1, "over", "Offline"), (2, "over", "Online"), (3, "open", "Offline"):
             self.change([name], state, "2")
-            self.await_text(f"{name} {verb}")
+            self.webhook.await_messages(count)
         self.webhook.status = 503
         self.change(["unsent"], "Offline", "2")
         self.await_log("status 503")

@@ -255,9 +255,11 @@ class Failures(Cluster):
     def test_good_news_names_what_is_still_wrong(self):
         self.begin("db", summary="its disk failed")
         self.wait(9)
+        self.set("mail", "down")
+        self.problem("cluster:pending", "it is starting", "mail", urgent=False, severity="info")
         self.end(self.begin("web"))
         self.wait(9)
-        self.assertIn("Also wrong: its disk failed", self.texts[1])
+        self.assertIn("Also wrong: its disk failed\nAlso wrong: it is starting", self.texts[1])
 
     def test_a_long_pause_is_told_once_whatever_the_clock_does(self):
         for now in START, START - 3600:
