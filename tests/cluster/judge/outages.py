@@ -57,10 +57,9 @@ def gaps_were_injected(case):
         span, reason, node = case.span_of(gap), gap.get("reason"), node_of(gap.get("node"))
         if span[1] < case.record["began"]:
             continue
-        if rest := without([span], [each.span for each in blindnesses]):
+        fitting = [each.span for each in blindnesses if reason in (None, *each.reasons) and node in (None, *each.nodes)]
+        if rest := without([span], fitting):
             yield f"nothing explains {case.show(rest[0])} of the gap from {case.show(span)}: {gap['text']}"
-        elif reason and not touches(span, [each.span for each in blindnesses if reason in each.reasons and node in (None, *each.nodes)]):
-            yield f"the gap from {case.show(span)} has the reason {reason}, which was not injected: {gap['text']}"
 
 
 def freezes_are_told(case):

@@ -90,10 +90,11 @@ class Presence:
             time = max(time, each["time"])
         return time
 
-    def times_away(self, node):
+    def times_away(self, node, while_leaving=True):
         """Returns when a node may have been no full member."""
+        steps = self.losses + self.named(*CLEAN_STOPS) * while_leaving
         return unite([(each.span[0], self.reunion(node, each.back)) for each in self.departures if each.node == node] +
-                     [(step["began"], self.recovery(step, node)) for step in self.losses + self.named(*CLEAN_STOPS) if node in self.struck(step)])
+                     [(step["began"], self.recovery(step, node)) for step in steps if node in self.struck(step)])
 
     def times_of_trouble(self):
         """Returns when Pacemaker may have been occupied with a node that has left."""
@@ -104,14 +105,16 @@ class Presence:
         anything = {"no-majority", "no-service", "no-pacemaker", "no-leader", "unknown"}
         found = [Blindness(widen((step["began"], step["undone"]), HEARTBEAT), {"pause"}, step["nodes"]) for step in self.named("pause")]
         found += [Blindness(widen(span, HEARTBEAT), {"pause"}, self.nodes) for span in self.record["stalls"] if span[1] - span[0] > 1]
-        away = [(node, span) for node in self.nodes for span in self.times_away(node)]
+        away = [(node, span) for node in self.nodes for span in self.times_away(node, while_leaving=False)]
         killed = [(node, (step["began"], step["undone"] + 1)) for step in self.kills(True) for node in step["nodes"]]
         spans = [span for _, span in killed] + [(step["began"], self.recovery(step, node)) for step in self.kills(False) for node in step["nodes"]]
         for (one, first), (other, second) in itertools.permutations(away + killed, 2):
             if one != other and first[0] <= second[0] <= first[1] + TAKEOVER:
                 # What a node has seen of the first loss is written only after the fencing, and so can be lost with that node.
                 is_written = any(kind != "power loss" and first[0] <= span[0] < second[0] - TAKEOVER for span, kind in self.stops_of(one))
-                spans.append((second[0] if is_written else first[0], max(first[1], second[1])))
+                # Of three nodes, the first that returns makes a majority again. Two may have to wait for each other.
+                ended = max(second[0] + 1, (max if len(self.nodes) == 2 else min)(first[1], second[1]))
+                spans.append((second[0] if is_written else first[0], ended))
         for span in unite(spans):
             have_all_stopped = all(touches(span, [each for each, _ in self.stops_of(node)] +
                                            [(each.span[0], each.back) for each in self.departures if each.node == node]) for node in self.nodes)

@@ -18,8 +18,10 @@ def outages_are_told(case):
         told = [case.reach(each) for each in case.of(group)] + case.gaps + ([] if case.is_live else pauses(case))
         for outage in case.truth.outages(group):
             # How much of its first seconds an incident must own up to is a matter of the bounds.
-            first = case.truth.blind_time(group) if touches(outage, told) or not case.is_live else 0
-            untold = without(within([(outage[0] + first, outage[1])], case.truth.surely_down(group)), told)
+            noticed = outage[0] + case.truth.blind_time(group)
+            if case.is_live:
+                noticed = min(noticed, min(within([outage], told), default=outage)[0])
+            untold = without(within([(noticed, outage[1])], case.truth.surely_down(group)), told)
             if length(untold) > case.truth.slack(outage):
                 yield f"{group} was down from {case.show(outage)}; nothing is told of {', '.join(map(case.show, untold))}"
             # An incident in which the group has served for longer than any recovery takes is about something else. Only a crash
