@@ -137,7 +137,7 @@ struct waiting {
     int64_t silent_ms;      /* sum of its delays since the last delivery */
     struct corosync_wait wait;
     struct cluster_timing timing; /* as of the last wait or change of the members; 0 if unknown */
-    struct worker *inspector;     /* NULL until the first wait */
+    struct worker *inspector;     /* NULL until the first members */
     bool is_inspecting;
 };
 

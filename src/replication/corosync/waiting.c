@@ -10,7 +10,7 @@
 #define PROBE_AFTER_MS (TICK_MS * 3 / 2) /* a heartbeat is late */
 #define MEMBERSHIP_MARGIN_MS 5000        /* for the exchange that follows Corosync's timeouts */
 
-/* A frozen Corosync does not answer, so a thread asks it. */
+/* A Corosync that is frozen or busy with a new membership does not answer, so a thread asks it. */
 struct inspection {
     struct worker_job job;
     struct corosync_replication *owner;
@@ -52,9 +52,10 @@ static void on_inspection_done(struct worker_job *job)
     _cleanup_free_ struct inspection *i = container_of(job, struct inspection, job);
     struct corosync_replication *c = i->owner;
     c->waiting.is_inspecting = false;
+    if (i->result == 0)
+        c->waiting.timing = i->view.timing;
     if (i->result < 0 || !is_corosync_waiting(c) || is_out_of_group(c))
         return;
-    c->waiting.timing = i->view.timing;
     if (i->view.knows_links)
         waiting_name_node(c, i->view.reached, i->view.reached_count);
     report_corosync_wait(c);
@@ -91,7 +92,8 @@ static int on_delivery_late(sd_event_source *source, _unused_ uint64_t usec, voi
     }
     w->flow = FLOW_WAITS;
     w->silent_ms += TICK_MS;
-    start_inspection(c);
+    if (!*w->wait.node)
+        start_inspection(c);
     report_corosync_wait(c);
     if (w->wait.is_overdue && c->leader.leadership != LEADER_MISSING)
         leader_miss(c);
@@ -116,14 +118,13 @@ void waiting_on_delivery(void *context)
 /* New members do not end a wait, because Corosync then waits for its quorum device. */
 void waiting_note_members(struct corosync_replication *c)
 {
-    struct group_view view;
     c->waiting.wait.has_new_members = true;
     if (c->waiting.flow == FLOW_DELIVERS || c->membership.member_count == 0)
         waiting_on_delivery(c);
     if (c->membership.member_count == 0)
         sd_event_source_set_enabled(c->waiting.timer, SD_EVENT_OFF);
-    else if (group_inspect(&view) == 0)
-        c->waiting.timing = view.timing;
+    else
+        start_inspection(c);
 }
 
 /* After a delay of this process, the messages that have arrived come before the timer. */
