@@ -300,7 +300,8 @@ static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecas
 {
     bool is_hurt = json_is_set(status, "stale"), lacks_node = false, has_note = false;
     JSON_FOREACH (row, json_object_get(status, "groups"))
-        is_hurt |= !group_has_health(row, "whole") && !group_has_health(row, "offline");
+        is_hurt |= json_is_set(row, "stopped_by_design") ||
+                   (!group_has_health(row, "whole") && !group_has_health(row, "offline"));
     JSON_FOREACH (row, json_object_get(status, "nodes"))
         lacks_node |= !json_has_text(row, "state", "Up") && !json_has_text(row, "state", "Paused");
     JSON_FOREACH (row,

@@ -120,14 +120,6 @@ static struct problem_root trace_incident(const struct problem_survey *s,
                                                                       : (struct problem_root){0};
 }
 
-static bool closes_node(const json_t *reason)
-{
-    return *json_text_field(reason, "node") &&
-           (json_has_text(reason, "kind", "down") || json_has_text(reason, "kind", "standby") ||
-            json_has_text(reason, "kind", "health") ||
-            json_has_text(reason, "kind", "maintenance"));
-}
-
 /* Returns whether the node's return would end a risk that has no fault behind it. Constraints on other nodes are the cluster's
  * design. A node that is down has lost the attributes that rules and agents read, so only what has a remedy counts there. */
 static bool is_node_to_blame(const struct problem_survey *s, const json_t *reasons,
@@ -137,7 +129,7 @@ static bool is_node_to_blame(const struct problem_survey *s, const json_t *reaso
         const char *own = json_text_field(reason, "node");
         const bool is_design = json_has_text(reason, "kind", "constraint") ||
                                json_has_text(reason, "kind", "capacity");
-        if (!closes_node(reason) && !json_has_text(reason, "kind", "dependency") &&
+        if (!problem_reason_closes_node(reason) && !json_has_text(reason, "kind", "dependency") &&
             !(is_design && strcmp(own, node) != 0) &&
             !(is_node_away(s, own) && !*json_text_field(reason, "remedy")))
             return false;
@@ -156,7 +148,7 @@ static struct problem_root trace_forecast(const struct problem_survey *s,
         return (struct problem_root){"cluster", "ticket"};
     JSON_FOREACH (reason, reasons) {
         const char *node = json_text_field(reason, "node");
-        if (closes_node(reason) && (!root.type || is_node_away(s, node)) &&
+        if (problem_reason_closes_node(reason) && (!root.type || is_node_away(s, node)) &&
             is_node_to_blame(s, reasons, node))
             root = (struct problem_root){"node", node};
     }
@@ -310,6 +302,20 @@ static void add_group_risk(const struct problem_survey *s, const struct group_ca
         problem_note_time(p, json_text_field(reason, "time"));
 }
 
+/* Nobody has asked to stop such a group, so its incident goes on. */
+static void add_group_left_stopped(const struct problem_survey *s, const struct group_case *g)
+{
+    const json_t *incident = json_object_get(s->incidents, g->name);
+    if (!incident || g->is_down || !json_is_set(g->row, "stopped_by_design") ||
+        json_object_get(g->row, "down") || json_has_text(g->origin, "cause", "time"))
+        return;
+    json_t *p = problem_raise(s, "cluster", "stopped", SYMPTOM_NOTE);
+    problem_set_cause(p, "stopped", "a dependency was taken offline, or a rule forbids the start");
+    problem_add_effect(p, "group", g->row, "stopped", "kept stopped",
+                       json_text_field(incident, "summary"));
+    problem_note_time(p, json_text_field(incident, "began"));
+}
+
 static void add_due_restarts(const struct problem_survey *s, const struct group_case *g)
 {
     JSON_FOREACH (r, g->members) {
@@ -331,6 +337,7 @@ void problems_examine_groups(const struct problem_survey *s)
             const struct group_case g = read_group_case(s, json_text_field(row, "name"));
             if (pass == RISKS) {
                 add_group_risk(s, &g);
+                add_group_left_stopped(s, &g);
                 add_due_restarts(s, &g);
             } else if (g.is_down || g.is_degraded) {
                 const bool is_stuck = is_group_stuck(s, &g);

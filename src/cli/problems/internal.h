@@ -44,7 +44,8 @@ void problem_note_time(json_t *problem, const char *time);
 /* Adds a row of the status to "affects". `state` and `detail` are for people. */
 void problem_add_effect(json_t *problem, const char *type, const json_t *row, const char *effect,
                         const char *state, const char *detail);
-/* Adds the reasons of a forecast to "why", and their remedies to "advice". */
+bool problem_reason_closes_node(const json_t *reason);
+/* Adds the reasons of a forecast to "why", and the remedies for the problem's root to "advice". */
 void problem_add_reasons(json_t *problem, const json_t *reasons);
 json_t *problems_finish(const struct problem_survey *s);
 

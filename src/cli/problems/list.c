@@ -59,15 +59,25 @@ void problem_add_effect(json_t *problem, const char *type, const json_t *row, co
                         "effect", effect, "text", text));
 }
 
+bool problem_reason_closes_node(const json_t *reason)
+{
+    return *json_text_field(reason, "node") &&
+           (json_has_text(reason, "kind", "down") || json_has_text(reason, "kind", "standby") ||
+            json_has_text(reason, "kind", "health") ||
+            json_has_text(reason, "kind", "maintenance"));
+}
+
 void problem_add_reasons(json_t *problem, const json_t *reasons)
 {
+    const bool is_of_node = strncmp(json_text_field(problem, "key"), "node:", strlen("node:")) == 0;
     JSON_FOREACH (reason, reasons) {
         const char *node = json_text_field(reason, "node");
         _cleanup_free_ char *text =
             join_two(node, *node ? ": " : "", json_text_field(reason, "text"));
         if (!json_has_text(reason, "kind", "dependency")) /* "affects" has the dependents */
             problem_add_text(problem, "why", text);
-        problem_add_text(problem, "advice", json_text_field(reason, "remedy"));
+        if (is_of_node || !problem_reason_closes_node(reason)) /* it would not cure another root */
+            problem_add_text(problem, "advice", json_text_field(reason, "remedy"));
     }
 }
 
@@ -92,6 +102,8 @@ static char *summarize_problem(const json_t *problem)
     char *text = or_exit(strdup(""));
     append_affected(&text, problem, "down", "DOWN");
     append_affected(&text, problem, "pending", "not online");
+    if (json_has_text(problem, "kind", "stopped"))
+        append_affected(&text, problem, "stopped", "kept stopped");
     const bool all_serve = !*text;
     append_piece(&text, ": ", json_text_field(problem, "cause"));
     if (all_serve) {

@@ -28,7 +28,7 @@
     "'interfaces':[{'node':'n2','network':'link 0','state':'" first                                \
     "'},{'node':'n2','network':'link 1','state':'" second "'}]"
 
-/* `expected` has for each problem its key, severity/lasting, "!" if it is urgent, and its groups. */
+/* `expected` has for each problem its key, severity/lasting, "!" if it is urgent, its groups, and its advice. */
 static void expect_problems(const char *sketch, const char *expected)
 {
     _cleanup_free_ char *text = formatted_text(
@@ -54,6 +54,8 @@ static void expect_problems(const char *sketch, const char *expected)
             if (json_has_text(each, "type", "group"))
                 append_piece(&got, " ", json_text_field(each, "name"));
         }
+        if (strstr(sketch, "remedy") && *json_text_field(p, "advice"))
+            append_piece(&got, " -> ", json_text_field(p, "advice"));
     }
     assert_string_equal(got, expected);
 }
@@ -108,6 +110,29 @@ static void test_a_paused_node_has_only_its_own_risks(_unused_ void **state)
                     "group:db warning/warning (risk) db; node:n3 info/info");
 }
 
+#define RESUME "{'kind':'standby','node':'n3','remedy':'resume'}"
+
+static void test_only_the_root_gives_advice(_unused_ void **state)
+{
+    expect_problems("'groups':[" STUCK("a", RESUME ",{'kind':'ticket','remedy':'grant'}") "]",
+                    "cluster:ticket critical/critical! a -> grant");
+    expect_problems(AT_RISK(REASON("promotion", "n2") "," RESUME),
+                    "group:db warning/warning (risk) db");
+    expect_problems(AT_RISK(RESUME), "node:n3 warning/warning (risk) db -> resume");
+}
+
+#define BY_DESIGN "'groups':[{'name':'a','health':'offline','stopped_by_design':true}]"
+
+static void test_the_dependents_of_an_offline_group_are_named(_unused_ void **state)
+{
+    expect_problems(CAUSE("a", "disk", "'cause':'resource-failed'") BY_DESIGN,
+                    "cluster:stopped info/info a");
+    expect_problems(CAUSE("a", "a", "'cause':'dependency'") BY_DESIGN,
+                    "cluster:stopped info/info a");
+    expect_problems(CAUSE("a", "disk", "'cause':'time'") BY_DESIGN, "");
+    expect_problems(BY_DESIGN, "");
+}
+
 static void test_planned_work_is_not_urgent(_unused_ void **state)
 {
     expect_problems("'groups':[" PENDING("a") "," PENDING("b") "]",
@@ -160,6 +185,8 @@ int main(void)
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
+        cmocka_unit_test(test_only_the_root_gives_advice),
+        cmocka_unit_test(test_the_dependents_of_an_offline_group_are_named),
         cmocka_unit_test(test_planned_work_is_not_urgent),
         cmocka_unit_test(test_the_quorum_device_has_its_risks),
         cmocka_unit_test(test_a_stale_list_begins_with_the_reason),
