@@ -20,7 +20,6 @@ from .outbox import Result
 Alerts = Dict[str, Json]  # by severity and key; only those that are over have "endsAt"
 
 NAME = "alerts"
-OWN_KEYS = ("sight", "failure")  # all other problems are the sender's
 DISTANT_S = 365 * 86400
 REPEAT_S, RETRY_S = 60, 4
 
@@ -91,8 +90,7 @@ class Feed:
         if shared is not None:
             self.update_shared([] if is_silenced else shared, not is_silenced)
         old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
-        own = [each for each in own if each["key"] in OWN_KEYS and not is_silenced]
-        self.own = follow_problems(self.without_delivered_ends(old), own, labels, is_clear and not is_silenced)
+        self.own = follow_problems(self.without_delivered_ends(old), [] if is_silenced else own, labels, is_clear and not is_silenced)
         if outline(self.own) != outline(old):
             node_state.save(NAME, self.own)
 

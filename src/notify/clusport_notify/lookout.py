@@ -51,7 +51,8 @@ class Blindness:
 
 
 class Lookout:
-    def __init__(self, host: str, has_booted: bool) -> None:
+    def __init__(self, host: str, has_booted: bool, names_groups: bool = True) -> None:
+        self.names_groups = names_groups  # in Alertmanager they would prolong the alert about the blindness
         self.host, self.cluster, self.has_pacemaker = plain(host), f"of {plain(host)}", False
         self.is_starting = has_booted  # until the first current status after a boot or an orderly stop
         self.started_at = self.stop_seen_at = -math.inf
@@ -120,7 +121,7 @@ class Lookout:
             item = Item("sight", self.host, self.describe(sight, view, b), STEADY_S * was_due,
                         [] if sight.view in (None, NO_DC) else view.losses + view.troubles)
             items[item.key()] = item
-            for name in self.groups & view.serves.keys():
+            for name in self.groups & view.serves.keys() if self.names_groups else ():
                 group = Item("group", name, item.problem._replace(cause="; ".join(view.losses[:3])), item.wait_s)
                 if view.serves[name] or view.losses:
                     items[group.key()] = group.end() if view.serves[name] else group
@@ -136,7 +137,7 @@ class Lookout:
         survey = Survey(Check(0, status), self.told.cursor, {})
         return [survey.follow(each._replace(is_hidden=False), False) if each.kind != "sight" else
                 each.end()._replace(wait_s=STEADY_S, downtime=each.downtime or [length_ms] * 2, problem=each.problem._replace(cause=""))
-                for each in self.told.items().values()]
+                for each in (entry.item for entry in self.told.entries.values() if entry.told is not None)]  # the sender tells the rest
 
     def select_for_sender(self) -> Dict[str, Entry]:
         """Returns the alarms that the sender can end together with its own news."""

@@ -38,7 +38,7 @@ class Notifier:
         self.settings_stamp = 0.0
         self.outbox = Outbox()
         self.events, self.courier = commands.Events(clusport, self.wake), Courier(program, self.wake)
-        self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s)
+        self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s, channel != "alertmanager")
         self.sender = Sender(clusport, channel, self.outbox, hook_position)
         self.feed = alertmanager.Feed(self.sender.library) if channel == "alertmanager" else None
         self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()

@@ -234,6 +234,14 @@ class Failures(Cluster):
         del self.groups["web"]
         self.assert_sent("ok: web is now offline: app failed")
 
+    def test_an_ending_names_the_groups_that_stay_stopped(self):
+        self.begin("web")
+        self.wait(9)
+        self.set("web", "offline")
+        self.problem("cluster:stopped", "web is kept stopped", "web", effect="stopped", kind="stopped", urgent=False, lasting="info")
+        self.assert_sent("ok: web is now offline: app failed")
+        self.assertIn("Also wrong: web is kept stopped", self.texts[-1])
+
     def test_a_superseded_incident_is_no_recovery(self):
         for first, second in ({}, {}), ({}, {"planned": True}), ({"planned": True}, {}):
             self.setUp()
@@ -467,6 +475,15 @@ class OwnView(unittest.TestCase):
         self.assertEqual(self.wait(QUIET, True, view=view()), [])
         self.assertRegex(*self.wait(QUIET), "^db runs again$")
         self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
+
+    def test_a_group_that_stays_down_is_no_blindness(self):
+        for seconds, names_groups in (1, True), (1, False), (9, False):
+            self.lookout = Lookout("node2", False, names_groups)
+            self.wait(25, True, view=view(quorum="false"))
+            self.wait(seconds, True, view=view())
+            self.assertEqual([each["key"] for each in self.lookout.told.alarms()], ["sight"])
+            self.assertRegex(*self.wait(9, health="down"), "^sees the cluster again")
+            self.assertEqual((self.wait(QUIET, health="down"), self.lookout.told.alarms()), ([], []))
 
     def test_a_minority_does_not_speak_for_the_groups(self):
         self.assertRegex(*self.wait(25, True, view=view(quorum="false")), "^cannot see the cluster")
