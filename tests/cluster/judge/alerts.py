@@ -63,7 +63,8 @@ def contradict_recovery(truth, message, claim):
         down = times_called_down(truth, claim.name)
         up = [span for node in truth.nodes if claim.on in (None, node) for span in truth.answered(claim.name, node)]
     else:
-        down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name))
+        silent = times_of([step for step in truth.losses if step["name"] in ("cut", "pause")], claim.name)
+        down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name) + silent)
     if claim.after and claim.after[0] == 0 and touches((0, message.time), [each.span for each in truth.blindnesses()]):
         down = [(0, 0), *down]  # it claims no outage, and no node could rule one out
     if not touches((0, message.time), down):
