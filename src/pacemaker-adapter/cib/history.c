@@ -659,8 +659,9 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
     struct instance *i = r.i;
     if (r.role == CIB_STARTED)
         r.role = active_role(i);
-    /* All nodes join each new DC, which can take as long as a fencing. They keep their resources. */
-    const bool is_there = m->node.online || (m->node.pending && !m->node.is_dismissed);
+    /* A node is pending while it joins a new DC, or until that accepts its shutdown. Both can take as long as a fencing. */
+    const bool is_admitted = !m->node.is_dismissed || cib_has(m->state, "join", "member");
+    const bool is_there = m->node.online || (m->node.pending && !m->node.is_idle && is_admitted);
     if (r.role != CIB_STOPPED && !is_there && i->managed && !m->node.maintenance)
         note_lost_node(c, m, i, c->fencing);
     if (!m->node.unclean)

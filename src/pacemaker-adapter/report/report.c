@@ -48,11 +48,20 @@ static void note_absence(struct report_builder *b, struct reported_object *e,
     }
 }
 
+/* Returns whether a node that was up only waits for a new DC to admit it, or to begin its shutdown. */
+static bool waits_for_dc(const struct reported_object *e, const struct cib_node *n)
+{
+    bool has_work = !n->is_dismissed;
+    for (size_t i = 0; n->pending && i < n->in->resource_count; i++)
+        has_work |= n->in->resources[i].owner == n && n->in->resources[i].managed;
+    return n->pending && !n->unclean && has_work && was_node_up(e);
+}
+
 /* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
 static void note_departure(const struct report_builder *b, struct reported_object *e,
                            const struct cib_node *n)
 {
-    const bool is_gone = !n->online || report_is_lost(b, n);
+    const bool is_gone = !(n->online || waits_for_dc(e, n)) || report_is_lost(b, n);
     if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
         e->departure = DEPARTURE_NONE;
     else if (e->departure == DEPARTURE_LEAVING ||
@@ -66,10 +75,9 @@ static const char *reported_node_state(const struct report_builder *b,
 {
     if (report_is_lost(b, n) || n->is_idle || e->departure == DEPARTURE_LEAVING)
         return "Down";
-    const bool joins_new_dc = n->pending && !n->is_dismissed && !n->unclean && was_node_up(e);
-    if ((n->pending || n->connecting) && !joins_new_dc)
+    if ((n->pending || n->connecting) && !waits_for_dc(e, n))
         return "Joining";
-    return !n->online && !joins_new_dc ? "Down" : n->standby || n->closed ? "Paused" : "Up";
+    return !n->online && !waits_for_dc(e, n) ? "Down" : n->standby || n->closed ? "Paused" : "Up";
 }
 
 /* Notes whether the node was down and has not changed its history since. */
