@@ -180,6 +180,15 @@ static void test_many_incidents_that_are_alike_share_a_row(void **state)
                 "e|2020-07-01 12:00:00|ONGOING|99 s|lost");
 }
 
+static void test_an_estimated_downtime_is_marked(void **state)
+{
+    (void)state;
+    json_auto_t *incident = parse_quoted("{'downtime_ms': 41000, 'estimated': true}");
+    char *text = incident_length(incident, false);
+    assert_string_equal(text, "down for 41 s so far (estimated)");
+    free(text);
+}
+
 static void test_bounds_are_shown_if_they_differ_much(void **state)
 {
     (void)state;
@@ -242,6 +251,7 @@ int main(void)
         cmocka_unit_test(test_only_a_group_that_is_down_is_said_to_be),
         cmocka_unit_test(test_rows_of_one_cause_stand_together),
         cmocka_unit_test(test_many_incidents_that_are_alike_share_a_row),
+        cmocka_unit_test(test_an_estimated_downtime_is_marked),
         cmocka_unit_test(test_bounds_are_shown_if_they_differ_much),
         cmocka_unit_test(test_timeline_says_what_each_wait_was_for),
         cmocka_unit_test(test_timeline_of_a_move_names_the_nodes),
