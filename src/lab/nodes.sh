@@ -97,15 +97,15 @@ down() {
 # Starts a node and its daemons, those that do not run.
 boot() { # node
     local pid log=$lab/$1/log/boot
-    if is_off "$lab/$1"; then
-        read -r pid < <(exec </dev/null 2>>"$log" \
+    if flock 8 && is_off "$lab/$1"; then # a fencing and a user may start it at the same time
+        read -r pid < <(exec </dev/null 8<&- 2>>"$log" \
             setsid unshare --mount --uts --ipc --net --pid --fork "$self" run-node "$lab/$1") ||
             fail "$1 does not start: $(tail -n 5 "$log")"
         rm -f "$lab/$1/paused"
         ip link add "$1" type veth peer name eth0 netns "$pid"
         ip link set "$1" master lan up
         echo "$pid" >"$lab/$1/pid"
-    fi
+    fi 8<"$lab/$1"
     { (in_node "$1" "$self" run-daemons); } 2>>"$log" # returns also when fencing kills the node
 }
 
