@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 
 #include "incident/internal.h"
+#include "model/forecast.h"
 
 /* Reads the changes of a transaction: they begin incidents and add steps. */
 
@@ -253,6 +254,8 @@ static bool was_busy_on(const struct incidents *t, const struct group *g, const 
 static bool may_delay(const struct incidents *t, const struct incident *i, const struct group *g,
                       const char *node)
 {
+    if (g->o.state == GROUP_OFFLINE && forecast_is_stopped_by_design(t->model, g) > 0)
+        return false;
     const int64_t changed_ms = MAX(tracker_time_of(t, g->o.state_ns), i->began_ms);
     const int64_t seen_ms = tracker_is_resuming(t) ? t->term.blind_since_ms : t->clock.now_ms;
     const bool is_at_work = g->o.state == GROUP_PENDING ||

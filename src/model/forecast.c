@@ -276,3 +276,10 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
     }
     return json_object_set(answer, "health", list) < 0 ? -ENOMEM : 0;
 }
+
+int forecast_is_stopped_by_design(const struct model *m, const struct group *g)
+{
+    json_auto_t *stored = NULL;
+    const int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    return r < 0 ? r : has_group_id(json_object_get(stored, "stopped_by_design"), g);
+}

@@ -23,5 +23,7 @@ int forecast_read_memory(const struct model *m, json_t **ret);
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
 /* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown. Returns 0 or -ENOMEM. */
 int forecast_add_health(const struct model *m, bool knows_states, json_t *answer);
+/* Returns 1 or 0 by the last forecast, or -ENOMEM. */
+int forecast_is_stopped_by_design(const struct model *m, const struct group *g);
 
 #endif
