@@ -61,6 +61,13 @@ static struct group_case read_group_case(const struct problem_survey *s, const c
                            .origin = json_object_get(s->facts->causes, name)};
     bool lacks_member = false;
     /* Dependents stop first, so the incident that says whether this is a fault may be yet to come. */
+    JSON_FOREACH (other, json_has_text(g.origin, "cause", "dependency")
+                             ? json_object_get(s->facts->history, "incidents")
+                             : NULL) {
+        if (json_equal(json_object_get(other, "cause_id"), json_object_get(g.origin, "id")) &&
+            !json_has_text(other, "cause", "dependency"))
+            g.origin = other;
+    }
     if (json_has_text(g.origin, "cause", "dependency") && !json_object_get(g.row, "down"))
         g.incident = g.origin = NULL;
     g.is_device = g.members;
@@ -74,7 +81,10 @@ static struct group_case read_group_case(const struct problem_survey *s, const c
         else if (!g.failed && json_has_text(r, "state", "Failed"))
             g.failed = r;
     }
-    g.is_down = json_has_text(g.row, "health", "down");
+    /* Maintenance does not end an outage. */
+    g.is_down = json_has_text(g.row, "health", "down") ||
+                (json_has_text(g.row, "health", "offline") && json_object_get(g.row, "down") &&
+                 g.incident && !json_is_set(g.incident, "planned"));
     /* The states decide where the health is unknown, as with a service of release 1.0. */
     if (json_has_text(g.row, "health", "unknown") && !json_has_text(g.row, "state", "Online"))
         g.is_down = json_has_text(g.row, "state", "Failed") ||
@@ -228,7 +238,8 @@ static void name_group_cause(json_t *p, const struct group_case *g, enum symptom
 {
     if (g->failed && !json_has_text(g->origin, "cause", "resource-failed"))
         problem_set_cause(p, kind, "%s has failed", json_text_field(g->failed, "name"));
-    else if (*json_text_field(g->origin, "summary"))
+    else if (*json_text_field(g->origin, "summary") &&
+             !json_has_text(g->origin, "cause", "unknown"))
         problem_set_cause(p, kind, "%s", json_text_field(g->origin, "summary"));
     else if (json_object_get(g->row, "down"))
         problem_set_cause(p, kind, "%s", json_text_field(g->row, "down"));
@@ -238,6 +249,7 @@ static void name_group_cause(json_t *p, const struct group_case *g, enum symptom
         problem_set_cause(p, kind, "%s",
                           weight == SYMPTOM_UNDER_WAY
                               ? "the cluster is starting or moving resources"
+                          : g->origin  ? "the cause is unknown"
                           : g->is_down ? "nothing is starting it"
                                        : "a resource is missing or reports a problem");
 }
@@ -276,6 +288,10 @@ static void add_group_trouble(const struct problem_survey *s, const struct group
         problem_add_reasons(p, json_object_get(g->forecast, "reasons"));
     else if (g->incident == g->origin && strcmp(root.type, "group") == 0)
         problem_add_text(p, "advice", json_text_field(g->incident, "advice"));
+    else if (g->is_down && g->down_node && json_has_text(p, "kind", "node-lost"))
+        problem_add_text(p, "advice",
+                         "A takeover waits for the fencing. If that takes long, see "
+                         "\"stonith_admin --history '*'\".");
     problem_note_time(p, json_text_field(g->origin, "began"));
     if (g->incident && !has_incident_id(json_object_get(p, "incidents"), g->incident))
         json_push(json_object_get(p, "incidents"),

@@ -88,8 +88,19 @@ static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
                     "link:0 warning/warning; link:1 warning/warning");
 }
 
+static void test_maintenance_ends_no_outage(_unused_ void **state)
+{
+    expect_problems(
+        CAUSE("a", "a",
+              "'cause':'resource-failed'") "'groups':[{'name':'a','health':'offline','down':'x'}]",
+        "group:a critical/critical! a");
+}
+
 static void test_dependents_belong_to_their_root(_unused_ void **state)
 {
+    expect_problems("'incidents':[{'group':'db','cause':'rebalance','cause_id':1}],"
+                    "'causes':{'a':{'id':1,'cause':'dependency'}},'groups':[" PENDING("a") "]",
+                    "group:db info/critical a");
     expect_problems(FAILED("disk") "'groups':[" STUCK(
                         "a", "{'kind':'failures','group':'disk'}") "," STUCK("disk", "") "]",
                     "group:disk critical/critical! disk a");
@@ -183,6 +194,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
+        cmocka_unit_test(test_maintenance_ends_no_outage),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
         cmocka_unit_test(test_only_the_root_gives_advice),
