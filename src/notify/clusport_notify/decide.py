@@ -27,8 +27,9 @@ class Entry(NamedTuple):
     is_flapping: bool = False
 
     def is_worse(self) -> bool:
-        """It is no news that nothing starts a group whose resource has failed."""
-        return not self.item.ending and (self.told is None or bool(set(self.item.marks) - set(self.told) - {STUCK if self.told else ""}))
+        """That nothing starts a group is news only after the loss of its node, when a takeover is expected."""
+        known = {*(self.told or []), *[STUCK] * (not self.item.problem.key.startswith("node:"))}
+        return not self.item.ending and (self.told is None or not set(self.item.marks) <= known)
 
     def topics(self) -> Set[str]:
         return {self.topic or self.item.problem.key, self.item.problem.key}

@@ -6,7 +6,7 @@ from typing import Dict, FrozenSet, Iterator, List, NamedTuple, Optional
 
 from .cursor import Cursor, count_faults
 from .item import GATHER_S, STEADY_S, STUCK, Item, Json, Problem, is_up
-from .text import seconds_of
+from .text import name_some, seconds_of
 
 PAUSE_S = 6  # a shorter pause of a node is worth no message
 RETURN_S = 10  # the news that a node is back waits this long for a failback to begin
@@ -24,8 +24,12 @@ class Check(NamedTuple):
     is_starting: bool = False  # the cluster came back from that less than QUIET ago
 
 
+def describe_record(record: Json) -> str:
+    return str(record["cause"] != "unknown" and record["summary"] or "the cause is unknown")
+
+
 def item_of_record(kind: str, record: Json) -> Item:
-    name, summary = record.get("group") or record["node"], record["summary"] or "the cause is unknown"
+    name, summary = record.get("group") or record["node"], describe_record(record)
     lost = name if kind == "node" else record.get("from") if record["cause"] in ("node-lost", "fenced") else None
     problem = Problem(f"node:{lost}" if lost else f"group:{name}", "warning", summary, summary, since=record["began"])
     return Item(kind, name, problem, None, records={str(record["id"]): record["count"]})
@@ -36,9 +40,10 @@ def end_with_records(item: Item, records: List[Json]) -> Item:
     if not records or item.downtime:
         return item if item.downtime else item._replace(problem=item.problem._replace(cause=""))
     last, failures = ([each for each in records if count_faults(each)] or records)[-1], sum(map(count_faults, records))
-    cause = (last["summary"] or item.problem.cause) + f" ({failures} failures in all)" * (failures > 1)
+    cause = describe_record(last) + f" ({failures} failures in all)" * (failures > 1)
     bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
-    return item._replace(problem=item.problem._replace(cause=cause), downtime=bounds)
+    is_estimate = item.kind != "node" and any(each.get("estimated") for each in records)  # a cut-off node may have served on
+    return item._replace(problem=item.problem._replace(cause=cause), downtime=[0, bounds[1]] if is_estimate else bounds)
 
 
 class Survey:
@@ -51,13 +56,16 @@ class Survey:
         self.down_nodes = {each["name"] for each in self.status["nodes"] if not is_up(each)}
         self.problems = [each for each in self.status["problems"] if check.reports_risks or not each["risk_only"]]
         self.has_forecast = self.status.get("forecast", {}).get("state") == "current"
+        self.failbacks = {each["cause_id"] for each in self.history["incidents"] if each["cause"] in ("rebalance", "time")}
         self.failed = [each for each in self.status["resources"] if each["state"] == "Failed" and each.get("owner") not in self.down_nodes]
 
     def read_problem(self, listed: Json) -> Iterator[Item]:
         severity = listed["severity"] if listed["urgent"] else listed["lasting"]
         if severity == "info":
             return
-        problem = Problem(*(listed[field] for field in Problem._fields))._replace(severity=severity)
+        notes = [each["text"] for each in listed["affects"] if each["type"] == "resource" and listed["kind"] in ("failure", "degraded")]
+        why = "\n".join(listed["why"].splitlines() or notes[:1])
+        problem = Problem(*(listed[field] for field in Problem._fields))._replace(severity=severity, why=why)
         wait_s = STEADY_S if listed["urgent"] else None
         affects = [each for each in listed["affects"] if self.check.reports_risks or each["effect"] != "at-risk"]
         down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
@@ -85,7 +93,7 @@ class Survey:
             item, root = item_of_record("group", incident)._replace(cause=incident["cause"]), roots.get(incident["id"])
             item = item._replace(problem=item.problem._replace(key=root or item.problem.key))
             may_have_stopped = incident["downtime_ms"] or incident.get("max_downtime_ms")
-            if item.cause in ("rebalance", "time"):
+            if incident["cause_id"] in self.failbacks:
                 yield item._replace(kind="failback")
             elif (item.key() in lasting or not self.find_ending(item.name, [incident]) or
                   (may_have_stopped and (incident["ended"] or self.cursor.is_new(incident)))):
@@ -94,8 +102,11 @@ class Survey:
                 yield item._replace(kind="fault", ending="over", wait_s=STEADY_S)  # its problem may end before it is told
 
     def find_ending(self, name: str, incidents: List[Json]) -> str:
-        """A service of release 1.0 knows no health."""
+        """A service of release 1.0 knows no health. What maintenance keeps stopped is not over."""
         group = self.groups.get(name, {"health": "offline"})
+        if ("down" in group and (self.has_forecast or group["health"] == "offline")) or (
+                self.status.get("maintenance") and group.get("stopped_by_design")):
+            return ""
         if group["health"] == "unknown" and group["state"] == "Online" and incidents and incidents[-1]["ended"]:
             return "over"
         return {"whole": "over", "degraded": "over", "offline": "offline"}.get(group["health"], "")
@@ -105,6 +116,8 @@ class Survey:
                 (each["group"] == item.name and (is_listed and not each["ended"] or str(each.get("supersedes")) in item.records))]
         item = item._replace(records={str(each["id"]): each["count"] for each in mine[-MOST_RECORDS:]} or item.records)
         item = item._replace(marks=sorted({*item.marks, *(f"resource {name}" for each in mine for name in each["failed"])}))
+        if item.kind == "group" and mine and all(each["cause_id"] in self.failbacks for each in mine):  # a dependent is explained first
+            item = item._replace(cause="")
         if is_listed:
             return item._replace(wait_s=GATHER_S if item.wait_s and item.cause else item.wait_s)
         ending = self.find_ending(item.name, mine)
@@ -128,8 +141,9 @@ class Survey:
         """Returns whether a problem may have left the list only because a worse one hides it, or the forecast is not current."""
         if item.problem.key.startswith("link:"):
             return bool(self.down_nodes)
-        return any(not self.find_ending(name, []) or
-                   (effect == "at-risk" and self.check.reports_risks and self.groups[name].get("at_risk") is not False)
+        doubts = (None, True) if item.problem.key.startswith("group:") else (None,)  # other roots are listed even without groups
+        return any(self.status.get("maintenance") or not self.find_ending(name, []) or
+                   (effect == "at-risk" and self.check.reports_risks and self.groups[name].get("at_risk") in doubts)
                    for name, effect in item.groups.items() if self.find_ending(name, []) != "offline")
 
     def follow(self, item: Item, is_listed: bool) -> Item:
@@ -137,7 +151,11 @@ class Survey:
             return self.follow_group(item, is_listed)
         if item.kind == "node":
             return self.follow_node(item)
-        return item if is_listed or item.ending else item._replace(is_hidden=True) if self.is_hidden(item) else item.end()
+        if is_listed or item.ending or self.is_hidden(item):
+            return item._replace(is_hidden=not (is_listed or item.ending))
+        if item.groups and any(each["key"] == item.name for each in self.problems):  # its root lasts, as a paused node does
+            item = item._replace(problem=item.problem._replace(summary=f"the risk to {name_some(sorted(item.groups))}"))
+        return item.end()
 
     def find_items(self) -> List[Item]:
         """Returns the items that last, and those that are over but still known or not told yet."""
@@ -150,7 +168,7 @@ class Survey:
         for gap in self.cursor.new_gaps(self.history["gaps"]):
             length_ms = int((seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
             if gap.get("reason") == "pause" and gap.get("node") and length_ms >= PAUSE_S * 1000:
-                problem = Problem(f"node:{gap['node']}", "warning", gap["text"], "its groups did not serve meanwhile", since=gap["began"])
+                problem = Problem(f"node:{gap['node']}", "warning", gap["text"], "its groups may not have served meanwhile", since=gap["began"])
                 pause = Item("pause", gap["node"], problem, None, cause=f"pause {length_ms.bit_length()}", downtime=[length_ms] * 2).end()
                 items[pause.key()] = pause
         has_return = any(each.kind == "node" and each.name not in self.down_nodes for each in items.values())

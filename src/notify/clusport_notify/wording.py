@@ -48,9 +48,9 @@ def describe_downtime(items: List[Item]) -> str:
     if not all(any(each.downtime) for each in items):
         return ""
     least, most = (max(each.downtime[i] for each in items) for i in (0, 1))
-    if len(items) > 1:
+    if len(items) > 1 or not least:
         return f"up to {duration(most)}"
-    return duration(least) + f" to {duration(most)}" * (not least or most - least > max(least // 4, 1000))
+    return duration(least) + f" to {duration(most)}" * (most - least > max(least // 4, 1000))
 
 
 def describe_state(parts: List[Part]) -> str:
@@ -87,10 +87,12 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     if not parts:
         title = "the silence is over"
         return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
-    parts = sorted(parts, key=lambda each: (not (each.is_news or each.item.is_down()), each.rank(), each.item.name))
-    first, title = parts[0].item, describe_state([each for each in parts if each.rank() == parts[0].rank()])
+    parts = sorted(parts, key=lambda each: (not (each.is_news or each.item.is_down()), each.rank(), not each.is_news, each.item.name))
+    first, heads = parts[0].item, [each for each in parts if each.rank() == parts[0].rank()]
+    title, causes = describe_state(heads), {describe_cause(each.item) for each in heads}
+    cause = describe_cause(first) if len(causes) == 1 else ": the causes differ"
     lasting = [each.item for each in parts if not each.item.ending]
-    lines = [f"Cluster {context.cluster}: {title}{describe_cause(first)}"]
+    lines = [f"Cluster {context.cluster}: {title}{cause}"]
     lines += ([f"Still wrong: {plain(each.problem.summary)}" for each in lasting[:1]] if first.ending else
               [f"Why: {plain(line)}" for line in first.problem.why.splitlines()])
     stuck = [each.name for each in lasting if STUCK in each.marks]
@@ -101,6 +103,6 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
         lines.append(f"This is flapping. The next message follows when it gets worse, or has not changed for {duration(context.quiet_s * 1000)}.")
     lines += ["The silence is over."] * follows_silence
     for each in parts[:LISTED] if len(parts) > 1 else []:
-        lines.append(f"- {describe_state([each])}" + describe_cause(each.item) * (each.item.problem.cause != first.problem.cause))
+        lines.append(f"- {describe_state([each])}" + describe_cause(each.item) * (describe_cause(each.item) != cause and (each.is_news or each in heads)))
     lines += [f"and {len(parts) - LISTED} more"] * (len(parts) > LISTED)
     return Message([*lines, *others[:LISTED], f"Details: {name_command(first)}"], find_severity(parts), title)

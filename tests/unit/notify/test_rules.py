@@ -68,7 +68,7 @@ class Cluster(unittest.TestCase):
 
     def record(self, kind, **facts):
         self.history[kind].append({"id": len(self.history[kind]) + 1, "began": timestamp(self.now), "ended": None, "planned": False,
-                                   "count": 1, "downtime_ms": 2000, "failed": [], "was_fenced": False, **facts})
+                                   "cause_id": len(self.history[kind]) + 1, "count": 1, "downtime_ms": 2000, "failed": [], "was_fenced": False, **facts})
         return self.history[kind][-1]
 
     def begin(self, name, **facts):
@@ -100,7 +100,7 @@ class Cluster(unittest.TestCase):
         sent, end = [], self.now + seconds
         while self.now < end:
             status = {"nodes": list(self.nodes.values()), "groups": list(self.groups.values()), "problems": list(self.problems.values()),
-                      "forecast": {"state": self.forecast},
+                      "forecast": {"state": self.forecast}, "maintenance": "cluster:maintenance" in self.problems,
                       "resources": [{"name": name, "group": group, "state": "Failed"} for name, group in self.failed.items()]}
             check = Check(self.now, status, self.history if self.has_history else None, **self.context)
             items = Survey(check, self.told.cursor, self.told.items()).find_items()
@@ -164,11 +164,12 @@ class Failures(Cluster):
     def test_nodes_that_ran_nothing(self):
         self.lose("node2")
         self.lose("node3")
-        self.assert_sent("warning: node2, node3 are down: node2 was lost")
+        self.assert_sent("warning: node2, node3 are down: the causes differ")
+        self.assertIn("- node2 is down: node2 was lost\n- node3 is down: node3 was lost", self.texts[0])
 
     def test_what_has_come_and_gone_is_no_alarm(self):
         self.end(self.begin("web"), downtime_ms=0, max_downtime_ms=26000)
-        self.assert_sent("info: web runs on node1 again after 0 s to 26 s: app failed")
+        self.assert_sent("info: web runs on node1 again after up to 26 s: app failed")
         self.end(self.begin("db"), downtime_ms=0)
         self.assert_sent("info: db kept running: app failed")
         self.end(self.lose("node2")[0])
@@ -214,6 +215,27 @@ class Failures(Cluster):
         self.failed["disk"] = "web"
         self.problem("group:web", "disk failed", "web")
         self.assert_sent("critical: web is still DOWN: disk failed")
+        self.assert_silent()
+
+    def test_maintenance_ends_no_alarm(self):
+        incident = self.begin("web")
+        self.assert_sent("critical: web is DOWN: app failed")
+        self.set("web", "down", down="it can run nowhere")
+        self.assert_silent()
+        self.problems = {}
+        self.set("web", "offline", down="it is not managed")
+        self.assert_silent()
+        self.problem("cluster:maintenance", "maintenance mode", urgent=False)
+        self.set("web", "offline", stopped_by_design=True)
+        self.assert_silent(60)
+        self.end(incident, estimated=True, cause="unknown")
+        self.assert_sent("ok: web runs on node1 again after up to 2.0 s: the cause is unknown")
+
+    def test_a_dependent_follows_a_failback_silently(self):
+        vip = self.begin("vip", cause="dependency")
+        self.problems["group:vip"]["urgent"] = False
+        self.assert_silent(30)
+        self.end(vip, self.begin("db", cause="rebalance", cause_id=1), self.begin("web", cause="dependency", cause_id=1))
         self.assert_silent()
 
     def test_the_alarm_needs_no_history(self):
@@ -426,6 +448,16 @@ class PlannedWork(Cluster):
         self.assertNotIn("resolved", "".join(self.texts))
         self.end(outage)
         self.assertIn("ok: resolved: link 1 is down", self.wait(60))
+
+    def test_a_root_and_its_risk_end_separately(self):
+        for key, at_risk, lasting, ending in ("cluster:fencing", True, "group:web", "its cause"), ("node:node2", False, "node:node2", "the risk to web"):
+            self.setUp()
+            self.problem(key, "its cause", "web", effect="at-risk", urgent=False)
+            self.wait(2 * QUIET)
+            self.problems = {}
+            self.problem(lasting, "it lasts", urgent=False, lasting="info")
+            self.set("web", "whole", at_risk=at_risk)
+            self.assert_sent(f"ok: resolved: {ending}")
 
     def test_risks(self):
         self.set("web", "whole", at_risk=True)
