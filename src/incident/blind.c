@@ -6,10 +6,9 @@
 
 void blind_add(struct incidents *t, struct blind_period p)
 {
-    struct blind_period *all = reallocarray(t->blind, t->blind_count + 1, sizeof(*all));
-    if (!tracker_require(t, all))
-        return;
-    t->blind = all;
+    /* The incidents have what the oldest means for them. */
+    if (t->blind_count == ARRAY_SIZE(t->blind))
+        memmove(t->blind, t->blind + 1, --t->blind_count * sizeof(p));
     t->blind[t->blind_count++] = p;
     LATEST_FOREACH (i, t)
         if (incident_lasts_beyond(i, p.from_ms))
@@ -50,11 +49,11 @@ static bool has_unseen_states(const struct incidents *t)
 }
 
 /* One of two nodes may lead alone only when the other has been fenced. */
-static int64_t find_longest_election_ms(const struct incidents *t)
+static int64_t find_longest_election_ms(const struct incidents *t, int64_t blind_ms)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
         const struct known_node *k = map_get(t->nodes, n->o.id);
-        if (k && k->is_away &&
+        if (k && k->away_ago_ms < blind_ms &&
             (n->o.state != NODE_DOWN || incident_is_open(tracker_latest(t, n->o.id))))
             return tracker_notice_ms(t) + t->timing.reaction_ms + t->timing.fencing_ms;
     }
@@ -79,7 +78,8 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     }
     const int64_t from_ms = began_ns > 0 ? tracker_time_of(t, began_ns) : now_ms;
     /* The engine tells afterwards what it has seen during an election. Its memory does not reach further. */
-    const bool is_election = now_ms - from_ms <= MIN(seen_ms, find_longest_election_ms(t));
+    const bool is_election =
+        now_ms - from_ms <= MIN(seen_ms, find_longest_election_ms(t, now_ms - from_ms));
     if (has_unseen_states(t)) {
         blind_add_gap(t, BLIND_OLD_RELEASE, t->counters[SEEN_NS],
                       "a release that records no incidents was in charge");
@@ -106,7 +106,7 @@ void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
 
 static void shorten_gap(struct incidents *t, int64_t from_ms)
 {
-    t->blind[0].from_ms = from_ms; /* it is this leader's first */
+    t->blind[0].from_ms = MAX(t->blind[0].from_ms, from_ms); /* it is this leader's first */
     LATEST_FOREACH (i, t)
         if (i->transaction >= t->term.transaction) {
             spans_keep_within(&i->spans, MIN(from_ms, i->began_ms), INT64_MAX);

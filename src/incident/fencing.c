@@ -11,7 +11,7 @@ void fencing_take_earlier(struct incidents *t, struct incident *i, const char *n
     if (!outage || steps_last(i, STEPS(FENCE), NULL))
         return;
     for (size_t k = 0; k < outage->step_count; k++) {
-        struct incident_step step = outage->steps[k];
+        const struct incident_step step = outage->steps[k];
         if (step.kind == STEP_FENCE && step.text && incident_lasts_beyond(i, step.at_ms))
             steps_add(t, i, step, "%s", step.text);
     }

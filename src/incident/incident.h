@@ -136,10 +136,11 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
 void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
-/* These tell what a report says of the cluster and of a node, before anything else of that report. A node is away
- * while it is down or joins. */
+/* These tell what a report says of the cluster and of a node, before anything else of that report. The node was last
+ * down or joining `away_ago_ms` ago, which is 0 while it is. */
 void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
-void incidents_note_node(struct incidents *t, const char *id, bool is_away, bool is_stopping);
+void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms,
+                         bool is_stopping);
 /* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */

@@ -34,9 +34,10 @@ struct resource_past {
 
 /* What the model does not have of a node. */
 struct known_node {
-    bool is_away, is_stopping; /* as the engine has reported last */
-    bool may_have_left;        /* its shutdown is over when it is up again */
-    char *killed;              /* the last process that was killed there; NULL if it is unknown */
+    int64_t away_ago_ms; /* see incidents_note_node() */
+    bool is_stopping;
+    bool may_have_left; /* its shutdown is over when it is up again */
+    char *killed;       /* the last process that was killed there; NULL if it is unknown */
     int64_t killed_ms;
     bool lacks_memory;         /* that was the reason */
     struct node_record record; /* the last one that it has sent, by this node's wall clock */
@@ -83,7 +84,7 @@ struct incidents {
     struct cluster_timing timing;
     uint64_t transaction; /* counts the transactions */
     struct recording_term term;
-    struct blind_period *blind; /* all that this leader knows */
+    struct blind_period blind[64]; /* the last ones of this leader */
     size_t blind_count;
     int64_t earliest_ms, latest_ms;    /* see incidents_set_blur(); both are 0 in a live cluster */
     int64_t report;                    /* see incidents_set_report() */

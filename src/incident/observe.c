@@ -296,9 +296,10 @@ static void note_loss_before_leading(struct incidents *t, struct incident *i)
 static void observe_node_state(struct incidents *t, const struct change *c)
 {
     const struct object *o = model_object(t->model, OBJECT_NODE, c->object_id);
-    const bool was_up = c->old_value.number == NODE_UP || c->old_value.number == NODE_PAUSED;
+    const uint32_t from = c->old_value.number;
+    const bool was_there = from == NODE_UP || from == NODE_PAUSED || from == NODE_JOINING;
     struct incident *i = NULL;
-    if (o && was_up && c->new_value.number == NODE_DOWN && tracker_is_mirror(t))
+    if (o && was_there && c->new_value.number == NODE_DOWN && tracker_is_mirror(t))
         i = begin_incident(t, o);
     if (i)
         begin_downtime(t, i, t->clock.now_ms);

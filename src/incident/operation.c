@@ -109,7 +109,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         i->started_in = t->transaction;
     /* The resource serves during most of a live migration, although its state is pending. */
     if (o->fact.is_migration)
-        spans_add(&i->spans, SPAN_UNSEEN, i->began_ms, t->clock.now_ms);
+        spans_add(&i->spans, SPAN_UNSEEN, began_ms - LONGEST_AGO_MS, t->clock.now_ms + REPORT_MS);
     steps_add(t, i, step, "%s %s", r->o.name,
               o->fact.is_migration ? "was migrated" : words[step.kind]);
 }

@@ -205,7 +205,7 @@ void outcome_date_outage(struct incidents *t, struct incident *i, int64_t began_
     const struct known_node *k = map_get(t->nodes, i->object_id);
     i->is_dated = true;
     steps_begin_earlier(i, began_ms);
-    if (!k || !k->is_away)
+    if (!k || k->away_ago_ms > 0)
         outcome_update(t, i);
     if (!incident_is_open(i))
         steps_end_earlier(i, ended_ms);

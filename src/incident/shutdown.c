@@ -11,12 +11,12 @@
 #define NOTE_KILL "kill "            /* + id: [what was killed, or ""], until the node is back */
 #define AFTER_KILL_MS 5000
 
-void incidents_note_node(struct incidents *t, const char *id, bool is_away, bool is_stopping)
+void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms, bool is_stopping)
 {
     struct known_node *k = tracker_node(t, id);
     if (!k)
         return;
-    k->is_away = is_away;
+    k->away_ago_ms = away_ago_ms;
     k->is_stopping = is_stopping;
 }
 

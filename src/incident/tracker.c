@@ -309,11 +309,6 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
     return 0;
 }
 
-static void free_latest(void *incident)
-{
-    incident_free(incident);
-}
-
 static void free_known_node(void *node)
 {
     free(((struct known_node *)node)->killed);
@@ -332,12 +327,14 @@ void incidents_destroy(struct incidents *t)
     if (!t)
         return;
     forget_changed(t);
-    destroy_with_values(t->latest, free_latest);
+    if (t->latest)
+        LATEST_FOREACH (i, t)
+            incident_free(i);
+    map_destroy(t->latest);
     destroy_with_values(t->resources, past_free);
     destroy_with_values(t->nodes, free_known_node);
     destroy_with_values(t->requests, known_request_free);
     json_decref(t->departures);
     free(t->operations);
-    free(t->blind);
     free(t);
 }

@@ -45,6 +45,18 @@ void causes_tell_kill(const struct engine_options *o, const char *owner, const c
         o->host.tell_leader(o->host.context, &in);
 }
 
+static int64_t find_away_ago_ms(const json_t *report, const json_t *node)
+{
+    const json_t *outages = json_object_get(report, "outages"), *o;
+    const char *state = reported_text(node, "state");
+    if (strcmp(state, "Down") == 0 || strcmp(state, "Joining") == 0)
+        return 0;
+    for (size_t i = 0; (o = json_array_get(outages, i)); i++)
+        if (strcmp(reported_text(o, "node"), reported_text(node, "id")) == 0)
+            return MAX(reported_duration(o, "ago_ms"), 1);
+    return LONGEST_AGO_MS;
+}
+
 void causes_prepare_state(struct incidents *t, const json_t *report)
 {
     const json_t *timing = json_object_get(report, "timing"),
@@ -58,9 +70,7 @@ void causes_prepare_state(struct incidents *t, const json_t *report)
                                         .reaction_ms = reported_duration(timing, "reaction_ms")});
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *n = json_array_get(nodes, i);
-        const char *state = reported_text(n, "state");
-        incidents_note_node(t, reported_text(n, "id"),
-                            strcmp(state, "Down") == 0 || strcmp(state, "Joining") == 0,
+        incidents_note_node(t, reported_text(n, "id"), find_away_ago_ms(report, n),
                             json_is_true(json_object_get(n, "stopping")));
     }
 }
