@@ -22,6 +22,7 @@ struct followed_node {
         relinked_ms;       /* its last time without a link; the end is INT64_MAX while it lasts */
     struct outage *outage; /* the latest one, or NULL */
     struct fencing_facts fencing;
+    int64_t fenced_ms;    /* when a fencing last succeeded, or 0 */
     char *fencing_client; /* NULL unless a fencing is under way */
 };
 
@@ -172,6 +173,9 @@ static json_t *explain_outage(const struct followed_node *f,
             CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
     if (n->kind != CIB_NODE_MEMBER && !n->is_dismissed && !is_after_gap)
         return cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
+    /* A node that has booted before the end of its fencing exits when it hears of that. */
+    if (!has_left && !n->unclean && f->fenced_ms && is_join_recent(f, f->fenced_ms, now_ms))
+        return cause_answer_create(CAUSE_FENCED, "%s was fenced", n->name);
     if ((n->stopping || f->is_stopping || has_just_departed(n)) && !n->unclean &&
         !(has_left && has_left_resources_behind(snapshot, n)))
         return cause_answer_create(CAUSE_STANDBY, "%s was shut down", n->name);
@@ -342,6 +346,7 @@ struct fencing_facts outages_end_fencing(struct outages *all, const char *node, 
         struct outage *o = begin_outage(f, describe_requested_fencing(node, client), now_ms);
         o->not_before_ms = o->fencing_ms = facts.began_ms;
     }
+    f->fenced_ms = has_succeeded ? now_ms : f->fenced_ms;
     f->fencing.began_ms = 0;
     g_clear_pointer(&f->fencing_client, g_free);
     return facts;
@@ -384,8 +389,11 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t long
     }
     if (o->has_rejoined && is_lost)
         json_set_value(answer, "has_rejoined", json_true());
-    if (o->has_rejoined) /* its return has cut Corosync's wait short */
-        silence_ms = o->unlinked_ms ? MIN(o->began_ms - o->unlinked_ms, longest_ms) : 0;
+    /* Its return has shortened or prolonged Corosync's wait. knet gives a link up in less than half of the usual one. */
+    if (o->has_rejoined && o->unlinked_ms) {
+        silence_ms = o->began_ms - o->unlinked_ms;
+        longest_ms = silence_ms + longest_ms / 2;
+    }
     if (o->not_before_ms || (is_lost && (o->has_left_corosync || o->has_rejoined))) {
         /* A busy node hears late that a fencing has begun, so Corosync's wait counts in full. */
         const int64_t earliest_ms =
