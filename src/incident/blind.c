@@ -15,8 +15,6 @@ void blind_add(struct incidents *t, struct blind_period p)
             tracker_touch(t, i);
 }
 
-/* ---- before a leader records ---- */
-
 /* A leader may have been gone for a while when the others notice that. */
 static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_ns)
 {
@@ -133,8 +131,6 @@ void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t qui
         model_record_json_note(t->model, NOTE_GAPS, gaps);
     }
 }
-
-/* ---- pauses ---- */
 
 /* Returns false if the pause has been told, perhaps with slightly different times, or lies within a gap of all nodes. */
 static bool tell_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)

@@ -130,7 +130,9 @@ static int64_t find_proven_beginning(const struct downtime *d)
 static int64_t find_proven_end(const struct downtime *d)
 {
     const struct incident *i = d->incident;
-    const unsigned proofs = STEPS_UP | (d->input->is_of_clone ? STEPS(DEMOTE) : STEPS_DOWN);
+    const bool do_failures_count = !i->has_gap && !d->input->is_from_files && !i->promoted_from;
+    const unsigned proofs = STEPS_UP | (do_failures_count ? STEPS(FAIL) : 0) |
+                            (d->input->is_of_clone ? STEPS(DEMOTE) : STEPS_DOWN);
     int64_t end_ms = NEVER_MS;
     if (d->until_ms == i->until_ms &&
         (incident_is_open(i) ? i->is_down : !incident_has_recovered(i)))
