@@ -30,7 +30,7 @@ class Item(NamedTuple):
     groups: Dict[str, str] = {}  # the effects of a problem, by group
     records: Dict[str, int] = {}  # the number of failures in each of its incidents or outages, by id
     cause: str = ""  # that of its last unplanned record; with one it is told even if it is already over
-    ending: str = ""  # "over" or "offline"; empty while it lasts
+    ending: str = ""  # "over", "offline", or "unproven" for a group that was not seen to stop; empty while it lasts
     downtime: List[int] = []  # the bounds in ms, once it has ended
     node: str = ""  # where a group runs again
     is_hidden: bool = False  # it is unknown whether this is still true, so it gets no message

@@ -123,6 +123,8 @@ class Survey:
         ending = self.find_ending(item.name, mine)
         if not ending:
             return item._replace(ending="", downtime=[], wait_s=None)
+        if ending == "over" and mine and all(each.get("outcome") == "recovered" and not each["downtime_ms"] for each in mine):
+            ending = "unproven"
         return end_with_records(item.end(ending)._replace(node=self.groups.get(item.name, {}).get("owner") or ""), mine)
 
     def follow_node(self, item: Item) -> Item:

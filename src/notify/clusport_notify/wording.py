@@ -20,8 +20,9 @@ PHRASES = [("group", "", "is {still}DOWN", "are {still}DOWN"),
            ("node", "offline", "was removed", "were removed"),
            ("failback", "over", "runs{on} again{after}", "run{on} again{after}"),
            ("sight", "over", "sees the cluster again{after}", "see the cluster again{after}"),
+           ("group", "unproven", "runs{on}, and may have been down{during}", "run{on}, and may have been down{during}"),
            ("fault", "over", "kept running", "kept running"),
-           ("pause", "over", "was paused for {time}", "were paused for {time}"),
+           ("pause", "over", "was paused{during}", "were paused{during}"),
            ("problem", "over", "", "")]
 
 
@@ -41,6 +42,7 @@ class Part(NamedTuple):
     def rank(self) -> int:
         """Returns its place in PHRASES."""
         states, ending = [each[:2] for each in PHRASES], "flapping" if self.is_flapping and self.item.ending else self.item.ending
+        ending = "over" if ending == "unproven" and self.was_told else ending
         return states.index((self.item.kind, ending) if (self.item.kind, ending) in states else ("group", ending))
 
 
@@ -60,7 +62,7 @@ def describe_state(parts: List[Part]) -> str:
         return "resolved: " * bool(first.ending) + plain(first.problem.summary)
     time, phrase = describe_downtime(items), PHRASES[parts[0].rank()][2 if len(parts) == 1 else 3]
     return name_some([each.name for each in items]) + " " + phrase.format(
-        still="still " * all(each.was_told for each in parts), time=time, after=time and f" after {time}",
+        still="still " * all(each.was_told for each in parts), during=time and f" for {time}", after=time and f" after {time}",
         on=f" on {plain(first.node)}" if first.node and all(each.node == first.node for each in items) else "")
 
 

@@ -65,8 +65,8 @@ def contradict_recovery(truth, message, claim):
     else:
         silent = times_of([step for step in truth.losses if step["name"] in ("cut", "pause")], claim.name)
         down, up = times_lost(truth, claim.name), without([truth.run], times_surely_off(truth, claim.name) + silent)
-    if claim.after and claim.after[0] == 0 and touches((0, message.time), [each.span for each in truth.blindnesses()]):
-        down = [(0, 0), *down]  # it claims no outage, and no node could rule one out
+    if claim.is_doubtful or (claim.after and claim.after[0] == 0 and touches((0, message.time), [each.span for each in truth.blindnesses()])):
+        down = [(0, 0), *down]  # it claims no outage
     if not touches((0, message.time), down):
         return "it had not been down"
     known = [(began - 1, noticed_at(truth, ended, claim.name)) for began, ended in up if began > down[0][0] or ended >= down[0][1]]

@@ -4,14 +4,14 @@
 import collections
 import re
 
-PHRASES = {("group", "down"): "(?:is|are) (?:still )?DOWN", ("group", "up"): r"runs?(?: on (?P<on>\S+))? again",
+PHRASES = {("group", "down"): "(?:is|are) (?:still )?DOWN", ("group", "up"): r"runs?(?: on (?P<on>[^\s,]+))?(?: again|(?P<doubt>, and may have been down))",
            ("group", "unharmed"): "kept running", ("group", "offline"): "(?:is|are) now offline", ("group", "flapping"): "keeps? failing",
            ("node", "down"): "(?:is|are) (?:still )?down", ("node", "up"): "(?:is|are) back", ("node", "paused"): "(?:was|were) paused for [^:]+",
            ("sight", "down"): "cannot see the cluster", ("sight", "up"): "sees? the cluster again"}
 UNITS = {"ms": 0.001, "s": 1, "min": 60, "h": 3600}
 
 # The kind "problem" stands for any other sentence, and has no name. `on` is a node, and `after` has the bounds of a downtime.
-Claim = collections.namedtuple("Claim", "kind state name on after cause")
+Claim = collections.namedtuple("Claim", "kind state name on after cause is_doubtful", defaults=[False])
 Message = collections.namedtuple("Message", "time node text claims")
 
 
@@ -27,9 +27,10 @@ def read_bounds(text):
 
 def read_line(line):
     for (kind, state), phrase in PHRASES.items():
-        if match := re.fullmatch(rf"(?P<names>[\w-]+(?:, [\w-]+)*) {phrase}(?: after (?P<after>[^:]+))?(?:: (?P<cause>.*))?", line):
+        if match := re.fullmatch(rf"(?P<names>[\w-]+(?:, [\w-]+)*) {phrase}(?: (?:after|for) (?P<after>[^:]+))?(?:: (?P<cause>.*))?", line):
             return [Claim("node" if state == "flapping" and re.fullmatch(r"node\d", name) else kind, state, name, match.groupdict().get("on"),
-                          match["after"] and read_bounds(match["after"]), match["cause"] or "") for name in match["names"].split(", ")]
+                          match["after"] and read_bounds(match["after"]), match["cause"] or "", bool(match.groupdict().get("doubt")))
+                    for name in match["names"].split(", ")]
     return [Claim("problem", "up" if line.startswith("resolved: ") else "down", "", None, None, line)]
 
 

@@ -170,6 +170,8 @@ class Failures(Cluster):
     def test_what_has_come_and_gone_is_no_alarm(self):
         self.end(self.begin("web"), downtime_ms=0, max_downtime_ms=26000)
         self.assert_sent("info: web runs on node1 again after up to 26 s: app failed")
+        self.end(self.begin("cache"), downtime_ms=0, max_downtime_ms=98000, outcome="recovered")
+        self.assert_sent("info: cache runs on node1, and may have been down for up to 98 s: app failed")
         self.end(self.begin("db"), downtime_ms=0)
         self.assert_sent("info: db kept running: app failed")
         self.end(self.lose("node2")[0])
