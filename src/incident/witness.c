@@ -271,7 +271,7 @@ static void add_missed_outage(struct incidents *t, const struct node *n,
                                       resumed_ms - MIN(t->term.blind_since_ms, t->term.stored_ms)};
     const struct node_fact *end = o.gap_ms >= REPORT_MS ? account_find_end(r, &o) : NULL;
     const struct incident *last = tracker_latest(t, n->o.id);
-    if (!end || n->o.state == NODE_DOWN || (last && last->id == 0) ||
+    if (!end || (last && last->id == 0) ||
         incident_lasts_beyond(last, time_of_fact(t, end->from_ms)))
         return;
     struct incident *i = begin_incident(t, &n->o);
