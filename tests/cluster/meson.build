@@ -20,11 +20,14 @@ if has_adapter and has_corosync
     'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds']}
   foreach name, tests : judged
     test('cluster-incidents-' + name, files('test_incidents.py'), args: [meson.project_build_root(), tests],
-      depends: [clusport, clusportd, pacemaker_adapter, corosync_module], suite: 'plain', timeout: 300, priority: 1)
+      depends: [clusport, clusportd, taping_clusportd, pacemaker_adapter, corosync_module], suite: 'plain', timeout: 300, priority: 1)
   endforeach
 endif
 
 test('judge-verdict', files('test_verdict.py'), args: [meson.project_build_root()], suite: 'plain')
+test('judge-forgeries', files('test_forgeries.py'), args: [meson.project_build_root()], suite: 'plain')
+test('judge-tapes', files('test_tapes.py'), args: [meson.project_build_root()], env: ['CLUSPORT_UNCHECKED=1'],
+  depends: [clusport, clusport_replayd, tape_player], suite: 'system', timeout: 120)
 test('judge-messages', files('test_forged_messages.py'), args: [meson.project_build_root()], suite: 'plain')
 
 if has_corosync
