@@ -31,6 +31,12 @@ def taping_build(build):
     return folder
 
 
+def reported_name(lines):
+    """The service learns its node's name from Corosync, after it has started the engine."""
+    return next(node["name"] for line in lines if line["kind"] == "report"
+                for node in line["value"].get("nodes", []) if node["id"] == line["value"].get("local"))
+
+
 def read_terms(path):
     """Yields the lines before each term, as a node gets them that does not lead, and those of the term."""
     before, term = [], None
@@ -43,6 +49,7 @@ def read_terms(path):
             term = None
         if line["kind"] == "start":
             before = []
+            line["value"]["node"] = reported_name(lines)
         if line["kind"] == "lead" and not term:
             term = []
         (before if term is None else term).append(line)
