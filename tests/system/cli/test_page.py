@@ -356,7 +356,8 @@ class Cluster(ClusterInBrowser):
         self.forecast(groups=[fate("web", "node1", None, summary="page can run nowhere else", reasons=[
             {"kind": "failures", "node": "node2", "text": "page failed twice", "remedy": "clusport resource cleanup page"}])])
         self.assertRegex(self.browser.wait_for_text("problem-list", "clusport resource cleanup page"), r"(?s)web is at risk.*node2: page failed twice")
-        self.assertIn("⚠ 1 problem", self.browser.text("summary"))
+        self.assertIn("⚠ 2 problems", self.browser.text("summary"))  # the other is that only one node has a journal
+        self.assertIn("clusportd", self.browser.text("problem-list"))
         self.assertIn("at risk", self.browser.text("group-list"))
         self.report(settings={"maintenance-mode": "true"})
         self.browser.wait_for_text("problem-list", "maintenance off")
