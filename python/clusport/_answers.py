@@ -61,6 +61,7 @@ class Incident:
     steps: tuple[Step, ...]
     max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None if release 1.0 recorded the incident
     supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
+    estimated: bool = False  #: the downtime counts from the estimated silence of a lost node
 
 
 @dataclass(frozen=True)
@@ -99,6 +100,8 @@ class Gap:
     began: Optional[datetime]  #: UTC; None if that is unknown
     ended: Optional[datetime]  #: None while this node does not know the present
     text: str  #: why there is no record
+    reason: str = "unknown"  #: "no-majority", "pause", ...: see clusport-history(1)
+    node: Optional[str] = None  #: the node that was paused
 
 
 @dataclass(frozen=True)

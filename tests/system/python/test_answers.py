@@ -91,7 +91,7 @@ class Records(PacemakerTest):
             self.assertEqual(cluster.gaps(), [])
             self.send(report="quorum", quorate=False)
             gap, = until(cluster.gaps)
-            self.assertEqual((gap.ended, gap.text), (None, "this node has no quorum"))
+            self.assertEqual((gap.ended, gap.text, gap.reason, gap.node), (None, "this node has no quorum", "no-majority", None))
             self.assertEqual(cluster.gaps(until=gap.began - timedelta(days=1)), [])
 
 
