@@ -308,8 +308,10 @@ static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecas
                   json_object_get(status, "forecast") ? NULL : json_object_get(status, "resources"))
         has_note |= *json_text_field(row, "detail") != '\0';
     /* An incident that has ended since the states were read still explains them. */
-    const CLUSPORT_INCIDENT_FILTER ongoing = {.llSince =
-                                                  reconstruction() ? INT64_MAX / 2 : read_ns};
+    CLUSPORT_INCIDENT_FILTER ongoing = {.llSince = reconstruction() ? INT64_MAX / 2 : read_ns};
+    JSON_FOREACH (row, json_object_get(status, "nodes"))
+        if (strstr(json_text_field(row, "detail"), "fencing failed"))
+            ongoing.dwFlags = CLUSPORT_INCIDENTS_STEPS;
     DWORD error;
     json_auto_t *history =
                     is_hurt || lacks_node ? fetch_history(cluster, ongoing, NULL, &error) : NULL,

@@ -284,11 +284,14 @@ static void add_group_trouble(const struct problem_survey *s, const struct group
             problem_add_effect(p, "resource", r, is_failed ? "failed" : "note",
                                json_text_field(r, "state"), detail);
     }
+    /* An incident's advice begins with a state, which alone is no next step. */
+    const char *advice = json_text_field(g->incident, "advice"), *last = strrchr(advice, ':');
     if (json_object_get(g->row, "down"))
         problem_add_reasons(p, json_object_get(g->forecast, "reasons"));
     else if (g->incident == g->origin && strcmp(root.type, "group") == 0)
-        problem_add_text(p, "advice", json_text_field(g->incident, "advice"));
-    else if (g->is_down && g->down_node && json_has_text(p, "kind", "node-lost"))
+        problem_add_text(p, "advice", last && strcmp(last, ": not running") == 0 ? "" : advice);
+    else if (g->is_down && g->down_node && json_has_text(p, "kind", "node-lost") &&
+             !json_has_text(p, "fencing", "failed"))
         problem_add_text(p, "advice",
                          "A takeover waits for the fencing. If that takes long, see "
                          "\"stonith_admin --history '*'\".");

@@ -47,6 +47,28 @@ static void explain_stale_status(const struct problem_survey *s)
     json_put(p, "stale", json_false());
 }
 
+/* Returns whether a lost node still needs its fencing. Only its note has the outcome, which may be older than the outage. */
+static bool examine_fencing(const struct problem_survey *s, const json_t *node,
+                            const json_t *outage)
+{
+    const char *name = json_text_field(node, "name"), *note = json_text_field(node, "detail");
+    if (!strstr(note, "not yet fenced") && !strstr(note, "fencing failed"))
+        return false;
+    const bool has_failed = strstr(note, "fencing failed") &&
+                            json_find(json_object_get(outage, "steps"), "kind", "fence");
+    const bool may_run = json_has_text(outage, "cause", "fenced");
+    json_t *p = problem_raise(s, "node", name, has_failed ? SYMPTOM_OUTAGE : SYMPTOM_FAULT);
+    json_put(p, "fencing", json_string(has_failed ? "failed" : may_run ? "ordered" : "pending"));
+    problem_set_cause(p, "node-lost", "%s %s%s", name, may_run ? "must be fenced" : "was lost",
+                      has_failed ? ", and its fencing has FAILED" : "");
+    _cleanup_free_ char *advice = formatted_text(
+        "Repair the fencing device and run 'stonith_admin --reboot %s'. Or switch %s off, and "
+        "only then run 'stonith_admin --confirm %s'.",
+        name, name, name);
+    problem_add_text(p, "advice", has_failed ? advice : "");
+    return true;
+}
+
 static void examine_node(struct problem_survey *s, const json_t *node)
 {
     const char *name = json_text_field(node, "name");
@@ -63,6 +85,7 @@ static void examine_node(struct problem_survey *s, const json_t *node)
     const json_t *all = json_object_get(s->facts->status, "nodes");
     const bool is_lost = outage && !json_is_set(outage, "planned") &&
                          (json_find(all, "state", "Up") || json_find(all, "state", "Paused"));
+    const bool is_unfenced = is_lost && examine_fencing(s, node, outage);
     s->down_node = name;
     problem_raise(s, "node", name,
                   is_lost  ? SYMPTOM_FAULT
@@ -74,7 +97,8 @@ static void examine_node(struct problem_survey *s, const json_t *node)
                                                               : "is down");
     if (!outage)
         return;
-    problem_add_text(p, "why", json_text_field(outage, "summary"));
+    if (!is_unfenced || !json_has_text(outage, "cause", "fenced")) /* it would say "was fenced" */
+        problem_add_text(p, "why", json_text_field(outage, "summary"));
     problem_add_text(p, "advice", json_text_field(outage, "advice"));
     problem_note_time(p, json_text_field(outage, "began"));
     json_put(p, "outage", json_integer(json_number_field(outage, "id")));

@@ -19,6 +19,7 @@ class Problem(NamedTuple):
     why: str = ""
     advice: str = ""
     since: Optional[str] = None
+    fencing: str = ""  # while a node needs it: "pending", "failed", or "ordered" for one that was not lost
 
 
 class Item(NamedTuple):

@@ -62,6 +62,7 @@ class Lookout:
         self.awaited: Set[str] = set()
         self.blindness: Optional[Blindness] = None
         self.groups: Set[str] = set()
+        self.idle_groups: Set[str] = set()  # those that did not serve in the last current status
         self.told = Told()
 
     def follow_nodes(self, sight: Sight, nodes: List[Json]) -> None:
@@ -82,6 +83,7 @@ class Lookout:
 
     def describe(self, sight: Sight, view: View, blindness: Blindness) -> Problem:
         journals, facts = (sight.status or {}).get("journals") or {}, view.losses + view.troubles
+        facts.sort(key=lambda fact: fact not in view.losses and fact.split()[0] in self.idle_groups)  # what is new comes first
         lack = ("its cluster service does not answer" if not sight.status else
                 "ClusPort has no leader there" if journals.get("lacks_only_leader") else "it has no quorum")
         why = [f"{self.host} speaks only for itself, because {lack}."]
@@ -129,6 +131,7 @@ class Lookout:
 
     def survey_clear(self, sight: Sight, status: Json) -> List[Item]:
         self.follow_nodes(sight, status["nodes"])
+        self.idle_groups = {each["name"] for each in status["groups"] if each["health"] in ("down", "offline")}
         b, length_ms = self.blindness, 0
         if b:
             b.clear_since = sight.now if b.clear_since is None else b.clear_since

@@ -24,11 +24,12 @@ def is_true(element: ElementTree.Element, name: str) -> bool:
 def describe_nodes(root: ElementTree.Element, view: View) -> None:
     options = root.find("summary/cluster_options")
     is_unfenced = options is not None and "false" in (options.get("stonith-enabled"), options.get("fencing-enabled"))
-    failed = {event.get("target") for event in root.iterfind("fence_history/fence_event") if event.get("status") == "failed"}
+    events = sorted(root.iterfind("fence_history/fence_event"), key=lambda event: event.get("completed", ""))
+    outcomes = {event.get("target"): event.get("status") for event in events}  # a later success outdates a failure
     for node in root.iterfind("nodes/node"):
         name = plain(node.get("name", ""))
         if is_true(node, "unclean"):
-            view.losses.append(f"{name} is lost and " + ("its fencing fails" if node.get("name") in failed else "not fenced yet"))
+            view.losses.append(f"{name} is lost and " + ("its fencing fails" if outcomes.get(node.get("name")) == "failed" else "not fenced yet"))
         elif not is_true(node, "online") and is_unfenced and is_true(node, "expected_up"):
             view.losses.append(f"{name} is lost, and may still run its resources because fencing is disabled")
         elif not is_true(node, "online"):

@@ -55,17 +55,18 @@ class Survey:
         self.groups = {each["name"]: each for each in self.status["groups"]}
         self.down_nodes = {each["name"] for each in self.status["nodes"] if not is_up(each)}
         self.problems = [each for each in self.status["problems"] if check.reports_risks or not each["risk_only"]]
+        self.fencings = {f"fencing:{each['name']}": each["fencing"] for each in self.problems if "fencing" in each}
         self.has_forecast = self.status.get("forecast", {}).get("state") == "current"
         self.failbacks = {each["cause_id"] for each in self.history["incidents"] if each["cause"] in ("rebalance", "time")}
         self.failed = [each for each in self.status["resources"] if each["state"] == "Failed" and each.get("owner") not in self.down_nodes]
 
     def read_problem(self, listed: Json) -> Iterator[Item]:
         severity = listed["severity"] if listed["urgent"] else listed["lasting"]
-        if severity == "info":
+        if severity == "info" or (listed["key"] == "cluster:fencing" and listed["risk_only"] and "failed" in self.fencings.values()):
             return
         notes = [each["text"] for each in listed["affects"] if each["type"] == "resource" and listed["kind"] in ("failure", "degraded")]
         why = "\n".join(listed["why"].splitlines() or notes[:1])
-        problem = Problem(*(listed[field] for field in Problem._fields))._replace(severity=severity, why=why)
+        problem = Problem(*(listed.get(field, "") for field in Problem._fields))._replace(severity=severity, why=why)
         wait_s = STEADY_S if listed["urgent"] else None
         affects = [each for each in listed["affects"] if self.check.reports_risks or each["effect"] != "at-risk"]
         down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
@@ -74,6 +75,9 @@ class Survey:
             is_stuck = "down" in self.groups[name] and self.has_forecast and any(map(is_up, self.status["nodes"]))
             is_excused = not (marks or listed["incidents"]) and (self.check.is_starting or self.check.stopped)
             yield Item("group", name, problem, None if is_excused else wait_s, marks + [STUCK] * is_stuck)
+        if problem.fencing == "failed":  # this alarm ends before that of its node
+            key = f"fencing:{listed['name']}"
+            yield Item("problem", key, problem._replace(key=key, summary=f"the fencing of {listed['name']} has FAILED"), STEADY_S)
         if listed["key"].startswith("node:") and listed["name"] in self.down_nodes:
             yield Item("node", listed["name"], problem, None if listed["name"] in self.check.stopped | self.check.awaited else wait_s)
         elif not down:  # a node that is back gets time to start its instances
@@ -143,6 +147,8 @@ class Survey:
         """Returns whether a problem may have left the list only because a worse one hides it, or the forecast is not current."""
         if item.problem.key.startswith("link:"):
             return bool(self.down_nodes)
+        if self.fencings and item.name in ("cluster:fencing", *self.fencings):  # a new leader may not have heard of the failure
+            return True
         doubts = (None, True) if item.problem.key.startswith("group:") else (None,)  # other roots are listed even without groups
         return any(self.status.get("maintenance") or not self.find_ending(name, []) or
                    (effect == "at-risk" and self.check.reports_risks and self.groups[name].get("at_risk") in doubts)
@@ -154,7 +160,8 @@ class Survey:
         if item.kind == "node":
             return self.follow_node(item)
         if is_listed or item.ending or self.is_hidden(item):
-            return item._replace(is_hidden=not (is_listed or item.ending))
+            is_outdated = any(each["key"] == item.name and each["risk_only"] and each.get("stale") for each in self.problems)
+            return item._replace(is_hidden=is_outdated if is_listed else not item.ending)
         if item.groups and any(each["key"] == item.name for each in self.problems):  # its root lasts, as a paused node does
             item = item._replace(problem=item.problem._replace(summary=f"the risk to {name_some(sorted(item.groups))}"))
         return item.end()

@@ -61,6 +61,8 @@ def describe_state(parts: List[Part]) -> str:
     if first.kind == "problem":
         return "resolved: " * bool(first.ending) + plain(first.problem.summary)
     time, phrase = describe_downtime(items), PHRASES[parts[0].rank()][2 if len(parts) == 1 else 3]
+    if first.kind == "node" and not first.ending and all(each.problem.fencing in ("ordered", "failed") for each in items):
+        phrase = "may still be running"
     return name_some([each.name for each in items]) + " " + phrase.format(
         still="still " * all(each.was_told for each in parts), during=time and f" for {time}", after=time and f" after {time}",
         on=f" on {plain(first.node)}" if first.node and all(each.node == first.node for each in items) else "")

@@ -54,6 +54,8 @@ static void expect_problems(const char *sketch, const char *expected)
             if (json_has_text(each, "type", "group"))
                 append_piece(&got, " ", json_text_field(each, "name"));
         }
+        if (json_object_get(p, "fencing"))
+            append_piece(&got, " fencing ", json_text_field(p, "fencing"));
         if (strstr(sketch, "remedy") && *json_text_field(p, "advice"))
             append_piece(&got, " -> ", json_text_field(p, "advice"));
     }
@@ -86,6 +88,39 @@ static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
                     "node:n3 warning/warning; link:1 warning/warning");
     expect_problems(NODES("Up", "Up") LINKS("Unreachable", "Unreachable"),
                     "link:0 warning/warning; link:1 warning/warning");
+}
+
+#define UNFENCED(note, outage)                                                                     \
+    "'remedy':1,'nodes':[{'state':'Up'},{'name':'n2','state':'Down','detail':'" note               \
+    "'}],'outages':[{'node':'n2'," outage "}]"
+#define TRIED "'steps':[{'kind':'fence'}]"
+
+static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
+{
+    expect_problems(UNFENCED("fencing failed: x", TRIED),
+                    "node:n2 critical/critical! fencing failed -> Repair the fencing device and "
+                    "run 'stonith_admin --reboot n2'. Or "
+                    "switch n2 off, and only then run 'stonith_admin --confirm n2'.");
+    expect_problems(UNFENCED("fencing failed: x", "'steps':[]"),
+                    "node:n2 warning/warning! fencing pending");
+    expect_problems(UNFENCED("not yet fenced", "'cause':'fenced'"),
+                    "node:n2 warning/warning! fencing ordered");
+    expect_problems(UNFENCED("fenced by n1", TRIED), "node:n2 warning/warning!");
+}
+
+static void test_a_bare_state_is_no_advice(_unused_ void **state)
+{
+    json_auto_t *incident = json_pack("{s:s, s:s}", "group", "a", "cause", "resource-failed");
+    json_auto_t *all = json_pack("{s:[O], s:O, s:[{s:s, s:s}]}", "incidents", incident, "a",
+                                 incident, "groups", "name", "a", "health", "down");
+    const char *const cases[][2] = {{"a: not running", ""},
+                                    {"a: not running. Resume n1.", "a: not running. Resume n1."}};
+    for (size_t i = 0; i < 2; i++) {
+        json_put(incident, "advice", json_string(cases[i][0]));
+        json_auto_t *problems =
+            problems_derive(&(struct problem_facts){.status = all, .history = all, .causes = all});
+        assert_string_equal(json_text_field(json_array_get(problems, 0), "advice"), cases[i][1]);
+    }
 }
 
 static void test_maintenance_ends_no_outage(_unused_ void **state)
@@ -194,6 +229,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
+        cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
+        cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_maintenance_ends_no_outage),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),

@@ -139,6 +139,29 @@ class Failures(Cluster):
         self.assertIn("- db runs on node1 again after 2.0 s: node3 came back", self.texts[2])
         self.assertEqual(self.told.entries, {})
 
+    def test_a_failed_fencing_is_told_until_it_has_worked(self):
+        for groups in [], ["web"]:
+            self.setUp()
+            self.lose("node3", *groups)
+            self.wait(9)
+            self.problems["node:node3"].update(fencing="failed", severity="critical", advice="switch it off")
+            self.assert_sent("critical: the fencing of node3 has FAILED")
+            self.assertIn("Next: switch it off", self.texts[-1])
+            self.problem("cluster:fencing", "the last fencing of node3 failed", urgent=False, risk_only=True)
+            self.assert_silent()
+            del self.problems["cluster:fencing"]
+            self.problems["node:node3"]["fencing"] = "pending"
+            self.assert_silent()
+            del self.problems["node:node3"]["fencing"]
+            self.assert_sent("ok: resolved: the fencing of node3 has FAILED")
+
+    def test_a_node_that_awaits_its_fencing_is_not_called_down(self):
+        outage, _ = self.lose("node3", summary="node3 must be fenced")
+        self.problems["node:node3"]["fencing"] = "ordered"
+        self.assert_sent("warning: node3 may still be running: node3 must be fenced")
+        self.end(outage, summary="node3 was fenced")
+        self.assert_sent("ok: node3 is back after 2.0 s: node3 was fenced", within=QUIET)
+
     def test_a_quick_failover_warns_of_the_node(self):
         self.end(*self.lose("node3", "web")[1])
         self.assert_sent("warning: web runs on node1 again after 2.0 s: node3 was lost", within=3 * QUIET)
@@ -461,6 +484,12 @@ class PlannedWork(Cluster):
             self.set("web", "whole", at_risk=at_risk)
             self.assert_sent(f"ok: resolved: {ending}")
 
+    def test_a_risk_waits_for_a_current_forecast(self):
+        self.problem("group:web", "web is at risk", "web", effect="at-risk", urgent=False, risk_only=True, stale=True)
+        self.assert_silent()
+        self.problems["group:web"]["stale"] = False
+        self.assert_sent("warning: web is at risk")
+
     def test_risks(self):
         self.set("web", "whole", at_risk=True)
         self.problem("group:web", "web is at risk", "web", effect="at-risk", urgent=False, risk_only=True)
@@ -477,13 +506,14 @@ class PlannedWork(Cluster):
         self.assert_sent("ok: resolved: web is at risk")
 
 
-def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true"):
+def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true", fenced_at="07:00"):
     return parse_view(f"""<pacemaker-result><summary><current_dc present="{dc}" with_quorum="{quorum}"/>
         <cluster_options stonith-enabled="{fencing}"/></summary><nodes><node name="node1" {node1}/><node name="node2" online="true"/></nodes>
         <resources><resource id="fence" resource_agent="stonith:x"/><resource id="off" target_role="Stopped"/>
         <clone id="db" multi_state="true"><resource id="db" role="Promoted"><node name="node1"/></resource>
         <resource id="db" role="{role}"><node name="node2"/></resource></clone></resources>
-        <fence_history><fence_event target="node1" status="failed"/></fence_history></pacemaker-result>""".encode())
+        <fence_history><fence_event target="node1" status="failed" completed="08:00"/><fence_event target="node1" status="pending"/>
+        <fence_event target="node1" status="success" completed="{fenced_at}"/></fence_history></pacemaker-result>""".encode())
 
 
 class OwnView(unittest.TestCase):
@@ -518,6 +548,16 @@ class OwnView(unittest.TestCase):
             self.assertEqual([each["key"] for each in self.lookout.told.alarms()], ["sight"])
             self.assertRegex(*self.wait(9, health="down"), "^sees the cluster again")
             self.assertEqual((self.wait(QUIET, health="down"), self.lookout.told.alarms()), ([], []))
+
+    def test_the_headline_names_what_is_newly_down(self):
+        self.wait(1, health="down")
+        shown = view(quorum="false")
+        shown.troubles.append("web is down")
+        self.assertRegex(*self.wait(25, True, view=shown), "no quorum; web is down$")
+        self.assertIn("db has no primary", self.text)
+
+    def test_a_fencing_has_worked_since_its_failure(self):
+        self.assertEqual(view(fenced_at="09:00").losses, ["node1 is lost and not fenced yet"])
 
     def test_a_minority_does_not_speak_for_the_groups(self):
         self.assertRegex(*self.wait(25, True, view=view(quorum="false")), "^cannot see the cluster")
