@@ -104,6 +104,8 @@ static char *summarize_problem(const json_t *problem)
     append_affected(&text, problem, "pending", "not online");
     if (json_has_text(problem, "kind", "stopped"))
         append_affected(&text, problem, "stopped", "kept stopped");
+    else if (!*text && json_has_text(problem, "kind", "pending")) /* only fencing devices */
+        append_affected(&text, problem, "stopped", "not online");
     const bool all_serve = !*text;
     append_piece(&text, ": ", json_text_field(problem, "cause"));
     if (all_serve) {

@@ -11,7 +11,7 @@ class View(NamedTuple):
     losses: List[str] = []  # sentences about what no orderly stop explains
     troubles: List[str] = []  # sentences about other things that are not well
     notes: List[str] = []
-    serves: Dict[str, bool] = {}  # by group; empty without quorum, because other nodes may have taken over
+    serves: Dict[str, bool] = {}  # by group, unless in doubt; empty without quorum, because other nodes may have taken over
 
 
 NO_DC = View(troubles=["Pacemaker has no DC"])
@@ -21,7 +21,8 @@ def is_true(element: ElementTree.Element, name: str) -> bool:
     return element.get(name) == "true"
 
 
-def describe_nodes(root: ElementTree.Element, view: View) -> None:
+def describe_nodes(root: ElementTree.Element, view: View) -> List[Optional[str]]:
+    """Returns the nodes whose resources may be those from before a reboot, because they are back before their fencing."""
     options = root.find("summary/cluster_options")
     is_unfenced = options is not None and "false" in (options.get("stonith-enabled"), options.get("fencing-enabled"))
     events = sorted(root.iterfind("fence_history/fence_event"), key=lambda event: event.get("completed", ""))
@@ -34,6 +35,9 @@ def describe_nodes(root: ElementTree.Element, view: View) -> None:
             view.losses.append(f"{name} is lost, and may still run its resources because fencing is disabled")
         elif not is_true(node, "online"):
             view.notes.append(f"{name} is offline")
+    return [*(name for name, outcome in outcomes.items() if outcome == "failed"),
+            *(event.get("target") for event in events if event.get("status") == "pending"),
+            *(node.get("name") for node in root.iterfind("nodes/node[@pending='true']"))]
 
 
 def describe_resource(top: ElementTree.Element, healthy: List[str], view: View) -> None:
@@ -70,8 +74,9 @@ def parse_view(xml: bytes) -> Optional[View]:
     if not is_true(dc, "present"):
         return NO_DC  # before an election, all nodes look lost
     view = View([], [] if is_true(dc, "with_quorum") else ["Pacemaker has no quorum"], [], {})
-    describe_nodes(root, view)
+    doubtful, proven = describe_nodes(root, view), View([], [], [], {})
     healthy = [node.get("name", "") for node in root.iterfind("nodes/node") if is_true(node, "online") and not is_true(node, "unclean")]
     for top in root.iterfind("resources/*"):
         describe_resource(top, healthy, view)
-    return view if is_true(dc, "with_quorum") else view._replace(serves={})
+        describe_resource(top, [name for name in healthy if name not in doubtful], proven)
+    return view._replace(serves=dict(view.serves.items() & proven.serves.items()) if is_true(dc, "with_quorum") else {})

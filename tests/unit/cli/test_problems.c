@@ -123,6 +123,16 @@ static void test_a_bare_state_is_no_advice(_unused_ void **state)
     }
 }
 
+static void test_a_stopped_device_is_named(_unused_ void **state)
+{
+    json_auto_t *status =
+        json_pack("{s:{}, s:[{s:s, s:s}], s:[{s:s, s:s}]}", "forecast", "groups", "name", "ipmi",
+                  "health", "down", "resources", "group", "ipmi", "type", "stonith:x");
+    json_auto_t *problems = problems_derive(&(struct problem_facts){.status = status});
+    assert_string_equal(json_text_field(json_array_get(problems, 0), "summary"),
+                        "ipmi is not online: nothing is starting it");
+}
+
 static void test_maintenance_ends_no_outage(_unused_ void **state)
 {
     expect_problems(
@@ -231,6 +241,7 @@ int main(void)
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
         cmocka_unit_test(test_a_bare_state_is_no_advice),
+        cmocka_unit_test(test_a_stopped_device_is_named),
         cmocka_unit_test(test_maintenance_ends_no_outage),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),

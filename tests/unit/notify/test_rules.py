@@ -506,13 +506,13 @@ class PlannedWork(Cluster):
         self.assert_sent("ok: resolved: web is at risk")
 
 
-def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true", fenced_at="07:00"):
+def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true", fenced_at="07:00", awaited="node1"):
     return parse_view(f"""<pacemaker-result><summary><current_dc present="{dc}" with_quorum="{quorum}"/>
         <cluster_options stonith-enabled="{fencing}"/></summary><nodes><node name="node1" {node1}/><node name="node2" online="true"/></nodes>
         <resources><resource id="fence" resource_agent="stonith:x"/><resource id="off" target_role="Stopped"/>
         <clone id="db" multi_state="true"><resource id="db" role="Promoted"><node name="node1"/></resource>
         <resource id="db" role="{role}"><node name="node2"/></resource></clone></resources>
-        <fence_history><fence_event target="node1" status="failed" completed="08:00"/><fence_event target="node1" status="pending"/>
+        <fence_history><fence_event target="node1" status="failed" completed="08:00"/><fence_event target="{awaited}" status="pending"/>
         <fence_event target="node1" status="success" completed="{fenced_at}"/></fence_history></pacemaker-result>""".encode())
 
 
@@ -558,6 +558,13 @@ class OwnView(unittest.TestCase):
 
     def test_a_fencing_has_worked_since_its_failure(self):
         self.assertEqual(view(fenced_at="09:00").losses, ["node1 is lost and not fenced yet"])
+
+    def test_a_node_that_is_back_before_its_fencing_brings_no_all_clear(self):
+        back, fenced = 'online="true"', {"fenced_at": "09:00", "awaited": ""}
+        self.assertRegex(*self.wait(25, True, view=view()), "^db is DOWN")
+        for shown in view(back, fenced_at="09:00"), view(back, awaited=""), view(back + ' pending="true"', **fenced):
+            self.assertEqual(self.wait(30, True, view=shown), [])
+        self.assertEqual(self.wait(9, True, view=view(back, **fenced)), ["db runs again"])
 
     def test_a_minority_does_not_speak_for_the_groups(self):
         self.assertRegex(*self.wait(25, True, view=view(quorum="false")), "^cannot see the cluster")
