@@ -86,6 +86,19 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
         i->failure_ns = r->failure_time_ns;
 }
 
+/* Returns whether an instance that makes the clone serve has been online since before the incident. */
+static bool has_served_throughout(const struct incidents *t, const struct incident *i)
+{
+    const struct group *g = model_group(t->model, i->object_id);
+    for (size_t k = 0; g && k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        if (r->is_instance && r->o.state == RESOURCE_ONLINE && r->is_promoted == r->is_promotable &&
+            tracker_time_of(t, r->o.state_ns) < i->began_ms)
+            return true;
+    }
+    return false;
+}
+
 static void take_times(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const int64_t shown_ms = i->began_ms;
@@ -95,7 +108,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
                                     !is_same_text(i->promoted_from, lost->o.name);
     i->began_down &= !is_loss_of_replica;
     steps_begin_earlier(i, t->clock.now_ms - f->began_ago_ms);
-    if (!i->began_down && (is_loss_of_replica || i->lost_node_id || i->is_outage))
+    if (!i->began_down &&
+        (is_loss_of_replica || i->is_outage || (i->lost_node_id && !has_served_throughout(t, i))))
         spans_add(&i->spans, SPAN_DOUBT, i->began_ms, shown_ms);
     i->is_beginning_unseen =
         f->has_gap || (i->gap_ms > 0 && (f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN));
