@@ -101,8 +101,9 @@ char *incident_length(const json_t *incident, bool is_last_known)
         return formatted_text("serving again after %s of downtime", downtime);
     if (!was_down && (incident_is_serving(incident) || duration_ms > 0))
         return formatted_text("%s%s, without downtime", duration, until);
-    return formatted_text("down for %s%s%s", downtime, until,
-                          json_is_set(incident, "estimated") ? " (estimated)" : "");
+    return formatted_text("down for %s%s%s",
+                          json_is_set(incident, "estimated") ? "an estimated " : "", downtime,
+                          until);
 }
 
 char *incident_why(const json_t *incident)

@@ -185,7 +185,7 @@ static void test_an_estimated_downtime_is_marked(void **state)
     (void)state;
     json_auto_t *incident = parse_quoted("{'downtime_ms': 41000, 'estimated': true}");
     char *text = incident_length(incident, false);
-    assert_string_equal(text, "down for 41 s so far (estimated)");
+    assert_string_equal(text, "down for an estimated 41 s so far");
     free(text);
 }
 
