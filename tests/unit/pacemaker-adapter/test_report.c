@@ -187,7 +187,7 @@ static void a_node_that_is_back_has_to_say_what_runs_there(void **state)
     EXPECT(f, "resources/r", "state", "OnlinePending");
     json_object_set_new(f->external.members, "1", json_true());
     show(f, RUNS, RUNS_NOT);
-    EXPECT(f, "nodes/node1", "state", "Up");
+    EXPECT(f, "nodes/node1", "state", "Down"); /* the CIB has not shown its loss */
     EXPECT(f, "resources/r", "state", "OnlinePending");
     EXPECT(f, "groups/r", "state", "Pending");
     json_object_del(f->external.members, "1"); /* it is lost again, which the CIB has yet to show */
@@ -196,6 +196,9 @@ static void a_node_that_is_back_has_to_say_what_runs_there(void **state)
     json_object_set_new(f->external.members, "1", json_true());
     json_object_set_new(f->external.heard, "1", json_true());
     show(f, RUNS, RUNS_NOT);
+    assert_int_equal(f->until, f->now_ms); /* the next report is due at once */
+    show(f, RUNS, RUNS_NOT);
+    EXPECT(f, "nodes/node1", "state", "Up");
     EXPECT(f, "resources/r", "state", "Online");
     EXPECT(f, "groups/r", "state", "Online");
 }
