@@ -31,10 +31,10 @@ def taping_build(build):
     return folder
 
 
-def reported_name(lines):
+def reported_name(lines, first_name):
     """The service learns its node's name from Corosync, after it has started the engine."""
-    return next(node["name"] for line in lines if line["kind"] == "report"
-                for node in line["value"].get("nodes", []) if node["id"] == line["value"].get("local"))
+    return next((node["name"] for line in lines if line["kind"] == "report"
+                 for node in line["value"].get("nodes", []) if node["id"] == line["value"].get("local")), first_name)
 
 
 def read_terms(path):
@@ -49,7 +49,7 @@ def read_terms(path):
             term = None
         if line["kind"] == "start":
             before = []
-            line["value"]["node"] = reported_name(lines)
+            line["value"]["node"] = reported_name(lines, line["value"]["node"])
         if line["kind"] == "lead" and not term:
             term = []
         (before if term is None else term).append(line)
