@@ -86,8 +86,10 @@ static void note_return(const struct report_builder *b, struct reported_object *
 {
     if (is_down && e->absence != ABSENCE_NOTICED)
         json_object_del(b->external->heard, report_node_id(n));
+    const bool is_back_unnoticed =
+        e->absence == ABSENCE_UNNOTICED && json_object_get(b->external->members, n->id);
     /* If it is lost again, Corosync knows that before the CIB does. */
-    e->is_unheard = is_down ? e->is_unheard && n->online && !n->unclean
+    e->is_unheard = is_down ? (e->is_unheard || is_back_unnoticed) && n->online && !n->unclean
                             : (was_down || e->is_unheard) &&
                                   !json_object_get(b->external->heard, report_node_id(n));
 }
