@@ -22,6 +22,16 @@ def departures_are_outages(case):
             yield f"{what} is an outage only from {case.show(min(told))}"
 
 
+def expulsions_are_outages(case):
+    """A cut or a pause for which Corosync has dropped a node is an outage or a gap, even if that returns unfenced."""
+    for step in case.truth.named("cut", "pause"):
+        span, struck = (step["began"], step["undone"]), case.truth.struck(step)
+        is_dropped = any(set(each["left"]) & set(step["nodes"]) and span[0] < each["time"] < span[1] for each in case.record.get("memberships", []))
+        if is_dropped and not touches(widen(span, 0, TAKEOVER), case.gaps) and not touches(
+                span, [case.with_gaps(each["span"]) for each in case.outages if each["host"] in struck]):
+            yield f"the {step['name']} of {' and '.join(step['nodes'])} ({case.show(span)}) is no outage"
+
+
 def outages_have_happened(case):
     """A node has an outage only while it is away or waits for its fencing, or while nobody can tell."""
     truth = case.truth

@@ -130,6 +130,9 @@ def causes_were_injected(case):
         yield f"no incident has the cause {expected}"
     for incident in case.incidents:
         earliest, latest = case.beginning(incident)
+        if incident["cause"] == "rebalance" and not any(case.truth.has_done(action, incident["group"], None, (earliest, latest))
+                                                        for action in ("stop", "demote")):
+            yield f"{incident['name']} is a failback, but began with no stop or demotion"
         # A group that has not recovered can begin an incident long after the cause, when it supersedes another.
         if any(abs(each["span"][1] - incident["span"][0]) < 1 for each in case.of(incident["group"]) if each is not incident):
             earliest = case.record["began"]
@@ -234,7 +237,8 @@ def files_tell_nothing_wrong(case):
                 yield f"from the files of {name}: {complaint}"
 
 
-OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.departures_are_outages, outages.freezes_are_told],
+OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.departures_are_outages, outages.expulsions_are_outages,
+                                outages.freezes_are_told],
               "wrong cause": [causes_were_injected, lost_nodes_had_the_group, outages_have_their_causes, accounts_fit],
               "failure called planned": [failures_are_unplanned, outages.losses_are_unplanned],
               "work called unplanned": [planned_work_is_planned],
