@@ -450,11 +450,12 @@ int incident_decode_note(const char *text, struct incident **ret)
     r = i->steps ? 0 : -ENOMEM;
     for (size_t k = 0; k < json_array_size(steps) && r == 0; k++)
         r = read_record_fields(step_fields, json_array_get(steps, k), &i->steps[i->step_count++]);
+    if (r < 0)
+        return r;
     i->phase = read_phase(json, i);
     shift_incident(i, i->began_ms);
-    if (r == 0)
-        *ret = TAKE_PTR(i);
-    return r;
+    *ret = TAKE_PTR(i);
+    return 0;
 }
 
 /* ---- events ---- */
