@@ -120,7 +120,8 @@ static struct problem_root trace_incident(const struct problem_survey *s,
     if (g->failed)
         return (struct problem_root){"group", g->name};
     JSON_FOREACH (outage, json_object_get(s->facts->history, "outages")) {
-        if (has_incident_id(json_object_get(outage, "affected"), g->origin))
+        const json_t *affected = json_object_get(outage, "affected");
+        if (has_incident_id(affected, g->origin) || has_incident_id(affected, g->incident))
             return (struct problem_root){"node", json_text_field(outage, "node")};
     }
     if (json_has_text(g->origin, "cause", "node-lost") ||

@@ -77,6 +77,10 @@ static void test_a_failover_keeps_its_key(_unused_ void **state)
     expect_problems(
         CAUSE("db", "db", "'cause':'node-lost','from':'n2'") "'groups':[" PENDING("db") "]",
         "node:n2 critical/critical! db");
+    /* The first incident of a guest node is that of its machine, on the host. */
+    expect_problems(LOST "'incidents':[{'id':1,'group':'db'}],'causes':{'db':{'id':7,'group':'vm',"
+                         "'cause':'node-lost','from':'n1'}},'groups':[" PENDING("db") "]",
+                    "node:n2 critical/critical! db");
 }
 
 static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
