@@ -196,7 +196,8 @@ class Silence(Notified):
 
     @unittest.skipUnless(os.geteuid() == 0, "only root can ask as another user")
     def test_a_reader_cannot_silence(self):
-        find_program = ["--inh-caps=+dac_override", "--ambient-caps=+dac_override"]  # also in root's home
+        # These reach the programs in root's home too. Without the last, access() ignores the capability.
+        find_program = ["--inh-caps=+dac_override", "--ambient-caps=+dac_override", "--securebits=+no_setuid_fixup"]
         result = subprocess.run(["setpriv", "--reuid", "65534", "--regid", "65534", "--clear-groups", *find_program, NOTIFY, "silence", "1h"],
                                 capture_output=True, text=True, timeout=LIMIT,
                                 env={"PYTHONDONTWRITEBYTECODE": "1", **{name: self.environment[name] for name in ("CLUSPORT_SOCKET", "PATH")}})
