@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """The judged site: a new untidy lab, in which a group with an address, a promotable clone and a plain clone serve clients."""
 
+import bz2
 import contextlib
 import datetime
 import glob
@@ -44,6 +45,7 @@ def pairs(tag, owner, values):
 
 
 def resource(name, monitors, **parameters):
+    parameters["password"] = f"secret-of-{name}"
     operations = "".join(f'<op id="{name}-monitor{i}" name="monitor" {each}/>' for i, each in enumerate(monitors))
     return (f'<primitive id="{name}" class="ocf" provider="judge" type="agent">{pairs("instance_attributes", name, parameters)}'
             f"<operations>{operations}</operations></primitive>")
@@ -72,6 +74,17 @@ def configuration(options, timing):
 
 def whole_lines(path):
     return read(path).split("\n")[:-1]
+
+
+def mask_passwords(path):
+    """Works as the collectors do by default. They keep the file's time."""
+    before, opener = os.stat(path), bz2.open if path.endswith(".bz2") else open
+    with contextlib.suppress(EOFError):  # the node has lost its power while it wrote
+        with opener(path, "rb") as file:
+            text = file.read()
+        with opener(path, "wb") as file:
+            file.write(re.sub(rb'(name="passw[^"]*" value=")[^"]*', rb"\1****", text))
+    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
 
 
 def first_pids(node):
@@ -308,6 +321,9 @@ class Site:
             shutil.copy(f"{FOLDER}/{node}/etc/corosync/corosync.conf", folder)
             if cib:
                 write(f"{folder}/cib.xml", cib)
+            write(f"{folder}/pcs_stonith_history_show", self.lab(node, "stonith_admin", "--history", "*", "--verbose") or "")
+            for path in glob.glob(f"{folder}/pengine/*.bz2") + glob.glob(f"{folder}/cib.xml"):
+                mask_passwords(path)
         return f"{FOLDER}/report"
 
     def keep_logs(self, folder):
