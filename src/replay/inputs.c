@@ -220,16 +220,8 @@ static void remember_owner(struct inputs *in, const char *folder)
     g_hash_table_add(in->owners, g_path_get_basename(root));
 }
 
-void inputs_add(struct inputs *in, const struct found_file *file)
+static void add_cib(struct inputs *in, const struct found_file *file)
 {
-    if (file->kind == FOUND_FOLDER) {
-        remember_owner(in, file->folder);
-        return;
-    }
-    if (file->kind == FOUND_COROSYNC) {
-        remember_first(&in->corosync_conf, file->text);
-        return;
-    }
     const bool is_saved = file->kind == FOUND_CIB;
     if (is_saved && file->text && is_repeated_cib(in, file))
         return;
@@ -256,6 +248,19 @@ void inputs_add(struct inputs *in, const struct found_file *file)
     pack_input(in, i, text);
     in->scheduler_count += !is_saved;
     g_ptr_array_add(in->all, i);
+}
+
+void inputs_add(struct inputs *in, const struct found_file *file)
+{
+    in->has_logs |= file->kind == FOUND_LOG;
+    if (file->kind <= FOUND_ERROR)
+        add_cib(in, file);
+    else if (file->kind == FOUND_FOLDER)
+        remember_owner(in, file->folder);
+    else if (file->kind == FOUND_COROSYNC)
+        remember_first(&in->corosync_conf, file->text);
+    else if (file->kind == FOUND_FENCINGS)
+        g_ptr_array_add(in->fencings, g_strdup(file->text));
 }
 
 xmlDoc *inputs_parse(const struct inputs *in, const struct input *which)
@@ -359,6 +364,7 @@ char *inputs_check(const struct inputs *in)
 void inputs_init(struct inputs *in)
 {
     *in = (struct inputs){.all = g_ptr_array_new_with_free_func(free_input),
+                          .fencings = g_ptr_array_new_with_free_func(g_free),
                           .saved = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .owners = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .packer = ZSTD_createCCtx(),
@@ -370,9 +376,11 @@ void inputs_init(struct inputs *in)
 void inputs_fini(struct inputs *in)
 {
     g_ptr_array_unref(in->all);
+    g_ptr_array_unref(in->fencings);
     g_hash_table_destroy(in->saved);
     g_hash_table_destroy(in->owners);
     g_free(in->damaged);
+    g_free(in->zone);
     g_free(in->without_status);
     g_free(in->corosync_conf);
     ZSTD_freeCCtx(in->packer);

@@ -45,8 +45,11 @@ struct inputs {
     char *damaged;        /* name of a damaged file, or NULL */
     char *without_status; /* name of a CIB that has only the configuration, or NULL */
     char *corosync_conf;  /* its text, or NULL */
-    GHashTable *saved;    /* has the hashes of the saved CIBs with their folders */
-    GHashTable *owners;   /* has the name of each directory that a pengine is in */
+    GPtrArray *fencings;  /* the texts that can list the fencing history */
+    bool has_logs;
+    char *zone;         /* the cluster's, as a value of TZ; NULL if it is unknown */
+    GHashTable *saved;  /* has the hashes of the saved CIBs with their folders */
+    GHashTable *owners; /* has the name of each directory that a pengine is in */
     struct ZSTD_CCtx_s *packer;
     struct ZSTD_DCtx_s *unpacker;
 };

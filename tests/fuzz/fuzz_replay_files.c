@@ -37,7 +37,7 @@ static void on_fuzzed_file_found(const struct found_file *file, void *context)
     CHECK(strlen(file->text) == file->size && g_utf8_validate(file->text, -1, NULL));
     if (file->kind == FOUND_COROSYNC)
         read_fuzzed_votes(file->text);
-    else
+    else if (file->kind <= FOUND_ERROR)
         CHECK(g_str_has_prefix(file->text, "<cib"));
 }
 

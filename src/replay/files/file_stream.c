@@ -164,7 +164,8 @@ struct archive_entry *file_stream_next_member(struct file_stream *s)
         (archive_format(s->archive) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_ZIP;
     while (is_zip && archive_file_count(s->archive) > 0 && take_stream_block(s) > 0)
         continue;
-    s->unread = 0;
+    s->unread = s->line_start = 0;
+    s->is_line_cut = false;
     *s->allowance -= MEMBER_COST;
     if (has_stream_failed(s))
         return NULL;
@@ -185,4 +186,28 @@ GString *file_stream_read_all(struct file_stream *s, size_t limit)
     for (size_t size; text->len <= limit && (size = take_stream_block(s)) > 0;)
         g_string_append_len(text, s->block, (gssize)size);
     return text;
+}
+
+const char *file_stream_read_line(struct file_stream *s, size_t *ret_size)
+{
+    for (;;) {
+        const char *line = s->block + s->line_start;
+        const size_t rest = s->unread - s->line_start;
+        const char *end = memchr(line, '\n', rest);
+        if (!end) {
+            line = memmove(s->block, line, rest);
+            s->unread = rest;
+            s->line_start = 0;
+            if (rest < sizeof(s->block) && fill_stream_block(s))
+                continue;
+            if (rest == 0)
+                return NULL;
+        }
+        const bool is_rest = s->is_line_cut;
+        *ret_size = end ? (size_t)(end - line) : rest;
+        s->line_start += *ret_size + (end != NULL);
+        s->is_line_cut = !end;
+        if (!is_rest)
+            return line;
+    }
 }

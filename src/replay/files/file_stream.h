@@ -25,6 +25,8 @@ struct file_stream {
     int64_t *allowance; /* bytes that may still be unpacked; all streams fail if it is negative */
     char *failure;      /* why the stream has ended early, or NULL */
     size_t unread;      /* bytes at the start of `block` */
+    size_t line_start;  /* those before it were returned as lines */
+    bool is_line_cut;   /* the next bytes are the rest of a long line */
     char block[65536];
 };
 
@@ -40,6 +42,8 @@ enum packing file_stream_detect_packing(struct file_stream *s);
 struct archive_entry *file_stream_next_member(struct file_stream *s);
 /* Returns the rest of a file or member. It stops when it has more than `limit` bytes. */
 GString *file_stream_read_all(struct file_stream *s, size_t limit);
+/* Returns the next line without its newline, or NULL at the end. It is cut to the size of the block, and valid until the next call. */
+const char *file_stream_read_line(struct file_stream *s, size_t *ret_size);
 
 typedef struct file_stream file_stream_t;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(file_stream_t, file_stream_free)

@@ -18,6 +18,8 @@
 /* Links within directories and archives are skipped. Reports link only to their own files, which are found anyway. */
 
 #define MAX_TEXT_MB 100
+#define LOG_HEAD_SIZE 1024
+#define SECTION_MARK "#==[ " /* the next line names a file or a command */
 /* The parts of a CIB are its elements and attributes. */
 #define MAX_XML_PARTS 4000000
 #define XML_PART_SIZE 256 /* memory of a parsed part */
@@ -31,6 +33,7 @@
 
 struct search {
     files_take *take;
+    files_take_line *take_line; /* or NULL */
     void *context;
     int64_t allowance; /* see struct file_stream */
     unsigned found;
@@ -40,9 +43,10 @@ struct search {
 /* The reason for which a file is read. */
 enum file_role {
     ROLE_NONE,
-    ROLE_NAMED,   /* the user has named it, so its content decides */
-    ROLE_ARCHIVE, /* its name is that of an archive */
-    ROLE_TEXT,    /* its name is that of its kind */
+    ROLE_NAMED,    /* the user has named it, so its content decides */
+    ROLE_ARCHIVE,  /* its name is that of an archive */
+    ROLE_TEXT,     /* its name is that of its kind */
+    ROLE_SECTIONS, /* supportconfig has joined files and the output of commands in it */
 };
 
 struct candidate {
@@ -88,17 +92,27 @@ static void fail_opening(struct search *s, const char *path, int error)
 
 /* ---- names ---- */
 
-static bool has_name_among(const char *name, const char *const *patterns)
-{
-    for (; *patterns; patterns++)
-        if (g_pattern_match_simple(*patterns, name))
-            return true;
-    return false;
-}
+/* sos names a file after its command. */
+static const struct {
+    enum file_role role;
+    enum found_kind kind;
+    const char *pattern;
+} known_names[] = {
+    {ROLE_ARCHIVE, FOUND_CIB, ".*[.](tar([.](gz|bz2|xz|zst))?|tgz|tbz2?|txz|zip)$"},
+    {ROLE_SECTIONS, FOUND_CIB, "(ha|ntp|systemd|basic-environment)[.]txt$"},
+    {ROLE_SECTIONS, FOUND_LOG, "(messages|boot)[.]txt$"},
+    {ROLE_TEXT, FOUND_CIB, "cib[.]xml([.]live)?$|cibadmin_-"},
+    {ROLE_TEXT, FOUND_COROSYNC, "corosync[.]conf$"},
+    {ROLE_TEXT, FOUND_FENCINGS, "pcs_stonith_history|(pcs|crm)_status|crm_mon[._]|stonith_admin_"},
+    {ROLE_TEXT, FOUND_CLOCK, "timedatectl|(timezone|date|time[.]txt)$"},
+    {ROLE_TEXT, FOUND_LOG, "(pacemaker|corosync|sbd|kern|daemon|journal\\w*)[.]log|journalctl_"},
+    {ROLE_TEXT, FOUND_LOG,
+     "(messages|syslog|warn|(ha|cluster)-log|journal)($|[-._]\\d|.*(txt|z2?|zst)$)"},
+};
 
 static bool is_scheduler_input(enum found_kind kind)
 {
-    return kind != FOUND_CIB && kind != FOUND_COROSYNC;
+    return kind >= FOUND_INPUT && kind <= FOUND_ERROR;
 }
 
 static struct candidate classify_path(const char *path)
@@ -106,13 +120,7 @@ static struct candidate classify_path(const char *path)
     static const char *const prefixes[] = {
         [FOUND_INPUT] = "pe-input-", [FOUND_WARNING] = "pe-warn-", [FOUND_ERROR] = "pe-error-"};
     static const char *const input_endings[] = {".bz2", "", ".xml", NULL};
-    /* sos names a file after its command, and supportconfig has all commands in ha.txt. */
-    static const char *const cibs[] = {"cib.xml", "cib.xml.live", "cibadmin_-*", "ha.txt", NULL};
-    static const char *const archives[] = {"*.tar",     "*.tar.gz", "*.tar.bz2", "*.tar.xz",
-                                           "*.tar.zst", "*.tgz",    "*.tbz",     "*.tbz2",
-                                           "*.txz",     "*.zip",    NULL};
     const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-    struct candidate c = {.role = ROLE_TEXT, .kind = FOUND_CIB, .path = path};
     for (enum found_kind kind = FOUND_INPUT; kind <= FOUND_ERROR; kind++) {
         if (!g_str_has_prefix(name, prefixes[kind]))
             continue;
@@ -121,11 +129,30 @@ static struct candidate classify_path(const char *path)
         if (digits > 0 && digits <= 10 && g_strv_contains(input_endings, number + digits))
             return (struct candidate){ROLE_TEXT, kind, path, g_ascii_strtoll(number, NULL, 10)};
     }
-    if (strcmp(name, "corosync.conf") == 0)
-        c.kind = FOUND_COROSYNC;
-    else if (!has_name_among(name, cibs))
-        c.role = has_name_among(name, archives) ? ROLE_ARCHIVE : ROLE_NONE;
-    return c;
+    for (size_t k = 0; k < ARRAY_SIZE(known_names) && strlen(name) <= NAME_MAX; k++) {
+        static GRegex *compiled[ARRAY_SIZE(known_names)];
+        if (!compiled[k])
+            compiled[k] =
+                g_regex_new(known_names[k].pattern, G_REGEX_RAW | G_REGEX_ANCHORED, 0, NULL);
+        if (g_regex_match(compiled[k], name, 0, NULL))
+            return (struct candidate){known_names[k].role, known_names[k].kind, path};
+    }
+    return (struct candidate){.path = path};
+}
+
+/* The title is like "# /usr/sbin/cibadmin -Q" or "# /var/log/messages - Last 500 Lines". */
+static struct candidate classify_section(const struct candidate *file, const char *title,
+                                         size_t size)
+{
+    g_autofree char *text = g_strchomp(g_strndup(title, size));
+    g_auto(GStrv) words = g_strsplit(text + strspn(text, "# "), " ", 3);
+    const bool is_command = words[0] && words[1] && strcmp(words[1], "-") != 0;
+    g_autofree char *name =
+        g_strconcat("/", words[0], is_command ? "_" : NULL, is_command ? words[1] : NULL, NULL);
+    const struct candidate c = classify_path(name);
+    const bool is_known = c.role == ROLE_TEXT && !g_str_has_suffix(text, "File not found");
+    return (struct candidate){is_known ? ROLE_TEXT : ROLE_NONE, c.kind, file->path, c.number,
+                              file->modified};
 }
 
 /* ---- texts ---- */
@@ -193,27 +220,75 @@ static bool deliver_cibs(struct search *s, const struct candidate *c, const GStr
     return position > 0;
 }
 
-static void search_text(struct search *s, const struct candidate *c, struct file_stream *in)
+static size_t find_text_limit(const struct candidate *c)
 {
-    const size_t limit = (size_t)MAX_TEXT_MB << 20;
-    g_autoptr(GString) text = file_stream_read_all(in, limit);
-    if (text->len > limit) {
+    return c->kind == FOUND_LOG ? LOG_HEAD_SIZE : (size_t)MAX_TEXT_MB << 20;
+}
+
+static void deliver_text(struct search *s, const struct candidate *c, GString *text, bool is_whole)
+{
+    const bool has_cibs = c->kind <= FOUND_ERROR;
+    if (has_cibs && text->len > find_text_limit(c)) {
         fail_search(s, c->path, "is past the limit of %d MB for a CIB", MAX_TEXT_MB);
         return;
     }
-    saved_text_decode(text);
-    if (!in->failure && c->kind != FOUND_COROSYNC && deliver_cibs(s, c, text))
+    saved_text_decode(g_string_truncate(text, find_text_limit(c)));
+    if ((is_whole && has_cibs && deliver_cibs(s, c, text)) || s->allowance < 0)
         return;
-    if (s->allowance < 0)
-        return;
+    const bool may_be_conf = c->kind == FOUND_COROSYNC || (has_cibs && c->role == ROLE_NAMED);
     if (is_scheduler_input(c->kind)) {
         deliver_file(s, c, c->kind, NULL, 0);
-    } else if (!in->failure && saved_text_is_corosync_conf(text) &&
-               (c->role == ROLE_NAMED || c->kind == FOUND_COROSYNC)) {
+    } else if (is_whole && (may_be_conf ? saved_text_is_corosync_conf(text) : !has_cibs)) {
         g_autofree char *valid = g_utf8_make_valid(text->str, -1);
-        deliver_file(s, c, FOUND_COROSYNC, valid, strlen(valid));
-    } else if (!in->failure && c->role == ROLE_NAMED) {
+        deliver_file(s, c, may_be_conf ? FOUND_COROSYNC : c->kind, valid, strlen(valid));
+    } else if (is_whole && c->role == ROLE_NAMED) {
         fail_search(s, c->path, "%s", saved_text_explain(text));
+    }
+}
+
+/* Reads a log, or a file of sections. What precedes the first section has the kind of the file. */
+static void search_lines(struct search *s, const struct candidate *c, struct file_stream *in)
+{
+    g_autofree char *name = make_printable(c->path);
+    g_autoptr(GString) text = g_string_new(NULL);
+    struct found_line line = {name, c->modified, .is_first = true};
+    struct candidate part = *c;
+    part.role = ROLE_TEXT;
+    while (!s->error) {
+        line.text = file_stream_read_line(in, &line.size);
+        line.number++;
+        if (!line.text || (c->role == ROLE_SECTIONS && line.size > strlen(SECTION_MARK) &&
+                           memcmp(line.text, SECTION_MARK, strlen(SECTION_MARK)) == 0)) {
+            if (text->len > 0)
+                deliver_text(s, &part, text, !in->failure);
+            const char *title = line.text ? file_stream_read_line(in, &line.size) : NULL;
+            if (!title)
+                return;
+            part = classify_section(c, title, line.size);
+            g_string_truncate(text, 0);
+            line.number++;
+            line.is_first = true;
+            continue;
+        }
+        if (part.role != ROLE_NONE && text->len <= find_text_limit(&part))
+            g_string_append_c(g_string_append_len(text, line.text, (gssize)line.size), '\n');
+        if (part.role != ROLE_NONE && part.kind == FOUND_LOG && s->take_line)
+            s->take_line(&line, s->context);
+        line.is_first = false;
+    }
+}
+
+static void search_text(struct search *s, const struct candidate *c, struct file_stream *in)
+{
+    struct candidate known = *c;
+    /* The first block is there, since the packing is known. */
+    if (c->role == ROLE_NAMED && memmem(in->block, in->unread, SECTION_MARK, strlen(SECTION_MARK)))
+        known.role = ROLE_SECTIONS;
+    if (known.role == ROLE_SECTIONS || (s->take_line && c->kind == FOUND_LOG)) {
+        search_lines(s, &known, in);
+    } else {
+        g_autoptr(GString) text = file_stream_read_all(in, find_text_limit(c));
+        deliver_text(s, c, text, !in->failure);
     }
 }
 
@@ -256,7 +331,7 @@ static void search_stream(struct search *s, const struct candidate *c, struct fi
         search_stream(s, c, content);
     /* A failure of `in` is reported by its owner, and a damaged input is a gap. */
     if (content->failure && !in->failure && s->allowance >= 0 &&
-        (packing == PACKING_ARCHIVE || !is_scheduler_input(c->kind)))
+        (packing == PACKING_ARCHIVE || c->kind == FOUND_CIB))
         fail_search(s, c->path,
                     "is incomplete or damaged (%s); copy it again, or unpack what is left of it "
                     "and name the directory",
@@ -289,7 +364,8 @@ static void search_directory_entry(struct search *s, const char *path, int direc
         return;
     _cleanup_close_ int fd =
         r < 0 ? -1 : openat(directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    if (fd < 0 && errno != ENOENT) /* a running Pacemaker deletes files */
+    if (fd < 0 && errno != ENOENT &&
+        c.kind <= FOUND_COROSYNC) /* a running Pacemaker deletes files */
         fail_opening(s, path, errno);
     else if (fd >= 0 && S_ISDIR(status.st_mode))
         search_directory(s, path, TAKE_FD(fd), depth + 1);
@@ -321,9 +397,10 @@ static void search_directory(struct search *s, const char *path, int fd, unsigne
     closedir(directory);
 }
 
-char *files_read(const char *path, files_take *take, void *context)
+char *files_read_with_logs(const char *path, files_take *take, files_take_line *take_line,
+                           void *context)
 {
-    struct search s = {take, context, .allowance = (int64_t)FREE_UNPACKED_MB << 20};
+    struct search s = {take, take_line, context, .allowance = (int64_t)FREE_UNPACKED_MB << 20};
     const bool is_stdin = strcmp(path, "-") == 0;
     _cleanup_close_ int fd = is_stdin ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                       : open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
@@ -339,4 +416,9 @@ char *files_read(const char *path, files_take *take, void *context)
     else
         search_file(&s, c, fd, &status);
     return s.error;
+}
+
+char *files_read(const char *path, files_take *take, void *context)
+{
+    return files_read_with_logs(path, take, NULL, context);
 }

@@ -15,6 +15,10 @@ enum found_kind {
     FOUND_ERROR,    /* pe-error-N */
     FOUND_COROSYNC, /* corosync.conf */
     FOUND_FOLDER,   /* a directory called pengine, which may be empty; it has no text */
+    FOUND_FENCINGS, /* the output of a command that can list the fencing history */
+    FOUND_CLOCK,    /* a text that can show the time zone */
+    FOUND_LOG,      /* its text is only its beginning */
+    FOUND_SKIPPED,  /* the text is a message that says why a file was not read */
 };
 
 /* Its strings are valid only during the callback. */
@@ -35,5 +39,21 @@ typedef void files_take(const struct found_file *file, void *context);
 /* Calls take() for each file, in any order. The path "-" is standard input. Returns NULL, or a message for g_free() that names the
  * path, the cause and what to do. */
 char *files_read(const char *path, files_take *take, void *context);
+
+/* A line of a log. Its strings are valid only during the callback. */
+struct found_line {
+    const char *name; /* of the file, as in struct found_file */
+    int64_t modified;
+    int64_t number;   /* in the unpacked file, from 1 */
+    bool is_first;    /* of a file, or of a section of a supportconfig */
+    const char *text; /* any bytes, without the newline and without a final NUL; at most 64 KB */
+    size_t size;
+};
+
+typedef void files_take_line(const struct found_line *line, void *context);
+
+/* Is like files_read(), and also calls take_line(), unless that is NULL, for each line of each log. A damaged log ends early. */
+char *files_read_with_logs(const char *path, files_take *take, files_take_line *take_line,
+                           void *context);
 
 #endif
