@@ -99,6 +99,8 @@ static char *find_replay_program(const char *source_folder, const char *name)
 #define MAX_REPLAY_OPTIONS 12
 #define REPLAY_NUMBER_SIZE 32
 
+static int replay_line = -1; /* a socket, which is the standard output of clusport-replay */
+
 /* Returns what clusport-replay prints, or NULL if that is no JSON. */
 static json_t *run_replay(const struct cli *cli, char *program, const char *folder,
                           const struct from_selection *s)
@@ -133,17 +135,26 @@ static json_t *run_replay(const struct cli *cli, char *program, const char *fold
         *next++ = "--newest";
     if (s->has_forecast)
         *next++ = "--forecast";
+    if (s->has_logs)
+        *next++ = "--logs";
     *next++ = "--";
     memcpy(next, cli->files, cli->file_count * sizeof(*next));
 
     int ends[2];
-    if (pipe2(ends, O_CLOEXEC) < 0)
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
         return NULL;
     const int r = workroom_start((char *const *)argv, STDIN_FILENO, ends[1]);
     close(ends[1]);
-    json_t *answer = r < 0 ? NULL : json_loadfd(ends[0], 0, NULL);
-    close(ends[0]);
-    return answer;
+    replay_line = ends[0];
+    return r < 0 ? NULL : json_loadfd(replay_line, s->has_logs ? JSON_DISABLE_EOF_CHECK : 0, NULL);
+}
+
+json_t *ask_replay(const json_t *incident)
+{
+    _cleanup_free_ char *text = json_text(incident, JSON_COMPACT);
+    send(replay_line, text, strlen(text), MSG_NOSIGNAL);
+    shutdown(replay_line, SHUT_WR);
+    return json_loadfd(replay_line, 0, NULL);
 }
 
 /* The socket listens before its server runs, so there is nothing to wait for. Returns 0, or -1 with errno. */

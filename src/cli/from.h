@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include <clusport.h>
+#include <jansson.h>
 
 #include "cli/cli.h"
 
@@ -22,6 +23,7 @@ struct from_selection {
     uint64_t id, outage_id;
     bool is_newest;
     bool has_forecast;
+    bool has_logs; /* ask_replay() will be called */
 };
 
 bool is_from_option(const char *argument);
@@ -33,6 +35,8 @@ int take_from_options(struct cli *cli, int *argc, char **argv);
 const char *find_path_without_from(const struct cli *cli, int argc, char **argv);
 /* Works as cli_open(), after it has reconstructed the cluster if there are files. */
 int cli_open_selection(struct cli *cli, const struct from_selection *selection);
+/* Returns the evidence that the files have for an incident, or NULL. It works once. */
+json_t *ask_replay(const json_t *incident);
 /* Tells of --from if this machine has inputs of Pacemaker's scheduler. */
 void mention_own_inputs(const struct cli *cli);
 
