@@ -11,7 +11,7 @@ struct blind_period {
     int64_t starts_until_ms; /* until then a group may have started without a record */
 };
 
-/* What the bounds depend on, besides the incident. */
+/* The bounds of a downtime depend on these facts, in addition to the incident itself. */
 struct bounds_input {
     const struct blind_period *blind;
     size_t blind_count;
