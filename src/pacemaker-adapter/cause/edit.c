@@ -80,13 +80,15 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
                                                             g_strcmp0(r->id, resource) == 0));
     }
     /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes with
-     * cibadmin, and removes its own. */
+     * cibadmin, and removes its own. The files of Pacemaker 2.1.6 and later may name no program. */
+    const char *program = json_field_text(c->author, "program");
     if (is_forced && resource && g_str_has_prefix(id, "cli-") &&
-        strcmp(json_field_text(c->author, "program"), "crm_resource") == 0)
+        (!*program || strcmp(program, "crm_resource") == 0))
         cause_answer_set(
             answer, "advice",
-            "Constraint %s stays until 'crm_resource --clear --resource %s' removes it.%s", id,
-            shell_escaped(resource), is_replica ? OBSTACLE_RETURN_CAUTION : "");
+            "Constraint %s stays until 'crm_resource --clear --resource %s' removes it%s.%s", id,
+            shell_escaped(resource), *program ? "" : ", unless 'pcs resource move' has created it",
+            is_replica ? OBSTACLE_RETURN_CAUTION : "");
     add_edit(c, answer, old, new);
 }
 
