@@ -6,7 +6,6 @@
 #include "pacemaker-adapter/cause/inquiry.h"
 #include "pacemaker-adapter/cause/operations.h"
 #include "pacemaker-adapter/cib/monitors.h"
-#include "pacemaker-adapter/scheduler/run.h"
 
 /* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
  * of a fencing, and only one scheduler at a time. */
@@ -90,10 +89,14 @@ static void request_replay(struct cause_watch *w, struct moment moment, int64_t 
         .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .explains = true};
     w->simulated = moment;
     w->deadline_ms = deadline_ms;
-    w->job = cib ? scheduler_run(cib->doc, options, on_replay_simulated, w) : NULL;
+    struct scheduler_result result = {0};
+    if (cib && w->around.schedule)
+        result.transition = w->around.schedule(w->around.context, cib, options);
+    else if (cib)
+        w->job = scheduler_run(cib->doc, options, on_replay_simulated, w);
     timeline_free_cib(cib);
     if (!w->job)
-        on_replay_simulated(&(struct scheduler_result){0}, w);
+        on_replay_simulated(&result, w);
 }
 
 static void clear_inquiry_cache(struct cause_watch *w)

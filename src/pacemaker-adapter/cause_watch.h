@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_CAUSE_WATCH_H
 
 #include "pacemaker-adapter/fencer.h"
+#include "pacemaker-adapter/scheduler/run.h"
 #include "pacemaker-adapter/snapshot.h"
 
 /* Remembers what has changed lately, and reports `cause` and `fenced` (README.md). */
@@ -13,6 +14,8 @@ struct cause_surroundings {
     /* Returns how long a node had been silent when Corosync gave it up, with a link to it shown as up or not; 0 if that is unknown. */
     int64_t (*estimate_silence_ms)(void *context, bool had_link);
     void *context;
+    /* Unless it is NULL, this runs the scheduler and waits for it. It may change the CIB. */
+    struct transition *(*schedule)(void *context, xmlNode *cib, struct scheduler_options options);
 };
 
 struct cause_watch *cause_watch_create(const struct cluster_snapshot *snapshot,
