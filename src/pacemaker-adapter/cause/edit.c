@@ -268,6 +268,9 @@ static bool has_all_attributes_of(const xmlNode *n, const xmlNode *other)
 
 static bool has_same_attributes(const xmlNode *a, const xmlNode *b)
 {
+    /* Only some of the files of a report may be masked. */
+    if (cib_is_mask(cib_attribute(a, "value")) || cib_is_mask(cib_attribute(b, "value")))
+        return g_strcmp0(cib_attribute(a, "name"), cib_attribute(b, "name")) == 0;
     return has_all_attributes_of(a, b) && has_all_attributes_of(b, a);
 }
 

@@ -191,6 +191,11 @@ const xmlNode *cib_find_primitive(const xmlNode *parent, const char *id)
     return found;
 }
 
+bool cib_is_mask(const char *s)
+{
+    return s && (strspn(s, "*") >= 3 || strcmp(s, "*REMOVED BY SUPPORTCONFIG*") == 0);
+}
+
 bool cib_true(const char *s, bool otherwise)
 {
     static const char *const words[] = {"true", "on", "yes", "y", "1"};

@@ -48,6 +48,8 @@ const xmlNode *cib_find_primitive(const xmlNode *parent, const char *id);
 #define CIB_FOREACH(child, parent, name)                                                           \
     for (xmlNode *child = cib_first(parent, name); child; child = cib_next(child, name))
 
+/* Returns whether a report has put this value in the place of a secret. Accepts NULL. */
+bool cib_is_mask(const char *s);
 bool cib_true(const char *s, bool otherwise); /* returns `otherwise` for NULL */
 #define CIB_INFINITY 1000000                  /* the score INFINITY */
 int64_t cib_number(const char *s, int64_t otherwise);
