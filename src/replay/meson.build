@@ -1,5 +1,5 @@
 subdir('files')
-outlook_lib = static_library('replay_outlook', 'outlook.c',
+outlook_lib = static_library('replay_outlook', 'masks.c', 'outlook.c',
   objects: pacemaker_adapter.extract_objects('scheduler/run.c'), dependencies: [translation_dep, replay_files_dep])
 outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translation_dep, replay_files_dep])
 replay_lib = static_library('replay',
@@ -15,6 +15,7 @@ replay_lib = static_library('replay',
   'sequence.c',
   'source.c',
   'step.c',
+  'workers.c',
   objects: pacemaker_adapter.extract_objects(cause_watch_source),
   dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])

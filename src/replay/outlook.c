@@ -10,6 +10,7 @@
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/scheduler/run.h"
 #include "replay/files/corosync_conf.h"
+#include "replay/masks.h"
 
 #define SCHEDULER_LIMIT_MS 120000 /* for one run, as on a cluster */
 
@@ -17,8 +18,12 @@ static time_t simulated_time; /* risk_assess() passes no context */
 
 static struct transition *schedule_at_simulated_time(const xmlDoc *cib)
 {
-    return scheduler_run_blocking_with(
-        cib, (struct scheduler_options){.time = simulated_time, .limit_ms = SCHEDULER_LIMIT_MS});
+    xmlDoc *copy = xmlCopyDoc((xmlDoc *)cib, 1);
+    masks_correct_digests(NULL, xmlDocGetRootElement(copy), simulated_time);
+    struct transition *t = scheduler_run_blocking_with(
+        copy, (struct scheduler_options){.time = simulated_time, .limit_ms = SCHEDULER_LIMIT_MS});
+    xmlFreeDoc(copy);
+    return t;
 }
 
 json_t *outlook_compute(const struct cluster_snapshot *snapshot, const char *corosync_conf,

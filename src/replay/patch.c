@@ -216,10 +216,10 @@ bool patch_has_same_head(const xmlNode *old, const xmlNode *new)
     return true;
 }
 
-static bool patch_changes_configuration(const xmlNode *patch)
+bool patch_changes(const xmlNode *patch, const char *path)
 {
     CIB_FOREACH (change, patch, "change") {
-        if (g_str_has_prefix(cib_attribute(change, "path"), "/cib/configuration"))
+        if (g_str_has_prefix(cib_attribute(change, "path"), path))
             return true;
     }
     return false;
@@ -228,7 +228,7 @@ static bool patch_changes_configuration(const xmlNode *patch)
 /* The versions are made up, because one difference between two files becomes several patches. */
 void patch_add_version(xmlNode *patch, const xmlNode *cib, const xmlNode *head)
 {
-    const size_t counted = patch_changes_configuration(patch) ? 1 : 2;
+    const size_t counted = patch_changes(patch, "/cib/configuration") ? 1 : 2;
     xmlNode *version = append_to_patch(patch, "version");
     xmlNode *source = append_to_patch(version, "source"),
             *target = append_to_patch(version, "target");

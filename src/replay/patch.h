@@ -9,6 +9,7 @@
 
 xmlNode *patch_create(void); /* xmlFreeDoc() frees its document */
 bool patch_is_empty(const xmlNode *patch);
+bool patch_changes(const xmlNode *patch, const char *path); /* or anything below that path */
 void patch_add_child(xmlNode *patch, const xmlNode *old_parent, const xmlNode *new, bool is_deep);
 void patch_add_deletion(xmlNode *patch, const xmlNode *old);
 /* Adds nothing if the attributes are equal. */

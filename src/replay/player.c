@@ -7,11 +7,15 @@
 #include "pacemaker-adapter/author.h"
 #include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "replay/masks.h"
 #include "replay/patch.h"
+#include "replay/workers.h"
 
 #include <crm/common/xml.h>
+#include <crm_config.h>
 
 #define ROUNDING_MS 999
+#define RUNS_BEFORE_WORKERS 16
 #define MAX_TIMERS 1000 /* between two files; a rule for odd seconds would never end otherwise */
 
 struct player {
@@ -29,6 +33,8 @@ struct player {
     json_t *departed;  /* has the ids of the nodes that were shut down before the last whole CIB */
     json_t *unsettled; /* id → name of the groups that have not been online yet */
     json_t *unsettled_names; /* see player_list_unsettled() */
+    json_t *parameters;      /* see masks_note_parameters() */
+    unsigned run_count;      /* how often the scheduler has run */
 };
 
 static void on_replayed_cause(void *player, json_t *line)
@@ -52,16 +58,32 @@ static void set_player_time(struct player *p, int64_t now_ms)
 
 /* ---- causes ---- */
 
+static struct transition *on_replayed_schedule(void *player, xmlNode *cib,
+                                               struct scheduler_options options)
+{
+    struct player *p = player;
+    if (++p->run_count == RUNS_BEFORE_WORKERS)
+        workers_start();
+    masks_correct_digests(p->parameters, cib, options.time);
+    /* Validation takes two thirds of a run, and the cluster has done it. Only a CIB of an older major version needs its schema, to be upgraded. */
+    const char *schema = cib_attribute(cib, "validate-with");
+    if (schema && ((PACEMAKER_VERSION[0] == '2' && g_str_has_prefix(schema, "pacemaker-3.")) ||
+                   (PACEMAKER_VERSION[0] == '3' && g_str_has_prefix(schema, "pacemaker-4."))))
+        xmlSetProp(cib, BAD_CAST "validate-with", BAD_CAST "none");
+    return scheduler_run_blocking_with(cib->doc, options);
+}
+
 static json_t *ask_adapter(struct player *p, json_t *question)
 {
     const bool is_admitted = scrutiny_admits(p->options.scrutiny, question);
-    json_t *answer = scrutiny_recall(p->options.scrutiny, question);
+    json_t *answer = scrutiny_recall(p->options.scrutiny, question, is_admitted);
     if (answer)
         return answer;
     json_set_value(question, "cheap", json_boolean(!is_admitted || p->options.lacks_scheduler));
     cause_watch_ask(p->causes, question);
-    while (!p->answer)
-        g_main_context_iteration(NULL, TRUE);
+    /* The iteration after the answer lets the adapter trim its cache. */
+    while (g_main_context_iteration(NULL, !p->answer) || !p->answer)
+        continue;
     answer = TAKE_PTR(p->answer);
     if (p->options.lacks_scheduler && json_object_del(answer, "unexamined") == 0)
         json_set_text(answer, "summary", "its cause needs a scheduler that can read these files");
@@ -183,6 +205,9 @@ static void report_replayed_state(struct player *p, bool is_inferred)
 void player_wait(struct player *p, int64_t until_ms)
 {
     for (unsigned k = 0; p->snapshot.tree && p->due_ms < until_ms && k < MAX_TIMERS; k++) {
+        const struct cluster_state *s = p->snapshot.state;
+        if (s && s->valid_until <= p->due_ms / 1000) /* a rule may change a parameter */
+            masks_note_parameters(p->parameters, p->snapshot.tree, s->now);
         set_player_time(p, MAX(p->due_ms, p->now_ms + 1));
         p->is_whole = true;
         report_replayed_state(p, false);
@@ -238,6 +263,8 @@ bool player_apply(struct player *p, const struct replayed_change *c)
         json_decref(s->external.author);
         s->external.author = author_of_cib(c->has_author ? c->head : NULL);
     }
+    if (patch_changes(c->patch, "/cib/configuration/resources"))
+        masks_note_parameters(p->parameters, s->tree, adapter_wall_seconds());
     cause_watch_patch(p->causes, c->patch);
     p->is_whole |= cluster_snapshot_note_heard(s, c->patch);
     const bool fits = cluster_snapshot_patch(s, c->patch) == 0;
@@ -292,6 +319,7 @@ struct player *player_create(const struct player_options *options)
     struct player *p = g_new0(struct player, 1);
     p->options = *options;
     p->unsettled_names = json_must(json_object());
+    p->parameters = json_must(json_object());
     p->departed = json_must(json_object());
     p->snapshot.objects = objects_create();
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
@@ -300,7 +328,8 @@ struct player *player_create(const struct player_options *options)
                                                    .heard = json_must(json_object()),
                                                    .fenced = json_must(json_object())};
     p->causes = cause_watch_create(
-        &p->snapshot, &(struct cause_surroundings){on_replayed_cause, on_replayed_silence, p});
+        &p->snapshot, &(struct cause_surroundings){on_replayed_cause, on_replayed_silence, p,
+                                                   on_replayed_schedule});
     return p;
 }
 
@@ -317,6 +346,7 @@ void player_destroy(struct player *p)
     json_decref(external->fenced);
     g_free(external->cluster);
     json_decref(p->gap_cause);
+    json_decref(p->parameters);
     json_decref(p->departed);
     json_decref(p->unsettled);
     json_decref(p->unsettled_names);

@@ -6,6 +6,7 @@
 
 #include "incident/archive.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "replay/workers.h"
 
 #define SLACK_MS 2000
 #define RELATED_MS                                                                                 \
@@ -30,13 +31,14 @@ static char *name_moment(int64_t at_ms, const char *group)
     return g_strdup_printf("%" PRId64 " %s", at_ms, group);
 }
 
+/* Returns a name that is the same in each replay, or NULL. The time alone is not enough, because several states can share it. */
 static char *name_question(const json_t *question)
 {
-    return g_strdup_printf("%" PRId64 " %s %d %d %d", adapter_now_ms(),
-                           json_field_text(question, "group"),
-                           (int)json_integer_value(json_object_get(question, "state")),
-                           json_is_true(json_object_get(question, "setback")),
-                           json_is_true(json_object_get(question, "failure")));
+    json_auto_t *rest = json_must(json_deep_copy(question));
+    json_object_del(rest, "question");
+    json_object_del(rest, "cheap");
+    _cleanup_free_ char *text = json_dumps(rest, JSON_COMPACT);
+    return text && json_object_get(rest, "state") ? name_moment(adapter_now_ms(), text) : NULL;
 }
 
 /* ---- during a replay ---- */
@@ -46,10 +48,12 @@ static bool selects_all(const struct selection *s)
     return !s->since_ms && !s->until_ms && !s->name && !s->id && !s->outage_id && !s->is_newest;
 }
 
-json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question)
+json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question, bool is_admitted)
 {
     g_autofree char *name = name_question(question);
-    json_t *answer = json_copy(g_hash_table_lookup(s->answers, name));
+    if (name && is_admitted)
+        workers_receive(name, s->answers);
+    json_t *answer = name ? json_copy(g_hash_table_lookup(s->answers, name)) : NULL;
     if (answer)
         json_set_value(answer, "question", json_incref(json_object_get(question, "question")));
     return answer;
@@ -64,19 +68,21 @@ bool scrutiny_admits(struct scrutiny *s, const json_t *question)
         json_object_get(question, "setback") || json_object_get(question, "node");
     if (is_setback)
         g_array_append_val(s->setbacks, now_ms);
-    return is_setback || selects_all(&s->selection) || g_hash_table_contains(s->admitted, moment);
+    return !workers_may_skip() &&
+           (is_setback || selects_all(&s->selection) || g_hash_table_contains(s->admitted, moment));
 }
 
 /* The tracker asks about each setback of planned work, so an answer that says "planned" hides none. */
 void scrutiny_note_answer(struct scrutiny *s, const json_t *question, json_t *answer)
 {
     const struct spared spared = {(char *)json_field_text(question, "group"), adapter_now_ms()};
+    g_autofree char *name = name_question(question);
     if (json_object_get(answer, "unexamined")) {
         json_set_value(answer, "planned", json_true());
         g_array_append_val(s->spared, ((struct spared){g_strdup(spared.group), spared.at_ms}));
-    } else if (*spared.group && !json_object_get(question, "setback") &&
-               !selects_all(&s->selection)) {
-        g_hash_table_insert(s->answers, name_question(question), json_incref(answer));
+    } else if (name) {
+        workers_send(name, answer);
+        g_hash_table_insert(s->answers, TAKE_PTR(name), json_must(json_copy(answer)));
     }
 }
 
@@ -158,6 +164,7 @@ static bool admit_questions(struct scrutiny *s, const char *brief, struct archiv
 
 bool scrutiny_review(struct scrutiny *s, GHashTable *rows)
 {
+    workers_end();
     const struct selection *chosen = &s->selection;
     _cleanup_free_ char *name = chosen->name ? archive_encode_name(chosen->name) : NULL;
     const struct archive_filter f = {

@@ -21,12 +21,12 @@ struct scrutiny;
 struct scrutiny *scrutiny_create(const struct selection *selection);
 void scrutiny_destroy(struct scrutiny *s);
 
-/* Returns the report `cause` with which an earlier replay has answered the command `why`, or NULL. */
-json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question);
+/* Returns the report `cause` with which an earlier replay or a worker has answered the command `why`, or NULL. */
+json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question, bool is_admitted);
 /* Returns whether the scheduler may run for the question. */
 bool scrutiny_admits(struct scrutiny *s, const json_t *question);
 void scrutiny_note_answer(struct scrutiny *s, const json_t *question, json_t *answer);
-/* Reads the rows of a replay. Returns whether it must be repeated. */
+/* Ends the workers of a replay, and reads its rows. Returns whether it must be repeated. */
 bool scrutiny_review(struct scrutiny *s, GHashTable *rows);
 
 #endif
