@@ -60,8 +60,11 @@ static bool has_found_stopped(const xmlNode *record)
            cib_number(cib_attribute(record, "op-status"), STATUS_DONE) == STATUS_DONE;
 }
 
-static bool has_operation_failed(const xmlNode *record, int64_t expected)
+bool timeline_is_failure(const xmlNode *record)
 {
+    const char *key = cib_attribute(record, "transition-key");
+    g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
+    const int64_t expected = g_strv_length(parts) == 4 ? cib_number(parts[2], 0) : 0;
     const int64_t status = cib_number(cib_attribute(record, "op-status"), STATUS_DONE);
     const int64_t result = cib_number(cib_attribute(record, "rc-code"), expected);
     if (status != STATUS_DONE)
@@ -135,7 +138,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
     /* The key has the action, the transition, the expected result and the controller. */
     g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
     const bool has_key = g_strv_length(parts) == 4;
-    const bool has_failed = has_operation_failed(record, has_key ? cib_number(parts[2], 0) : 0);
+    const bool has_failed = timeline_is_failure(record);
     const char *result = name_result(record, has_failed);
     if (!resource || !node ||
         !(result || is_listed_word(name, stops) || is_listed_word(name, starts) ||

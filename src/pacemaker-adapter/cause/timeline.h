@@ -88,4 +88,7 @@ int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);
 void timeline_free_cib(xmlNode *cib); /* accepts NULL */
 
+/* Returns whether an <lrm_rsc_op> records a failure. */
+bool timeline_is_failure(const xmlNode *record);
+
 #endif
