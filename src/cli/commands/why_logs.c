@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/why_logs.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/macro.h"
+#include "base/quote.h"
+#include "cli/actor.h"
+#include "cli/from.h"
+#include "cli/incident_text.h"
+#include "cli/output.h"
+#include "cli/reconstruction.h"
+#include "cli/text.h"
+#include "cli/times.h"
+
+#define LOG_MARGIN_S 10
+#define NODE_WRITERS "corosync|pacemakerd|fenced|sbd"
+
+/* The rest of an incident is waiting, which can last for days. */
+static int64_t find_end_of_steps(const json_t *incident)
+{
+    int64_t end_ms = 0;
+    JSON_FOREACH (step, json_object_get(incident, "steps"))
+        end_ms = MAX(end_ms,
+                     json_number_field(step, "offset_ms") + json_number_field(step, "duration_ms"));
+    return end_ms;
+}
+
+static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t until)
+{
+    const json_t *steps = json_object_get(incident, "steps"),
+                 *failure = json_find(steps, "kind", "fail");
+    const char *node =
+        failure ? json_text_field(failure, "node")
+                : json_text_field(incident, json_object_get(incident, "node") ? "node" : "from");
+    _cleanup_free_ char *words = or_exit(strdup("kernel:|ERROR|error:"));
+    if (!failure || json_find(steps, "kind", "fence"))
+        append_piece(&words, "|", NODE_WRITERS);
+    JSON_FOREACH (step, steps) {
+        const char *name = json_text_field(step, "resource");
+        _cleanup_free_ char *word =
+            formatted_text("[( ]%.*s[):_]", (int)strcspn(name, "@:\\()[]{}|*+?^$\n"), name);
+        if (json_has_text(step, "kind", "fail") && !strstr(words, word))
+            append_piece(&words, "|", word);
+    }
+    /* The node's own `date` knows its zone. */
+    return json_pack(
+        "{s:s, s:o, s:o}", "node", node, "journal_command",
+        json_take_text(formatted_text("journalctl -S @%lld -U @%lld | grep -E %s", (long long)since,
+                                      (long long)until, shell_word(words))),
+        "files_command",
+        json_take_text(
+            formatted_text("seq -f @%%.0f %lld %lld | LC_ALL=C date -f- '+%%b %%d %%T' | grep "
+                           "-ahsFf- /var/log/*/corosync.log /var/log/pacemaker/pacemaker.log | "
+                           "grep -av info: | grep -aE %s",
+                           (long long)since, (long long)until, shell_word(words))));
+}
+
+json_t *fetch_evidence(const json_t *incident)
+{
+    int64_t began_ms = 0;
+    parse_json_time(json_text_field(incident, "began"), &began_ms);
+    const int64_t end_ms = began_ms + find_end_of_steps(incident),
+                  lead_ms = incident_max_downtime_ms(incident) -
+                            json_number_field(incident, "downtime_ms");
+    if (!reconstruction())
+        return suggest_log_commands(incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S,
+                                    end_ms / 1000 + LOG_MARGIN_S);
+    json_auto_t *question = or_exit(json_deep_copy(incident));
+    json_put(question, "began_ms", json_integer(began_ms));
+    json_put(question, "last_step_ms", json_integer(end_ms));
+    return ask_replay(question);
+}
+
+/* People paste commands and search for lines, so these are not wrapped. */
+static void print_unwrapped(const char *before, const char *text, const char *after)
+{
+    _cleanup_free_ char *harmless = escape_controls(text, "");
+    printf("%s%s%s\n", before, harmless, after);
+}
+
+static void print_log_commands(const json_t *evidence, bool wants_both)
+{
+    const bool has_journal = access("/run/systemd/journal/socket", F_OK) == 0;
+    const char *node = json_text_field(evidence, "node");
+    print_unwrapped("\nLogs:  run as root on ", *node ? node : "each node", ":");
+    if (has_journal || wants_both)
+        print_unwrapped("  ", json_text_field(evidence, "journal_command"),
+                        wants_both ? "\nor, for Pacemaker's and Corosync's own files:" : "");
+    if (!has_journal || wants_both)
+        print_unwrapped("  ", json_text_field(evidence, "files_command"), "");
+}
+
+static void print_quoted_lines(const json_t *evidence)
+{
+    const json_t *lines = json_object_get(evidence, "lines");
+    JSON_FOREACH (input, json_object_get(evidence, "inputs"))
+        print_unwrapped(input_at == 0 ? "\nInput: " : "       ", json_string_value(input), "");
+    puts(json_array_size(lines) > 0 ? "\nLogs:"
+         : json_is_set(reconstruction(), "has_logs")
+             ? "\nLogs:  no line of these logs belongs to it"
+             : "\nLogs:  these files have none; add pacemaker.log or syslog with another --from");
+    JSON_FOREACH (line, lines) {
+        _cleanup_free_ char *number =
+            formatted_text(":%lld", (long long)json_number_field(line, "line"));
+        print_unwrapped("  ", json_text_field(line, "file"), number);
+        print_unwrapped("    ", json_text_field(line, "text"), "");
+    }
+    if (*json_text_field(evidence, "note"))
+        print_sentence(json_text_field(evidence, "note"), 0, 0);
+}
+
+void print_evidence(const struct cli *cli, const json_t *incident, const json_t *evidence)
+{
+    if (reconstruction() && evidence) {
+        print_quoted_lines(evidence);
+    } else if (json_is_set(reconstruction(), "has_logs")) {
+        printf("\nLogs:  `clusport why %s%lld --logs%s` quotes them\n",
+               json_object_get(incident, "node") ? "--outage " : "",
+               (long long)json_number_field(incident, "id"), same_files());
+    } else if (!reconstruction()) {
+        json_auto_t *commands = fetch_evidence(incident);
+        /* On a single machine the incident itself has the agent's words. */
+        if (evidence ||
+            (!actor_context_of(cli).is_single_machine && !json_is_set(incident, "planned")))
+            print_log_commands(commands, evidence);
+    }
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_COMMANDS_WHY_LOGS_H
+#define CLI_COMMANDS_WHY_LOGS_H
+
+#include <jansson.h>
+
+#include "cli/cli.h"
+
+/* Returns the object `evidence` of clusport-why(1), or NULL if clusport-replay does not answer. */
+json_t *fetch_evidence(const json_t *incident);
+/* Prints the evidence, or with NULL how to get it. */
+void print_evidence(const struct cli *cli, const json_t *incident, const json_t *evidence);
+
+#endif

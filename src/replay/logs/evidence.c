@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/logs/evidence.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/secret_name.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "replay/clocks.h"
+#include "replay/logs/ranking.h"
+
+#define MAX_NAMED_INPUTS 5
+#define USUAL_REACH_MS 30000 /* lines are sought so far from a time that is only roughly known */
+#define MAX_REACH_MS 300000
+#define HOUR_MS 3600000
+#define ZONE_STEP_MS 900000 /* each zone is a multiple of this from UTC */
+#define ZONE_TOLERANCE_MS 30000
+
+struct inquiry {
+    const struct sequence *sequence;
+    const json_t *incident;
+    int64_t began_ms, ended_ms; /* it ends with its last step */
+    const struct input *input;  /* the first that shows it */
+    GHashTable *types;          /* of the resources, by their ids; all strings here are interned */
+    GPtrArray *secrets;
+    GArray *topics;
+    struct ranking *ranking;
+    bool has_zone;
+    int offset_s;
+};
+
+static int64_t read_ms_field(const json_t *o, const char *name)
+{
+    return json_integer_value(json_object_get(o, name));
+}
+
+/* ---- the inputs ---- */
+
+static void learn_from_element(struct inquiry *q, const xmlNode *n)
+{
+    const char *id = cib_attribute(n, "id"), *type = cib_attribute(n, "type"),
+               *value = cib_attribute(n, "value");
+    if (cib_is(n, "primitive") && id && type)
+        g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)g_intern_string(type));
+    if (value && name_is_secret(cib_attribute(n, "name")))
+        g_ptr_array_add(q->secrets, (char *)g_intern_string(value));
+    CIB_FOREACH (child, n, NULL)
+        learn_from_element(q, child);
+}
+
+/* Returns the names of the incident's inputs. It also reads the one before and the last, because a password can have changed. */
+static json_t *read_incident_inputs(struct inquiry *q, const struct inputs *in)
+{
+    json_t *names = json_must(json_array());
+    for (guint i = 0, last = q->sequence->links->len - 1; i <= last; i++) {
+        const struct input *each = sequence_at(q->sequence, i)->input;
+        const bool is_later = q->input && (each->time * 1000 > q->ended_ms ||
+                                           json_array_size(names) == MAX_NAMED_INPUTS);
+        if (i < last &&
+            (is_later || sequence_at(q->sequence, i + 1)->input->time < q->began_ms / 1000))
+            continue;
+        xmlDoc *doc = inputs_parse(in, each);
+        if (doc)
+            learn_from_element(q, xmlDocGetRootElement(doc));
+        xmlFreeDoc(doc);
+        if (is_later || (i < last && each->time < q->began_ms / 1000))
+            continue;
+        q->input = q->input ? q->input : each;
+        if (each->kind != FOUND_CIB)
+            json_array_append_new(names, json_string(each->name));
+    }
+    return names;
+}
+
+/* ---- the topics ---- */
+
+static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
+{
+    const json_t *incident = q->incident;
+    const int64_t end_ms = *json_field_text(incident, "ended")
+                               ? q->began_ms + read_ms_field(incident, "duration_ms")
+                               : INT64_MAX;
+    g_autofree char *id = g_strndup(t.resource, strcspn(t.resource, "@:"));
+    const char *type = g_hash_table_lookup(q->types, id);
+    t.resource = g_intern_string(id);
+    t.type = type ? type : "";
+    t.from_ms = t.began_ms - MIN(lead_ms, MAX_REACH_MS);
+    t.to_ms = t.kind == TOPIC_OPERATION ? t.ended_ms
+                                        : MAX(t.ended_ms, MIN(end_ms, t.ended_ms + MAX_REACH_MS));
+    g_array_append_val(q->topics, t);
+}
+
+static void list_topics(struct inquiry *q)
+{
+    const json_t *incident = q->incident, *step;
+    /* The fault can be older than its first sign by as much as the bounds of the downtime differ. */
+    const int64_t lead_ms =
+        read_ms_field(incident, "max_downtime_ms") - read_ms_field(incident, "downtime_ms");
+    const char *cause = json_field_text(incident, "cause");
+    struct topic whole = {
+        TOPIC_NODE, json_field_text(incident, json_object_get(incident, "node") ? "node" : "from"),
+        "", .began_ms = q->began_ms, .ended_ms = q->began_ms};
+    bool has_failure = false;
+    size_t i;
+    json_array_foreach(json_object_get(incident, "steps"), i, step)
+    {
+        const char *kind = json_field_text(step, "kind");
+        struct topic t = {strcmp(kind, "fail") == 0    ? TOPIC_FAILURE
+                          : strcmp(kind, "fence") == 0 ? TOPIC_NODE
+                                                       : TOPIC_OPERATION,
+                          json_field_text(step, "node"), json_field_text(step, "resource"),
+                          .began_ms = q->began_ms + read_ms_field(step, "offset_ms")};
+        t.ended_ms = t.began_ms + read_ms_field(step, "duration_ms");
+        has_failure |= t.kind == TOPIC_FAILURE;
+        if (strcmp(kind, "notice") == 0)
+            whole.ended_ms = t.ended_ms;
+        else
+            add_topic(q, t,
+                      t.kind != TOPIC_FAILURE
+                          ? 0
+                          : lead_ms + (json_object_get(step, "timed_out") ? USUAL_REACH_MS : 0));
+    }
+    if (json_is_true(json_object_get(incident, "planned")))
+        return;
+    if (g_strv_contains((const char *[]){"node-lost", "fenced", "quorum-lost", "unknown", NULL},
+                        cause))
+        add_topic(q, whole, MAX(lead_ms, USUAL_REACH_MS));
+    /* Only the summary names the failure in another group that has led to this. */
+    g_autofree const char **ids = (const char **)g_hash_table_get_keys_as_array(q->types, NULL);
+    whole.kind = TOPIC_FAILURE;
+    whole.node = strcmp(cause, "fenced") == 0 ? whole.node : "";
+    for (i = 0; !has_failure && (whole.resource = ids[i]); i++)
+        if (log_text_find_name(json_field_text(incident, "summary"), ids[i]))
+            add_topic(q, whole, USUAL_REACH_MS);
+}
+
+/* ---- the lines ---- */
+
+static void on_line_with_known_time(const struct spooled_line *line, void *inquiry)
+{
+    struct inquiry *q = inquiry;
+    const int64_t ahead_ms = line->at_ms - q->input->time * 1000 + ZONE_TOLERANCE_MS;
+    const int64_t rest_ms = (ahead_ms % ZONE_STEP_MS + ZONE_STEP_MS) % ZONE_STEP_MS;
+    if (!line->fields.stamp.has_zone && !q->has_zone && rest_ms < 2 * ZONE_TOLERANCE_MS) {
+        q->has_zone = true;
+        q->offset_s = (int)((ahead_ms - rest_ms) / 1000);
+    }
+}
+
+/* A line that names the input, or that has its time in seconds since 1970, shows the zone of the logs. That is better than the
+ * report's, which is of the day of its collection. */
+static void find_zone_of_logs(struct inquiry *q, struct spool *logs, const char *zone)
+{
+    g_autofree char *name = g_strdup_printf("-%" PRId64 ".bz2", q->input->number),
+                    *seconds = g_strdup_printf(" %" PRId64, q->input->time / 100);
+    struct tm local = {0};
+    if (zone)
+        setenv("TZ", zone, 1);
+    tzset();
+    localtime_r(&(time_t){q->began_ms / 1000}, &local);
+    q->offset_s = (int)local.tm_gmtoff;
+    const int64_t at_ms = (q->input->time + (zone ? q->offset_s : 0)) * 1000,
+                  reach_ms = (zone ? 1 : 14) * HOUR_MS + ZONE_TOLERANCE_MS;
+    for (int i = 0; i < 2 && !q->has_zone; i++)
+        spool_visit(
+            logs,
+            (struct spool_query){at_ms - reach_ms, at_ms + reach_ms, .needle = i ? seconds : name},
+            on_line_with_known_time, q);
+    q->has_zone |= getenv("TZ") != NULL;
+}
+
+/* A node is often named after an address, as "node1-hb.example.com" on the host node1. Otherwise the report's directory may name it. */
+static const struct input_node *find_node_of_line(const struct input *in,
+                                                  const struct spooled_line *line)
+{
+    const struct input_node *by_prefix = NULL, *by_path = NULL;
+    const size_t size = strlen(line->fields.host);
+    for (const struct input_node *n = in->nodes; n < in->nodes + in->node_count; n++) {
+        const char next = size && g_ascii_strncasecmp(n->name, line->fields.host, size) == 0
+                              ? n->name[size]
+                              : '0';
+        if (!next || next == '.')
+            return n;
+        by_prefix = g_ascii_isdigit(next) ? by_prefix : n;
+        by_path = !size && log_text_find_name(line->file, n->name) ? n : by_path;
+    }
+    return by_prefix ? by_prefix : by_path;
+}
+
+static void on_line_near_incident(const struct spooled_line *line, void *inquiry)
+{
+    struct inquiry *q = inquiry;
+    const struct input_node *n = find_node_of_line(q->input, line);
+    if (q->has_zone || line->fields.stamp.has_zone)
+        ranking_offer(q->ranking, line, n ? n->name : NULL,
+                      line->at_ms - (n ? clocks_read_lead(q->sequence->clocks, n->id) * 1000 : 0));
+}
+
+json_t *evidence_collect(struct spool *logs, const struct inputs *in,
+                         const struct sequence *sequence, const json_t *incident)
+{
+    g_autoptr(GHashTable) types = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) secrets = g_ptr_array_new();
+    g_autoptr(GArray) topics = g_array_new(FALSE, FALSE, sizeof(struct topic));
+    struct inquiry q = {sequence,           incident,         .types = types,
+                        .secrets = secrets, .topics = topics, .ranking = ranking_create(topics)};
+    q.began_ms = read_ms_field(incident, "began_ms");
+    q.ended_ms = read_ms_field(incident, "last_step_ms");
+    json_t *inputs = read_incident_inputs(&q, in);
+    list_topics(&q);
+    find_zone_of_logs(&q, logs, in->zone);
+    const int r = spool_visit(
+        logs, (struct spool_query){q.began_ms - ROUTINE_MS, q.ended_ms + MAX_REACH_MS, q.offset_s},
+        on_line_near_incident, &q);
+    const char *note =
+        r == -EFBIG
+            ? "There are too many logs, and some were not searched; name only those of that day."
+        : r < 0 ? "Some logs were not searched, because /var/tmp is full or has failed."
+        : !q.has_zone && in->has_logs
+            ? "The files do not show the cluster's time zone, so lines without one are left out. "
+              "Set TZ to that zone, as in TZ=UTC."
+            : NULL;
+    return json_must(json_pack("{s:o, s:o, s:s?}", "inputs", inputs, "lines",
+                               ranking_finish(q.ranking, secrets), "note", note));
+}

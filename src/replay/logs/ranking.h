@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef REPLAY_LOGS_RANKING_H
+#define REPLAY_LOGS_RANKING_H
+
+#include "replay/logs/spool.h"
+
+/* Chooses the lines to quote, by their node, time, program, severity and the names in them. It knows no message's wording. */
+
+#define MAX_QUOTES 10
+#define ROUTINE_MS 1800000 /* the lines of so long before an incident show what is usual */
+
+enum topic_kind { TOPIC_FAILURE, TOPIC_OPERATION, TOPIC_NODE, TOPIC_KIND_COUNT };
+
+/* A topic is a part of an incident: a resource's failure, another operation of it, or the trouble of a node. */
+struct topic {
+    enum topic_kind kind;
+    const char *node;     /* "" for any */
+    const char *resource; /* "" for TOPIC_NODE */
+    const char *type;     /* of the resource: its agent or its systemd unit */
+    int64_t began_ms, ended_ms;
+    int64_t from_ms, to_ms; /* the wider period in which its lines can lie */
+};
+
+struct ranking;
+
+/* Keeps the pointer to the array of struct topic. */
+struct ranking *ranking_create(const GArray *topics);
+/* Considers a line that this node has written. NULL is a host that is no known member. */
+void ranking_offer(struct ranking *r, const struct spooled_line *line, const char *node,
+                   int64_t at_ms);
+/* Frees the ranking. Returns the best lines in the order of time, masked, as clusport-why(1) describes them. */
+json_t *ranking_finish(struct ranking *r, const GPtrArray *secrets);
+
+#endif
