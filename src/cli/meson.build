@@ -6,7 +6,7 @@ cli_sources = command_sources + files(
   'type_definition.c', 'utf8.c', 'waiting.c', 'workroom.c',
   'commands/check_answer.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',
-  'commands/watch_stored_events.c', 'commands/why_lookup.c')
+  'commands/watch_stored_events.c', 'commands/why_logs.c', 'commands/why_lookup.c')
 cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c',
   'serve/metrics_incidents.c')
 cli_sources += files('problems/groups.c', 'problems/list.c', 'problems/problems.c')

@@ -9,6 +9,7 @@
 #include "base/signals.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/files/corosync_conf.h"
+#include "replay/logs/evidence.h"
 #include "replay/outlook.h"
 #include "replay/source.h"
 
@@ -22,8 +23,10 @@
 struct replay_options {
     const char *folder;
     struct selection selection;
-    bool wants_forecast;
+    bool wants_forecast, wants_logs;
 };
+
+static struct spool *spooled_logs; /* NULL without --logs */
 
 /* ---- progress ---- */
 
@@ -52,6 +55,12 @@ static void on_file_found(const struct found_file *file, void *inputs)
     struct inputs *in = inputs;
     inputs_add(in, file);
     show_replay_progress("reading: %u files", in->all->len);
+}
+
+static void on_log_line_found(const struct found_line *line, void *inputs)
+{
+    (void)inputs;
+    spool_add(spooled_logs, line);
 }
 
 static void on_file_played(unsigned done, unsigned total)
@@ -89,6 +98,7 @@ static json_t *finish_replay(const struct replay_options *o, const struct inputs
                                   parts->lacks_scheduler ? json_field_text(source, "scheduler")
                                                          : "it was not computed"));
     json_set_value(source, "assumption", assumption ? json_string(assumption) : json_null());
+    json_set_value(source, "has_logs", json_boolean(in->has_logs));
     recording_finish(parts->recording, player_now_ms(player), json_field_text(source, "dc"),
                      forecast);
     char *error = recording_store(parts->recording, path);
@@ -129,34 +139,48 @@ static json_t *replay_inputs(const struct replay_options *o, const struct inputs
     return answer;
 }
 
-static json_t *replay_paths(const struct replay_options *o, char **paths)
+/* Prints and frees an answer. Returns whether it is a success. */
+static bool send_replay_answer(json_t *taken)
+{
+    json_auto_t *answer = taken;
+    if (has_shown_progress)
+        fputs("\r\033[K", stderr);
+    has_shown_progress = false;
+    return json_dumpf(answer, stdout, JSON_COMPACT) == 0 && puts("") >= 0 && fflush(stdout) == 0 &&
+           !json_object_get(answer, "error");
+}
+
+static bool replay_paths(const struct replay_options *o, char **paths)
 {
     _cleanup_(inputs_fini) struct inputs in;
     char *error = NULL;
     inputs_init(&in);
     for (; *paths && !error; paths++)
-        error = files_read(*paths, on_file_found, &in);
+        error = files_read_with_logs(*paths, on_file_found,
+                                     o->wants_logs ? on_log_line_found : NULL, &in);
     error = error ? error : inputs_check(&in);
     if (error)
-        return describe_replay_error(error);
+        return send_replay_answer(describe_replay_error(error));
     _cleanup_(sequence_fini) struct sequence sequence;
     sequence_init(&sequence, &in);
-    return replay_inputs(o, &in, &sequence);
+    if (!send_replay_answer(replay_inputs(o, &in, &sequence)))
+        return false;
+    /* The command finds its incident in the journal, and sends it back through our output, which is a socket. */
+    json_auto_t *incident = o->wants_logs ? json_loadfd(STDOUT_FILENO, 0, NULL) : NULL;
+    return !incident ||
+           send_replay_answer(evidence_collect(spooled_logs, &in, &sequence, incident));
 }
 
 /* ---- the program ---- */
 
 static bool parse_replay_options(struct replay_options *o, int argc, char *argv[])
 {
-    static const struct option options[] = {{"into", required_argument, NULL, 'd'},
-                                            {"since", required_argument, NULL, 's'},
-                                            {"until", required_argument, NULL, 'u'},
-                                            {"name", required_argument, NULL, 'n'},
-                                            {"id", required_argument, NULL, 'i'},
-                                            {"outage", required_argument, NULL, 'o'},
-                                            {"newest", no_argument, NULL, 'l'},
-                                            {"forecast", no_argument, NULL, 'f'},
-                                            {0}};
+    static const struct option options[] = {
+        {"into", required_argument, NULL, 'd'},  {"since", required_argument, NULL, 's'},
+        {"until", required_argument, NULL, 'u'}, {"name", required_argument, NULL, 'n'},
+        {"id", required_argument, NULL, 'i'},    {"outage", required_argument, NULL, 'o'},
+        {"newest", no_argument, NULL, 'l'},      {"forecast", no_argument, NULL, 'f'},
+        {"logs", no_argument, NULL, 'g'},        {0}};
     struct selection *s = &o->selection;
     for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         const int64_t number = optarg ? strtoll(optarg, NULL, 10) : 0;
@@ -170,6 +194,7 @@ static bool parse_replay_options(struct replay_options *o, int argc, char *argv[
         s->outage_id = option == 'o' ? number : s->outage_id;
         s->is_newest |= option == 'l';
         o->wants_forecast |= option == 'f';
+        o->wants_logs |= option == 'g';
     }
     return o->folder && optind < argc;
 }
@@ -188,9 +213,6 @@ int main(int argc, char *argv[])
     mallopt(M_MMAP_THRESHOLD, 8 << 20);
     log_set_level(LOG_LEVEL_ERROR);
     crm_log_preinit("clusport-replay", 0, NULL); /* this prepares the XML functions of Pacemaker */
-    json_auto_t *answer = replay_paths(&o, argv + optind);
-    if (has_shown_progress)
-        fputs("\r\033[K", stderr);
-    const bool is_written = json_dumpf(answer, stdout, JSON_COMPACT) == 0 && puts("") >= 0;
-    return is_written && !json_object_get(answer, "error") ? EXIT_SUCCESS : EXIT_FAILURE;
+    spooled_logs = o.wants_logs ? spool_create() : NULL;
+    return replay_paths(&o, argv + optind) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

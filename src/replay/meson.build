@@ -1,4 +1,5 @@
 subdir('files')
+subdir('logs')
 outlook_lib = static_library('replay_outlook', 'masks.c', 'outlook.c',
   objects: pacemaker_adapter.extract_objects('scheduler/run.c'), dependencies: [translation_dep, replay_files_dep])
 outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translation_dep, replay_files_dep])
@@ -19,4 +20,4 @@ replay_lib = static_library('replay',
   objects: pacemaker_adapter.extract_objects(cause_watch_source),
   dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
-clusport_replay = executable('clusport-replay', 'main.c', dependencies: replay_dep, install: true, install_dir: pkglibexecdir)
+clusport_replay = executable('clusport-replay', 'main.c', dependencies: [replay_logs_dep, replay_dep], install: true, install_dir: pkglibexecdir)

@@ -32,7 +32,7 @@ if has_adapter
   fuzz_targets += {'report': [report_dep, []]}
 endif
 if builds['clusport-replay']
-  fuzz_targets += {'replay_files': [replay_files_dep, []]}
+  fuzz_targets += {'replay_files': [replay_files_dep, []], 'replay_logs': [replay_logs_dep, []]}
 endif
 fuzzing = get_option('c_args').contains('-fsanitize=fuzzer-no-link')
 seed_runner = fuzzing ? [] : static_library('run_seeds', 'run_seeds.c', include_directories: include_dir)

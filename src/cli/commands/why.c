@@ -11,6 +11,7 @@
 #include "cli/commands.h"
 #include "cli/commands/check.h"
 #include "cli/commands/history_names.h"
+#include "cli/commands/why_logs.h"
 #include "cli/commands/why_lookup.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
@@ -219,7 +220,8 @@ static int check_why_subject(struct cli *cli, const char *subject)
     return check_history_name(cli, subject);
 }
 
-static void print_why(struct cli *cli, const struct explanation *e, const char *subject)
+static void print_why(struct cli *cli, const struct explanation *e, const char *subject,
+                      const json_t *evidence)
 {
     if (find_open_gap(e->gaps)) {
         char *warning = describe_open_gap(find_open_gap(e->gaps));
@@ -232,16 +234,21 @@ static void print_why(struct cli *cli, const struct explanation *e, const char *
     else
         print_lack_of_incidents(cli, e, subject);
     print_fencing_waits(e->incident);
+    if (e->incident)
+        print_evidence(cli, e->incident, evidence);
     print_down_groups(e);
     if (!e->incident)
         mention_own_inputs(cli);
 }
 
 /* Returns 0 or an exit code. */
-static int open_for_why(struct cli *cli, const char *subject, uint64_t outage_id)
+static int open_for_why(struct cli *cli, const char *subject, uint64_t outage_id, bool wants_logs)
 {
-    struct from_selection selection = {
-        .name = subject, .outage_id = outage_id, .is_newest = outage_id == 0, .has_forecast = true};
+    struct from_selection selection = {.name = subject,
+                                       .outage_id = outage_id,
+                                       .is_newest = outage_id == 0,
+                                       .has_forecast = true,
+                                       .has_logs = wants_logs};
     uint64_t id;
     if (subject && parse_unsigned(subject, &id))
         selection.id = id;
@@ -259,8 +266,12 @@ static int verb_why(struct cli *cli, int argc, char **argv)
 {
     const char *outage = NULL;
     uint64_t outage_id = 0;
-    int exit_code = cli_take_options(
-        cli, &argc, argv, (struct option[]){{.name = "--outage", .text = &outage}, {0}}, 0);
+    bool wants_logs = false;
+    int exit_code = cli_take_options(cli, &argc, argv,
+                                     (struct option[]){{.name = "--outage", .text = &outage},
+                                                       {.name = "--logs", .is_given = &wants_logs},
+                                                       {0}},
+                                     0);
     if (exit_code == 0 && argc > (outage ? 1 : 2))
         exit_code = cli_bad_argument(cli, argv[outage ? 1 : 2]);
     if (exit_code == 0 && outage && (!parse_unsigned(outage, &outage_id) || outage_id == 0))
@@ -270,7 +281,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
         exit_code = cli_usage(cli, "NAME is empty");
     const char *subject = argc == 2 ? argv[1] : NULL;
     if (exit_code == 0)
-        exit_code = open_for_why(cli, subject, outage_id);
+        exit_code = open_for_why(cli, subject, outage_id, wants_logs);
     if (exit_code != 0)
         return exit_code;
 
@@ -284,18 +295,21 @@ static int verb_why(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, ERROR_SUCCESS,
                         "there is no outage %s; `clusport history%s` lists them", outage,
                         same_files());
+    json_auto_t *evidence = wants_logs && e.incident ? fetch_evidence(e.incident) : NULL;
+    if (wants_logs && e.incident && !evidence)
+        return cli_fail(cli, ERROR_SUCCESS, "the search of the logs has ended without an answer");
     if (cli->json)
-        return print_object(
-            cli, with_reconstruction(json_pack("{s:i, s:O?, s:O, s:O, s:O, s:s?}", "version", 1,
-                                               "incident", e.incident, "related", e.related, "gaps",
-                                               e.gaps, "down", e.down, "doubt", e.doubt)));
-    print_why(cli, &e, subject);
+        return print_object(cli, with_reconstruction(json_pack(
+                                     "{s:i, s:O?, s:O, s:O, s:O, s:s?, s:O*}", "version", 1,
+                                     "incident", e.incident, "related", e.related, "gaps", e.gaps,
+                                     "down", e.down, "doubt", e.doubt, "evidence", evidence)));
+    print_why(cli, &e, subject, evidence);
     return EXIT_DONE;
 }
 
 const struct command command_why = {
     .name = "why",
-    .arguments = "[NAME|ID] [--outage ID] " FROM_USAGE,
+    .arguments = "[NAME|ID] [--outage ID] [--logs] " FROM_USAGE,
     .summary = "explain the cause and the steps of an incident",
     .help = "Explains the latest incident of a group or resource, the incident with this ID,\n"
             "or the latest of all: its cause, its steps with their times, the other groups\n"
@@ -303,6 +317,8 @@ const struct command command_why = {
             "node was last lost or fenced. `clusport history` lists incidents and outages.\n"
             "\n"
             "--outage  explain the outage of a node that has this ID\n"
+            "--logs    quote the log lines that belong to it, with --from; on a live\n"
+            "          cluster, print the commands that show them\n"
             "--from    reconstruct it from Pacemaker's files: scheduler inputs, a directory,\n"
             "          a support report, or - for standard input",
     .reads_files = true,

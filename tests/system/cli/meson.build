@@ -66,6 +66,8 @@ if is_variable('clusport_replay')
     test(name, files('test_from.py'), args: [meson.project_build_root(), cases], env: ['CLUSPORT_UNCHECKED=1'],
       depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
   endforeach
+  test('cli-logs', files('test_logs.py'), args: meson.project_build_root(), env: ['CLUSPORT_UNCHECKED=1'],
+    depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
 endif
 
 if is_variable('clusport_remote') and is_variable('kerberos_module')
