@@ -181,9 +181,9 @@ class Long(Causes):
         self.configure("constraints", '<rsc_colocation id="with-primary" rsc="address" with-rsc="sql" with-rsc-role="Master" '
                        'score="INFINITY"/>')
         self.known["sql"] = max((each["id"] for each in self.history("sql")), default=0)
-        heir = self.others(primary)[0]
-        self.tool(f"attrd_updater -N {heir} -n master-engine -U 10000")
-        self.expect("sql", "attribute", f"master-engine of {heir} .* to 10000")
+        # A score that rises would count as the effect of its node's return from an earlier test.
+        self.tool(f"attrd_updater -N {primary} -n master-engine -U 1")
+        self.expect("sql", "attribute", f"master-engine of {primary} .* to 1")
         self.expect("address", "dependency", "sql .*with-primary")
 
         self.place("frail", "node3")
