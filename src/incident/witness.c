@@ -182,9 +182,12 @@ static void replace_record_steps(struct incidents *t, struct incident *i,
     }
 }
 
+/* Nobody has seen whether a shutdown that reaches into a gap was completed. */
 static bool lacks_sure_cause(const struct incidents *t, const struct incident *i)
 {
-    return i->cause == CAUSE_UNKNOWN || (!i->is_replaced && blind_find_confusion(t, i, i->cause));
+    return i->cause == CAUSE_UNKNOWN ||
+           (i->cause == CAUSE_STANDBY && i->is_planned && i->gap_ms > 0) ||
+           (!i->is_replaced && blind_find_confusion(t, i, i->cause));
 }
 
 /* Takes the malloc'ed summary. */
@@ -311,7 +314,9 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
         i->is_outage && i->id > 0 ? map_get(t->nodes, i->object_id) : NULL;
     if (own) {
         const struct seen_outage o = see_outage(t, i);
-        take_shutdown(t, i, &own->record, &o);
+        if (!take_shutdown(t, i, &own->record, &o) && i->is_planned && lacks_sure_cause(t, i) &&
+            account_find_end(&own->record, &o))
+            add_account(t, i, &own->record, &o);
     }
     if (i->id == 0 || i->is_outage || !(host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN))
         return;
