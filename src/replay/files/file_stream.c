@@ -156,14 +156,25 @@ static int read_member_header(struct archive *archive, struct archive_entry **re
     return r;
 }
 
+static bool is_zip_stream(const struct file_stream *s)
+{
+    return (archive_format(s->archive) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_ZIP;
+}
+
+/* To skip a member of a zip file, libarchive would unpack it uncounted. */
+void file_stream_skip_member(struct file_stream *s)
+{
+    while (is_zip_stream(s) && archive_file_count(s->archive) > 0 && take_stream_block(s) > 0)
+        continue;
+    if (!is_zip_stream(s) && archive_read_data_skip(s->archive) != ARCHIVE_OK)
+        fail_stream(s, archive_error_string(s->archive));
+}
+
 struct archive_entry *file_stream_next_member(struct file_stream *s)
 {
     struct archive_entry *entry = NULL;
-    /* To skip a member of a zip file, libarchive would unpack it uncounted. */
-    const bool is_zip =
-        (archive_format(s->archive) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_ZIP;
-    while (is_zip && archive_file_count(s->archive) > 0 && take_stream_block(s) > 0)
-        continue;
+    if (is_zip_stream(s))
+        file_stream_skip_member(s);
     s->unread = s->line_start = 0;
     s->is_line_cut = false;
     *s->allowance -= MEMBER_COST;
@@ -174,7 +185,7 @@ struct archive_entry *file_stream_next_member(struct file_stream *s)
         return entry;
     if (r != ARCHIVE_EOF)
         fail_stream(s, archive_error_string(s->archive));
-    else if (!is_zip &&
+    else if (!is_zip_stream(s) &&
              archive_filter_bytes(s->archive, 0) == archive_read_header_position(s->archive))
         fail_stream(s, "its end is missing"); /* libarchive accepts a cut between two members */
     return NULL;

@@ -40,6 +40,8 @@ void file_stream_free(struct file_stream *s);
 enum packing file_stream_detect_packing(struct file_stream *s);
 /* Moves to the next member of an archive, which has a path. Returns NULL at the end and after a failure. */
 struct archive_entry *file_stream_next_member(struct file_stream *s);
+/* Reads past the rest of a member, at most once for each. */
+void file_stream_skip_member(struct file_stream *s);
 /* Returns the rest of a file or member. It stops when it has more than `limit` bytes. */
 GString *file_stream_read_all(struct file_stream *s, size_t limit);
 /* Returns the next line without its newline, or NULL at the end. It is cut to the size of the block, and valid until the next call. */

@@ -25,6 +25,7 @@
 #define XML_PART_SIZE 256 /* memory of a parsed part */
 /* The time of libxml2 grows with the square of the attributes of one element. */
 #define MAX_ATTRIBUTES 1000
+#define SPARE_GB 16 /* for logs, core files and the like, however well they are packed */
 #define MAX_FOUND_FILES 1000000
 #define MAX_LAYERS 8 /* an input in a .tar.xz has 3 */
 #define MAX_DIRECTORY_DEPTH 64
@@ -36,8 +37,10 @@ struct search {
     files_take_line *take_line; /* or NULL */
     void *context;
     int64_t allowance; /* see struct file_stream */
-    unsigned found;
-    char *error; /* ends the search */
+    int64_t spare;     /* what is left of SPARE_GB */
+    unsigned found, cibs;
+    bool is_fatal; /* the error is that of a needed file */
+    char *error;   /* ends the search */
 };
 
 /* The reason for which a file is read. */
@@ -162,6 +165,7 @@ static void deliver_file(struct search *s, const struct candidate *c, enum found
 {
     g_autofree char *name = make_printable(c->path);
     g_autofree char *folder = g_path_get_dirname(c->path);
+    s->cibs += kind <= FOUND_ERROR;
     if (++s->found > MAX_FOUND_FILES)
         fail_search(s, c->path, "is past the limit of %d files; name fewer", MAX_FOUND_FILES);
     if (can_search_continue(s))
@@ -292,6 +296,41 @@ static void search_text(struct search *s, const struct candidate *c, struct file
     }
 }
 
+/* ---- files that are not needed ---- */
+
+/* Turns the error of a file inside a report into a note, unless its name or its content shows that it is needed. `cibs_before`
+ * is the number of CIBs before that file. */
+static void excuse_unneeded_file(struct search *s, const struct candidate *c, unsigned cibs_before)
+{
+    if (!s->error || s->is_fatal)
+        return;
+    s->is_fatal = s->cibs > cibs_before || s->allowance < 0 ||
+                  (c->role == ROLE_TEXT && c->kind <= FOUND_COROSYNC) ||
+                  g_str_has_suffix(c->path, "/pengine") ||
+                  g_str_has_suffix(c->path, "lib/pacemaker");
+    g_autofree char *why = s->is_fatal ? NULL : TAKE_PTR(s->error);
+    if (why)
+        deliver_file(s, c, FOUND_SKIPPED, why, strlen(why));
+}
+
+/* Lends the spare bytes to a file that is not kept in memory. Returns the value for repay_spare_bytes(). */
+static int64_t lend_spare_bytes(struct search *s, const struct candidate *c)
+{
+    if (s->allowance < 0 ||
+        (c->role != ROLE_NONE && (c->kind != FOUND_LOG || c->role != ROLE_TEXT)))
+        return -1;
+    s->allowance += s->spare;
+    return s->allowance - s->spare;
+}
+
+static void repay_spare_bytes(struct search *s, int64_t before)
+{
+    if (before < 0)
+        return;
+    s->spare = CLAMP(s->allowance - before, 0, s->spare);
+    s->allowance -= s->spare;
+}
+
 /* ---- archives ---- */
 
 static void search_stream(struct search *s, const struct candidate *c, struct file_stream *in);
@@ -307,8 +346,13 @@ static void search_members(struct search *s, const char *archive_path, struct fi
             continue;
         struct candidate c = classify_path(path);
         c.modified = archive_entry_mtime(entry);
+        const unsigned cibs_before = s->cibs;
+        const int64_t allowance = lend_spare_bytes(s, &c);
         if (c.role != ROLE_NONE)
             search_stream(s, &c, in);
+        file_stream_skip_member(in);
+        repay_spare_bytes(s, allowance);
+        excuse_unneeded_file(s, &c, cibs_before);
     }
 }
 
@@ -331,7 +375,7 @@ static void search_stream(struct search *s, const struct candidate *c, struct fi
         search_stream(s, c, content);
     /* A failure of `in` is reported by its owner, and a damaged input is a gap. */
     if (content->failure && !in->failure && s->allowance >= 0 &&
-        (packing == PACKING_ARCHIVE || c->kind == FOUND_CIB))
+        (packing == PACKING_ARCHIVE || !is_scheduler_input(c->kind)))
         fail_search(s, c->path,
                     "is incomplete or damaged (%s); copy it again, or unpack what is left of it "
                     "and name the directory",
@@ -344,7 +388,9 @@ static void search_file(struct search *s, struct candidate c, int fd, const stru
 {
     g_autoptr(file_stream_t) in = file_stream_open(fd, &s->allowance);
     c.modified = S_ISREG(status->st_mode) ? status->st_mtime : time(NULL);
+    const int64_t allowance = lend_spare_bytes(s, &c);
     search_stream(s, &c, in);
+    repay_spare_bytes(s, allowance);
     if (in->failure)
         fail_search(s, c.path, "cannot be read: %s", in->failure);
     if (s->allowance < 0)
@@ -358,19 +404,20 @@ static void search_directory_entry(struct search *s, const char *path, int direc
                                    const char *name, unsigned depth)
 {
     const struct candidate c = classify_path(path);
+    const unsigned cibs_before = s->cibs;
     struct stat status;
     int r = fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW);
     if (r == 0 && !S_ISDIR(status.st_mode) && (!S_ISREG(status.st_mode) || c.role == ROLE_NONE))
         return;
     _cleanup_close_ int fd =
         r < 0 ? -1 : openat(directory, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    if (fd < 0 && errno != ENOENT &&
-        c.kind <= FOUND_COROSYNC) /* a running Pacemaker deletes files */
+    if (fd < 0 && errno != ENOENT) /* a running Pacemaker deletes files */
         fail_opening(s, path, errno);
     else if (fd >= 0 && S_ISDIR(status.st_mode))
         search_directory(s, path, TAKE_FD(fd), depth + 1);
     else if (fd >= 0)
         search_file(s, c, fd, &status);
+    excuse_unneeded_file(s, &c, cibs_before);
 }
 
 /* Closes the descriptor. */
@@ -400,7 +447,8 @@ static void search_directory(struct search *s, const char *path, int fd, unsigne
 char *files_read_with_logs(const char *path, files_take *take, files_take_line *take_line,
                            void *context)
 {
-    struct search s = {take, take_line, context, .allowance = (int64_t)FREE_UNPACKED_MB << 20};
+    struct search s = {take, take_line, context, .allowance = (int64_t)FREE_UNPACKED_MB << 20,
+                       .spare = (int64_t)SPARE_GB << 30};
     const bool is_stdin = strcmp(path, "-") == 0;
     _cleanup_close_ int fd = is_stdin ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
                                       : open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
