@@ -48,6 +48,8 @@ struct inputs {
     GPtrArray *fencings;  /* the texts that can list the fencing history */
     bool has_logs;
     char *zone;         /* the cluster's, as a value of TZ; NULL if it is unknown */
+    int64_t zone_rank;  /* is higher for a better source of `zone` */
+    char *skipped;      /* why the first file was not read, or NULL */
     GHashTable *saved;  /* has the hashes of the saved CIBs with their folders */
     GHashTable *owners; /* has the name of each directory that a pengine is in */
     struct ZSTD_CCtx_s *packer;
@@ -57,7 +59,8 @@ struct inputs {
 void inputs_init(struct inputs *in);
 void inputs_fini(struct inputs *in);
 void inputs_add(struct inputs *in, const struct found_file *file);
-/* Returns a message for g_free() if there is nothing to replay, or the files are of several clusters. Otherwise returns NULL. */
+/* Returns a message for g_free() if there is nothing to replay, or the files are of several clusters. Otherwise returns NULL.
+ * It sets TZ to the cluster's zone, unless the user has set it. */
 char *inputs_check(const struct inputs *in);
 /* Returns the CIB, or NULL if it is not well-formed. */
 xmlDoc *inputs_parse(const struct inputs *in, const struct input *which);

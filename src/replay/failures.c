@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: MIT */
+#include "replay/failures.h"
+
+#include <string.h>
+
+#include "model/model.h"
+#include "pacemaker-adapter/cause/timeline.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/report/text.h"
+
+static void hide_configured_secrets(const xmlNode *n, char *text)
+{
+    if (cib_attribute(n, "value") && name_is_secret(cib_attribute(n, "name")))
+        secret_hide(text, cib_attribute(n, "value"));
+    CIB_FOREACH (child, n, NULL)
+        hide_configured_secrets(child, text);
+}
+
+static void add_recorded_failure(json_t *all, const struct cib_node *n, const xmlNode *record,
+                                 int64_t time)
+{
+    const char *history = cib_attribute(record->parent, "id"),
+               *words = cib_attribute(record, "exit-reason"), *group = NULL;
+    g_autofree char *id = g_strndup(history, strcspn(history, ":")),
+                    *reason = g_strdup(words ? words : "");
+    if (*reason)
+        hide_configured_secrets(cib_first(xmlDocGetRootElement(record->doc), "configuration"),
+                                reason);
+    for (const struct cib_resource *r = n->in->resources;
+         r < n->in->resources + n->in->resource_count; r++)
+        group = strcmp(r->id, id) == 0 || strcmp(r->id, history) == 0 ? r->group : group;
+    g_autofree char *text = text_of_failure(&(struct cib_resource){
+        .failed_operation = cib_attribute(record, "operation"),
+        .failed_reason = reason,
+        .failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0),
+        .failed_status = (int)cib_number(cib_attribute(record, "op-status"), 0),
+        .failed_node = n});
+    const bool fences =
+        n->unclean && n->on_fail == ON_FAIL_FENCE && !g_strcmp0(n->failed_resource, id);
+    if (*text)
+        json_array_append_new(
+            all,
+            json_must(json_pack(
+                "{s:I, s:I, s:s?, s:s, s:s, s:s+++}", "began", (json_int_t)time, "duration_ms",
+                (json_int_t)CLAMP(cib_number(cib_attribute(record, "exec-time"), 0), 0, INT32_MAX),
+                "group", group, "resource", id, "node", n->name, "summary", id, ": ", text,
+                fences ? "; that node is to be fenced" : "")));
+}
+
+void failures_collect(json_t *all, const xmlNode *cib, int64_t since)
+{
+    _cleanup_(cib_state_destroyp) struct cluster_state *s = NULL;
+    if (cib_state_create(cib, since, &s) < 0)
+        return;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        CIB_FOREACH (history, cib_first(cib_first(n->state, "lrm"), "lrm_resources"),
+                     "lrm_resource") {
+            int64_t listed = -1; /* a failure and its copy have the same time */
+            CIB_FOREACH (record, cib_attribute(history, "id") ? history : NULL, "lrm_rsc_op") {
+                const int64_t time =
+                    CLAMP(cib_number(cib_attribute(record, "last-rc-change"), 0), 0, UINT32_MAX);
+                if (time >= since && time != listed && timeline_is_failure(record))
+                    add_recorded_failure(all, n, record, listed = time);
+            }
+        }
+    }
+}
