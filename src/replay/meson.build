@@ -5,6 +5,7 @@ outlook_lib = static_library('replay_outlook', 'masks.c', 'outlook.c',
 outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translation_dep, replay_files_dep])
 replay_lib = static_library('replay',
   'clocks.c',
+  'failures.c',
   'inputs.c',
   'opening.c',
   'patch.c',
@@ -17,6 +18,7 @@ replay_lib = static_library('replay',
   'source.c',
   'step.c',
   'workers.c',
+  'zone.c',
   objects: pacemaker_adapter.extract_objects(cause_watch_source),
   dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
