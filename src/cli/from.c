@@ -213,7 +213,7 @@ static int reconstruct_cluster(const struct cli *cli, const struct from_selectio
         return cli_fail(cli, 0, "%s", json_text_field(answer, "error"));
     if (serve_replayed(server, folder, json_is_true(json_object_get(answer, "quorate"))) < 0)
         return cli_fail(cli, 0, "cannot start %s: %s", server, strerror(errno));
-    reconstruction_begin(cli, answer);
+    reconstruction_begin(cli, answer, selection->name);
     return 0;
 }
 

@@ -14,12 +14,22 @@
 #include "cli/times.h"
 
 #define LONGEST_REPEATED_FILES 100 /* in bytes; longer options are only hinted at */
+#define MAX_SHOWN_FAILURES 10
 
-static json_t *replay_answer;
+static json_t *replay_answer, *selected_failures;
 static char *repeated_files;
 
-void reconstruction_begin(const struct cli *cli, json_t *answer)
+void reconstruction_begin(const struct cli *cli, json_t *answer, const char *name)
 {
+    if (*json_text_field(answer, "zone"))
+        setenv("TZ", json_text_field(answer, "zone"), 0);
+    tzset();
+    selected_failures = or_exit(json_array());
+    JSON_FOREACH (failure, json_object_get(answer, "failures"))
+        if (!name || strcasecmp(name, json_text_field(failure, "group")) == 0 ||
+            strcasecmp(name, json_text_field(failure, "resource")) == 0 ||
+            strcasecmp(name, json_text_field(failure, "node")) == 0)
+            json_array_append(selected_failures, (json_t *)failure);
     replay_answer = json_incref(answer);
     char *all = or_exit(strdup(""));
     for (size_t i = 0; i < cli->file_count && strlen(all) <= LONGEST_REPEATED_FILES; i++) {
@@ -34,6 +44,19 @@ void reconstruction_begin(const struct cli *cli, json_t *answer)
 const json_t *reconstruction(void)
 {
     return replay_answer;
+}
+
+json_t *latest_recorded_failure(void)
+{
+    const json_t *last = json_array_get(selected_failures, json_array_size(selected_failures) - 1);
+    if (!*json_text_field(last, "began"))
+        return NULL;
+    json_t *step = or_exit(json_deep_copy(last));
+    json_object_set_new(step, "kind", json_string("fail"));
+    if (strstr(json_text_field(last, "summary"), " timed out"))
+        json_object_set_new(step, "timed_out", json_true());
+    return or_exit(
+        json_pack("{s:s, s:[o]}", "began", json_text_field(last, "began"), "steps", step));
 }
 
 const char *same_files(void)
@@ -89,6 +112,44 @@ static void print_origin(bool shows_past)
         printf("%lld damaged %s left out.\n", damaged, damaged == 1 ? "input is" : "inputs are");
 }
 
+static void print_time_zone(void)
+{
+    const char *zone = json_text_field(replay_answer, "zone"), *used = getenv("TZ");
+    char names[2][32];
+    for (int i = 0; i < 2; i++) {
+        struct tm t = {0};
+        localtime_r(&(time_t){reconstructed_ms(i ? "ended" : "began") / 1000}, &t);
+        strftime(names[i], sizeof(names[i]), t.tm_gmtoff ? "UTC%z" : "UTC", &t);
+    }
+    const bool has_changed = strcmp(names[0], names[1]) != 0;
+    const char *whose = !*zone ? "; the files do not show the cluster's zone"
+                        : used && strcmp(used, zone) == 0 ? ", the cluster's zone"
+                                                          : "; unset TZ for the cluster's zone";
+    printf("Times are in %s%s%s%s.\n", names[0], has_changed ? " and later " : "",
+           has_changed ? names[1] : "", whose);
+}
+
+static void print_recorded_failures(void)
+{
+    const size_t count = json_array_size(selected_failures),
+                 first = count - MIN(count, (size_t)MAX_SHOWN_FAILURES);
+    if (count > 0)
+        puts(json_number_field(replay_answer, "inputs") > 1
+                 ? "\nFailures before the first file, or in a gap:"
+                 : "\nFailures that Pacemaker has on record:");
+    if (first > 0)
+        printf("  %zu earlier, which --format json lists\n", first);
+    for (size_t i = first; i < count; i++) {
+        const json_t *failure = json_array_get(selected_failures, i);
+        int64_t at_ms;
+        _cleanup_free_ char *when = parse_json_time(json_text_field(failure, "began"), &at_ms)
+                                        ? local_moment_text(at_ms)
+                                        : NULL;
+        const int column = printf("  %s  ", when ? when : "no date");
+        print_sentence(json_text_field(failure, "summary"), column, column);
+    }
+}
+
 /* The command is not wrapped, because people paste it. */
 static void print_missing_files(void)
 {
@@ -112,12 +173,15 @@ void print_reconstruction(const struct cli *cli, bool shows_past)
         return;
     if (!cli->json) {
         print_origin(shows_past);
+        print_time_zone();
         if (has_scheduler_inputs())
             print_missing_files();
         json_array_foreach(json_object_get(replay_answer, "notes"), i, note)
         {
             print_taken_sentence(formatted_text("note: %s", json_string_value(note)));
         }
+        if (shows_past)
+            print_recorded_failures();
         putchar('\n');
         fflush(stdout);
     }
@@ -132,13 +196,17 @@ int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t 
 {
     if (!replay_answer)
         return 0;
-    if (!has_scheduler_inputs())
+    const int64_t began_ms = reconstructed_ms("began"), ended_ms = reconstructed_ms("ended");
+    if (!has_scheduler_inputs() && began_ms == ended_ms &&
+        !json_is_true(json_object_get(replay_answer, "has_logs")) &&
+        json_array_size(json_object_get(replay_answer, "failures")) == 0 &&
+        json_array_size(json_object_get(replay_answer, "unfenced")) == 0)
         return cli_fail(cli, 0,
                         "a CIB has no past, only a state, which `clusport status%s` shows; bring "
                         "/var/lib/pacemaker/pengine of each node, or an archive of crm_report",
                         same_files());
-    const int64_t began_ms = reconstructed_ms("began"), ended_ms = reconstructed_ms("ended");
-    if (since_ns / NS_PER_MS <= ended_ms && (until_ns == 0 || until_ns / NS_PER_MS >= began_ms))
+    if (since_ns / NS_PER_MS <= ended_ms &&
+        (until_ns == 0 || !has_scheduler_inputs() || until_ns / NS_PER_MS >= began_ms))
         return 0;
     _cleanup_free_ char *began = local_moment_text(began_ms), *ended = local_moment_text(ended_ms);
     return cli_fail(cli, 0, "the files say nothing about that time: they reach from %s to %s",
@@ -151,6 +219,17 @@ void qualify_lack_of_incidents(char **text)
         return;
     _cleanup_free_ char *missing =
         join_texts(json_object_get(replay_answer, "missing_nodes"), ", ");
+    const bool has_failures = json_array_size(selected_failures) > 0;
+    if (json_number_field(replay_answer, "inputs") <= 1) {
+        free(*text);
+        *text = formatted_text(
+            "%s; for incidents and downtimes, bring /var/lib/pacemaker/pengine of each node",
+            has_failures
+                ? "One state does not show what these failures led to"
+                : "No failed operation is on record, but a cleanup or a restart erases those");
+        return;
+    }
+    append_piece(text, "", has_failures ? " besides those failures" : "");
     append_piece(text, "", ", as far as these files show");
     if (*missing) {
         append_piece(text, "", "; there may be some in the files of ");

@@ -12,9 +12,12 @@
 /* Tells the user what a cluster from --from rests on, and what it cannot say. For a live cluster these functions change and print
  * nothing. */
 
-/* Keeps the answer of clusport-replay, which src/replay/README.md describes. */
-void reconstruction_begin(const struct cli *cli, json_t *answer);
-/* Returns that answer, or NULL for a live cluster. */
+/* Keeps the answer of clusport-replay, which src/replay/README.md describes, and adopts the cluster's zone unless TZ is set.
+ * `name` selects among its failures, and may be NULL. */
+void reconstruction_begin(const struct cli *cli, json_t *answer, const char *name);
+/* Returns the latest of those failures in the form of an incident with one step, or NULL. */
+json_t *latest_recorded_failure(void);
+/* Returns the answer, or NULL for a live cluster. */
 const json_t *reconstruction(void);
 /* Returns what a suggested command needs to read the same files, as in " --from report.tar.bz2", or "". */
 const char *same_files(void);
@@ -27,7 +30,7 @@ json_t *with_reconstruction(json_t *result);
 int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t until_ns);
 /* Returns "began" or "ended" of the files, in milliseconds since 1970. */
 int64_t reconstructed_ms(const char *key);
-/* Appends to a malloc'ed sentence that says "no incidents" how little that may mean. */
+/* Appends to a malloc'ed sentence that says "no incidents" how little that may mean, or replaces it. */
 void qualify_lack_of_incidents(char **text);
 /* Removes the advice to run clusport from an answer of the library: such a command would act on another cluster, or on none. */
 void drop_live_advice(json_t *answer);

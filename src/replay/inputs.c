@@ -7,6 +7,7 @@
 #include <zstd.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "replay/zone.h"
 
 #define LATEST_TIME INT64_C(7000000000) /* its nanoseconds still fit into 64 bits */
 #define MAX_VALUE 256
@@ -252,6 +253,7 @@ static void add_cib(struct inputs *in, const struct found_file *file)
 
 void inputs_add(struct inputs *in, const struct found_file *file)
 {
+    zone_learn(in, file);
     in->has_logs |= file->kind == FOUND_LOG;
     if (file->kind <= FOUND_ERROR)
         add_cib(in, file);
@@ -259,6 +261,8 @@ void inputs_add(struct inputs *in, const struct found_file *file)
         remember_owner(in, file->folder);
     else if (file->kind == FOUND_COROSYNC)
         remember_first(&in->corosync_conf, file->text);
+    else if (file->kind == FOUND_SKIPPED)
+        remember_first(&in->skipped, file->text);
     else if (file->kind == FOUND_FENCINGS)
         g_ptr_array_add(in->fencings, g_strdup(file->text));
 }
@@ -345,8 +349,13 @@ static char *check_clusters(const GPtrArray *all)
 
 char *inputs_check(const struct inputs *in)
 {
+    if (in->zone)
+        setenv("TZ", in->zone, 0);
+    tzset();
     if (in->all->len > 0)
         return check_clusters(in->all);
+    if (in->skipped)
+        return g_strdup(in->skipped);
     if (in->damaged)
         return g_strdup_printf("%s is damaged or incomplete, and no other file has the state of "
                                "the cluster; copy it again",
@@ -381,6 +390,7 @@ void inputs_fini(struct inputs *in)
     g_hash_table_destroy(in->owners);
     g_free(in->damaged);
     g_free(in->zone);
+    g_free(in->skipped);
     g_free(in->without_status);
     g_free(in->corosync_conf);
     ZSTD_freeCCtx(in->packer);

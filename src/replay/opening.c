@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/opening.h"
 
+#include "pacemaker-adapter/cause/timeline.h"
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
 
@@ -9,6 +10,7 @@
 struct rewinding {
     GPtrArray *removed; /* elements */
     int64_t time, first_time;
+    bool has_edits;
 };
 
 static bool hosts_resource(const struct cluster_state *s, const struct cib_node *n)
@@ -49,16 +51,46 @@ static void rewind_failure(struct rewinding *w, const xmlNode *history)
     w->first_time = MIN(w->first_time, time);
 }
 
-static bool rewind_loss(const struct cib_node *n)
+static void rewind_element(struct rewinding *w, xmlNode *element, const char *const values[][2])
 {
-    static const char *const up[][2] = {{"in_ccm", "true"}, {"crmd", "online"}, {"join", "member"}};
-    if (n->kind != CIB_NODE_MEMBER || !n->unclean || n->failed_resource ||
-        !cib_has(n->state, "expected", "member"))
-        return false;
-    for (size_t k = 0; k < ARRAY_SIZE(up); k++)
-        if (!xmlSetProp((xmlNode *)n->state, (const xmlChar *)up[k][0], (const xmlChar *)up[k][1]))
+    for (size_t k = 0; values[k][0]; k++)
+        if (!xmlSetProp(element, (const xmlChar *)values[k][0], (const xmlChar *)values[k][1]))
             abort();
-    return true;
+    w->has_edits = true;
+}
+
+/* A failed stop or demotion is under way again. Its copy stands for the start or promotion whose record it has replaced. */
+static void rewind_failed_stop(struct rewinding *w, const xmlNode *history)
+{
+    int64_t last_call = 0;
+    CIB_FOREACH (record, history, "lrm_rsc_op")
+        last_call = MAX(last_call, cib_number(cib_attribute(record, "call-id"), 0));
+    CIB_FOREACH (record, history, "lrm_rsc_op") {
+        const char *before = cib_has(record, "operation", "stop")     ? "start"
+                             : cib_has(record, "operation", "demote") ? "promote"
+                                                                      : NULL;
+        const char *const success[][2] = {
+            {"operation", before}, {"rc-code", "0"}, {"op-status", "0"}, {"call-id", "1"}, {NULL}};
+        const char *const pending[][2] = {
+            {"rc-code", "193"}, {"op-status", "-1"}, {"call-id", "-1"}, {NULL}};
+        const char *id = cib_attribute(record, "id");
+        const int64_t time = cib_number(cib_attribute(record, "last-rc-change"), 0);
+        if (!before || !timeline_is_failure(record) ||
+            cib_number(cib_attribute(record, "call-id"), 0) < last_call ||
+            time < w->time - RECENT_S)
+            continue;
+        rewind_element(w, record, id && g_str_has_suffix(id, "_last_0") ? pending : success);
+        w->first_time = MIN(w->first_time, time);
+    }
+}
+
+static void rewind_loss(struct rewinding *w, const struct cib_node *n)
+{
+    static const char *const up[][2] = {
+        {"in_ccm", "true"}, {"crmd", "online"}, {"join", "member"}, {NULL}};
+    if (n->kind == CIB_NODE_MEMBER && n->unclean && !n->failed_resource &&
+        cib_has(n->state, "expected", "member"))
+        rewind_element(w, (xmlNode *)n->state, up);
 }
 
 xmlDoc *opening_rewind(const xmlNode *cib, int64_t *time)
@@ -67,18 +99,18 @@ xmlDoc *opening_rewind(const xmlNode *cib, int64_t *time)
     struct rewinding w = {removed, *time, *time};
     struct cluster_state *s;
     xmlDoc *doc = xmlCopyDoc(cib->doc, 1);
-    bool has_loss = false;
     if (!doc || cib_state_create(xmlDocGetRootElement(doc), *time, &s) < 0)
         abort();
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
         if (!hosts_resource(s, n))
             continue;
-        has_loss |= rewind_loss(n);
+        rewind_loss(&w, n);
         rewind_attributes(&w, n->xml);
         rewind_attributes(&w, cib_first(n->state, "transient_attributes"));
         CIB_FOREACH (history, cib_first(cib_first(n->state, "lrm"), "lrm_resources"),
                      "lrm_resource") {
             rewind_failure(&w, history);
+            rewind_failed_stop(&w, history);
         }
     }
     cib_state_destroy(s);
@@ -86,7 +118,7 @@ xmlDoc *opening_rewind(const xmlNode *cib, int64_t *time)
         xmlUnlinkNode(removed->pdata[k]);
         xmlFreeNode(removed->pdata[k]);
     }
-    if (has_loss || removed->len > 0) {
+    if (w.has_edits || removed->len > 0) {
         *time = w.first_time - 1;
         return doc;
     }

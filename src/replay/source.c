@@ -3,6 +3,7 @@
 
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/clocks.h"
+#include "replay/failures.h"
 
 #define MAX_NAMED 5
 #define LONG_WAIT_S 10 /* a shorter wait for a fencing is no news */
@@ -159,6 +160,38 @@ static json_t *list_fencing_waits(const struct sequence *sequence, const struct 
 
 /* ---- the whole ---- */
 
+static int compare_failure_times(const void *left, const void *right)
+{
+    return strcmp(json_field_text(left, "began"), json_field_text(right, "began"));
+}
+
+/* Lists the failures that the first file records, and those in times whose files are missing. */
+static json_t *list_earlier_failures(const struct inputs *in, const struct sequence *sequence,
+                                     const struct replay_result *played)
+{
+    json_auto_t *found = json_must(json_array());
+    for (guint k = 0; k < sequence->links->len; k++) {
+        const struct link *l = sequence_at(sequence, k);
+        const bool is_opening =
+            k == 0 || l->follows_hole || (l->input->kind == FOUND_CIB && played->first_hole_ms);
+        xmlDoc *doc = is_opening ? inputs_parse(in, l->input) : NULL;
+        if (doc)
+            failures_collect(found, xmlDocGetRootElement(doc),
+                             k > 0 ? sequence_at(sequence, k - 1)->input->time + 1 : 0);
+        xmlFreeDoc(doc);
+    }
+    g_autoptr(GList) list = NULL;
+    json_t *sorted = json_must(json_array()), *each;
+    for (size_t k = 0; (each = json_array_get(found, k)); k++) {
+        const int64_t time = json_integer_value(json_object_get(each, "began"));
+        json_set_value(each, "began", time ? format_source_time(time * 1000) : json_null());
+        list = g_list_prepend(list, each);
+    }
+    for (const GList *e = list = g_list_sort(list, compare_failure_times); e; e = e->next)
+        json_array_append(sorted, e->data);
+    return sorted;
+}
+
 static json_t *list_source_notes(const struct inputs *in, const struct sequence *sequence,
                                  const struct replay_result *played, const struct player *player)
 {
@@ -170,6 +203,8 @@ static json_t *list_source_notes(const struct inputs *in, const struct sequence 
     if (in->damaged)
         add_source_note(notes, "%s%s damaged.", in->damaged,
                         in->damaged_count > 1 ? " and other files are" : " is");
+    if (in->skipped)
+        add_source_note(notes, "Not all files were read: %s.", in->skipped);
     if (!in->corosync_conf && player_has_lost_node(player))
         add_source_note(notes, "The timeouts in corosync.conf would date the loss of a node more "
                                "closely: add that file.");
@@ -222,12 +257,13 @@ json_t *source_describe(const struct inputs *in, const struct sequence *sequence
                                    ? replay_name_collection(played->first_hole_ms)
                                    : NULL;
     return json_must(json_pack(
-        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o, s:o, s:o}", "nodes", writers,
-        "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs", (int)in->scheduler_count,
-        "damaged", (int)(in->damaged_count + played->malformed_count), "began",
-        format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)), "quorate",
-        last->has_quorum && !played->minority, "collect", command, "not_online",
+        "{s:o, s:o, s:s?, s:i, s:i, s:o, s:o, s:b, s:s?, s:o, s:o, s:o, s:o, s:s?}", "nodes",
+        writers, "missing_nodes", others, "dc", dc ? dc->name : NULL, "inputs",
+        (int)in->scheduler_count, "damaged", (int)(in->damaged_count + played->malformed_count),
+        "began", format_source_time(began_ms), "ended", format_source_time(player_now_ms(player)),
+        "quorate", last->has_quorum && !played->minority, "collect", command, "not_online",
         format_unsettled(player_list_unsettled(player)), "unfenced",
         list_fencing_waits(sequence, player_snapshot(player)->state), "notes",
-        list_source_notes(in, sequence, played, player)));
+        list_source_notes(in, sequence, played, player), "failures",
+        list_earlier_failures(in, sequence, played), "zone", in->zone));
 }

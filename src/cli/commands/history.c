@@ -24,20 +24,28 @@
 #include "cli/text.h"
 #include "cli/times.h"
 
+#define ZONES_APART_S INT64_C(93600) /* no two zones differ by more than 26 hours */
+
 static void print_history_totals(const json_t *incidents)
 {
-    size_t i, unplanned = 0;
+    size_t i, unplanned = 0, unknown = 0;
     bool has_gap = false;
     const json_t *incident;
     json_array_foreach(incidents, i, incident)
     {
-        unplanned += !json_is_true(json_object_get(incident, "planned"));
+        if (*json_text_field(reconstruction(), "scheduler") &&
+            json_has_text(incident, "cause", "unknown"))
+            unknown++;
+        else
+            unplanned += !json_is_true(json_object_get(incident, "planned"));
         has_gap = has_gap || json_is_true(json_object_get(incident, "has_gap"));
     }
     const size_t count = json_array_size(incidents);
     char *downtime = describe_total_downtime(incidents);
-    char *text = formatted_text("%zu %s, %zu unplanned, %s", count,
-                                count == 1 ? "incident" : "incidents", unplanned, downtime);
+    _cleanup_free_ char *apart = formatted_text("%zu of unknown cause, ", unknown);
+    char *text =
+        formatted_text("%zu %s, %zu unplanned, %s%s", count, count == 1 ? "incident" : "incidents",
+                       unplanned, unknown ? apart : "", downtime);
     print_sentence(text, 0, 2);
     free(text);
     free(downtime);
@@ -117,6 +125,11 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
         qualify_lack_of_incidents(&text);
         print_sentence(text, 0, 2);
         free(text);
+        JSON_FOREACH (wait, json_object_get(reconstruction(), "unfenced")) {
+            _cleanup_free_ char *fencing = describe_fencing_wait(wait, NULL);
+            if (fencing)
+                print_sentence(fencing, 0, 2);
+        }
     }
     if (json_array_size(outages) > 0)
         print_outages(cli, outages);
@@ -163,9 +176,9 @@ static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, 
     return flush_output();
 }
 
-/* `since` and `until` may be NULL. Returns 0 or an exit code. */
+/* `since` and `until` may be NULL. The period is widened by `slack_s` at both ends. Returns 0 or an exit code. */
 static int parse_history_times(struct cli *cli, const char *since, const char *until,
-                               CLUSPORT_INCIDENT_FILTER *filter)
+                               int64_t slack_s, CLUSPORT_INCIDENT_FILTER *filter)
 {
     const time_t now = time(NULL);
     struct period period;
@@ -175,12 +188,13 @@ static int parse_history_times(struct cli *cli, const char *since, const char *u
             describe_bad_time(wrong == since ? "--since" : "--until", wrong);
         return cli_usage(cli, "%s", message);
     }
-    if (period.since_ns / NS_PER_S > now)
+    if (period.since_ns / NS_PER_S > now + slack_s)
         return cli_usage(cli, "--since: '%s' is in the future", since);
     if (until && period.until_ns < period.since_ns)
         return cli_usage(cli, "--until '%s' is before --since '%s'", until, since);
-    filter->llSince = period.since_ns;
-    filter->llUntil = period.until_ns;
+    filter->llSince = MAX(period.since_ns - slack_s * NS_PER_S, 0);
+    filter->llUntil =
+        period.until_ns + (until ? MIN(slack_s * NS_PER_S, INT64_MAX - period.until_ns) : 0);
     return 0;
 }
 
@@ -195,13 +209,18 @@ static int verb_history(struct cli *cli, int argc, char **argv)
         exit_code = cli_bad_argument(cli, argv[2]);
     if (exit_code == 0 && argc == 2 && !*argv[1])
         exit_code = cli_usage(cli, "NAME is empty");
+    /* The times are meant in the cluster's zone, which is known only when the files have been read. */
+    const bool awaits_zone = cli->files && !getenv("TZ");
     if (exit_code == 0)
-        exit_code = parse_history_times(cli, since, until, &filter);
+        exit_code =
+            parse_history_times(cli, since, until, awaits_zone ? ZONES_APART_S : 0, &filter);
     const char *name = argc == 2 ? argv[1] : NULL;
     if (exit_code == 0)
         exit_code = cli_open_selection(cli, &(struct from_selection){.since_ns = filter.llSince,
                                                                      .until_ns = filter.llUntil,
                                                                      .name = name});
+    if (exit_code == 0 && awaits_zone)
+        exit_code = parse_history_times(cli, since, until, 0, &filter);
     if (exit_code == 0)
         exit_code = check_reconstructed_period(cli, filter.llSince, filter.llUntil);
     if (exit_code != 0)
