@@ -20,7 +20,8 @@
 /* Agents keep their pid files here unless their caller, in this case Pacemaker, names another folder. */
 #define SCRATCH "/run/resource-agents"
 #define COMPARE_USEC 1000000u
-#define FIRST_LOOK_MS 1000 /* a new watch finds within this time what was gone before it */
+#define RESULT_USEC 3000000u /* a monitor's result reaches the leader within this time */
+#define FIRST_LOOK_MS 1000   /* a new watch finds within this time what was gone before it */
 
 struct local_resource {
     char *id;
@@ -267,9 +268,13 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
         compare_losses_later(w);
 }
 
-/* The leader removes the note with the next state. It may still need the loss as the reason of the failure. */
+/* The leader removes the note with the next state. It may still need the loss as the reason of the failure, which this node
+ * has heard of first. So the next comparison waits. */
 static void handle_ended_report(struct local_watch *w, const char *instance)
 {
+    const struct local_resource *r = map_get(w->resources, instance);
+    if (r && r->loss && !w->has_news)
+        sd_event_source_set_time_relative(w->telling, RESULT_USEC);
     if (w->watch)
         watch_end(w->watch, instance);
     local_resource_free(map_remove(w->resources, instance));

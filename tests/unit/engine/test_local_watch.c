@@ -5,6 +5,8 @@
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
+#include "base/clock.h"
+
 /* The Pacemaker engine watches a real process for an adapter that the test plays, and its crash becomes a note. */
 
 #define ONLINE(more)                                                                               \
@@ -201,6 +203,20 @@ static void the_note_goes_with_the_watch(void **state)
     assert_int_equal(waitpid(program, NULL, 0), program);
 }
 
+static void the_note_awaits_the_result_of_the_monitor(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    kill_watched_program();
+    expect_lost(f, false);
+    report(LOSS);
+    run_until(f, has_site_detail, NOTE);
+    const int64_t ended_ms = clock_now_ms(CLOCK_MONOTONIC);
+    report_and_wait(f, "{'report':'ended','instance':'r'}\n");
+    run_until(f, has_site_detail, "");
+    assert_true(clock_now_ms(CLOCK_MONOTONIC) - ended_ms > 2000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -208,6 +224,7 @@ int main(void)
         TEST(the_note_goes_when_the_process_is_back),
         TEST(the_note_goes_when_the_agent_has_refuted_it),
         TEST(the_note_goes_with_the_watch),
+        TEST(the_note_awaits_the_result_of_the_monitor),
     };
     return cmocka_run_group_tests_name("local_watch", tests, NULL, NULL);
 }
