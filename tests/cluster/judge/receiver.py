@@ -25,4 +25,5 @@ class Handler(http.server.BaseHTTPRequestHandler):
     timeout = 2  # a node can lose its power during a request
 
 
+socketserver.TCPServer.allow_reuse_address = True
 socketserver.TCPServer((sys.argv[1], int(sys.argv[2])), Handler).serve_forever()

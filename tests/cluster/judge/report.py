@@ -28,11 +28,9 @@ def describe_history(case):
     return lines
 
 
-def describe(record):
-    """Returns the complaints, the truth as one timeline, and the history. Times are in seconds since the first step."""
-    if "steps" not in record:
-        return describe_complaints(record)
-    case, began = Case(record), record["began"]
+def describe_run(case):
+    """Returns lines with the truth as one timeline, and the history. Times are in seconds since the first step."""
+    record, began = case.record, case.record["began"]
     timeline = [(each["time"], f"fence  {each['by']} fences {each['node']}{'' if each['is_done'] else ', in vain'}")
                 for each in record["fencings"]]
     timeline += [(each["time"], f"member {each['node']} loses {' '.join(each['left'])}") for each in record.get("memberships", []) if each["left"]]
@@ -49,13 +47,20 @@ def describe(record):
                  for group in record["groups"] for outage in case.truth.outages(group)]
     timeline += [(first, f"client gets no CPU for {last - first:.1f} s") for first, last in record["stalls"] if last - first > 0.3]
     timeline += [(each["time"], f"ALERT  from {each['node']}: {' | '.join(each['text'].splitlines())}") for each in record.get("messages", [])]
-    lines = [describe_complaints(record), f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
+    lines = [f"  The truth, from {began:.1f} s after 1970, at a load of {record['load']:.1f}:"]
     lines += [f"  {time - began:6.1f} {text}" for time, text in sorted(timeline) if time >= began]
     lines += ["  The history:", *describe_history(case)]
     for each in case.outages:
         lines.append(f"    outage {each['id']} from {case.show(each['span'])}, {each['cause']}, {each.get('account')}: {each['summary']}")
         lines += [f"      {each['span'][0] - began + step['offset_ms'] / 1000:6.1f} +{step['duration_ms'] / 1000:.1f} {step['text']}"
                   for step in each["steps"]]
+    return lines
+
+
+def describe(record):
+    if "steps" not in record:
+        return describe_complaints(record)
+    lines = [describe_complaints(record), *describe_run(Case(record))]
     for name in record.get("reconstructions", {}):
         if any(f"from the files of {name}:" in text for _, text in judge(record)):
             lines += [f"  The history from the files of {name}:", *describe_history(reconstructed_case(record, name))]

@@ -77,9 +77,11 @@ def delay_of_delivery(truth):
 
 
 def deadline(truth, spans, needs_sight=True):
-    """Returns when some node has had the promised time for a message, without a break and within these spans."""
+    """Returns when some node has had the promised time for a message, without a break and within these spans. Emulated machines are
+    too slow for that promise, and have time until the end of the run."""
     seconds = (PROMISED if needs_sight else PROMISED_WITHOUT_MAJORITY) + delay_of_delivery(truth)
-    return min((due for node in truth.nodes
+    earliest = 0 if truth.record.get("has_deadlines", True) else truth.run[1]
+    return min((max(due, earliest) for node in truth.nodes
                 for began, ended in without(spans, times_without_voice(truth, node) + times_blind(truth, node) * needs_sight)
                 if (due := began + seconds + truth.slack((began, began + seconds))) <= ended), default=math.inf)
 
