@@ -9,8 +9,9 @@
 #include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-/* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few patches, and forgetting none. */
-#define SEGMENT_ENTRIES 256
+/* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few patches, and forgetting none.
+ * A larger CIB gets a longer segment, which spreads its cost. */
+#define SEGMENT_ENTRIES(cib_bytes) CLAMP((cib_bytes) / 512, 32, 256)
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
@@ -29,7 +30,7 @@ struct timeline {
     const struct cluster_timing *timing;
     struct timeline_entry ring[MAX_ENTRIES];
     uint64_t first, last;
-    uint64_t last_whole; /* the entry that begins the last segment */
+    uint64_t next_whole; /* the entry that will begin the next segment */
     unsigned segment_count;
     size_t bytes;
 };
@@ -341,7 +342,7 @@ static void keep_whole_cib(struct timeline *t, const xmlNode *cib)
     e->text = format_element(cib);
     e->is_whole = true;
     t->bytes += strlen(e->text);
-    t->last_whole = t->last;
+    t->next_whole = t->last + SEGMENT_ENTRIES(strlen(e->text));
     t->segment_count++;
 }
 
@@ -393,7 +394,7 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
     g_autofree char *source = format_cib_version(cib_first(versions, "source"));
     if (t->segment_count == 0 || strcmp(current, source) != 0)
         return;
-    if (t->last - t->last_whole >= SEGMENT_ENTRIES)
+    if (t->last >= t->next_whole)
         keep_whole_cib(t, cib);
     struct timeline_entry *e = append_timeline_entry(t, cib_first(versions, "target"), time);
     e->text = format_element(patch);

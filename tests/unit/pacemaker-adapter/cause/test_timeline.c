@@ -54,7 +54,7 @@ static void test_old_segments_are_forgotten(void **state)
 {
     static const struct {
         int patches, kept;
-    } cases[] = {{10, 11}, {4095, 4096}, {4096, 3841}, {5000, 3977}};
+    } cases[] = {{10, 11}, {4095, 4096}, {4096, 4065}, {5000, 4073}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct timeline *t = create_long_timeline(cases[i].patches);
