@@ -26,6 +26,7 @@ struct input {
     int64_t number;
     int64_t time, modified; /* in seconds since 1970 */
     bool is_dated;          /* `time` is in the CIB itself */
+    unsigned era; /* how often the clock of a DC had been set back; sequence.c counts that */
     int64_t admin_epoch, epoch, updates;
     const char *cluster;       /* its name, or NULL */
     const char *dc;            /* id of the node that has written a scheduler input, or NULL */

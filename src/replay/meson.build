@@ -6,6 +6,7 @@ outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translat
 replay_lib = static_library('replay',
   'clocks.c',
   'failures.c',
+  'fencings.c',
   'inputs.c',
   'opening.c',
   'patch.c',

@@ -277,16 +277,29 @@ bool player_apply(struct player *p, const struct replayed_change *c)
     return true;
 }
 
-void player_fence(struct player *p, const char *node, int64_t began_ms, int64_t ended_ms)
+void player_expect_fencing(struct player *p, const struct fencing_event *e)
 {
-    player_wait(p, ended_ms);
-    g_autofree char *id = g_strdup_printf("%s at %" PRId64, node, p->now_ms);
-    json_auto_t *report = json_must(json_pack(
-        "{s:s, s:s, s:s, s:b, s:b, s:I}", "report", "fenced", "id", id, "node", node, "succeeded",
-        true, "estimated", true, "duration_ms", (json_int_t)MAX(p->now_ms - began_ms, 0)));
-    json_set_text(p->snapshot.external.fenced, node, "fenced");
+    cause_watch_fencing(p->causes, e);
+}
+
+void player_fence(struct player *p, const char *node, const struct fencing_event *e,
+                  int64_t began_ms, int64_t ended_ms)
+{
+    const bool has_succeeded = !e || e->has_succeeded;
+    g_autofree char *id = g_strdup_printf("%s at %" PRId64 ": %d", node, ended_ms, has_succeeded);
+    g_autofree char *reason = e ? g_strdup_printf("requested by %s on %s", e->client, e->origin)
+                                : g_strdup("the files do not show when in this time");
+    json_auto_t *report = json_must(
+        json_pack("{s:s, s:s, s:s, s:b, s:b, s:s, s:s, s:s, s:I, s:I}", "report", "fenced", "id",
+                  id, "node", node, "succeeded", has_succeeded, "estimated", !e, "reason", reason,
+                  "executor", e ? e->executor : "", "error", e && *e->error ? e->error : reason,
+                  "duration_ms", (json_int_t)(ended_ms - began_ms), "ago_ms",
+                  (json_int_t)(p->now_ms - MAX(began_ms, ended_ms))));
+    if (has_succeeded && ended_ms > p->now_ms - ROUNDING_MS)
+        json_set_text(p->snapshot.external.fenced, node, "fenced");
     p->is_whole = true;
     recording_take(p->options.recording, p->now_ms, report);
+    answer_questions(p);
 }
 
 const struct cluster_snapshot *player_snapshot(const struct player *p)

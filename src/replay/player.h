@@ -3,6 +3,7 @@
 #define REPLAY_PLAYER_H
 
 #include "pacemaker-adapter/cause/answer.h"
+#include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/snapshot.h"
 #include "replay/recording.h"
 #include "replay/scrutiny.h"
@@ -54,8 +55,11 @@ void player_load(struct player *p, const xmlNode *cib, int64_t at_ms,
                  const struct replayed_gap *gap);
 /* Returns false if the patch does not fit. Only player_load() may follow then. */
 bool player_apply(struct player *p, const struct replayed_change *change);
-/* Notes a fencing that has succeeded. */
-void player_fence(struct player *p, const char *node, int64_t began_ms, int64_t ended_ms);
+/* Notes that this fencing explains the next loss of its node. */
+void player_expect_fencing(struct player *p, const struct fencing_event *e);
+/* Notes a fencing that has ended. `e` is the fencer's record, or NULL for an inferred success. */
+void player_fence(struct player *p, const char *node, const struct fencing_event *e,
+                  int64_t began_ms, int64_t ended_ms);
 /* While this is on, what begins may have begun earlier. */
 void player_doubt_beginnings(struct player *p, bool is_on);
 /* Returns an object for the groups that were wanted but not online in the first CIB, from their names to the times at which that

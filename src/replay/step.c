@@ -117,7 +117,7 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r)
     patch_add_differences(c.patch, old, node);
     xmlFreeNode(node);
     if (r->kind == RESULT_FENCING)
-        player_fence(s->player, name, s->since_ms, r->at_ms);
+        player_fence(s->player, name, NULL, s->since_ms, r->at_ms);
     return player_apply(s->player, &c);
 }
 
