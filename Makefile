@@ -11,7 +11,8 @@ export PYTHONDONTWRITEBYTECODE := 1
 # Tests and benchmarks that run without meson find their helpers by this.
 check-cluster check-release check-page check-wine bench-agents bench-crowd bench-recovery promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
-.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
+check-machines check-kernel: export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/tests/cluster
+.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine check-machines check-kernel long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
@@ -119,6 +120,15 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 
 check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
 	@tests/compat/release/check $(abspath $(BUILD))
+
+check-machines: deb ## faults on two virtual machines with DRBD, PostgreSQL and SBD; FAULTS="panic sbd" for some only (root)
+	@tools/setup machines
+	@$(BUILD_COMMAND) src/cli/clusport examples/watch
+	@tests/machines/test_faults.py $(abspath $(BUILD)) $(addprefix -k ,$(FAULTS))
+
+check-kernel: build-tests ## the quick tests in a virtual machine, on Debian's kernel (root)
+	@tools/setup machines
+	@tests/machines/test_kernel.py $(abspath $(BUILD))
 
 long-run: setup build-tests ## the tests that take long: about 17 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
