@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: MIT
 """Compares the outages of nodes and the gaps in a history with the truth."""
 
+import re
+
 from judge.case import node_of
 from judge.presence import HEARTBEAT, TAKEOVER
 from judge.spans import length, touches, widen, within, without
@@ -20,6 +22,27 @@ def departures_are_outages(case):
             yield f"{what} is no outage"
         elif min(told)[0] > departure.span[1] + case.truth.timing.estimate:
             yield f"{what} is an outage only from {case.show(min(told))}"
+
+
+def departures_are_within_bounds(case):
+    """Files may have only a gap for a departure. Otherwise it is an outage whose upper bound covers it."""
+    for departure in case.truth.departures:
+        span = (departure.span[1], departure.back)
+        told = [(each["span"][1] - each.get("max_downtime_ms", each["downtime_ms"]) / 1000, each["span"][1])
+                for each in case.outages if each["host"] == departure.node]
+        if length(untold := without([span], told + case.gaps)) > case.truth.slack(span) + 1:
+            yield f"the {departure.kind} of {departure.node} ({case.show(span)}) is in no outage from {', '.join(map(case.show, untold))}"
+
+
+def fencings_have_their_times(case):
+    """The switch has acted during the step that tells of it, and for the node that this names."""
+    for outage in case.outages:
+        for step in (each for each in outage["steps"] if each["kind"] == "fence" and "was fenced" in each["text"]):
+            began = outage["span"][0] + step["offset_ms"] / 1000
+            span, executors = (began, began + step["duration_ms"] / 1000), re.findall(r"fenced by (node\d)", step["text"])
+            if not any(each["node"] == outage["host"] and executors in ([], [each["by"]]) and
+                       touches(widen(case.with_gaps(span), 2), [(each["time"], each["time"] + 1)]) for each in case.truth.fencings):
+                yield f"{outage['name']} tells a fencing from {case.show(span)}, when there was none: {step['text']}"
 
 
 def expulsions_are_outages(case):

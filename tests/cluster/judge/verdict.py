@@ -232,11 +232,13 @@ def reconstructed_case(record, name):
 def files_tell_nothing_wrong(case):
     """A history from Pacemaker's files may not know a cause, and so that work was planned. All else holds for it too."""
     for name in case.record.get("reconstructions", {}):
-        for assertion in outages_are_told, nothing_is_invented, failures_are_unplanned, causes_were_injected, downtime_is_within_bounds:
+        for assertion in OF_FILES:
             for complaint in assertion(reconstructed_case(case.record, name)):
                 yield f"from the files of {name}: {complaint}"
 
 
+OF_FILES = [outages_are_told, nothing_is_invented, failures_are_unplanned, causes_were_injected, downtime_is_within_bounds,
+            outages.departures_are_within_bounds, outages.outages_have_happened, outages.fencings_have_their_times]
 OF_HISTORY = {"missed outage": [outages_are_told, stops_are_told, outages.departures_are_outages, outages.expulsions_are_outages,
                                 outages.freezes_are_told],
               "wrong cause": [causes_were_injected, lost_nodes_had_the_group, outages_have_their_causes, accounts_fit],
