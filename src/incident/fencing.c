@@ -58,7 +58,10 @@ static bool concerns_node(const struct incident *i, const struct node *n)
 static void begin_unshown_outage(struct incidents *t, const struct node *n,
                                  const struct incident_step *fencing)
 {
-    const struct incident *last = tracker_latest(t, n->o.id);
+    struct incident *last = tracker_latest(t, n->o.id);
+    /* Files show only after a gap that the node is down. */
+    if (t->latest_ms && incident_is_open(last) && last->is_beginning_unseen)
+        steps_begin_earlier(last, fencing->at_ms);
     if (step_end_ms(fencing) < t->term.blind_since_ms - tracker_notice_ms(t) ||
         incident_lasts_beyond(last, step_end_ms(fencing)) ||
         (last && last->began_ms >= fencing->at_ms - REPORT_MS))

@@ -196,6 +196,9 @@ void outcome_update(struct incidents *t, struct incident *i)
         i->outcome = OUTCOME_RECOVERED;
     else
         i->may_reopen = false; /* the node has been missed */
+    /* A node's return makes a file only when the DC is idle. */
+    if (t->latest_ms && i->is_outage && !incident_is_open(i))
+        spans_add(&i->spans, SPAN_UNSEEN, t->earliest_ms, i->until_ms);
     i->is_down = i->is_down && incident_is_open(i);
 }
 

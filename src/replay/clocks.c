@@ -81,14 +81,16 @@ static gboolean is_clock_right(void *node, void *lead, void *unused)
     return !lead;
 }
 
-GHashTable *clocks_compare(const GPtrArray *inputs)
+GHashTable *clocks_compare(const GPtrArray *inputs, unsigned era)
 {
     GHashTable *leads = g_hash_table_new(NULL, NULL);
     g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct clock_evidence));
     const struct input *last = NULL;
     for (guint k = 0; k < inputs->len; k++) {
         const struct input *i = inputs->pdata[k], *before = k > 0 ? inputs->pdata[k - 1] : NULL;
-        if (before && before->dc == i->dc)
+        if (i->era != era)
+            continue;
+        if (before && before->dc == i->dc && before->era == era)
             collect_clock_evidence(all, before, i);
         last = !last || i->time > last->time ? i : last;
     }

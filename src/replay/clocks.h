@@ -8,8 +8,8 @@
  * between the file that has planned them and the next one. */
 
 /* Returns a table from the id of a node to the seconds by which its clock is ahead, without the nodes that show no difference.
- * `inputs` are scheduler inputs, sorted by their writer and then in the order of writing. */
-GHashTable *clocks_compare(const GPtrArray *inputs);
+ * `inputs` are scheduler inputs, sorted by their writer and then in the order of writing. Only those of one era count. */
+GHashTable *clocks_compare(const GPtrArray *inputs, unsigned era);
 
 static inline int64_t clocks_read_lead(GHashTable *clocks, const char *node)
 {

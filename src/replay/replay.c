@@ -17,7 +17,9 @@ struct replay_run {
     const struct sequence *sequence;
     struct player *player;
     struct replay_result result;
-    enum gap_reason gap; /* the record has ended at `gap_began_ms` */
+    guint index, next_fencing; /* of the link that is played, and of the first fencing after it */
+    int64_t unprobed_ms;       /* see struct file_step; INT64_MAX if no history has been erased */
+    enum gap_reason gap;       /* the record has ended at `gap_began_ms` */
     int64_t gap_began_ms;
     enum gap_reason
         stop_reason; /* the first one, which has stopped the groups; NO_GAP for a shutdown */
@@ -97,6 +99,43 @@ static bool begins_late(const struct file_step *s)
 
 /* ---- files ---- */
 
+/* Corosync begins its wait anew for each further node that it loses. */
+static int count_membership_rounds(const struct input *before, const struct input *i)
+{
+    int count = 0;
+    for (size_t k = 0; before && k < before->node_count; k++)
+        count += before->nodes[k].is_member && !input_has_member(i, before->nodes[k].id);
+    return MAX(count, 1);
+}
+
+/* A member that loses its history may have rebooted unnoticed. That time is blind until the probes are over. */
+static void note_erased_histories(struct replay_run *r, const struct file_step *s,
+                                  const struct input *i)
+{
+    bool is_probing = !have_members_history(i);
+    for (guint k = 0; k < s->results.all->len; k++)
+        is_probing |= g_array_index(s->results.all, struct result, k).is_first;
+    r->unprobed_ms = is_probing ? r->unprobed_ms : INT64_MAX;
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++) {
+        const struct input_node *old = input_find_node(r->result.last, n->id);
+        if (old && old->is_member && old->has_history && n->is_member && !n->has_history)
+            r->unprobed_ms = MAX(s->since_ms, step_find_earliest_loss(s));
+    }
+}
+
+/* Plays the fencings of which no file shows an effect: those that have failed, and those in a gap. */
+static void play_unseen_fencings(struct replay_run *r, int64_t until_ms, bool is_gap)
+{
+    for (GArray *all = r->sequence->fencings; r->next_fencing < all->len; r->next_fencing++) {
+        const struct recorded_fencing *f =
+            &g_array_index(all, struct recorded_fencing, r->next_fencing);
+        if (f->ended_ms > until_ms)
+            return;
+        if (f->ended_ms >= r->result.began_ms && (is_gap || !f->event.has_succeeded))
+            player_fence(r->player, f->event.node, &f->event, f->ended_ms, f->ended_ms);
+    }
+}
+
 static struct file_step prepare_step(const struct replay_run *r, const struct input *i,
                                      const xmlNode *cib)
 {
@@ -107,10 +146,11 @@ static struct file_step prepare_step(const struct replay_run *r, const struct in
         .later = cib,
         .since_ms = since_ms,
         .until_ms = i->time * 1000,
-        .results = results_find(player_snapshot(r->player), cib, r->sequence->clocks, since_ms,
-                                i->time * 1000),
+        .results = results_find(player_snapshot(r->player), cib, r->sequence, r->index, since_ms),
+        .unprobed_ms = r->unprobed_ms,
         .timing = timing,
-        .most_silence_ms = r->in->corosync_conf ? timing->membership_ms : LONGEST_SILENCE_MS};
+        .most_silence_ms = (r->in->corosync_conf ? timing->membership_ms : LONGEST_SILENCE_MS) *
+                           count_membership_rounds(r->result.last, i)};
 }
 
 /* What a minority sees is no fact about the others. But the results that it has are older than the loss of quorum. */
@@ -120,6 +160,7 @@ static void play_step(struct replay_run *r, const struct input *i, const xmlNode
     struct file_step s = prepare_step(r, i, cib);
     s.has_one_author = i->epoch == before->epoch + 1;
     s.has_new_dc = i->dc != before->dc;
+    note_erased_histories(r, &s, i);
     if (s.results.has_hole || (s.has_new_dc && begins_late(&s)) || !step_play_results(&s) ||
         (i->has_quorum && !step_play_causes(&s)))
         begin_gap(r, FILES_MISSING, s.since_ms, false);
@@ -176,7 +217,9 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     gap.keeps_objects = r->gap == FILES_MISSING && have_members_history(i);
     if (r->gap == FILES_MISSING && !r->result.first_hole_ms)
         r->result.first_hole_ms = r->gap_began_ms;
+    r->unprobed_ms = INT64_MAX;
     play_opening(r, i, cib, &gap);
+    play_unseen_fencings(r, i->time * 1000 - 1, true);
 }
 
 /* A CIB without histories shows all as stopped. That is true only if probes follow, and they wait for each member's Pacemaker. */
@@ -195,6 +238,11 @@ static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
         return;
     }
     const enum gap_reason reason = compare_neighbours(r, index);
+    if (reason == ALL_RESTARTED && !r->gap && has_stopping_node(before)) {
+        const struct file_step shutdown = prepare_step(r, i, cib);
+        step_play_results(&shutdown);
+        g_array_unref(shutdown.results.all);
+    }
     if (reason)
         begin_gap(r, reason, before->time * 1000, has_stopping_node(before));
     if (!r->gap)
@@ -206,6 +254,7 @@ static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
         end_gap(r, i, cib);
     r->result.last = i;
     player_wait(r->player, i->time * 1000);
+    play_unseen_fencings(r, i->time * 1000, false);
 }
 
 static bool is_whole_cib(const xmlNode *cib)
@@ -217,11 +266,13 @@ struct replay_result replay_sequence(const struct inputs *in, const struct seque
                                      struct player *player, replay_progress *progress)
 {
     const guint count = sequence->links->len;
-    struct replay_run r = {.in = in, .sequence = sequence, .player = player};
+    struct replay_run r = {
+        .in = in, .sequence = sequence, .player = player, .unprobed_ms = INT64_MAX};
     for (guint k = 0; k < count; k++) {
         const struct link *l = sequence_at(sequence, k);
         xmlDoc *doc = inputs_parse(in, l->input);
         xmlNode *cib = doc ? xmlDocGetRootElement(doc) : NULL;
+        r.index = k;
         progress(k, count);
         if (is_whole_cib(cib)) {
             xmlUnsetProp(cib, (const xmlChar *)"execution-date");

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/restart.h"
 
+#include <string.h>
+
 #include "pacemaker-adapter/cib/xml.h"
 
 #define PROBING_S 3600 /* the next file has the results of the probes within this time */
@@ -36,18 +38,35 @@ static enum probing find_probe_result(const xmlNode *history)
     return found;
 }
 
+/* Returns whether the DC that has planned an operation had planned one in the earlier file. A key ends with the id of its term. */
+static bool is_of_same_term(const struct neighbours *pair, const xmlNode *record)
+{
+    const char *key = cib_attribute(record, "transition-key"),
+               *term = key ? strrchr(key, ':') : NULL;
+    CIB_FOREACH (node, term ? cib_first(pair->snapshot->tree, "status") : NULL, "node_state") {
+        CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
+            key = cib_attribute(cib_first(history, "lrm_rsc_op"), "transition-key");
+            if (key && g_str_has_suffix(key, term))
+                return true;
+        }
+    }
+    return false;
+}
+
 /* One node must have been probed for all that ran there. For NULL, the first results of any node decide. */
 static enum probing read_probes(const struct neighbours *pair, const xmlNode *cib,
                                 const struct cib_node *n)
 {
+    const bool includes_dc = !n || cib_has(cib, "dc-uuid", n->id);
     unsigned stopped = 0;
     CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
         if (n && !cib_has(node, "id", n->id))
             continue;
         CIB_FOREACH (history, cib_first(cib_first(node, "lrm"), "lrm_resources"), "lrm_resource") {
             const enum probing found = find_probe_result(history);
-            if (found == FOUND_RUNNING)
-                return found;
+            if (found == FOUND_RUNNING ||
+                (includes_dc && is_of_same_term(pair, cib_first(history, "lrm_rsc_op"))))
+                return FOUND_RUNNING;
             stopped += n && found ? count_witnesses(pair->snapshot, n, history) : 0;
         }
     }
@@ -96,6 +115,8 @@ bool restart_of_one_node(const struct neighbours *pair)
         const struct input_node *later = input_find_node(i, g_intern_string(n->id));
         if (later && later->is_member && !later->is_dismissed && !later->has_history && n->online &&
             !n->unclean && !n->stopping && count_witnesses(pair->snapshot, n, NULL) >= needed &&
+            !fencings_find(pair->sequence->fencings, n->name, pair->earlier->time * 1000,
+                           i->time * 1000) &&
             await_probes(pair, n) == FOUND_STOPPED)
             return true;
     }

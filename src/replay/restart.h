@@ -6,7 +6,7 @@
 #include "replay/sequence.h"
 
 /* Finds restarts that no file shows. A restart erases the histories, and so does a refresh. Only after a refresh do the next probes
- * find anything running. */
+ * find anything running, or come from the same DC. */
 
 struct neighbours {
     const struct inputs *in;

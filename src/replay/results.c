@@ -31,6 +31,8 @@ struct search_for_results {
     GArray *fresh;
     GHashTable *ends; /* see find_free_time() */
     struct results results;
+    const struct link *from, *to;
+    const GArray *fencings;
 };
 
 static int64_t record_number(const xmlNode *record, const char *name)
@@ -68,6 +70,11 @@ static const xmlNode *histories_of_node(const xmlNode *node)
     return cib_first(cib_first(node, "lrm"), "lrm_resources");
 }
 
+static bool has_histories(const xmlNode *node)
+{
+    return cib_first(histories_of_node(node), NULL);
+}
+
 /* ---- what is new ---- */
 
 static bool is_same_result(const xmlNode *a, const xmlNode *b)
@@ -97,7 +104,8 @@ static const xmlNode *find_last_operation(const xmlNode *history)
     return last;
 }
 
-static void collect_fresh_records(struct search_for_results *s, const xmlNode *node, int64_t lead)
+static void collect_fresh_records(struct search_for_results *s, const xmlNode *node,
+                                  const char *node_id)
 {
     const xmlNode *old_histories =
         histories_of_node(patch_find_twin(cib_first(s->earlier->tree, "status"), node));
@@ -110,6 +118,10 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
         CIB_FOREACH (record, id ? history : NULL, "lrm_rsc_op") {
             if (!cib_attribute(record, "id") || has_result(old, record))
                 continue;
+            /* A clock may have been set between the transition and the failure that has caused the next one. */
+            const struct link *l =
+                phase_of_record(record) == OTHER && is_failure_copy(record) ? s->to : s->from;
+            const int64_t lead = l->lead + clocks_read_lead(l->clocks, node_id);
             const int64_t second =
                 CLAMP(record_number(record, "last-rc-change"), 0, INT64_MAX / 2000);
             const struct fresh_record f = {.node = node,
@@ -235,7 +247,7 @@ static void add_result(struct search_for_results *s, const struct fresh_record *
 {
     r.at_ms = MIN(r.at_ms, s->until_ms + SECOND_MS - 1);
     r.latest_ms = MAX(r.latest_ms, r.at_ms + SECOND_MS - 1);
-    r.node = f->node;
+    r.is_first = !f->before;
     r.record = f->record;
     r.is_probe = f->phase == PROBE;
     r.is_under_way = is_record_pending(f->record);
@@ -296,7 +308,6 @@ static void infer_hidden_operation(struct search_for_results *s, const struct fr
         prepend_inferred(
             s, (struct result){.at_ms = has_restarted ? find_end_of_stops(s, f, began_ms) : 0,
                                .latest_ms = began_ms + SECOND_MS,
-                               .node = f->node,
                                .record = f->record,
                                .inferred = has_restarted ? "stop" : "demote"});
     else if (f->phase == PROMOTE && role == CIB_STOPPED)
@@ -363,25 +374,42 @@ static bool needs_fencing(const struct search_for_results *s, const struct resul
     return false;
 }
 
-/* No file records a fencing. It has succeeded if Pacemaker no longer expects the node, or has started its resources elsewhere. */
-static void add_fencing(struct search_for_results *s, const struct cib_node *n,
-                        const xmlNode *later)
+/* Adds a result in the order of time, but at `limit` at the latest. */
+static void insert_result(GArray *all, struct result r, guint limit)
+{
+    while (limit > 0 && g_array_index(all, struct result, limit - 1).at_ms > r.at_ms)
+        limit--;
+    g_array_insert_val(all, limit, r);
+}
+
+/* Returns whether the node was fenced, which erases its history. Without the fencer's record, an unclean node was if Pacemaker no longer
+ * expects it, or has started its resources elsewhere. That has taken as long as the files and its timeout allow. */
+static bool add_fencing(struct search_for_results *s, const struct cib_node *n, const xmlNode *node)
 {
     GArray *all = s->results.all;
-    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
+    const struct cluster_timing *timing = objects_timing(s->earlier->objects);
+    const bool is_erased = !has_histories(node) && (n->unclean || has_histories(n->state));
+    struct result r = {RESULT_FENCING, .node_id = g_intern_string(n->id),
+                       .fencing = fencings_find(s->fencings, n->name, s->since_ms, s->until_ms)};
     guint first = 0;
-    if (!node || !n->unclean || !s->earlier->state->fencing || n->kind == CIB_NODE_GUEST)
-        return;
+    if (!node || n->kind == CIB_NODE_GUEST ||
+        !(r.fencing || (n->unclean && s->earlier->state->fencing)))
+        return false;
     while (first < all->len && !needs_fencing(s, &g_array_index(all, struct result, first), n))
         first++;
-    const bool is_dismissed =
-        cib_has(node, "expected", "down") && !cib_first(histories_of_node(node), NULL);
-    if (first == all->len && !is_dismissed)
-        return;
-    const int64_t at_ms =
-        first < all->len ? g_array_index(all, struct result, first).at_ms : s->since_ms;
-    const struct result r = {RESULT_FENCING, at_ms, at_ms + SECOND_MS - 1, node};
-    g_array_insert_val(all, first < all->len ? first : 0, r);
+    if (n->unclean && first < all->len)
+        r.at_ms = g_array_index(all, struct result, first).at_ms;
+    else if (is_erased && (r.fencing || cib_has(node, "expected", "down")))
+        r.at_ms = s->until_ms;
+    else
+        return false;
+    if (r.fencing)
+        r.at_ms = MIN(r.at_ms, r.fencing->ended_ms);
+    else if (first == all->len)
+        r.at_ms = MIN(r.at_ms, s->since_ms + timing->fencing_ms + timing_stall_ms(timing));
+    r.latest_ms = r.at_ms + SECOND_MS - 1;
+    insert_result(all, r, first);
+    return true;
 }
 
 /* Returns the time by which the resource has stopped, or has been demoted: when another node has taken over. */
@@ -400,22 +428,20 @@ static int64_t find_takeover(const struct search_for_results *s, const struct ci
 /* Returns whether the resources of a sound node have started elsewhere, and its history is gone. The file that shows its loss is
  * missing then, or the records of their stops are. */
 static bool is_replaced_unseen(const struct search_for_results *s, const struct cib_node *n,
-                               const xmlNode *later)
+                               const xmlNode *node)
 {
-    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
     if (!n->online || n->unclean || n->stopping || !cib_has(node, "expected", "down"))
         return false;
-    for (guint k = 0; !cib_first(histories_of_node(node), NULL) && k < s->results.all->len; k++)
+    for (guint k = 0; !has_histories(node) && k < s->results.all->len; k++)
         if (needs_fencing(s, &g_array_index(s->results.all, struct result, k), n))
             return true;
     return false;
 }
 
 static void add_erased_stop(struct search_for_results *s, const struct cib_resource *hosted,
-                            const xmlNode *history, const xmlNode *node)
+                            const xmlNode *history)
 {
     struct result r = {.latest_ms = find_takeover(s, hosted),
-                       .node = node,
                        .record = find_last_operation(history),
                        .inferred = "stop",
                        .is_erased = true};
@@ -427,18 +453,35 @@ static void add_erased_stop(struct search_for_results *s, const struct cib_resou
         prepend_inferred(s, r);
 }
 
+/* A node leaves when its own operations have ended, and the DC when all have. */
+static void add_departure(struct search_for_results *s, const struct cib_node *n)
+{
+    GArray *all = s->results.all;
+    struct result r = {RESULT_DEPARTURE, s->since_ms, s->since_ms + SECOND_MS,
+                       .node_id = g_intern_string(n->id)};
+    for (guint k = 0; k < all->len; k++) {
+        const struct result *e = &g_array_index(all, struct result, k);
+        if (!e->record || phase_of_record(e->record) == OTHER)
+            continue;
+        const xmlNode *host = e->record->parent->parent->parent->parent;
+        if (r.node_id == s->from->input->dc || cib_has(host, "id", n->id))
+            r.at_ms = MAX(r.at_ms, e->at_ms);
+        r.latest_ms = MAX(r.latest_ms, e->latest_ms);
+    }
+    insert_result(all, r, all->len);
+}
+
 /* Pacemaker erases the history of a deleted resource when it has stopped it. The end of a shutdown makes no file, and the node's
  * return erases all its histories. */
 static void add_erased_stops(struct search_for_results *s, const struct cib_node *n,
-                             const xmlNode *later)
+                             const xmlNode *node)
 {
-    GArray *all = s->results.all;
-    const xmlNode *node = n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
-    if (!node || !n->online || n->unclean)
+    const struct input_node *later = input_find_node(s->to->input, g_intern_string(n->id));
+    if (!n->online || n->unclean)
         return;
     const bool has_left = n->stopping && n->kind == CIB_NODE_MEMBER &&
-                          !cib_first(histories_of_node(node), NULL) &&
-                          cib_first(histories_of_node(n->state), NULL);
+                          (!later || (later->is_dismissed && !cib_has(node, "join", "member")) ||
+                           !(later->has_history || later->is_stopping));
     RESOURCES_FOREACH(r, s->earlier)
     {
         CIB_FOREACH (history,
@@ -447,27 +490,33 @@ static void add_erased_stops(struct search_for_results *s, const struct cib_node
                          : NULL,
                      "lrm_resource") {
             if (cib_has(history, "id", r->id) && !patch_find_twin(histories_of_node(node), history))
-                add_erased_stop(s, r, history, node);
+                add_erased_stop(s, r, history);
         }
     }
-    const int64_t at_ms =
-        all->len > 0 ? g_array_index(all, struct result, all->len - 1).at_ms : s->since_ms;
     if (has_left)
-        g_array_append_val(all, ((struct result){RESULT_DEPARTURE, at_ms, s->until_ms, node}));
+        add_departure(s, n);
 }
 
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
-                            GHashTable *clocks, int64_t since_ms, int64_t until_ms)
+                            const struct sequence *sequence, guint index, int64_t since_ms)
 {
     g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct fresh_record));
     g_autoptr(GHashTable) ends = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    struct search_for_results s = {
-        earlier, since_ms, MAX(until_ms, since_ms / SECOND_MS * SECOND_MS),
-        fresh,   ends,     {g_array_new(FALSE, FALSE, sizeof(struct result)), false}};
+    const struct link *to = sequence_at(sequence, index);
+    struct search_for_results s = {.earlier = earlier,
+                                   .since_ms = since_ms,
+                                   .until_ms =
+                                       MAX(to->input->time, since_ms / SECOND_MS) * SECOND_MS,
+                                   .fresh = fresh,
+                                   .ends = ends,
+                                   .results.all = g_array_new(FALSE, FALSE, sizeof(struct result)),
+                                   .from = index > 0 ? to - 1 : to,
+                                   .to = to,
+                                   .fencings = sequence->fencings};
     CIB_FOREACH (node, cib_first(later, "status"), "node_state") {
         const char *id = g_intern_string(cib_attribute(node, "id"));
         if (id)
-            collect_fresh_records(&s, node, clocks_read_lead(clocks, id));
+            collect_fresh_records(&s, node, id);
     }
     s.results.has_hole = fresh->len > 0 && shows_hole(&s);
     if (s.results.has_hole)
@@ -475,9 +524,12 @@ struct results results_find(const struct cluster_snapshot *earlier, const xmlNod
     date_fresh_records(&s);
     g_array_sort(s.results.all, compare_results);
     for (size_t k = 0; k < earlier->state->node_count; k++) {
-        s.results.has_hole |= is_replaced_unseen(&s, &earlier->state->nodes[k], later);
-        add_fencing(&s, &earlier->state->nodes[k], later);
-        add_erased_stops(&s, &earlier->state->nodes[k], later);
+        const struct cib_node *n = &earlier->state->nodes[k];
+        const xmlNode *node =
+            n->state ? patch_find_twin(cib_first(later, "status"), n->state) : NULL;
+        s.results.has_hole |= is_replaced_unseen(&s, n, node);
+        if (!add_fencing(&s, n, node))
+            add_erased_stops(&s, n, node);
     }
     return s.results;
 }

@@ -4,6 +4,7 @@
 
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/snapshot.h"
+#include "replay/sequence.h"
 
 /* Finds what Pacemaker has done between one scheduler input and the next, from the histories of the nodes, and dates it. */
 
@@ -17,14 +18,16 @@ enum result_kind {
 struct result {
     enum result_kind kind;
     int64_t at_ms, latest_ms;
-    const xmlNode *node;   /* <node_state> of the later CIB */
-    const xmlNode *record; /* <lrm_rsc_op> there, or NULL */
+    const xmlNode *record; /* <lrm_rsc_op> of the later CIB, or NULL */
     const char *inferred;  /* the record has replaced that of this operation; or NULL */
     bool is_silent;        /* the next result is a copy of this one, which marks it as a failure */
     bool is_probe;
+    bool is_first;     /* the earlier CIB has no operation in that history */
     bool is_under_way; /* the operation has not ended in the later CIB */
     bool
         is_erased; /* the later CIB has lost the whole history, and `record` is of the earlier one */
+    const char *node_id;                    /* of a fencing or departure */
+    const struct recorded_fencing *fencing; /* NULL if it is inferred */
 };
 
 struct results {
@@ -32,9 +35,8 @@ struct results {
     bool has_hole; /* the scheduler has run in between, so a file is missing */
 };
 
-/* `clocks` is as in clocks.h. The snapshot has the earlier CIB, whose last change was at `since_ms`. `until_ms` is the time of the
- * later one. */
+/* The snapshot has the earlier CIB, whose last change was at `since_ms`. `later` is that of the link at `index`. */
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
-                            GHashTable *clocks, int64_t since_ms, int64_t until_ms);
+                            const struct sequence *sequence, guint index, int64_t since_ms);
 
 #endif

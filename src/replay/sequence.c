@@ -10,6 +10,7 @@
 #define WRITING_S 60     /* a file that is this much younger than its date has been copied */
 #define LONGEST_S                                                                                  \
     (INT64_C(20) * 366 * 24 * 3600) /* an older file is from a clock that was never set */
+#define ROOM_S 30                   /* is left for the transition before a clock was set back */
 #define KIND_COUNT (FOUND_ERROR + 1)
 
 static int compare_numbers(int64_t a, int64_t b)
@@ -37,6 +38,7 @@ static int compare_by_writer(const void *left, const void *right)
 {
     const struct input *a = *(struct input *const *)left, *b = *(struct input *const *)right;
     return a->dc != b->dc       ? g_strcmp0(a->dc, b->dc)
+           : a->era != b->era   ? compare_numbers(a->era, b->era)
            : a->time != b->time ? compare_numbers(a->time, b->time)
                                 : input_compare_versions(a, b);
 }
@@ -44,6 +46,16 @@ static int compare_by_writer(const void *left, const void *right)
 static bool is_next_of_series(const struct input *before, const struct input *i)
 {
     return before->dc == i->dc && before->kind == i->kind && before->number + 1 == i->number;
+}
+
+/* Begins an era after a file. The versions decide wherever the times cannot. Further away they may have started over. */
+static void begin_era(const GPtrArray *inputs, const struct input *last, int64_t setback)
+{
+    for (guint k = 0; k < inputs->len; k++) {
+        struct input *i = inputs->pdata[k];
+        i->era += llabs(i->time - last->time) <= 2 * setback ? input_compare_versions(i, last) > 0
+                                                             : i->time > last->time;
+    }
 }
 
 /* Returns the scheduler inputs by writer, each in the order of writing. A file that was given twice is there once. */
@@ -61,8 +73,9 @@ static GPtrArray *sort_by_writer(const GPtrArray *all)
         if (before && compare_by_number(&before, &i) == 0)
             continue;
         /* Where the numbers wrap, the version falls too. Here the clock was set back. */
-        if (before && is_next_of_series(before, i) && input_compare_versions(before, i) < 0)
-            i->time = MAX(i->time, before->time);
+        if (before && is_next_of_series(before, i) && input_compare_versions(before, i) < 0 &&
+            i->time < before->time)
+            begin_era(numbered, before, before->time - i->time);
         g_ptr_array_add(sorted, i);
     }
     g_ptr_array_sort(sorted, compare_by_writer);
@@ -98,20 +111,26 @@ static GArray *link_by_numbers(const GPtrArray *sorted)
 static int compare_links_by_time(const void *left, const void *right)
 {
     const struct link *a = left, *b = right;
-    return compare_numbers(a->input->time, b->input->time);
+    return a->input->era != b->input->era ? compare_numbers(a->input->era, b->input->era)
+                                          : compare_numbers(a->input->time, b->input->time);
 }
 
 static bool belongs_before(const struct input *i, const struct input *earlier)
 {
-    return i->dc != earlier->dc && i->time - earlier->time <= DOUBT_S &&
+    return i->dc != earlier->dc && i->era == earlier->era && i->time - earlier->time <= DOUBT_S &&
            input_compare_versions(i, earlier) < 0;
 }
 
 /* The sort is stable, so each writer keeps its order. */
-static void merge_writers(GArray *links, GHashTable *clocks)
+static void merge_writers(GArray *links, const GPtrArray *sorted, GPtrArray *eras)
 {
-    for (guint k = 0; k < links->len; k++)
-        link_at(links, k)->input->time -= clocks_read_lead(clocks, link_at(links, k)->input->dc);
+    for (guint k = 0; k < links->len; k++) {
+        struct link *l = link_at(links, k);
+        while (eras->len <= l->input->era)
+            g_ptr_array_add(eras, clocks_compare(sorted, eras->len));
+        l->clocks = eras->pdata[l->input->era];
+        l->input->time -= clocks_read_lead(l->clocks, l->input->dc);
+    }
     g_array_sort(links, compare_links_by_time);
     for (guint k = 1; k < links->len; k++) {
         const struct link l = *link_at(links, k);
@@ -119,6 +138,20 @@ static void merge_writers(GArray *links, GHashTable *clocks)
         for (; to > 0 && belongs_before(l.input, link_at(links, to - 1)->input); to--)
             *link_at(links, to) = *link_at(links, to - 1);
         *link_at(links, to) = l;
+    }
+}
+
+/* The newer clock is taken to be right. The files before it move back together, as far as a pause in which the older one can have
+ * jumped ahead. */
+static void join_eras(GArray *links)
+{
+    for (guint k = links->len; k > 1; k--) {
+        struct link *l = link_at(links, k - 2), *next = l + 1;
+        const int64_t overlap = l->input->time - next->input->time;
+        if (overlap > 0)
+            l->lead =
+                l->input->era == next->input->era ? next->lead : overlap + MIN(overlap, ROOM_S);
+        l->input->time -= l->lead;
     }
 }
 
@@ -156,7 +189,7 @@ static bool is_better_cib(const struct input *a, const struct input *b)
 /* Only the newest is used. It shows the results of the last transition. */
 static void append_saved_cib(GArray *links, const GPtrArray *all, GHashTable *clocks)
 {
-    struct link best = {0};
+    struct link best = {.clocks = clocks};
     for (guint k = 0; k < all->len; k++) {
         struct input *cib = all->pdata[k];
         if (cib->kind != FOUND_CIB)
@@ -299,9 +332,13 @@ static void drop_ancient_links(GArray *links)
 void sequence_init(struct sequence *s, const struct inputs *in)
 {
     g_autoptr(GPtrArray) sorted = sort_by_writer(in->all);
-    s->clocks = clocks_compare(sorted);
+    s->fencings = fencings_read(in->fencings);
+    s->eras = g_ptr_array_new_with_free_func((GDestroyNotify)g_hash_table_unref);
+    g_ptr_array_add(s->eras, clocks_compare(sorted, 0));
     s->links = link_by_numbers(sorted);
-    merge_writers(s->links, s->clocks);
+    merge_writers(s->links, sorted, s->eras);
+    join_eras(s->links);
+    s->clocks = s->eras->pdata[s->eras->len - 1];
     append_saved_cib(s->links, in->all, s->clocks);
     drop_ancient_links(s->links);
     drop_losing_sides(s->links);
@@ -312,5 +349,6 @@ void sequence_init(struct sequence *s, const struct inputs *in)
 void sequence_fini(struct sequence *s)
 {
     g_array_unref(s->links);
-    g_hash_table_unref(s->clocks);
+    g_array_unref(s->fencings);
+    g_ptr_array_unref(s->eras);
 }

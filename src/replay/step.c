@@ -86,7 +86,8 @@ static bool play_record(const struct file_step *s, const struct result *r)
     const xmlNode *old = patch_find_twin(history, record);
     const struct replayed_change c = {patch_create(),
                                       r->at_ms,
-                                      r->is_probe ? s->since_ms - ELECTION_MS : r->at_ms,
+                                      MIN(r->is_probe ? s->since_ms - ELECTION_MS : r->at_ms,
+                                          r->is_first ? s->unprobed_ms : INT64_MAX),
                                       r->latest_ms,
                                       .is_inferred = r->inferred,
                                       .is_silent = r->is_silent};
@@ -98,27 +99,51 @@ static bool play_record(const struct file_step *s, const struct result *r)
     return player_apply(s->player, &c);
 }
 
-/* The DC marks a node as down that has left or is fenced, and erases what it knew of it. */
+static bool hosts_managed_resource(const struct file_step *s, const struct cib_node *n)
+{
+    RESOURCES_FOREACH(r, player_snapshot(s->player))
+    {
+        if (r->owner == n && r->managed && r->node_count > 0)
+            return true;
+    }
+    return false;
+}
+
+/* The DC marks a node as down that has left or is fenced. A fencing also erases what it knew of it. */
 static bool play_end_of_node(const struct file_step *s, const struct result *r)
 {
     static const char *const down[][2] = {
         {"in_ccm", "false"}, {"crmd", "offline"}, {"join", "down"}, {"expected", "down"}};
-    const xmlNode *old = patch_find_twin(present_status(s), r->node);
-    const char *name = cib_attribute(old, "uname");
-    xmlNode *node = old ? xmlCopyNode((xmlNode *)old, 2) : NULL;
-    if (!node || !name) {
-        xmlFreeNode(node);
+    player_wait(s->player, r->at_ms);
+    const struct cib_object *o = cluster_snapshot_find(player_snapshot(s->player), r->node_id);
+    const struct cib_node *n = o ? o->node : NULL;
+    /* One that leaves resources behind was lost during its shutdown. */
+    if (!n || !n->state || (r->kind == RESULT_DEPARTURE && hosts_managed_resource(s, n)))
         return true;
-    }
-    const struct replayed_change c = {patch_create(), r->at_ms, s->since_ms, r->latest_ms};
+    xmlNode *node = xmlCopyNode((xmlNode *)n->state, 2);
+    struct replayed_change c = {patch_create(), r->at_ms, s->since_ms, r->latest_ms};
     for (size_t k = 0; k < ARRAY_SIZE(down); k++)
         if (cib_attribute(node, down[k][0]))
             set_record_value(node, down[k][0], down[k][1]);
-    patch_add_differences(c.patch, old, node);
+    (r->kind == RESULT_FENCING ? patch_add_differences : patch_add_attributes)(c.patch, n->state,
+                                                                               node);
     xmlFreeNode(node);
-    if (r->kind == RESULT_FENCING)
-        player_fence(s->player, name, NULL, s->since_ms, r->at_ms);
-    return player_apply(s->player, &c);
+    /* The fencer records only the end. A member is off before that, for as long as its loss can go without a file. */
+    if (r->fencing && !n->unclean) {
+        c.earliest_ms = MAX(s->since_ms, step_find_earliest_loss(s) - (s->until_ms - r->at_ms));
+        player_expect_fencing(s->player, &r->fencing->event);
+    }
+    const char *name = g_intern_string(n->name);
+    const bool is_awaited = n->unclean;
+    if (r->kind == RESULT_FENCING && is_awaited)
+        player_fence(s->player, name, r->fencing ? &r->fencing->event : NULL, s->since_ms,
+                     r->at_ms);
+    if (!player_apply(s->player, &c))
+        return false;
+    if (r->fencing && !is_awaited)
+        player_fence(s->player, name, &r->fencing->event, player_now_ms(s->player),
+                     player_now_ms(s->player));
+    return true;
 }
 
 /* Returns the deletion of the records of monitors that the transition has cancelled. It does that before all else. */

@@ -17,7 +17,10 @@ struct file_step {
     bool has_new_dc;
     bool is_opening; /* the earlier CIB is made up: opening.h */
     const struct cluster_timing *timing;
-    int64_t most_silence_ms; /* Corosync takes at most this long to give up a node */
+    int64_t
+        most_silence_ms; /* Corosync takes at most this long to give up the nodes that are lost */
+    int64_t
+        unprobed_ms; /* what the first operation in a history finds may have been so since then */
 };
 
 bool step_play_results(const struct file_step *s);

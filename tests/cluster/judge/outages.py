@@ -5,7 +5,7 @@ import re
 
 from judge.case import node_of
 from judge.presence import HEARTBEAT, TAKEOVER
-from judge.spans import length, touches, widen, within, without
+from judge.spans import length, touches, unite, widen, within, without
 
 
 def outages_for(case, departure):
@@ -40,8 +40,9 @@ def fencings_have_their_times(case):
         for step in (each for each in outage["steps"] if each["kind"] == "fence" and "was fenced" in each["text"]):
             began = outage["span"][0] + step["offset_ms"] / 1000
             span, executors = (began, began + step["duration_ms"] / 1000), re.findall(r"fenced by (node\d)", step["text"])
+            lag = case.truth.timing.notice if executors else 1  # the fencer's record waits for Corosync
             if not any(each["node"] == outage["host"] and executors in ([], [each["by"]]) and
-                       touches(widen(case.with_gaps(span), 2), [(each["time"], each["time"] + 1)]) for each in case.truth.fencings):
+                       touches(widen(case.with_gaps(span), 2), [(each["time"], each["time"] + lag)]) for each in case.truth.fencings):
                 yield f"{outage['name']} tells a fencing from {case.show(span)}, when there was none: {step['text']}"
 
 
@@ -61,7 +62,10 @@ def outages_have_happened(case):
     for outage in case.outages:
         away = truth.times_away(outage["host"]) + truth.times_given_up(outage["host"])
         possible = [widen(span, truth.timing.estimate, TAKEOVER) for span in away + case.gaps]
-        if rest := without([outage["span"]], possible):
+        rest = without([outage["span"]], possible)
+        # Files date a return only within the bounds.
+        if rest and (case.is_live or rest == [outage["span"]] or
+                     outage["downtime_ms"] / 1000 > length(within([outage["span"]], unite(possible)))):
             yield f"{outage['name']} includes {case.show(rest[0])}, when {outage['host']} was a member"
         elif not outage["ended"]:
             yield f"{outage['name']} has not ended, though {outage['host']} is back"
