@@ -196,9 +196,12 @@ void outcome_update(struct incidents *t, struct incident *i)
         i->outcome = OUTCOME_RECOVERED;
     else
         i->may_reopen = false; /* the node has been missed */
-    /* A node's return makes a file only when the DC is idle. */
+    /* A node's return makes a file only when the DC is idle. It follows the end of a recorded fencing. */
+    const struct incident_step *fence = steps_last(i, STEPS(FENCE), NULL);
     if (t->latest_ms && i->is_outage && !incident_is_open(i))
-        spans_add(&i->spans, SPAN_UNSEEN, t->earliest_ms, i->until_ms);
+        spans_add(&i->spans, SPAN_UNSEEN,
+                  MAX(t->earliest_ms, fence && !fence->is_estimated ? step_end_ms(fence) : 0),
+                  i->until_ms);
     i->is_down = i->is_down && incident_is_open(i);
 }
 

@@ -9,6 +9,7 @@
 #define NOTE_DEPARTURES "departures" /* names of the nodes that shut down, until they are back */
 #define NOTE_SHUTDOWN "shutdown "    /* + id: [its beginning], until an outage is unplanned */
 #define NOTE_KILL "kill "            /* + id: [what was killed, or ""], until the node is back */
+#define MAJORITY "the majority of the nodes"
 #define AFTER_KILL_MS 5000
 
 void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms, bool is_stopping)
@@ -176,13 +177,16 @@ static const char *find_departed(const struct incidents *t, const struct inciden
         return NULL;
     if (shutdowns_is_departing(t, node) && (t->have_all_departed || !needs_all))
         return node;
-    return !i->is_outage && have_most_departed(t) ? "the majority of the nodes" : NULL;
+    return !i->is_outage && have_most_departed(t) ? MAJORITY : NULL;
 }
 
 char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)
 {
     const bool is_unseen = f->cause == CAUSE_UNKNOWN && (f->has_gap || i->has_gap);
-    const char *departed = is_unseen ? find_departed(t, i) : NULL;
+    /* Only files go on without quorum. */
+    const bool is_left_alone =
+        t->latest_ms && f->cause == CAUSE_QUORUM_LOST && have_most_departed(t);
+    const char *departed = is_unseen ? find_departed(t, i) : is_left_alone ? MAJORITY : NULL;
     const struct node *n = tracker_find_node(t, departed ? departed : f->node_id);
     json_auto_t *shutdown = n ? ledger_read(t, NOTE_SHUTDOWN, n->o.id) : NULL;
     json_auto_t *kill = n ? ledger_read(t, NOTE_KILL, n->o.id) : NULL;

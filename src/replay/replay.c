@@ -44,15 +44,6 @@ static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t bega
     r->gap = MAX(r->gap, reason);
 }
 
-/* A fencing would have erased their histories. */
-static bool have_others_left_cleanly(const struct input *i)
-{
-    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
-        if (!n->is_member && !(n->is_dismissed && n->has_history))
-            return false;
-    return true;
-}
-
 /* The report holds the last state of what has no history, but the node may have been restarted in the gap. */
 static bool have_members_history(const struct input *i)
 {
@@ -60,6 +51,12 @@ static bool have_members_history(const struct input *i)
         if (n->is_member && !n->is_dismissed && !n->has_history)
             return false;
     return input_has_history(i);
+}
+
+/* What a minority sees is no fact about the others, unless it has seen them shut down. */
+static bool shows_whole_cluster(const struct replay_run *r, const struct input *i)
+{
+    return i->has_quorum || (!r->gap && sequence_is_left_alone(i));
 }
 
 static bool has_stopping_node(const struct input *i)
@@ -153,7 +150,7 @@ static struct file_step prepare_step(const struct replay_run *r, const struct in
                            count_membership_rounds(r->result.last, i)};
 }
 
-/* What a minority sees is no fact about the others. But the results that it has are older than the loss of quorum. */
+/* The results that a minority has are older than the loss of quorum. */
 static void play_step(struct replay_run *r, const struct input *i, const xmlNode *cib)
 {
     const struct input *before = r->result.last;
@@ -162,11 +159,10 @@ static void play_step(struct replay_run *r, const struct input *i, const xmlNode
     s.has_new_dc = i->dc != before->dc;
     note_erased_histories(r, &s, i);
     if (s.results.has_hole || (s.has_new_dc && begins_late(&s)) || !step_play_results(&s) ||
-        (i->has_quorum && !step_play_causes(&s)))
+        (shows_whole_cluster(r, i) && !step_play_causes(&s)))
         begin_gap(r, FILES_MISSING, s.since_ms, false);
-    else if (!i->has_quorum)
-        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)),
-                  have_others_left_cleanly(i));
+    else if (!shows_whole_cluster(r, i))
+        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)), false);
     g_array_unref(s.results.all);
 }
 
@@ -247,7 +243,7 @@ static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
         begin_gap(r, reason, before->time * 1000, has_stopping_node(before));
     if (!r->gap)
         play_step(r, i, cib);
-    r->result.minority = i->has_quorum ? NULL : i;
+    r->result.minority = shows_whole_cluster(r, i) ? NULL : i;
     if (r->result.minority || (r->gap && stays_unprobed(r->sequence, index)))
         return;
     if (r->gap)

@@ -273,8 +273,19 @@ static void drop_losing_sides(GArray *links)
     remove_dropped_links(links);
 }
 
+/* A fencing would have erased their histories. */
+bool sequence_is_left_alone(const struct input *i)
+{
+    size_t absent = 0, departed = 0;
+    for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++) {
+        absent += !n->is_member;
+        departed += !n->is_member && n->is_dismissed && n->has_history;
+    }
+    return absent > 0 && departed == absent;
+}
+
 /* A file without quorum says something about the cluster only if its writer was a part of the majority before and after. Otherwise
- * that majority has gone on without it. */
+ * that majority has gone on without it, unless it has shut down. */
 static void drop_minorities(GArray *links)
 {
     const struct input *before = NULL;
@@ -289,8 +300,8 @@ static void drop_minorities(GArray *links)
         const struct input *after = next < links->len ? link_at(links, next)->input : NULL;
         if (!after && !before && k + 1 < links->len)
             link_at(links, k)->input = NULL; /* the newest one is all that is known */
-        else if (after &&
-                 (!before || !input_has_member(before, i->dc) || !input_has_member(after, i->dc)))
+        else if (after && (!before || !input_has_member(before, i->dc) ||
+                           !(input_has_member(after, i->dc) || sequence_is_left_alone(i))))
             link_at(links, k)->input = NULL;
     }
     remove_dropped_links(links);

@@ -24,6 +24,8 @@ struct sequence {
 /* Changes the times of the inputs to those of one clock. PRE: there is an input. */
 void sequence_init(struct sequence *s, const struct inputs *in);
 void sequence_fini(struct sequence *s);
+/* Returns whether nodes have left the writer of a file, and all of them by a shutdown. */
+bool sequence_is_left_alone(const struct input *i);
 
 static inline const struct link *sequence_at(const struct sequence *s, guint index)
 {

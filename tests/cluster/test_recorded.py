@@ -11,6 +11,7 @@ import os
 import re
 import sys
 import tempfile
+import time
 import unittest
 
 from files import read, shell, write
@@ -98,6 +99,61 @@ class Recorded(unittest.TestCase):
         for path in glob.glob(f"{self.folder}/{run}/report/node2/pengine/*"):
             self.rewrite(path, lambda text: re.sub(r'(execution-date)="(\d+)"', later, text))
         self.assertEqual(self.told(run), right)
+
+    def history(self, run):
+        return reconstruction.reconstruct(CLUSPORT, f"{self.folder}/{run}", [])["all"]
+
+    def test_a_clock_that_is_set_back(self):
+        """All clocks go back by seven minutes, between two of the shutdowns."""
+        def shift(match):
+            return f'{match[1]}="{int(match[2]) - 420 * (int(match[2]) > moment)}"'
+
+        def outline():
+            history = self.history(run)
+            return [(each["summary"], each["outcome"], round(each["downtime_ms"], -2)) for each in history["incidents"]], len(history["gaps"])
+        run = "three_are_shut_down_in_turn"
+        right, moment = outline(), self.judged(run)["began"] + 7
+        for path in self.inputs(run) + glob.glob(f"{self.folder}/{run}/report/*/cib.xml"):
+            self.rewrite(path, lambda text: re.sub(r'(execution-date|last-rc-change)="(\d+)"', shift, text))
+        self.assertEqual(outline(), right)
+
+    def test_each_shutdown_is_an_outage(self):
+        history = self.history("three_are_shut_down_in_turn")
+        self.assertEqual([each["summary"] for each in history["outages"]], [f"node{k}-hb.example.com was shut down" for k in (1, 2, 3)])
+        self.assertEqual({each["planned"] for each in history["incidents"]}, {True})
+
+    def fencings(self, run, text):
+        write(f"{self.folder}/{run}/report/pcs_stonith_history_show", re.sub(r"node\d", r"\g<0>-hb.example.com", text))
+        return [(each["cause"], step["text"].replace("-hb.example.com", "")) for each in self.judged(run)["reconstructions"]["all"]["outages"]
+                for step in each["steps"] if step["kind"] == "fence"]
+
+    def test_the_forms_of_the_fencing_history(self):
+        """The node is back before the next input, so nothing else shows its fencing."""
+        detailed = "reboot of node3 successful: delegate=node1, client=stonith_admin.157, origin=node2,"
+        for text in (f"{detailed} completed='2026-12-31 12:13:16 +05:30'\n{detailed} completed='2026-12-31 06:43:17.123456Z'",
+                     f"* {detailed}\n    last-successful='{time.ctime(1798699396)}'",
+                     "  * reboot of node3 by node1 for stonith_admin.157@node2 last successful at 2026-12-31 06:43:16Z"):
+            self.assertEqual(self.fencings("fencing_on_request", text), [("fenced", "node3 was fenced by node1: requested by stonith_admin on node2")])
+        for text in (f"{detailed} completed='2026-13-45 06:43:16Z'", f"{detailed} completed='2025-12-31 06:43:16Z'", detailed * 1000,
+                     f"{detailed} completed='2026-12-31 06:43:16Z'".replace("reboot", "unfencing")):
+            self.assertEqual(self.fencings("fencing_on_request", text), [])
+
+    def test_a_fencing_that_fails_at_first(self):
+        entry = "reboot of node1 {}: delegate=node2, client=pacemaker-controld.60, origin=node2, completed='2026-12-31 {}Z'\n"
+        self.assertCountEqual(self.fencings("slow_fencing", entry.format("successful", "06:45:29") + entry.format("failed (No route)", "06:44:02")),
+                              [("node-lost", "node1 could not be fenced: No route"),
+                               ("node-lost", "node1 was fenced by node2: requested by pacemaker-controld on node2")])
+
+    def test_a_fencing_in_a_gap(self):
+        for path in glob.glob(f"{self.folder}/fencing_on_request/report/node2/pengine/pe-input-[01]"):
+            os.remove(path)
+        text = "reboot of node3 by node1 for stonith_admin.157@node2 successful at 2026-12-31 06:43:16Z"
+        self.assertEqual(self.fencings("fencing_on_request", text), [("fenced", "node3 was fenced by node1: requested by stonith_admin on node2")])
+
+    def test_a_refresh_that_finds_nothing_running(self):
+        for path in glob.glob(f"{self.folder}/by_hand/**/pe-*", recursive=True):
+            self.rewrite(path, lambda text: re.sub(r'(operation_key="[^"]*_monitor_0"[^>]* rc-code=)"[08]"', r'\1"7"', text))
+        self.assertNotIn("Pacemaker was restarted", str(self.history("by_hand")["gaps"]))
 
     def test_work_by_hand(self):
         """In this order: mnt is killed in maintenance mode, which lasts 8 s; del is deleted, and old renamed; all is refreshed; after
