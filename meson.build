@@ -34,6 +34,11 @@ kerberos_module_dir = prefix / get_option('libdir') / 'clusport'
 own_rpath = prefix == '/usr' ? '' : prefix / get_option('libdir')
 
 cc = meson.get_compiler('c')
+# A handle has 64 bits and is passed as a pointer, and the API's buffers are stored and sent as they are. The compiler knows
+# its target also where Meson does not, as with -m32.
+if cc.get_define('__SIZEOF_POINTER__') != '8' or cc.get_define('__BYTE_ORDER__') != '1234'
+  error('ClusPort needs a 64-bit little-endian system, such as x86-64, arm64 or ppc64le. It does not support 32-bit or big-endian ones.')
+endif
 threads_dep = dependency('threads')
 # glibc before 2.34 has these functions in libraries of their own.
 dl_dep = cc.has_function('dlopen') ? declare_dependency() : cc.find_library('dl')

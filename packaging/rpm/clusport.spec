@@ -33,6 +33,7 @@ Release:        %{?package_release}%{!?package_release:1}%{?dist}
 Summary:        Cluster service that tells programs what happens
 License:        MIT
 Source0:        %{name}-%{version}.tar.gz
+ExclusiveArch:  x86_64 aarch64 ppc64le
 
 BuildRequires:  gcc
 BuildRequires:  libunistring-devel

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import ctypes
+import sys
 from ctypes import POINTER, byref, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p, c_wchar_p
 from typing import Any, Optional
 
@@ -132,6 +133,8 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
 
 def _load() -> ctypes.CDLL:
     """Returns the library with its functions declared."""
+    if sys.byteorder != "little" or sys.maxsize < 1 << 32:
+        raise ImportError("ClusPort needs a 64-bit Python on a little-endian system, such as x86-64, arm64 or ppc64le")
     try:
         library = ctypes.CDLL("libclusapi.so.0")
         for name, (result, *arguments) in _FUNCTIONS.items():
