@@ -43,8 +43,9 @@ static int create_sealed_memory(const char *name, size_t size, void **ret_map)
     void *map = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
     if (map == MAP_FAILED)
         return -errno;
-    if (fcntl(fd, F_ADD_SEALS, F_SEAL_GROW | F_SEAL_SHRINK | F_SEAL_FUTURE_WRITE | F_SEAL_SEAL) <
-        0) {
+    /* clusportd refuses a kernel that lacks the first seal. `clusport --from` needs none: no other user gets its feed. */
+    if ((fcntl(fd, F_ADD_SEALS, F_SEAL_FUTURE_WRITE) < 0 && errno != EINVAL) ||
+        fcntl(fd, F_ADD_SEALS, F_SEAL_GROW | F_SEAL_SHRINK | F_SEAL_SEAL) < 0) {
         int r = -errno;
         munmap(map, size);
         return r;

@@ -6,6 +6,8 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/pidfd.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <systemd/sd-daemon.h>
@@ -409,11 +411,28 @@ static int open_pipeline(struct service *s)
     return r < 0 ? report_start_error(error, r) : 0;
 }
 
+/* Refuses a kernel on which clients could write to the feed, or no agent could run. Its version does not tell, because
+ * distributions add features. */
+static int check_kernel_features(void)
+{
+    _cleanup_close_ int memory = memfd_create("clusport-probe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
+    if (memory < 0)
+        return report_start_error(NULL, -errno);
+    const bool lacks_seal = fcntl(memory, F_ADD_SEALS, F_SEAL_FUTURE_WRITE) < 0 && errno == EINVAL;
+    _cleanup_close_ int process = pidfd_open(getpid(), 0);
+    if (lacks_seal || (process < 0 && errno == ENOSYS))
+        return report_start_error("the kernel is too old: clusportd needs Linux 5.14 or later",
+                                  -ENOSYS);
+    return 0;
+}
+
 static int service_open(struct service *s)
 {
     int r = getrandom(&s->run, sizeof(s->run), 0) == sizeof(s->run)
                 ? open_loop(s)
                 : report_start_error(NULL, -EIO);
+    if (r == 0)
+        r = check_kernel_features();
     if (r == 0)
         r = read_access_rules(s);
     if (r == 0)
