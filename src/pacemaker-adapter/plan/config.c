@@ -267,8 +267,8 @@ void plan_delete(struct plan *p)
     if (clone) {
         g_autofree char *id = g_strndup(instance, strcspn(instance, "@"));
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is part of a clone; 'pcs resource delete %s' deletes it on all nodes",
-                        instance, shell_escaped(id));
+                        "%s is part of a clone; 'pcs %s delete %s' deletes it on all nodes",
+                        instance, plan_pcs_command(p, id), shell_escaped(id));
         return;
     }
     const struct cib_object *o = plan_any(p, "object");
@@ -278,8 +278,8 @@ void plan_delete(struct plan *p)
     const char *id = cib_attribute(n, "id");
     if (plan_is_multiple(plan_outermost(n))) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s runs on several nodes; 'pcs resource delete %s' deletes it on all", id,
-                        shell_escaped(id));
+                        "%s runs on several nodes; 'pcs %s delete %s' deletes it on all", id,
+                        plan_pcs_command(p, id), shell_escaped(id));
         return;
     }
     if (o->kind == OBJECT_GROUP && (!plan_is_anchor(n) || has_members(p, id))) {
@@ -305,8 +305,9 @@ void plan_destroy(struct plan *p)
         return;
     if (!plan_is_anchor(gone)) {
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s was not created through ClusPort; 'pcs resource delete %s' deletes it",
-                        g->group->id, shell_escaped(g->group->id));
+                        "%s was not created through ClusPort; 'pcs %s delete %s' deletes it",
+                        g->group->id, plan_pcs_command(p, g->group->id),
+                        shell_escaped(g->group->id));
         return;
     }
     if (p->stage == 0) {
@@ -342,7 +343,15 @@ static bool read_dependent_and_provider(struct plan *p, const xmlNode **ret_a,
     *ret_b = b;
     if (group && other && strcmp(group, other) == 0 && a != b)
         return true;
-    if (a->parent == b->parent && cib_is(a->parent, "group"))
+    const bool share_group = a->parent == b->parent && cib_is(a->parent, "group");
+    if (share_group &&
+        cib_has(a, "class", "stonith")) /* pcs 0.12 adds no fence device to a group. */
+        cib_edit_refuse(
+            &p->edit, ERR_NOT_SUPPORTED,
+            "in Pacemaker's group %s each resource needs the one before it; " CIB_EDITORS
+            " changes their order",
+            cib_attribute(a->parent, "id"));
+    else if (share_group)
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
             "in Pacemaker's group %s each resource needs the one before it; 'pcs resource "
@@ -564,9 +573,11 @@ void plan_change_group(struct plan *p)
     if (n != plan_outermost(n) || !plan_is_anchor(to)) {
         const xmlNode *by_hand = plan_is_anchor(to) ? plan_outermost(n) : to;
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
-                        "%s is a %s of Pacemaker; 'pcs resource group add' and 'pcs resource group "
-                        "remove' change what belongs to it",
-                        cib_attribute(by_hand, "id"), (const char *)by_hand->name);
+                        "%s is a %s of Pacemaker; %s what belongs to it",
+                        cib_attribute(by_hand, "id"), (const char *)by_hand->name,
+                        cib_has(n, "class", "stonith")
+                            ? CIB_EDITORS " changes"
+                            : "'pcs resource group add' and 'pcs resource group remove' change");
         return;
     }
     move_member(p, n, plan_anchor_of(n), g->group->id);

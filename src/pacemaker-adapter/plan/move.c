@@ -195,13 +195,14 @@ void plan_move(struct plan *p)
         {
             has_promoted = has_promoted || (r->in == g && r->role == CIB_PROMOTED);
         }
+        /* pcs 0.11.5 moves no bundle. */
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
-            has_promoted
+            has_promoted && !cib_is(cib_resource_xml(&p->edit, g->id), "bundle")
                 ? "%s runs on several nodes; 'pcs resource move %s --promoted' moves the promoted "
-                  "instance" OBSTACLE_SWITCH_CAUTION
-                : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one",
-            g->id, shell_escaped(g->id));
+                  "instance%s"
+                : "%s runs on several nodes; 'pcs resource ban %s NODE' keeps it away from one%s",
+            g->id, shell_escaped(g->id), has_promoted ? OBSTACLE_SWITCH_CAUTION : "");
         return;
     }
     if (!g->owner) {
@@ -310,11 +311,10 @@ static void refuse_return(struct plan *p, const char *group, const char *from, c
                         "constraint colocation' shows it",
                         group, to, partner);
     else
-        cib_edit_refuse(
-            &p->edit, ERR_NODE_CANT_HOST_RESOURCE,
-            "%s would go to %s immediately, because nothing keeps it on %s; 'pcs resource "
-            "meta %s resource-stickiness=1' does",
-            group, to, from, shell_escaped(group));
+        cib_edit_refuse(&p->edit, ERR_NODE_CANT_HOST_RESOURCE,
+                        "%s would go to %s immediately, because nothing keeps it on %s; 'pcs %s "
+                        "meta %s resource-stickiness=1' does",
+                        group, to, from, plan_pcs_command(p, group), shell_escaped(group));
 }
 
 /* `now` is where the group would run, or "". */

@@ -53,6 +53,11 @@ bool plan_is_multiple(const xmlNode *n)
     return cib_is(n, "clone") || cib_is(n, "master") || cib_is(n, "bundle");
 }
 
+const char *plan_pcs_command(const struct plan *p, const char *id)
+{
+    return cib_has(cib_resource_xml(&p->edit, id), "class", "stonith") ? "stonith" : "resource";
+}
+
 const xmlNode *plan_outermost(const xmlNode *n)
 {
     while (n && !cib_is(n->parent, "resources"))

@@ -63,6 +63,8 @@ const xmlNode *plan_constraints(const struct plan *p);
 bool plan_is_anchor(const xmlNode *n);
 bool plan_is_multiple(const xmlNode *n); /* n is a clone or bundle */
 bool plan_is_resource(const xmlNode *n); /* n is a primitive or <group> */
+/* Returns the command of pcs that deletes or changes a resource: "stonith" or "resource". pcs 0.12 refuses the other one. */
+const char *plan_pcs_command(const struct plan *p, const char *id);
 const xmlNode *plan_outermost(const xmlNode *n);
 const char *plan_anchor_of(const xmlNode *member); /* NULL unless its group has an anchor */
 void plan_end_new(struct plan *p, const char *resource);
