@@ -70,8 +70,13 @@ static void a_table_shows_its_ports(_unused_ void **state)
     expect_ports(memory, 1);
     assert_ptr_equal(port_table_add(table, 13, PORT_V2, 9), a); /* a free slot is taken again */
     assert_int_equal(read_table(memory), 0);
-    const struct port_info fresh = {.id = 13, .version = PORT_V2, .created_ns = 9};
-    assert_memory_equal(&seen[0], &fresh, sizeof(fresh));
+    assert_int_equal(first->id, 13);
+    assert_int_equal(first->version, PORT_V2);
+    assert_int_equal(first->created_ns, 9);
+    assert_false(first->revision || first->delivered || first->lost || first->waiting ||
+                 first->registrations);
+    const uint64_t no_kinds[PORT_KIND_WORDS] = {0};
+    assert_memory_equal(first->kinds, no_kinds, sizeof(no_kinds));
     port_table_remove(table, b);
     port_destroy(p);
     port_table_destroy(NULL);
