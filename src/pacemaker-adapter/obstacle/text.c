@@ -207,6 +207,20 @@ static char *explain_failed_instance(const struct obstacle_search *s)
     return NULL;
 }
 
+/* Users do not see the containers and addresses of a bundle. */
+static char *explain_failed_part(const struct obstacle_search *s)
+{
+    for (size_t i = 0; s->r->is_instance && i < s->state->resource_count; i++) {
+        const struct cib_resource *r = &s->state->resources[i];
+        if (r->part != CIB_PART_RESOURCE && r->failed_operation && r->condition != CIB_ONLINE &&
+            !g_strcmp0(r->group, s->r->group))
+            return text_format("its bundle's %s failed on %s: %s", r->id, r->failed_node->name,
+                               *r->failed_reason ? r->failed_reason
+                                                 : obstacle_exit_text(r->failed_result));
+    }
+    return NULL;
+}
+
 static char *explain_fencing(const struct obstacle_search *s)
 {
     const struct cib_node *lost = obstacle_unfenced_node(s->state);
@@ -325,7 +339,7 @@ static char *explain_absence_of(struct obstacle_search s, bool may_pass)
         explain_cluster_obstacle, obstacle_explain_ticket, obstacle_explain_shutdown_lock,
         explain_failed_instance, explain_hindered_partner};
     static char *(*const waits[])(const struct obstacle_search *s) = {
-        explain_predecessor, explain_awaited_partner, explain_fencing};
+        explain_predecessor, explain_awaited_partner, explain_fencing, explain_failed_part};
     g_autoptr(GArray) ties = obstacle_find_ties(&s);
     char *text = NULL;
     bool nodes_may_pass = false;

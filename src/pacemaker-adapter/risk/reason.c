@@ -109,7 +109,9 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
     else if (f.count >= CIB_INFINITY)
-        reason_add(reasons, reason, "%s failed to start", name);
+        reason_add(reasons, reason, "%s failed to %s", name,
+                   r->failed_node == n && !g_strcmp0(r->failed_operation, "stop") ? "stop"
+                                                                                  : "start");
     else if (f.count <= 2)
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
