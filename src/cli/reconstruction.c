@@ -52,7 +52,6 @@ json_t *latest_recorded_failure(void)
     if (!*json_text_field(last, "began"))
         return NULL;
     json_t *step = or_exit(json_deep_copy(last));
-    json_object_set_new(step, "kind", json_string("fail"));
     if (strstr(json_text_field(last, "summary"), " timed out"))
         json_object_set_new(step, "timed_out", json_true());
     return or_exit(
@@ -134,9 +133,9 @@ static void print_recorded_failures(void)
     const size_t count = json_array_size(selected_failures),
                  first = count - MIN(count, (size_t)MAX_SHOWN_FAILURES);
     if (count > 0)
-        puts(json_number_field(replay_answer, "inputs") > 1
-                 ? "\nFailures before the first file, or in a gap:"
-                 : "\nFailures that Pacemaker has on record:");
+        printf("\nFailures and fencings %s:\n", json_number_field(replay_answer, "inputs") > 1
+                                                    ? "in times that the inputs do not cover"
+                                                    : "that Pacemaker has on record");
     if (first > 0)
         printf("  %zu earlier, which --format json lists\n", first);
     for (size_t i = first; i < count; i++) {
@@ -197,8 +196,7 @@ int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t 
     if (!replay_answer)
         return 0;
     const int64_t began_ms = reconstructed_ms("began"), ended_ms = reconstructed_ms("ended");
-    if (!has_scheduler_inputs() && began_ms == ended_ms &&
-        !json_is_true(json_object_get(replay_answer, "has_logs")) &&
+    if (!has_scheduler_inputs() && !json_is_true(json_object_get(replay_answer, "has_logs")) &&
         json_array_size(json_object_get(replay_answer, "failures")) == 0 &&
         json_array_size(json_object_get(replay_answer, "unfenced")) == 0)
         return cli_fail(cli, 0,

@@ -8,6 +8,7 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/text.h"
+#include "replay/fencings.h"
 
 static void hide_configured_secrets(const xmlNode *n, char *text)
 {
@@ -42,7 +43,8 @@ static void add_recorded_failure(json_t *all, const struct cib_node *n, const xm
         json_array_append_new(
             all,
             json_must(json_pack(
-                "{s:I, s:I, s:s?, s:s, s:s, s:s+++}", "began", (json_int_t)time, "duration_ms",
+                "{s:s, s:I, s:I, s:s?, s:s, s:s, s:s+++}", "kind", "fail", "began",
+                (json_int_t)time, "duration_ms",
                 (json_int_t)CLAMP(cib_number(cib_attribute(record, "exec-time"), 0), 0, INT32_MAX),
                 "group", group, "resource", id, "node", n->name, "summary", id, ": ", text,
                 fences ? "; that node is to be fenced" : "")));
@@ -64,5 +66,22 @@ void failures_collect(json_t *all, const xmlNode *cib, int64_t since)
                     add_recorded_failure(all, n, record, listed = time);
             }
         }
+    }
+}
+
+void failures_collect_fencings(json_t *all, const GArray *fencings, int64_t since, int64_t until)
+{
+    for (guint k = 0; k < fencings->len; k++) {
+        const struct recorded_fencing *f = &g_array_index(fencings, struct recorded_fencing, k);
+        const struct fencing_event *e = &f->event;
+        const json_int_t time = f->ended_ms / 1000;
+        g_autofree char *text = g_strdup_printf(
+            "%s %s fenced (%s)%s%s, at the request of %s on %s%s%s", e->node,
+            e->has_succeeded ? "was" : "could not be", e->action, *e->executor ? " by " : "",
+            e->executor, e->client, e->origin, *e->error ? ": " : "", e->error);
+        if (time >= since && time <= until)
+            json_array_append_new(
+                all, json_must(json_pack("{s:s, s:I, s:s, s:s}", "kind", "fence", "began", time,
+                                         "node", e->node, "summary", text)));
     }
 }

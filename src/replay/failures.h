@@ -8,5 +8,7 @@
 
 /* Appends the failures since a time to the array `failures` of clusport-history(1). All times are seconds since 1970, or 0. */
 void failures_collect(json_t *all, const xmlNode *cib, int64_t since);
+/* Does the same for the entries of the fencing history in a period. */
+void failures_collect_fencings(json_t *all, const GArray *fencings, int64_t since, int64_t until);
 
 #endif

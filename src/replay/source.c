@@ -165,21 +165,25 @@ static int compare_failure_times(const void *left, const void *right)
     return strcmp(json_field_text(left, "began"), json_field_text(right, "began"));
 }
 
-/* Lists the failures that the first file records, and those in times whose files are missing. */
+/* Lists the failures and fencings before the first file, after the last, and where files are missing. */
 static json_t *list_earlier_failures(const struct inputs *in, const struct sequence *sequence,
                                      const struct replay_result *played)
 {
     json_auto_t *found = json_must(json_array());
+    int64_t since = 0;
     for (guint k = 0; k < sequence->links->len; k++) {
         const struct link *l = sequence_at(sequence, k);
         const bool is_opening =
             k == 0 || l->follows_hole || (l->input->kind == FOUND_CIB && played->first_hole_ms);
         xmlDoc *doc = is_opening ? inputs_parse(in, l->input) : NULL;
-        if (doc)
-            failures_collect(found, xmlDocGetRootElement(doc),
-                             k > 0 ? sequence_at(sequence, k - 1)->input->time + 1 : 0);
+        if (doc) {
+            failures_collect(found, xmlDocGetRootElement(doc), since);
+            failures_collect_fencings(found, sequence->fencings, since, l->input->time);
+        }
         xmlFreeDoc(doc);
+        since = l->input->time + 1;
     }
+    failures_collect_fencings(found, sequence->fencings, since, UINT32_MAX);
     g_autoptr(GList) list = NULL;
     json_t *sorted = json_must(json_array()), *each;
     for (size_t k = 0; (each = json_array_get(found, k)); k++) {
@@ -226,6 +230,9 @@ static json_t *list_source_notes(const struct inputs *in, const struct sequence 
                             "The clock of %s was at least %lld s %s; its times are corrected.",
                             last->nodes[k].name, llabs(lead), lead > 0 ? "ahead" : "behind");
     }
+    if (sequence->eras->len > 1)
+        add_source_note(notes, "The clock of a DC was set back. Earlier times were moved back too, "
+                               "and a downtime across that moment can be longer than shown.");
     return notes;
 }
 

@@ -5,7 +5,7 @@
 #include <time.h>
 
 #define ZONE_STEP_S 900 /* each zone is a multiple of this from UTC */
-#define MAX_OFFSET_S (14 * 3600)
+#define MAX_OFFSET_S (14L * 3600)
 #define WRITING_S 3
 #define EXAMINED_SIZE 4096
 
@@ -68,7 +68,7 @@ static void offer_local_time(struct inputs *in, const struct found_file *file, i
 void zone_learn(struct inputs *in, const struct found_file *file)
 {
     if (file->kind == FOUND_CLOCK) {
-        offer_zone_name(in, file, "Time ?zone: ([A-Z][\\w/+-]+)", INT64_MAX);
+        offer_zone_name(in, file, "(?:Time ?zone: |/zoneinfo/)([A-Z][\\w/+-]+)", INT64_MAX);
         offer_zone_name(in, file, "\\A([A-Z][\\w/+-]+)$", INT64_MAX - 1); /* /etc/timezone */
         offer_local_time(in, file, CLAMP(file->modified, 0, UINT32_MAX));
     } else if (file->kind == FOUND_LOG || file->kind == FOUND_FENCINGS) {

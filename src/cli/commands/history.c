@@ -176,7 +176,8 @@ static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, 
     return flush_output();
 }
 
-/* `since` and `until` may be NULL. The period is widened by `slack_s` at both ends. Returns 0 or an exit code. */
+/* `since` and `until` may be NULL. With `slack_s`, the period includes their meanings in all zones that are so far
+ * away. Returns 0 or an exit code. */
 static int parse_history_times(struct cli *cli, const char *since, const char *until,
                                int64_t slack_s, CLUSPORT_INCIDENT_FILTER *filter)
 {
@@ -190,9 +191,11 @@ static int parse_history_times(struct cli *cli, const char *since, const char *u
     }
     if (period.since_ns / NS_PER_S > now + slack_s)
         return cli_usage(cli, "--since: '%s' is in the future", since);
-    if (until && period.until_ns < period.since_ns)
+    if (until && !slack_s && period.until_ns < period.since_ns)
         return cli_usage(cli, "--until '%s' is before --since '%s'", until, since);
+    parse_period(since, NULL, now - slack_s, &period);
     filter->llSince = MAX(period.since_ns - slack_s * NS_PER_S, 0);
+    parse_period(since, until, now + slack_s, &period);
     filter->llUntil =
         period.until_ns + (until ? MIN(slack_s * NS_PER_S, INT64_MAX - period.until_ns) : 0);
     return 0;

@@ -184,6 +184,13 @@ static void deliver_if_input_folder(struct search *s, const char *path)
     deliver_file(s, &(struct candidate){.path = plain}, FOUND_FOLDER, NULL, 0);
 }
 
+/* The link is not followed: the name of its target is that of the zone. Accepts a target of NULL. */
+static void deliver_if_zone_link(struct search *s, const char *path, const char *target)
+{
+    if (target && g_str_has_suffix(path, "/etc/localtime") && g_str_is_ascii(target))
+        deliver_file(s, &(struct candidate){.path = path}, FOUND_CLOCK, target, strlen(target));
+}
+
 static size_t count_xml_attributes(const char *at, const char *end)
 {
     size_t count = 0;
@@ -282,17 +289,18 @@ static void search_lines(struct search *s, const struct candidate *c, struct fil
     }
 }
 
-static void search_text(struct search *s, const struct candidate *c, struct file_stream *in)
+static void search_text(struct search *s, struct candidate c, struct file_stream *in)
 {
-    struct candidate known = *c;
     /* The first block is there, since the packing is known. */
-    if (c->role == ROLE_NAMED && memmem(in->block, in->unread, SECTION_MARK, strlen(SECTION_MARK)))
-        known.role = ROLE_SECTIONS;
-    if (known.role == ROLE_SECTIONS || (s->take_line && c->kind == FOUND_LOG)) {
-        search_lines(s, &known, in);
+    if (c.role == ROLE_NAMED && memmem(in->block, in->unread, SECTION_MARK, strlen(SECTION_MARK)))
+        c.role = ROLE_SECTIONS;
+    else if (c.role == ROLE_NAMED && c.kind > FOUND_ERROR && in->unread > 0 && *in->block == '<')
+        c.kind = FOUND_CIB;
+    if (c.role == ROLE_SECTIONS || (s->take_line && c.kind == FOUND_LOG)) {
+        search_lines(s, &c, in);
     } else {
-        g_autoptr(GString) text = file_stream_read_all(in, find_text_limit(c));
-        deliver_text(s, c, text, !in->failure);
+        g_autoptr(GString) text = file_stream_read_all(in, find_text_limit(&c));
+        deliver_text(s, &c, text, !in->failure);
     }
 }
 
@@ -342,6 +350,7 @@ static void search_members(struct search *s, const char *archive_path, struct fi
         g_autofree char *path = g_strconcat(archive_path, "/", name, NULL);
         if (archive_entry_filetype(entry) == AE_IFDIR)
             deliver_if_input_folder(s, path);
+        deliver_if_zone_link(s, path, archive_entry_symlink(entry));
         if (archive_entry_filetype(entry) != AE_IFREG || archive_entry_hardlink(entry))
             continue;
         struct candidate c = classify_path(path);
@@ -361,7 +370,7 @@ static void search_stream(struct search *s, const struct candidate *c, struct fi
     const enum packing packing = file_stream_detect_packing(in);
     if (packing == PACKING_NONE || (packing == PACKING_ARCHIVE && c->role == ROLE_TEXT)) {
         if (c->role != ROLE_ARCHIVE)
-            search_text(s, c, in);
+            search_text(s, *c, in);
         return;
     }
     if (in->depth == MAX_LAYERS) {
@@ -407,6 +416,9 @@ static void search_directory_entry(struct search *s, const char *path, int direc
     const unsigned cibs_before = s->cibs;
     struct stat status;
     int r = fstatat(directory, name, &status, AT_SYMLINK_NOFOLLOW);
+    g_autofree char *target =
+        r == 0 && S_ISLNK(status.st_mode) ? g_file_read_link(path, NULL) : NULL;
+    deliver_if_zone_link(s, path, target);
     if (r == 0 && !S_ISDIR(status.st_mode) && (!S_ISREG(status.st_mode) || c.role == ROLE_NONE))
         return;
     _cleanup_close_ int fd =

@@ -225,6 +225,57 @@ class Files(FromTest):
         self.assertIn("1 damaged input is left out", self.done("history", "--from", "report"))
 
 
+class OneState(FromTest):
+    def failed(self, operation):
+        """Returns the CIB as an input in which that operation of the web server has just failed."""
+        def records(match):
+            return match[1] + "".join(
+                f'<lrm_rsc_op id="server_last_{copy}0" operation="{operation}" call-id="900" rc-code="1" op-status="0" interval="0" '
+                'transition-key="1:99:0:a" transition-magic="0:1;1:99:0:a" exit-reason="sesame is busy" last-rc-change="1798542300"/>'
+                for copy in ("", "failure_"))
+        cib = re.sub(r'(?s)(<node_state [^>]*uname="node1".*?<lrm_resource id="server"[^>]*>).*?(?=</lrm_resource>)', records, self.cib, count=1)
+        return cib.replace("<cib ", '<cib execution-date="1798542301" ')
+
+    def test_an_input_with_a_failed_stop(self):
+        history = self.json("history", "--from", write("pe-warn-7", self.failed("stop")))
+        self.assertRegex(next(each["summary"] for each in history["incidents"] if each["group"] == "web"), "stop on node1 failed: sesame is busy")
+        self.assertEqual([(each["node"], each["cause"]) for each in history["outages"]], [("node1", "fenced")])
+
+    def test_a_cib_with_a_failure(self):
+        write("cib.xml", self.failed("start").replace('<nvpair id="db-delay"', '<nvpair id="s" name="passwd" value="sesame"/><nvpair id="db-delay"'))
+        for line in ("history",), ("why", "WEB"), ("history", "db"):
+            text = self.done(*line, "--from", "cib.xml")
+            self.assertEqual(text.count("11:05:00  server: start on node1 failed: *** is busy"), "db" not in line, text)
+            self.assertNotIn("no incidents", text)
+
+    def test_a_fencing_without_inputs(self):
+        write("pcs_stonith_history_show", "reboot of node3 successful: delegate=node2, client=stonith_admin.7, origin=node1, "
+              "completed='2026-12-28 10:00:00 +01:00'\n")
+        self.assertIn("09:00:00  node3 was fenced (reboot) by node2, at the request of stonith_admin on node1\n",
+                      self.done("history", "--from", write("cib.xml", self.cib), "./pcs_stonith_history_show"))
+
+
+class Zones(FromTest):
+    def history(self, *arguments):
+        code, text, errors = outcome("history", "--from", "report", *arguments, env={k: v for k, v in os.environ.items() if k != "TZ"})
+        self.assertEqual(code, 0, errors)
+        return text
+
+    def test_the_name_of_the_zone(self):
+        if not os.path.exists("/usr/share/zoneinfo/Asia/Tokyo"):
+            self.skipTest("needs tzdata")
+        shell("mkdir report/etc; ln -s ../usr/share/zoneinfo/Asia/Tokyo report/etc/localtime")
+        text = self.history("--since", "2026-12-29 20:01:10")
+        self.assertRegex(text, r"(?s)Times are in UTC\+0900, the cluster's zone.* 20:01:19 +web .*\n1 incident, ")
+        self.assertRegex(self.done("history", "--from", "report"), r"(?s)Times are in UTC; unset TZ for the cluster's zone.* 11:01:19 +web ")
+
+    def test_an_offset(self):
+        self.replace_everywhere(r'(cib-last-written="\w+ \w+ \d+) 1', r"\1 0")
+        self.assertIn("Times are in UTC-1000, the cluster's zone", self.history())
+        write("report/messages", "2026-12-29T17:00:00.5+05:30 node1 kernel: hello\n")
+        self.assertIn(" 16:31:19 ", self.history())
+
+
 class Strangers(FromTest):
     def test_secrets_stay_hidden(self):
         self.replace_everywhere('<nvpair id="(db-delay|fencing-host-check)"', r'<nvpair id="\1-secret" name="passwd" value="sesame"/>\g<0>')
@@ -360,6 +411,13 @@ class Scheduler(FromTest):
         self.assertNotRegex(text, "clusport |immediate recovery|clusportd")
         self.assertIsNone(json.loads(run("check", "--from", "report", "--format", "json").stdout)["reconstructed"]["assumption"])
 
+    def test_a_supportconfig_has_the_votes(self):
+        conf = read("report/node1/corosync.conf").replace("quorum {", "quorum {\nexpected_votes: 5")
+        write("ha.txt", f"#==[ Configuration File ]==#\n# /etc/corosync/corosync.conf\n{conf}\n#==[ Command ]==#\n# /usr/sbin/cibadmin -Q\n{self.cib}")
+        code, text, _ = outcome("check", "db", "--from", "ha.txt")
+        self.assertEqual(code, 3, text)
+        self.assertIn("quorum", text)
+
     def test_nothing_runs(self):
         option = '<nvpair id="halt" name="stop-all-resources" value="true"/>'
         cib = re.sub("(?s)<lrm .*?</lrm>", "", self.cib).replace("</cluster_property_set>", option + "</cluster_property_set>", 1)
@@ -392,6 +450,7 @@ class Scheduler(FromTest):
         self.assertIn(reason, self.refused(1, "check", "--from", "report"))
         for command in "history", "why":
             self.assertIn(f"warning: some causes are unknown: {reason}", run(command, "--from", "report").stderr)
+        self.assertIn("3 incidents, 2 unplanned, 1 of unknown cause, ", run("history", "--from", "report").stdout)
 
     def count_runs(self, *arguments):
         os.makedirs("bin", exist_ok=True)

@@ -115,11 +115,13 @@ static GBytes *pack_report(int format, int filter)
 
 static void on_test_file_found(const struct found_file *file, void *lines)
 {
-    static const char *const kinds[] = {"cib", "input", "warning", "error", "corosync", "folder"};
+    static const char *const kinds[] = {"cib",    "input",    "warning", "error", "corosync",
+                                        "folder", "fencings", "clock",   "log",   "skipped"};
     g_autofree char *folder = g_path_get_dirname(file->name);
     assert_true(g_utf8_validate(file->name, -1, NULL));
-    assert_string_equal(file->folder, folder);
-    if (file->text) {
+    if (file->kind != FOUND_SKIPPED)
+        assert_string_equal(file->folder, folder);
+    if (file->text && file->kind <= FOUND_COROSYNC) {
         assert_string_equal(file->text, file->kind == FOUND_COROSYNC ? CONF : CIB);
         assert_int_equal(file->size, strlen(file->text));
     }
@@ -231,7 +233,7 @@ static void test_names_in_archives(void **state)
     save_bytes("report",
                PACK(TAR_GNUTAR, NONE, {"a/cib.xml", make_bytes(CIB)}, {"a/pe-input-1", NULL},
                     {"\033[2J\xff.zip", cut_bytes(pack_report(ARCHIVE_FORMAT_ZIP, 0), 50)}));
-    assert_reading_fails("report", "report/?[2J\xef\xbf\xbd.zip is incomplete");
+    assert_found("report", "report/?[2J\xef\xbf\xbd.zip skipped 0\nreport/a/cib.xml cib 0\n");
     save_bytes("report", PACK(TAR, NONE, {"../cib.xml", make_bytes(CIB)}, {"a/pe-input-1", NULL}));
     assert_found("report", "report/../cib.xml cib 0\n");
 
@@ -346,7 +348,52 @@ static void test_limits_of_files(void **state)
     for (char *slash = deep + 1; slash < deep + 2L * 66; slash += 2)
         *slash = '/';
     assert_int_equal(g_mkdir_with_parents(deep, 0755), 0);
-    assert_reading_fails("x", "64 nested directories");
+    deep[2 * 66 - 1] = '\0';
+    g_autofree char *skipped = g_strconcat(deep, " skipped 0\n", NULL);
+    assert_found("x", skipped);
+}
+
+static void test_unneeded_files(void **state)
+{
+    const size_t huge = 300 << 20;
+    (void)state;
+    save_bytes("report", PACK(TAR, ZSTD, {"lastlog", g_bytes_new_take(g_malloc0(huge), huge)},
+                              {"messages.1.bz2", cut_bytes(BZIP(make_bytes(CIB)), 40)},
+                              {"cib.xml", make_bytes(CIB)}));
+    assert_found("report", "report/cib.xml cib 0\nreport/messages.1.bz2 skipped 0\n");
+    save_bytes("report", PACK(TAR, NONE,
+                              {"needed.tar", cut_bytes(pack_report(ARCHIVE_FORMAT_TAR, 0), 1024)}));
+    assert_reading_fails("report", "needed.tar is incomplete");
+}
+
+static void on_test_line_found(const struct found_line *line, void *all)
+{
+    g_string_append_printf(all, "%s%d:%.*s ", line->is_first ? "first " : "", (int)line->number,
+                           (int)MIN(line->size, 3), line->text);
+}
+
+#define SECTION(title) "#==[ Command ]====#\n# " title "\n"
+
+static void test_sections_and_lines(void **state)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    (void)state;
+    save_bytes("scc/ha.txt", make_bytes(SECTION("/var/log/pacemaker.log - Last 500 Lines") "a\n"));
+    append_copies("scc/ha.txt", repeat_text("long", 50000), 1);
+    append_copies("scc/ha.txt",
+                  make_bytes("\nb\n" SECTION("/etc/corosync/corosync.conf") CONF SECTION(
+                      "/usr/sbin/crm_mon -r -1") "c\n" SECTION("/usr/sbin/cibadmin -Q") CIB
+                             "\n" SECTION("") "d\n"),
+                  1);
+    for (int i = 0; i < 2; i++)
+        assert_found(
+            i ? "scc" : "scc/ha.txt",
+            "scc/ha.txt cib 0\nscc/ha.txt corosync 0\nscc/ha.txt fencings 0\nscc/ha.txt log 0\n");
+    save_bytes("report", PACK(ZIP, NONE, {"syslog.2.bz2", BZIP(make_bytes("e\n\nf"))},
+                              {"cron.log", make_bytes("g\n")}, {"kern.log", make_bytes("h\n")}));
+    assert_null(files_read_with_logs("scc", on_test_file_ignored, on_test_line_found, lines));
+    assert_null(files_read_with_logs("report", on_test_file_ignored, on_test_line_found, lines));
+    assert_string_equal(lines->str, "first 3:a 4:lon 5:b first 1:e 2: 3:f first 1:h ");
 }
 
 static int enter_scratch_directory(void **state)
@@ -374,6 +421,8 @@ int main(void)
         cmocka_unit_test(test_saved_cibs),
         cmocka_unit_test(test_other_texts),
         cmocka_unit_test(test_limits_of_files),
+        cmocka_unit_test(test_unneeded_files),
+        cmocka_unit_test(test_sections_and_lines),
     };
     return cmocka_run_group_tests(tests, enter_scratch_directory, remove_scratch_directory);
 }
