@@ -12,7 +12,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 check-cluster check-release check-page check-wine bench-agents bench-crowd bench-recovery promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 check-machines check-kernel: export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/tests/cluster
-.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine check-machines check-kernel long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl clean
+.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine check-machines check-kernel long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl check-processors clean
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
@@ -186,3 +186,6 @@ check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 an
 
 check-musl: setup build-tests ## the library and the command line with musl, as on Alpine
 	@tests/compat/portability/musl $(abspath $(BUILD))
+
+check-processors: ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
+	@tests/compat/portability/processors build-processors
