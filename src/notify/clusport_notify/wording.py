@@ -86,8 +86,9 @@ def name_command(item: Item) -> str:
 
 def compose(parts: List[Part], follows_silence: bool, context: Context) -> Message:
     keys = {each.item.problem.key for each in parts if not each.item.ending}
-    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems  # good news must not pass for more than it is
-              if each["key"] not in keys and (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"]]
+    # Good news must not pass for more than it is. But the change that it tells has always just outdated the forecast.
+    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems if each["key"] not in keys | {"cluster:forecast"} and
+              (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"]]
     if not parts:
         title = "the silence is over"
         return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)

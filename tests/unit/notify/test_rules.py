@@ -312,9 +312,11 @@ class Failures(Cluster):
         self.wait(9)
         self.set("mail", "down")
         self.problem("cluster:pending", "it is starting", "mail", urgent=False, severity="info")
+        self.problem("cluster:forecast", "the forecast is outdated", urgent=False, severity="info")
         self.end(self.begin("web"))
         self.wait(9)
         self.assertIn("Also wrong: its disk failed\nAlso wrong: it is starting", self.texts[1])
+        self.assertNotIn("forecast", self.texts[1])
 
     def test_a_long_pause_is_told_once_whatever_the_clock_does(self):
         for now in START, START - 3600:
