@@ -12,10 +12,9 @@
 
 #define MAX_NAMED_INPUTS 5
 #define USUAL_REACH_MS 30000 /* lines are sought so far from a time that is only roughly known */
-#define MAX_REACH_MS 300000
 #define HOUR_MS 3600000
-#define ZONE_STEP_MS 900000 /* each zone is a multiple of this from UTC */
-#define ZONE_TOLERANCE_MS 30000
+#define ZONE_STEP_S 900 /* each zone is a multiple of this from UTC */
+#define ZONE_TOLERANCE_S 5
 
 struct inquiry {
     const struct sequence *sequence;
@@ -23,9 +22,11 @@ struct inquiry {
     int64_t began_ms, ended_ms; /* it ends with its last step */
     const struct input *input;  /* the first that shows it */
     GHashTable *types;          /* of the resources, by their ids; all strings here are interned */
+    GHashTable *failure_ms;     /* how long their last failed operation took */
     GPtrArray *secrets;
     GArray *topics;
     struct ranking *ranking;
+    const char *needle;
     bool has_zone;
     int offset_s;
 };
@@ -43,28 +44,39 @@ static void learn_from_element(struct inquiry *q, const xmlNode *n)
                *value = cib_attribute(n, "value");
     if (cib_is(n, "primitive") && id && type)
         g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)g_intern_string(type));
+    if (id && g_str_has_suffix(id, "_last_failure_0"))
+        g_hash_table_insert(q->failure_ms, (char *)g_intern_string(cib_attribute(n->parent, "id")),
+                            GINT_TO_POINTER((int)cib_number(cib_attribute(n, "exec-time"), 0)));
     if (value && name_is_secret(cib_attribute(n, "name")))
         g_ptr_array_add(q->secrets, (char *)g_intern_string(value));
     CIB_FOREACH (child, n, NULL)
         learn_from_element(q, child);
 }
 
-/* Returns the names of the incident's inputs. It also reads the one before and the last, because a password can have changed. */
+static void learn_from_input(struct inquiry *q, const struct inputs *in, const struct input *which)
+{
+    xmlDoc *doc = inputs_parse(in, which);
+    if (doc)
+        learn_from_element(q, xmlDocGetRootElement(doc));
+    xmlFreeDoc(doc);
+}
+
+/* Returns the names of the incident's inputs. It also reads the one before and the saved CIBs, which can have other passwords. */
 static json_t *read_incident_inputs(struct inquiry *q, const struct inputs *in)
 {
     json_t *names = json_must(json_array());
+    for (guint i = 0; i < in->all->len; i++)
+        if (((struct input *)in->all->pdata[i])->kind == FOUND_CIB)
+            learn_from_input(q, in, in->all->pdata[i]);
     for (guint i = 0, last = q->sequence->links->len - 1; i <= last; i++) {
         const struct input *each = sequence_at(q->sequence, i)->input;
         const bool is_later = q->input && (each->time * 1000 > q->ended_ms ||
                                            json_array_size(names) == MAX_NAMED_INPUTS);
-        if (i < last &&
-            (is_later || sequence_at(q->sequence, i + 1)->input->time < q->began_ms / 1000))
+        if (is_later ||
+            (i < last && sequence_at(q->sequence, i + 1)->input->time < q->began_ms / 1000))
             continue;
-        xmlDoc *doc = inputs_parse(in, each);
-        if (doc)
-            learn_from_element(q, xmlDocGetRootElement(doc));
-        xmlFreeDoc(doc);
-        if (is_later || (i < last && each->time < q->began_ms / 1000))
+        learn_from_input(q, in, each);
+        if (i < last && each->time < q->began_ms / 1000)
             continue;
         q->input = q->input ? q->input : each;
         if (each->kind != FOUND_CIB)
@@ -86,6 +98,15 @@ static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
     t.resource = g_intern_string(id);
     t.type = type ? type : "";
     t.from_ms = t.began_ms - MIN(lead_ms, MAX_REACH_MS);
+    /* An incident can begin only with the end of a long operation. */
+    if (t.kind == TOPIC_FAILURE && t.began_ms == t.ended_ms)
+        t.began_ms -= GPOINTER_TO_INT(g_hash_table_lookup(q->failure_ms, t.resource));
+    t.from_ms = MIN(t.from_ms, t.began_ms);
+    /* What an agent says during the recovery is no longer about its failure. */
+    struct topic *before =
+        q->topics->len ? &g_array_index(q->topics, struct topic, q->topics->len - 1) : NULL;
+    if (before && before->kind == TOPIC_FAILURE && t.kind == TOPIC_OPERATION)
+        before->to_ms = MAX(before->ended_ms, t.began_ms);
     t.to_ms = t.kind == TOPIC_OPERATION ? t.ended_ms
                                         : MAX(t.ended_ms, MIN(end_ms, t.ended_ms + MAX_REACH_MS));
     g_array_append_val(q->topics, t);
@@ -137,36 +158,41 @@ static void list_topics(struct inquiry *q)
 
 /* ---- the lines ---- */
 
+/* A later line can repeat the name or the number, so the earliest counts. */
 static void on_line_with_known_time(const struct spooled_line *line, void *inquiry)
 {
     struct inquiry *q = inquiry;
-    const int64_t ahead_ms = line->at_ms - q->input->time * 1000 + ZONE_TOLERANCE_MS;
-    const int64_t rest_ms = (ahead_ms % ZONE_STEP_MS + ZONE_STEP_MS) % ZONE_STEP_MS;
-    if (!line->fields.stamp.has_zone && !q->has_zone && rest_ms < 2 * ZONE_TOLERANCE_MS) {
-        q->has_zone = true;
-        q->offset_s = (int)((ahead_ms - rest_ms) / 1000);
-    }
+    const int64_t known_s =
+        *q->needle == ' ' ? strtoll(strstr(line->text, q->needle), NULL, 10) : q->input->time;
+    const int64_t ahead_s = line->at_ms / 1000 - CLAMP(known_s, 0, UINT32_MAX) + ZONE_TOLERANCE_S;
+    const int64_t rest_s = (ahead_s % ZONE_STEP_S + ZONE_STEP_S) % ZONE_STEP_S;
+    if (line->fields.stamp.has_zone || rest_s > 2 * ZONE_TOLERANCE_S || ABS(ahead_s) > DAY_S ||
+        (q->has_zone && ahead_s > q->offset_s))
+        return;
+    q->has_zone = true;
+    q->offset_s = (int)(ahead_s - rest_s);
 }
 
-/* A line that names the input, or that has its time in seconds since 1970, shows the zone of the logs. That is better than the
- * report's, which is of the day of its collection. */
+/* A line that names the input, or that has its own time in seconds since 1970, shows the zone of the logs. That is better than the
+ * report's, which can be of another season. */
 static void find_zone_of_logs(struct inquiry *q, struct spool *logs, const char *zone)
 {
-    g_autofree char *name = g_strdup_printf("-%" PRId64 ".bz2", q->input->number),
-                    *seconds = g_strdup_printf(" %" PRId64, q->input->time / 100);
+    g_autofree char *name = g_path_get_basename(q->input->name);
+    g_autofree char *saved = g_strdup_printf("/%.*s.bz2", (int)strcspn(name, "."), name),
+                    *seconds = g_strdup_printf(" %" PRId64, q->began_ms / 1000000);
     struct tm local = {0};
     if (zone)
         setenv("TZ", zone, 1);
     tzset();
     localtime_r(&(time_t){q->began_ms / 1000}, &local);
     q->offset_s = (int)local.tm_gmtoff;
-    const int64_t at_ms = (q->input->time + (zone ? q->offset_s : 0)) * 1000,
-                  reach_ms = (zone ? 1 : 14) * HOUR_MS + ZONE_TOLERANCE_MS;
-    for (int i = 0; i < 2 && !q->has_zone; i++)
-        spool_visit(
-            logs,
-            (struct spool_query){at_ms - reach_ms, at_ms + reach_ms, .needle = i ? seconds : name},
-            on_line_with_known_time, q);
+    const int64_t at_ms = q->began_ms + (zone ? q->offset_s * 1000 : 0),
+                  reach_ms = (zone ? 1 : 14) * HOUR_MS + MAX_REACH_MS;
+    for (int i = 0; i < 2 && !q->has_zone; i++) {
+        q->needle = i == 0 ? saved : seconds;
+        spool_visit(logs, (struct spool_query){at_ms - reach_ms, at_ms + reach_ms, 0, q->needle},
+                    on_line_with_known_time, q);
+    }
     q->has_zone |= getenv("TZ") != NULL;
 }
 
@@ -201,10 +227,16 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
                          const struct sequence *sequence, const json_t *incident)
 {
     g_autoptr(GHashTable) types = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) failure_ms = g_hash_table_new(NULL, NULL);
     g_autoptr(GPtrArray) secrets = g_ptr_array_new();
     g_autoptr(GArray) topics = g_array_new(FALSE, FALSE, sizeof(struct topic));
-    struct inquiry q = {sequence,           incident,         .types = types,
-                        .secrets = secrets, .topics = topics, .ranking = ranking_create(topics)};
+    struct inquiry q = {sequence,
+                        incident,
+                        .types = types,
+                        .failure_ms = failure_ms,
+                        .secrets = secrets,
+                        .topics = topics,
+                        .ranking = ranking_create(topics)};
     q.began_ms = read_ms_field(incident, "began_ms");
     q.ended_ms = read_ms_field(incident, "last_step_ms");
     json_t *inputs = read_incident_inputs(&q, in);

@@ -8,6 +8,7 @@
 
 #define MAX_CANDIDATES 200 /* of one writer */
 #define SHAPE_SLOTS 65536
+#define SHAPE_SIZE 200      /* each log cuts a long message at another length */
 #define NEAR_MS 3000        /* the files have whole seconds, and clocks differ */
 #define CAUSE_LEAD_MS 30000 /* the machine's trouble can be so much older than its first sign */
 #define ROUTINE_MINUTES 4   /* a message of so many different minutes is routine */
@@ -43,7 +44,7 @@ static const int line_weights[TOPIC_KIND_COUNT][BY_OTHER + 1][LINE_ERROR + 1] = 
                        [BY_SUPERVISOR] = {0, 0, 0, 50, 60},
                        [BY_SCHEDULER] = {0, 0, 0, 20, 30},
                        [BY_PACEMAKER] = {0, 0, 12, 40, 60}},
-    [TOPIC_OPERATION] = {[BY_AGENT] = {0, 0, 0, 30, 50}, [BY_OUTPUT] = {0, 0, 20, 30, 30}},
+    [TOPIC_OPERATION] = {[BY_AGENT] = {0, 0, 0, 12, 50}, [BY_OUTPUT] = {0, 0, 12, 30, 30}},
     [TOPIC_NODE] = {[BY_KERNEL] = {0, 50, 50, 60, 70},
                     [BY_TOTEM] = {0, 60, 60, 70, 90},
                     [BY_COROSYNC] = {0, 40, 40, 50, 90},
@@ -64,8 +65,7 @@ struct quote {
 struct ranking {
     const GArray *topics;
     struct quote candidates[BY_OTHER][MAX_CANDIDATES];
-    uint32_t
-        minutes[SHAPE_SLOTS]; /* has a bit for each minute in which a shape belonged to no topic */
+    uint32_t minutes[SHAPE_SLOTS]; /* has a bit for each earlier minute with that shape */
 };
 
 struct ranking *ranking_create(const GArray *topics)
@@ -141,7 +141,7 @@ static guint hash_line_shape(const struct log_line *l, enum writer w)
     /* Pacemaker leaves out of syslog what follows the bar. */
     const char *end = w >= BY_FENCER && w != BY_OTHER ? strstr(l->message, " | ") : NULL;
     guint shape = g_str_hash(l->program);
-    for (const char *at = l->message; *at && at != end; at++)
+    for (const char *at = l->message; *at && at != end && at - l->message < SHAPE_SIZE; at++)
         shape = g_ascii_isalpha(*at) && !g_ascii_isxdigit(*at) ? shape * 33 + (guint)*at : shape;
     return shape;
 }
@@ -169,9 +169,10 @@ void ranking_offer(struct ranking *r, const struct spooled_line *line, const cha
     const enum writer writer = find_line_writer(l);
     struct quote q = {line->file, (char *)line->text, line->number, at_ms,
                       hash_line_shape(l, writer)};
-    bool is_within = false;
+    bool is_long_before = true;
     for (guint i = 0; i < r->topics->len; i++) {
         const struct topic *t = &g_array_index(r->topics, struct topic, i);
+        is_long_before &= at_ms < t->began_ms - MAX_REACH_MS;
         /* What the machine says afterwards is the recovery, or the next boot. */
         const bool is_machine = writer == BY_KERNEL || writer == BY_OTHER;
         if (at_ms < (is_machine ? MIN(t->from_ms, t->began_ms - CAUSE_LEAD_MS)
@@ -189,10 +190,9 @@ void ranking_offer(struct ranking *r, const struct spooled_line *line, const cha
         q.weight = line_weights[t->kind][role][l->severity] - (is_near ? 0 : FAR_COST);
         if (q.weight > 0)
             keep_candidate(r->candidates[role], q);
-        is_within = true;
     }
     /* The cluster's own programs repeat themselves only when a fault does. */
-    if (!is_within && (writer == BY_AGENT || writer == BY_KERNEL || writer == BY_OTHER))
+    if (is_long_before && (writer == BY_AGENT || writer == BY_KERNEL || writer == BY_OTHER))
         r->minutes[q.shape % SHAPE_SLOTS] |= 1u << (uint64_t)at_ms / 60000 % 32;
 }
 

@@ -7,7 +7,8 @@
 /* Chooses the lines to quote, by their node, time, program, severity and the names in them. It knows no message's wording. */
 
 #define MAX_QUOTES 10
-#define ROUTINE_MS 1800000 /* the lines of so long before an incident show what is usual */
+#define MAX_REACH_MS 300000 /* no line is further from its topic */
+#define ROUTINE_MS 1800000  /* the lines of so long before an incident show what is usual */
 
 enum topic_kind { TOPIC_FAILURE, TOPIC_OPERATION, TOPIC_NODE, TOPIC_KIND_COUNT };
 

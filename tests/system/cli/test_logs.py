@@ -70,6 +70,11 @@ class Logs(FromTest):
         shell("tar czf all.tgz report")
         self.assertEqual(self.quoted("1", "-", stdin=self.enterContext(os.popen("cat all.tgz"))), [AGENT + "ERROR: gone"])
 
+    def test_a_copy_that_syslog_has_cut(self):
+        self.log(AGENT + "ERROR: " + "busy " * 90)
+        self.log(AGENT + "ERROR: " + "busy " * 80, name="syslog")
+        self.assertEqual(len(self.quoted()), 1)
+
     def test_a_flood_and_routine_hide_nothing(self):
         wanted = ["Dec 29 11:00:10 node1 kernel: invoked oom-killer", "Dec 29 11:00:10 node1 kernel: Killed process 7", AGENT + "ERROR: gone"]
         self.log(*(f"Dec 29 10:{minute}:59 node1 kernel: packet dropped" for minute in range(50, 60)), wanted[0],
