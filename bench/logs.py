@@ -14,7 +14,8 @@ import time
 MAX_RATIO, MAX_MB = 2, 20
 REPORT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../examples/report/report.tar.bz2")
 FAILED = 1_798_542_014  # the first incident of that report
-SECONDS = 7 * 86400
+SECONDS, BURST = 7 * 86400, 20
+SUFFIXES = {"gzip": "gz", "xz": "xz"}
 WANTED = "anything(server)[7]: ERROR: out of memory"
 NOISE = ("pacemaker-based     [55] (cib_process_request) \tinfo: Completed cib_modify operation for section status: OK (rc=0, "
          "origin=node1/crmd/{}, version=0.20.{})",
@@ -29,13 +30,14 @@ def write_log(path: str, size: int) -> None:
     generator, written = random.Random(1), 0
     lines = [generator.choice(NOISE).format(generator.getrandbits(20), generator.getrandbits(16)) for _ in range(20_000)]
     with open(path, "w") as file:
-        for second in range(SECONDS):
+        for second in range(0, SECONDS, 30):
             now = FAILED - SECONDS // 2 + second
             head = time.strftime("%b %d %T node1", time.gmtime(now))
             if now == FAILED:
                 file.write(f"{head} {WANTED}\n")
             while written < size * second // SECONDS:
-                written += file.write(f"{head} {generator.choice(lines)}\n")
+                first = generator.randrange(len(lines) - BURST)
+                written += file.write(f"{head} " + f"\n{head} ".join(lines[first:first + BURST]) + "\n")
     os.utime(path, (now, now))
 
 
@@ -58,15 +60,16 @@ def main() -> None:
     parser.add_argument("build")
     parser.add_argument("--megabytes", type=int, default=1000)
     parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--packer", action="append", choices=SUFFIXES)
     options = parser.parse_args()
     why = f"{options.build}/src/cli/clusport", "why", "1", "--logs", "--from", REPORT
     base_seconds, base_mb = measure(options.rounds, "Input:", *why)
     print(f"{options.megabytes} MB of logs\n  {'packed by':10}{'unpacking s':>12}{'added s':>9}{'ratio':>7}{'added MB':>10}")
     with tempfile.TemporaryDirectory(prefix="clusport-logs-", dir=options.build) as scratch:
         write_log(f"{scratch}/messages", options.megabytes * 10**6)
-        for packer, level, suffix in ("gzip", "-4", "gz"), ("xz", "-0", "xz"):
-            archive = f"{scratch}/logs.tar.{suffix}"
-            subprocess.run(["tar", "-C", scratch, "-I", f"{packer} {level}", "-cf", archive, "messages"], check=True)
+        for packer in options.packer or SUFFIXES:
+            archive = f"{scratch}/logs.tar.{SUFFIXES[packer]}"
+            subprocess.run(["tar", "-C", scratch, "-I", f"{packer} -1", "-cf", archive, "messages"], check=True)
             unpacking = measure(options.rounds, "", packer, "--test", archive)[0]
             seconds, mb = measure(options.rounds, WANTED, *why, "--from", archive)
             seconds, mb = seconds - base_seconds, mb - base_mb
