@@ -129,13 +129,14 @@ static void print_fencing_waits(const json_t *incident)
     }
 }
 
-static void print_explanation(struct cli *cli, const struct explanation *e)
+static void print_explanation(struct cli *cli, const struct explanation *e, const json_t *evidence)
 {
     json_auto_t *shown = or_exit(json_pack("[O]", e->incident));
     json_array_extend(shown, e->related);
     note_present_health(cli->cluster, shown);
     print_incident_head(e);
     print_incident_steps(cli, e->incident);
+    print_evidence(cli, e->incident, evidence);
     if (json_array_size(e->related) > 0) {
         puts(e->is_about_node ? "\nAffected groups:"
                               : "\nOther groups affected by the same cause:");
@@ -221,7 +222,7 @@ static int check_why_subject(struct cli *cli, const char *subject)
 }
 
 static void print_why(struct cli *cli, const struct explanation *e, const char *subject,
-                      const json_t *evidence)
+                      const json_t *topic, const json_t *evidence)
 {
     if (find_open_gap(e->gaps)) {
         char *warning = describe_open_gap(find_open_gap(e->gaps));
@@ -230,12 +231,12 @@ static void print_why(struct cli *cli, const struct explanation *e, const char *
         free(warning);
     }
     if (e->incident)
-        print_explanation(cli, e);
+        print_explanation(cli, e, evidence);
     else
         print_lack_of_incidents(cli, e, subject);
     print_fencing_waits(e->incident);
-    if (e->incident)
-        print_evidence(cli, e->incident, evidence);
+    if (topic && !e->incident)
+        print_evidence(cli, topic, evidence);
     print_down_groups(e);
     if (!e->incident)
         mention_own_inputs(cli);
@@ -295,15 +296,16 @@ static int verb_why(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, ERROR_SUCCESS,
                         "there is no outage %s; `clusport history%s` lists them", outage,
                         same_files());
-    json_auto_t *evidence = wants_logs && e.incident ? fetch_evidence(e.incident) : NULL;
-    if (wants_logs && e.incident && !evidence)
+    json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failure();
+    json_auto_t *evidence = wants_logs && topic ? fetch_evidence(topic) : NULL;
+    if (wants_logs && topic && !evidence)
         return cli_fail(cli, ERROR_SUCCESS, "the search of the logs has ended without an answer");
     if (cli->json)
         return print_object(cli, with_reconstruction(json_pack(
                                      "{s:i, s:O?, s:O, s:O, s:O, s:s?, s:O*}", "version", 1,
                                      "incident", e.incident, "related", e.related, "gaps", e.gaps,
                                      "down", e.down, "doubt", e.doubt, "evidence", evidence)));
-    print_why(cli, &e, subject, evidence);
+    print_why(cli, &e, subject, topic, evidence);
     return EXIT_DONE;
 }
 

@@ -81,11 +81,12 @@ static void print_unwrapped(const char *before, const char *text, const char *af
     printf("%s%s%s\n", before, harmless, after);
 }
 
-static void print_log_commands(const json_t *evidence, bool wants_both)
+static void print_log_commands(const json_t *evidence, bool is_lost, bool wants_both)
 {
     const bool has_journal = access("/run/systemd/journal/socket", F_OK) == 0;
     const char *node = json_text_field(evidence, "node");
-    print_unwrapped("\nLogs:  run as root on ", *node ? node : "each node", ":");
+    print_unwrapped("\nLogs:  run as root on ", *node ? node : "each node",
+                    is_lost && *node ? ", and on a node that stayed up:" : ":");
     if (has_journal || wants_both)
         print_unwrapped("  ", json_text_field(evidence, "journal_command"),
                         wants_both ? "\nor, for Pacemaker's and Corosync's own files:" : "");
@@ -117,14 +118,12 @@ void print_evidence(const struct cli *cli, const json_t *incident, const json_t 
     if (reconstruction() && evidence) {
         print_quoted_lines(evidence);
     } else if (json_is_set(reconstruction(), "has_logs")) {
-        printf("\nLogs:  `clusport why %s%lld --logs%s` quotes them\n",
-               json_object_get(incident, "node") ? "--outage " : "",
-               (long long)json_number_field(incident, "id"), same_files());
+        puts("\nLogs:  add --logs to see the log lines that belong to this");
     } else if (!reconstruction()) {
         json_auto_t *commands = fetch_evidence(incident);
         /* On a single machine the incident itself has the agent's words. */
         if (evidence ||
             (!actor_context_of(cli).is_single_machine && !json_is_set(incident, "planned")))
-            print_log_commands(commands, evidence);
+            print_log_commands(commands, json_has_text(incident, "cause", "node-lost"), evidence);
     }
 }

@@ -3,6 +3,7 @@
 """`why --logs`, on the report in examples/report with added logs. On 2026-12-29, in UTC, the monitor of `server` fails on node1 at
 11:00:14 (incident 1), and node1 is lost at 11:00:33 (incident 2)."""
 
+import bz2
 import gzip
 import json
 import os
@@ -40,7 +41,7 @@ class Logs(FromTest):
     def test_logs_are_suggested_and_decide_nothing(self):
         before = self.done("why", "1", "--from", "report")
         self.log("no time", AGENT + "ERROR: \x1b[2J \udcff gone")
-        self.assertEqual(self.done("why", "1", "--from", "report"), before + "\nLogs:  `clusport why 1 --logs --from report` quotes them\n")
+        self.assertEqual(self.done("why", "1", "--from", "report"), before + "\nLogs:  add --logs to see the log lines that belong to this\n")
         text = self.done("why", "1", "--logs", "--from", "report")
         self.assertIn(before + "\nInput: report/node1/pengine/pe-input-3.bz2\n", text)
         self.assertIn(f"  report/node1/messages:2\n    {AGENT}ERROR: \\u001b[2J \ufffd gone\n", text)
@@ -93,6 +94,7 @@ class Logs(FromTest):
         self.assertEqual(self.quoted("2"), wanted)
 
     def test_the_zone_is_not_guessed(self):
+        self.replace_everywhere(' cib-last-written="[^"]*"', "")  # this local time shows the zone
         without_zone = {name: value for name, value in os.environ.items() if name != "TZ"}
         right = AGENT.replace("11:00", "16:30") + "ERROR: right"
         self.log(AGENT + "ERROR: wrong", right)
@@ -108,6 +110,13 @@ class Logs(FromTest):
         form = AGENT + 'ERROR: -P {} PGPASSWORD={} --password {} "api_key": {} name="passwd" value={} db://me:{}@host user=me'
         self.log(form.format("Tr0ub4dor", "one", "'t w o'", '"th\\"ree"', '"four"', "fi@ve"))
         self.assertEqual(self.quoted(), [form.replace("{}", "***")])
+
+    def test_a_report_without_inputs(self):
+        self.log(AGENT + "ERROR: gone")
+        cib = bz2.decompress(Path("report/node1/pengine/pe-input-4.bz2").read_bytes()).decode()
+        shell("rm -r report/*/pengine report/*/cib.xml.live")
+        Path("report/node1/cib.xml").write_text(cib)
+        self.assertEqual(self.quoted("server"), [AGENT + "ERROR: gone"])
 
     def test_a_single_input(self):
         self.log(AGENT + "ERROR: gone")
