@@ -62,7 +62,8 @@ if is_variable('clusport_replay')
   # The history checker knows only services that the tests start.
   test('cli-from-causes', files('test_from_causes.py'), args: [meson.project_build_root()], env: ['CLUSPORT_UNCHECKED=1'],
     depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
-  foreach name, cases : {'cli-from': ['Options', 'Files'], 'cli-from-safety': ['Strangers', 'Workroom'], 'cli-from-scheduler': ['Scheduler']}
+  foreach name, cases : {'cli-from': ['Options', 'Files'], 'cli-from-safety': ['Strangers', 'Workroom'], 'cli-from-scheduler': ['Scheduler'],
+                          'cli-from-reports': ['OneState', 'Zones']}
     test(name, files('test_from.py'), args: [meson.project_build_root(), cases], env: ['CLUSPORT_UNCHECKED=1'],
       depends: [clusport, clusport_replay, clusport_replayd], suite: 'system', timeout: 400)
   endforeach
