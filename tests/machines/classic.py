@@ -20,6 +20,7 @@ from observers import Observers
 
 PROGRAM = r"(?:clusport|crm_\w+|cibadmin|stonith_admin|corosync-\w+|drbdadm|systemctl|pcs|crm) "
 COMMAND = re.compile(rf"'({PROGRAM}[^']*)'|(?:^|  )({PROGRAM}.*)", re.M)
+WITHOUT_PCS = {"pcs cluster start": "systemctl start corosync pacemaker"}
 
 
 def install(guest, version):
@@ -150,7 +151,7 @@ class Site(contextlib.ExitStack):
         text = re.sub(f"if [^;\n]*({'|'.join(false_conditions)})[^;\n]*", "", text)
         commands = list(dict.fromkeys(quoted or alone for quoted, alone in COMMAND.findall(text)))
         for command in commands:
-            status, output = self.type(guest, command)
+            status, output = self.type(guest, WITHOUT_PCS.get(command, command))
             if status in (None, 127):
                 raise AssertionError(f"the advice '{command}' cannot be followed: {output}")
         return commands

@@ -175,7 +175,7 @@ class Faults(unittest.TestCase):
             primary.run("date --set '+7 minutes'")
 
     def test_boot_before_fencing_ends(self):
-        """The node hears of its own fencing, and stops its cluster."""
+        """The node hears of its own fencing, and stops its cluster. Our advice starts that again."""
         with self.cluster() as (site, primary, standby):
             with site.step("power", primary) as loss:
                 primary.switch_off()
@@ -188,9 +188,8 @@ class Faults(unittest.TestCase):
             standby.run(f"kill -CONT {sender}")
             wait(lambda: primary.has_logged("We were allegedly just fenced", loss["began"]), "the node to hear of its fencing")
             self.expect_failover(site, primary, standby)
-            site.follow_advice(primary)
             with site.undoing(loss):
-                primary.run("systemctl start pacemaker")
+                site.follow_advice(primary)
 
     def test_patching(self):
         """The nodes begin with the last release."""
