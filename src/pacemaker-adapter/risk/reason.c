@@ -96,6 +96,18 @@ static void add_replica_caution(json_t *reasons, const struct cib_resource *r,
                "repair %s; " OBSTACLE_REPLICA_CAUTION, r->id);
 }
 
+/* A failed stop sets the fail count to infinity too. */
+static const char *name_fatal_operation(const char *id, const struct cib_node *n)
+{
+    for (size_t i = 0; i < n->in->resource_count; i++) {
+        const struct cib_resource *r = &n->in->resources[i];
+        if (r->failed_node == n && g_str_equal(r->id, id) &&
+            !g_strcmp0(r->failed_operation, "stop"))
+            return "stop";
+    }
+    return "start";
+}
+
 static void add_failures(json_t *reasons, const struct risk_view *view,
                          const struct cib_resource *r, const struct cib_node *n,
                          const struct obstacle *o)
@@ -109,9 +121,7 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
     else if (f.count >= CIB_INFINITY)
-        reason_add(reasons, reason, "%s failed to %s", name,
-                   r->failed_node == n && !g_strcmp0(r->failed_operation, "stop") ? "stop"
-                                                                                  : "start");
+        reason_add(reasons, reason, "%s failed to %s", name, name_fatal_operation(r->id, n));
     else if (f.count <= 2)
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
