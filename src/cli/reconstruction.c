@@ -49,13 +49,12 @@ const json_t *reconstruction(void)
 json_t *latest_recorded_failure(void)
 {
     const json_t *last = json_array_get(selected_failures, json_array_size(selected_failures) - 1);
-    if (!*json_text_field(last, "began"))
+    const char *time = json_text_field(last, "began"),
+               *cause = json_has_text(last, "kind", "fence") ? "fenced" : "resource-failed";
+    if (!*time)
         return NULL;
-    json_t *step = or_exit(json_deep_copy(last));
-    if (strstr(json_text_field(last, "summary"), " timed out"))
-        json_object_set_new(step, "timed_out", json_true());
-    return or_exit(
-        json_pack("{s:s, s:[o]}", "began", json_text_field(last, "began"), "steps", step));
+    return or_exit(json_pack("{s:s, s:s, s:s, s:s, s:[O]}", "began", time, "ended", time, "cause",
+                             cause, "from", json_text_field(last, "node"), "steps", last));
 }
 
 const char *same_files(void)
@@ -222,8 +221,9 @@ void qualify_lack_of_incidents(char **text)
         free(*text);
         *text = formatted_text(
             "%s; for incidents and downtimes, bring /var/lib/pacemaker/pengine of each node",
-            has_failures
-                ? "One state does not show what these failures led to"
+            has_failures ? "One state does not show what these failures led to"
+            : json_array_size(json_object_get(replay_answer, "failures")) > 0
+                ? "Failures or fencings are on record only under other names"
                 : "No failed operation is on record, but a cleanup or a restart erases those");
         return;
     }

@@ -39,15 +39,16 @@ static void add_recorded_failure(json_t *all, const struct cib_node *n, const xm
         .failed_node = n});
     const bool fences =
         n->unclean && n->on_fail == ON_FAIL_FENCE && !g_strcmp0(n->failed_resource, id);
+    json_auto_t *failure = json_must(json_pack("{s:s, s:I, s:s?, s:s, s:s, s:s+++}", "kind", "fail",
+                                               "began", (json_int_t)time, "group", group,
+                                               "resource", id, "node", n->name, "summary", id, ": ",
+                                               text, fences ? "; that node is to be fenced" : ""));
+    const int64_t duration_ms = cib_number(cib_attribute(record, "exec-time"), 0);
+    json_set_value(failure, "duration_ms", json_integer(CLAMP(duration_ms, 0, INT32_MAX)));
+    if (cib_has(record, "op-status", "2"))
+        json_set_value(failure, "timed_out", json_true());
     if (*text)
-        json_array_append_new(
-            all,
-            json_must(json_pack(
-                "{s:s, s:I, s:I, s:s?, s:s, s:s, s:s+++}", "kind", "fail", "began",
-                (json_int_t)time, "duration_ms",
-                (json_int_t)CLAMP(cib_number(cib_attribute(record, "exec-time"), 0), 0, INT32_MAX),
-                "group", group, "resource", id, "node", n->name, "summary", id, ": ", text,
-                fences ? "; that node is to be fenced" : "")));
+        json_array_append(all, failure);
 }
 
 void failures_collect(json_t *all, const xmlNode *cib, int64_t since)
