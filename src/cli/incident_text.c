@@ -258,8 +258,11 @@ json_t *outage_rows(const json_t *outages)
         const json_t *affected = json_object_get(outage, "affected");
         json_t *row = incident_row(outage);
         json_object_set_new(row, "node", json_string(json_text_field(outage, "node")));
-        json_object_set_new(
-            row, "what", json_string(*json_text_field(outage, "ended") ? "back again" : "ONGOING"));
+        json_object_set_new(row, "what",
+                            json_string(strcmp(json_text_field(outage, "outcome"), "deleted") == 0
+                                            ? "removed"
+                                        : *json_text_field(outage, "ended") ? "back again"
+                                                                            : "ONGOING"));
         json_object_set_new(row, "affected",
                             affected
                                 ? json_take_text(formatted_text("%zu", json_array_size(affected)))
