@@ -59,10 +59,12 @@ static bool shows_whole_cluster(const struct replay_run *r, const struct input *
     return i->has_quorum || (!r->gap && sequence_is_left_alone(i));
 }
 
-static bool has_stopping_node(const struct input *i)
+/* Returns whether a member is shutting down; or for false, whether one is not. */
+static bool has_such_member(const struct input *i, bool is_stopping)
 {
     for (size_t k = 0; k < i->node_count; k++)
-        if (i->nodes[k].is_stopping && i->nodes[k].is_member)
+        if (i->nodes[k].is_member &&
+            (i->nodes[k].is_stopping || i->nodes[k].is_dismissed) == is_stopping)
             return true;
     return false;
 }
@@ -234,13 +236,14 @@ static void play_link(struct replay_run *r, guint index, const xmlNode *cib)
         return;
     }
     const enum gap_reason reason = compare_neighbours(r, index);
-    if (reason == ALL_RESTARTED && !r->gap && has_stopping_node(before)) {
+    /* A member that was not shutting down would have written a file, so then all have crashed. */
+    if (reason == ALL_RESTARTED && !r->gap && !has_such_member(before, false)) {
         const struct file_step shutdown = prepare_step(r, i, cib);
-        step_play_results(&shutdown);
+        step_play_departures(&shutdown);
         g_array_unref(shutdown.results.all);
     }
     if (reason)
-        begin_gap(r, reason, before->time * 1000, has_stopping_node(before));
+        begin_gap(r, reason, before->time * 1000, has_such_member(before, true));
     if (!r->gap)
         play_step(r, i, cib);
     r->result.minority = shows_whole_cluster(r, i) ? NULL : i;

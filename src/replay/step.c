@@ -109,8 +109,8 @@ static bool hosts_managed_resource(const struct file_step *s, const struct cib_n
     return false;
 }
 
-/* The DC marks a node as down that has left or is fenced. A fencing also erases what it knew of it. */
-static bool play_end_of_node(const struct file_step *s, const struct result *r)
+/* The DC marks a node as down that has left or is fenced. */
+static bool play_end_of_node(const struct file_step *s, const struct result *r, bool erases_history)
 {
     static const char *const down[][2] = {
         {"in_ccm", "false"}, {"crmd", "offline"}, {"join", "down"}, {"expected", "down"}};
@@ -118,15 +118,14 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r)
     const struct cib_object *o = cluster_snapshot_find(player_snapshot(s->player), r->node_id);
     const struct cib_node *n = o ? o->node : NULL;
     /* One that leaves resources behind was lost during its shutdown. */
-    if (!n || !n->state || (r->kind == RESULT_DEPARTURE && hosts_managed_resource(s, n)))
+    if (!n || !n->state || (!erases_history && hosts_managed_resource(s, n)))
         return true;
     xmlNode *node = xmlCopyNode((xmlNode *)n->state, 2);
     struct replayed_change c = {patch_create(), r->at_ms, s->since_ms, r->latest_ms};
     for (size_t k = 0; k < ARRAY_SIZE(down); k++)
         if (cib_attribute(node, down[k][0]))
             set_record_value(node, down[k][0], down[k][1]);
-    (r->kind == RESULT_FENCING ? patch_add_differences : patch_add_attributes)(c.patch, n->state,
-                                                                               node);
+    (erases_history ? patch_add_differences : patch_add_attributes)(c.patch, n->state, node);
     xmlFreeNode(node);
     /* The fencer records only the end. A member is off before that, for as long as its loss can go without a file. */
     if (r->fencing && !n->unclean) {
@@ -176,10 +175,19 @@ bool step_play_results(const struct file_step *s)
         return false;
     for (guint k = 0; k < s->results.all->len; k++) {
         const struct result *r = &g_array_index(s->results.all, struct result, k);
-        if (!(r->record ? play_record(s, r) : play_end_of_node(s, r)))
+        if (!(r->record ? play_record(s, r) : play_end_of_node(s, r, r->kind == RESULT_FENCING)))
             return false;
     }
     return true;
+}
+
+void step_play_departures(const struct file_step *s)
+{
+    for (guint k = 0; k < s->results.all->len; k++) {
+        const struct result *r = &g_array_index(s->results.all, struct result, k);
+        if (r->kind == RESULT_DEPARTURE && !play_end_of_node(s, r, true))
+            return;
+    }
 }
 
 /* ---- what has made the scheduler run again ---- */

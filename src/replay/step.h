@@ -24,6 +24,8 @@ struct file_step {
 };
 
 bool step_play_results(const struct file_step *s);
+/* Plays only the ends of shutdowns, for a time in which nothing shows whether their stops were done. */
+void step_play_departures(const struct file_step *s);
 bool step_play_causes(const struct file_step *s);
 /* Returns the earliest time at which a node can have gone that the later file shows as lost. The results must have been played. */
 int64_t step_find_earliest_loss(const struct file_step *s);

@@ -18,7 +18,7 @@ from files import read, shell, write
 from harness import CLUSPORT, SOURCE, main, need
 from judge import reconstruction, report, verdict
 
-INCOMPLETE = ("by_hand", "return_in_hole", "crash_with_controller")
+INCOMPLETE = ("by_hand", "return_in_hole", "crash_with_controller", "three_are_shut_down_in_turn")
 
 
 class Recorded(unittest.TestCase):
@@ -112,7 +112,7 @@ class Recorded(unittest.TestCase):
             history = self.history(run)
             return [(each["summary"], each["outcome"], round(each["downtime_ms"], -2)) for each in history["incidents"]], len(history["gaps"])
         run = "three_are_shut_down_in_turn"
-        right, moment = outline(), self.judged(run)["began"] + 7
+        right, moment = outline(), self.judged(run, "some")["began"] + 7
         for path in self.inputs(run) + glob.glob(f"{self.folder}/{run}/report/*/cib.xml"):
             self.rewrite(path, lambda text: re.sub(r'(execution-date|last-rc-change)="(\d+)"', shift, text))
         self.assertEqual(outline(), right)

@@ -25,8 +25,9 @@ def departures_are_outages(case):
 
 
 def departures_are_within_bounds(case):
-    """Files may have only a gap for a departure. Otherwise it is an outage whose upper bound covers it."""
-    for departure in case.truth.departures:
+    """Files may have only a gap for a departure. Otherwise it is an outage whose upper bound covers it, unless it is older than they are."""
+    began = max(case.record["began"], case.span_of(case.history["reconstructed"])[0])
+    for departure in (each for each in case.truth.departures if each.span[1] > began):
         span = (departure.span[1], departure.back)
         told = [(each["span"][1] - each.get("max_downtime_ms", each["downtime_ms"]) / 1000, each["span"][1])
                 for each in case.outages if each["host"] == departure.node]
