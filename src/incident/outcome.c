@@ -200,7 +200,8 @@ void outcome_update(struct incidents *t, struct incident *i)
     const struct incident_step *fence = steps_last(i, STEPS(FENCE), NULL);
     if (t->latest_ms && i->is_outage && !incident_is_open(i))
         spans_add(&i->spans, SPAN_UNSEEN,
-                  MAX(t->earliest_ms, fence && !fence->is_estimated ? step_end_ms(fence) : 0),
+                  MAX(t->earliest_ms - tracker_gap_ms(t),
+                      fence && !fence->is_estimated ? step_end_ms(fence) : 0),
                   i->until_ms);
     i->is_down = i->is_down && incident_is_open(i);
 }

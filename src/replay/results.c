@@ -407,6 +407,11 @@ static bool add_fencing(struct search_for_results *s, const struct cib_node *n, 
         r.at_ms = MIN(r.at_ms, r.fencing->ended_ms);
     else if (first == all->len)
         r.at_ms = MIN(r.at_ms, s->since_ms + timing->fencing_ms + timing_stall_ms(timing));
+    r.began_ms = s->since_ms;
+    for (const struct recorded_fencing *f = (const void *)s->fencings->data;
+         r.fencing && f < r.fencing; f++)
+        if (f->event.node == r.fencing->event.node)
+            r.began_ms = MAX(r.began_ms, MIN(f->ended_ms + 1, r.at_ms));
     r.latest_ms = r.at_ms + SECOND_MS - 1;
     insert_result(all, r, first);
     return true;

@@ -28,6 +28,7 @@ struct result {
         is_erased; /* the later CIB has lost the whole history, and `record` is of the earlier one */
     const char *node_id;                    /* of a fencing or departure */
     const struct recorded_fencing *fencing; /* NULL if it is inferred */
+    int64_t began_ms;                       /* of the attempt that has succeeded */
 };
 
 struct results {

@@ -48,14 +48,19 @@ static bool is_next_of_series(const struct input *before, const struct input *i)
     return before->dc == i->dc && before->kind == i->kind && before->number + 1 == i->number;
 }
 
-/* Begins an era after a file. The versions decide wherever the times cannot. Further away they may have started over. */
-static void begin_era(const GPtrArray *inputs, const struct input *last, int64_t setback)
+/* Returns whether a file was written after that at `index`, whose successor shows that the clock was set back. */
+static bool follows_setback(struct input *const *numbered, guint index, const struct input *i)
 {
-    for (guint k = 0; k < inputs->len; k++) {
-        struct input *i = inputs->pdata[k];
-        i->era += llabs(i->time - last->time) <= 2 * setback ? input_compare_versions(i, last) > 0
-                                                             : i->time > last->time;
-    }
+    const struct input *last = numbered[index], *next = numbered[index + 1];
+    if (llabs(i->time - last->time) > 2 * (last->time - next->time))
+        return i->time > last->time;
+    if (i->dc == last->dc && i->kind == last->kind && i->epoch == last->epoch)
+        return i->number > last->number;
+    /* Versions start over with the cluster, so the file of the same time is the one to compare. */
+    while (i->time >= next->time && index > 0 && numbered[index - 1]->time > i->time &&
+           is_next_of_series(numbered[index - 1], numbered[index]))
+        index--;
+    return input_compare_versions(i, numbered[index]) > 0;
 }
 
 /* Returns the scheduler inputs by writer, each in the order of writing. A file that was given twice is there once. */
@@ -67,6 +72,7 @@ static GPtrArray *sort_by_writer(const GPtrArray *all)
         if (((const struct input *)all->pdata[k])->kind != FOUND_CIB)
             g_ptr_array_add(numbered, all->pdata[k]);
     g_ptr_array_sort(numbered, compare_by_number);
+    struct input **files = (struct input **)numbered->pdata;
     for (guint k = 0; k < numbered->len; k++) {
         struct input *i = numbered->pdata[k];
         const struct input *before = k > 0 ? numbered->pdata[k - 1] : NULL;
@@ -75,7 +81,8 @@ static GPtrArray *sort_by_writer(const GPtrArray *all)
         /* Where the numbers wrap, the version falls too. Here the clock was set back. */
         if (before && is_next_of_series(before, i) && input_compare_versions(before, i) < 0 &&
             i->time < before->time)
-            begin_era(numbered, before, before->time - i->time);
+            for (guint n = 0; n < numbered->len; n++)
+                files[n]->era += follows_setback(files, k - 1, files[n]);
         g_ptr_array_add(sorted, i);
     }
     g_ptr_array_sort(sorted, compare_by_writer);

@@ -135,7 +135,7 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r, 
     const char *name = g_intern_string(n->name);
     const bool is_awaited = n->unclean;
     if (r->kind == RESULT_FENCING && is_awaited)
-        player_fence(s->player, name, r->fencing ? &r->fencing->event : NULL, s->since_ms,
+        player_fence(s->player, name, r->fencing ? &r->fencing->event : NULL, r->began_ms,
                      r->at_ms);
     if (!player_apply(s->player, &c))
         return false;

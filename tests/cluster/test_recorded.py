@@ -11,8 +11,8 @@ import os
 import re
 import sys
 import tempfile
-import time
 import unittest
+from unittest import mock
 
 from files import read, shell, write
 from harness import CLUSPORT, SOURCE, main, need
@@ -127,11 +127,12 @@ class Recorded(unittest.TestCase):
         return [(each["cause"], step["text"].replace("-hb.example.com", "")) for each in self.judged(run)["reconstructions"]["all"]["outages"]
                 for step in each["steps"] if step["kind"] == "fence"]
 
+    @mock.patch.dict(os.environ, TZ="CET-1")
     def test_the_forms_of_the_fencing_history(self):
         """The node is back before the next input, so nothing else shows its fencing."""
         detailed = "reboot of node3 successful: delegate=node1, client=stonith_admin.157, origin=node2,"
         for text in (f"{detailed} completed='2026-12-31 12:13:16 +05:30'\n{detailed} completed='2026-12-31 06:43:17.123456Z'",
-                     f"* {detailed}\n    last-successful='{time.ctime(1798699396)}'",
+                     f"* {detailed}\n    last-successful='Thu Dec 31 07:43:16 2026'",
                      "  * reboot of node3 by node1 for stonith_admin.157@node2 last successful at 2026-12-31 06:43:16Z"):
             self.assertEqual(self.fencings("fencing_on_request", text), [("fenced", "node3 was fenced by node1: requested by stonith_admin on node2")])
         for text in (f"{detailed} completed='2026-13-45 06:43:16Z'", f"{detailed} completed='2025-12-31 06:43:16Z'", detailed * 1000,
@@ -140,9 +141,9 @@ class Recorded(unittest.TestCase):
 
     def test_a_fencing_that_fails_at_first(self):
         entry = "reboot of node1 {}: delegate=node2, client=pacemaker-controld.60, origin=node2, completed='2026-12-31 {}Z'\n"
-        self.assertCountEqual(self.fencings("slow_fencing", entry.format("successful", "06:45:29") + entry.format("failed (No route)", "06:44:02")),
-                              [("node-lost", "node1 could not be fenced: No route"),
-                               ("node-lost", "node1 was fenced by node2: requested by pacemaker-controld on node2")])
+        self.assertEqual(self.fencings("slow_fencing", entry.format("successful", "06:45:29") + entry.format("failed (No route)", "06:44:02")),
+                         [("node-lost", "node1 could not be fenced: No route"),
+                          ("node-lost", "node1 was fenced by node2: requested by pacemaker-controld on node2")])
 
     def test_a_fencing_in_a_gap(self):
         for path in glob.glob(f"{self.folder}/fencing_on_request/report/node2/pengine/pe-input-[01]"):

@@ -25,9 +25,12 @@ def departures_are_outages(case):
 
 
 def departures_are_within_bounds(case):
-    """Files may have only a gap for a departure. Otherwise it is an outage whose upper bound covers it, unless it is older than they are."""
+    """Files may have only a gap for a departure. Otherwise it is an outage whose upper bound covers it, unless they begin without
+    that node."""
     began = max(case.record["began"], case.span_of(case.history["reconstructed"])[0])
     for departure in (each for each in case.truth.departures if each.span[1] > began):
+        if any(first < began and departure.span[0] < last for first, last in case.truth.times_away(departure.node)):
+            continue
         span = (departure.span[1], departure.back)
         told = [(each["span"][1] - each.get("max_downtime_ms", each["downtime_ms"]) / 1000, each["span"][1])
                 for each in case.outages if each["host"] == departure.node]
