@@ -111,6 +111,8 @@ const char *process_end_format(int end, char ret[PROCESS_END_TEXT_SIZE])
     const char *signal = signal_to_name(WTERMSIG(end));
     if (end == PROCESS_END_UNKNOWN)
         snprintf(ret, PROCESS_END_TEXT_SIZE, "exited");
+    else if (end == PROCESS_END_GUESSED_KILL)
+        snprintf(ret, PROCESS_END_TEXT_SIZE, "probably killed for lack of memory");
     else if (WIFEXITED(end))
         snprintf(ret, PROCESS_END_TEXT_SIZE, "exited with status %d", WEXITSTATUS(end));
     else if (!signal)

@@ -2,6 +2,7 @@
 #ifndef BASE_PROCESS_END_H
 #define BASE_PROCESS_END_H
 
+#include <signal.h>
 #include <stdbool.h>
 #include <sys/types.h>
 
@@ -10,6 +11,8 @@
 
 #define PROCESS_END_UNKNOWN (-1)
 #define PROCESS_END_NO_MEMORY 0x10000 /* at that moment the kernel has killed for lack of memory */
+/* This replaces an unknown end at such a moment. Release 1.1.0 ignores the highest bit. */
+#define PROCESS_END_GUESSED_KILL (0x20000 | PROCESS_END_NO_MEMORY | SIGKILL)
 #define PROCESS_END_NO_MEMORY_TEXT ", probably for lack of memory"
 #define PROCESS_END_TEXT_SIZE 64
 
