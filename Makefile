@@ -187,5 +187,5 @@ check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 an
 check-musl: setup build-tests ## the library and the command line with musl, as on Alpine
 	@tests/compat/portability/musl $(abspath $(BUILD))
 
-check-processors: ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
-	@tests/compat/portability/processors build-processors
+check-processors: build ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
+	@tests/compat/portability/processors $(abspath $(BUILD))
