@@ -107,10 +107,14 @@ static const struct {
     {ROLE_TEXT, FOUND_CIB, "cib[.]xml([.]live)?$|cibadmin_-"},
     {ROLE_TEXT, FOUND_COROSYNC, "corosync[.]conf$"},
     {ROLE_TEXT, FOUND_FENCINGS, "pcs_stonith_history|(pcs|crm)_status|crm_mon[._]|stonith_admin_"},
-    {ROLE_TEXT, FOUND_CLOCK, "timedatectl|(timezone|date|time[.]txt)$"},
-    {ROLE_TEXT, FOUND_LOG, "(pacemaker|corosync|sbd|kern|daemon|journal\\w*)[.]log|journalctl_"},
     {ROLE_TEXT, FOUND_LOG,
-     "(messages|syslog|warn|(ha|cluster)-log|journal)($|[-._]\\d|.*(txt|z2?|zst)$)"},
+     "(local|.*[-_])?(messages|syslog)($|[-_]|[.](\\d|log|.*(txt|z2?|zst)$))"},
+    {ROLE_TEXT, FOUND_CLOCK, "timedatectl|(timezone|date|time[.]txt)$"},
+    {ROLE_TEXT, FOUND_LOG,
+     "(.*[-_.])?(pacemaker|corosync|sbd|kern|daemon|journal\\w*)[.]log|journalctl_"},
+    {ROLE_TEXT, FOUND_LOG,
+     "(warn|(ha|cluster)-log|journal)($|[-._]\\d|.*("
+     "txt|z2?|zst)$)"},
 };
 
 static bool is_scheduler_input(enum found_kind kind)
@@ -296,6 +300,9 @@ static void search_text(struct search *s, struct candidate c, struct file_stream
         c.role = ROLE_SECTIONS;
     else if (c.role == ROLE_NAMED && c.kind > FOUND_ERROR && in->unread > 0 && *in->block == '<')
         c.kind = FOUND_CIB;
+    else if (c.role == ROLE_NAMED && c.kind == FOUND_CIB &&
+             saved_text_is_log(&(GString){in->block, in->unread}))
+        c.kind = FOUND_LOG;
     if (c.role == ROLE_SECTIONS || (s->take_line && c.kind == FOUND_LOG)) {
         search_lines(s, &c, in);
     } else {

@@ -81,6 +81,12 @@ bool saved_text_is_corosync_conf(const GString *text)
     return has_saved_line(text, "^[ \t]*(totem|quorum|nodelist)[ \t]*\\{");
 }
 
+bool saved_text_is_log(const GString *text)
+{
+    return has_saved_line(text, "^(\\w{3} [ \\d]\\d |[\\d-]{10}[T ])\\d\\d:\\d\\d:\\d\\d") &&
+           !has_saved_line(text, "(^|>)[ \t]*<cib\\s");
+}
+
 const char *saved_text_explain(const GString *text)
 {
     static const struct {

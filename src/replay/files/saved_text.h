@@ -17,6 +17,9 @@ GString *saved_text_next_cib(const GString *text, size_t *position);
 /* Returns whether the text is that of a corosync.conf. */
 bool saved_text_is_corosync_conf(const GString *text);
 
+/* Returns whether the beginning of a text has the stamped lines of a log, and no CIB. It needs no final NUL. */
+bool saved_text_is_log(const GString *text);
+
 /* Returns what a text without a CIB is, and what to do. It continues a sentence that begins with the name of the file. */
 const char *saved_text_explain(const GString *text);
 

@@ -280,6 +280,10 @@ static void test_saved_cibs(void **state)
     }
     save_bytes("saved", make_bytes(CONF));
     assert_found("saved", "saved corosync 0\n");
+    save_bytes("saved", make_bytes("May  1 10:00:00 a kernel: hello\n"));
+    assert_found("saved", "saved log 0\n");
+    append_copies("saved", make_bytes(CIB), 1);
+    assert_found("saved", "saved cib 0\n");
 }
 
 static void test_other_texts(void **state)
@@ -389,8 +393,9 @@ static void test_sections_and_lines(void **state)
         assert_found(
             i ? "scc" : "scc/ha.txt",
             "scc/ha.txt cib 0\nscc/ha.txt corosync 0\nscc/ha.txt fencings 0\nscc/ha.txt log 0\n");
-    save_bytes("report", PACK(ZIP, NONE, {"syslog.2.bz2", BZIP(make_bytes("e\n\nf"))},
-                              {"cron.log", make_bytes("g\n")}, {"kern.log", make_bytes("h\n")}));
+    save_bytes("report",
+               PACK(ZIP, NONE, {"messages_node2.2.bz2", BZIP(make_bytes("e\n\nf"))},
+                    {"cron.log", make_bytes("g\n")}, {"node2_kern.log", make_bytes("h\n")}));
     assert_null(files_read_with_logs("scc", on_test_file_ignored, on_test_line_found, lines));
     assert_null(files_read_with_logs("report", on_test_file_ignored, on_test_line_found, lines));
     assert_string_equal(lines->str, "first 3:a 4:lon 5:b first 1:e 2: 3:f first 1:h ");
