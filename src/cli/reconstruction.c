@@ -190,9 +190,23 @@ void print_reconstruction(const struct cli *cli, bool shows_past)
 
 /* ---- what the files cannot say ---- */
 
+static void drop_failures_outside(int64_t since_ms, int64_t until_ms)
+{
+    for (size_t i = json_array_size(selected_failures); i-- > 0;) {
+        int64_t at_ms;
+        if (parse_json_time(json_text_field(json_array_get(selected_failures, i), "began"),
+                            &at_ms) &&
+            (at_ms < since_ms || (until_ms > 0 && at_ms > until_ms)))
+            json_array_remove(selected_failures, i);
+    }
+}
+
 int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t until_ns)
 {
     if (!replay_answer)
+        return 0;
+    drop_failures_outside(since_ns / NS_PER_MS, until_ns / NS_PER_MS);
+    if (json_array_size(selected_failures) > 0)
         return 0;
     const int64_t began_ms = reconstructed_ms("began"), ended_ms = reconstructed_ms("ended");
     if (!has_scheduler_inputs() && !json_is_true(json_object_get(replay_answer, "has_logs")) &&
@@ -223,7 +237,7 @@ void qualify_lack_of_incidents(char **text)
             "%s; for incidents and downtimes, bring /var/lib/pacemaker/pengine of each node",
             has_failures ? "One state does not show what these failures led to"
             : json_array_size(json_object_get(replay_answer, "failures")) > 0
-                ? "Failures or fencings are on record only under other names"
+                ? "Failures or fencings are on record only for other names or times"
                 : "No failed operation is on record, but a cleanup or a restart erases those");
         return;
     }

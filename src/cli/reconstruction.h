@@ -26,7 +26,8 @@ const char *same_files(void);
 void print_reconstruction(const struct cli *cli, bool shows_past);
 /* Adds the field "reconstructed" to a command's JSON, and returns that. */
 json_t *with_reconstruction(json_t *result);
-/* Returns 0 if the files can say something about this period, in which 0 is no limit. Otherwise returns an exit code. */
+/* Returns 0 if the files can say something about this period, in which 0 is no limit. Otherwise returns an exit code.
+ * It also limits the shown failures to the period. */
 int check_reconstructed_period(const struct cli *cli, int64_t since_ns, int64_t until_ns);
 /* Returns "began" or "ended" of the files, in milliseconds since 1970. */
 int64_t reconstructed_ms(const char *key);

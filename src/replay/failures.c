@@ -77,9 +77,11 @@ void failures_collect_fencings(json_t *all, const GArray *fencings, int64_t sinc
         const struct fencing_event *e = &f->event;
         const json_int_t time = f->ended_ms / 1000;
         g_autofree char *text = g_strdup_printf(
-            "%s %s fenced (%s)%s%s, at the request of %s on %s%s%s", e->node,
-            e->has_succeeded ? "was" : "could not be", e->action, *e->executor ? " by " : "",
-            e->executor, e->client, e->origin, *e->error ? ": " : "", e->error);
+            e->has_succeeded
+                ? "%s was fenced (%s)%s%s, at the request of %s on %s%s%s"
+                : "one attempt to fence %s (%s)%s%s, at the request of %s on %s, failed%s%s",
+            e->node, e->action, *e->executor ? " by " : "", e->executor, e->client, e->origin,
+            *e->error ? ": " : "", e->error);
         if (time >= since && time <= until)
             json_array_append_new(
                 all, json_must(json_pack("{s:s, s:I, s:s, s:s}", "kind", "fence", "began", time,

@@ -125,14 +125,14 @@ static void print_history(struct cli *cli, const json_t *history, const char *na
         qualify_lack_of_incidents(&text);
         print_sentence(text, 0, 2);
         free(text);
-        JSON_FOREACH (wait, json_object_get(reconstruction(), "unfenced")) {
-            _cleanup_free_ char *fencing = describe_fencing_wait(wait, NULL);
-            if (fencing)
-                print_sentence(fencing, 0, 2);
-        }
     }
     if (json_array_size(outages) > 0)
         print_outages(cli, outages);
+    JSON_FOREACH (wait, json_object_get(reconstruction(), "unfenced")) {
+        _cleanup_free_ char *fencing = describe_fencing_wait(wait, NULL);
+        if (fencing)
+            print_sentence(fencing, 0, 2);
+    }
     if (is_limited)
         print_period(filter);
 }

@@ -247,6 +247,7 @@ class OneState(FromTest):
             text = self.done(*line, "--from", "cib.xml")
             self.assertEqual(text.count("11:05:00  server: start on node1 failed: *** is busy"), "db" not in line, text)
             self.assertNotIn("no incidents", text)
+        self.assertIn("only for other names or times", self.done("history", "--from", "cib.xml", "--until", "2026-12-29 11:04"))
 
     def test_the_address_of_a_bundle(self):
         bundle = ('<bundle id="b"><podman image="i"/><network ip-range-start="192.0.2.1"/>'
