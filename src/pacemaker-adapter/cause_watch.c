@@ -10,7 +10,7 @@
 /* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
  * of a fencing, and only one scheduler at a time. */
 
-#define ANSWER_MS 18000 /* the service waits for 20 seconds */
+#define ANSWER_MS 18000 /* the service waits longer: src/incident/tracker.c */
 #define CACHE_MS 30000  /* replays are kept for this long after the last question */
 #define MAX_REPLAYS 256
 #define FENCING_MEMORY_MS 600000
