@@ -101,7 +101,7 @@ static void print_quoted_lines(const json_t *evidence)
         print_unwrapped(input_at == 0 ? "\nInput: " : "       ", json_string_value(input), "");
     puts(json_array_size(lines) > 0 ? "\nLogs:"
          : json_is_set(reconstruction(), "has_logs")
-             ? "\nLogs:  no line of these logs belongs to it"
+             ? "\nLogs:  no line was found for it"
              : "\nLogs:  these files have none; add pacemaker.log or syslog with another --from");
     JSON_FOREACH (line, lines) {
         _cleanup_free_ char *number =

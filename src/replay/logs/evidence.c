@@ -20,6 +20,7 @@ struct inquiry {
     const struct sequence *sequence;
     const json_t *incident;
     int64_t began_ms, ended_ms; /* it ends with its last step */
+    int64_t earliest_ms;        /* a step can be older than the incident */
     const struct input *input;  /* the first that shows it */
     GHashTable *types;          /* of the resources, by their ids; all strings here are interned */
     GHashTable *failure_ms;     /* how long their last failed operation took */
@@ -110,38 +111,40 @@ static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
     const int reach_ms[TOPIC_KIND_COUNT] = {
         [TOPIC_FAILURE] = USUAL_REACH_MS, [TOPIC_NODE] = MAX_REACH_MS};
     t.to_ms = CLAMP(end_ms, t.ended_ms, t.ended_ms + reach_ms[t.kind]);
+    q->earliest_ms = MIN(q->earliest_ms, t.began_ms);
     g_array_append_val(q->topics, t);
 }
 
 static void list_topics(struct inquiry *q)
 {
     const json_t *incident = q->incident, *step;
-    /* The fault can be older than its first sign by as much as the bounds of the downtime differ. */
+    /* The first fault can be older than its first sign by as much as the bounds of the downtime differ. */
     const int64_t lead_ms =
         read_ms_field(incident, "max_downtime_ms") - read_ms_field(incident, "downtime_ms");
     const char *cause = json_field_text(incident, "cause");
     struct topic whole = {
         TOPIC_NODE, json_field_text(incident, json_object_get(incident, "node") ? "node" : "from"),
         "", .began_ms = q->began_ms, .ended_ms = q->began_ms};
-    bool has_failure = false;
+    const char *failed = NULL;
+    bool is_stopped = false; /* once the failed resource has stopped, a fencing has another cause */
     size_t i;
     json_array_foreach(json_object_get(incident, "steps"), i, step)
     {
         const char *kind = json_field_text(step, "kind");
-        struct topic t = {strcmp(kind, "fail") == 0    ? TOPIC_FAILURE
-                          : strcmp(kind, "fence") == 0 ? TOPIC_NODE
-                                                       : TOPIC_OPERATION,
+        struct topic t = {strcmp(kind, "fail") == 0                   ? TOPIC_FAILURE
+                          : strcmp(kind, "fence") == 0 && !is_stopped ? TOPIC_NODE
+                                                                      : TOPIC_OPERATION,
                           json_field_text(step, "node"), json_field_text(step, "resource"),
                           .began_ms = q->began_ms + read_ms_field(step, "offset_ms")};
         t.ended_ms = t.began_ms + read_ms_field(step, "duration_ms");
-        has_failure |= t.kind == TOPIC_FAILURE;
+        const int64_t reach_ms = (failed ? MIN(lead_ms, USUAL_REACH_MS) : lead_ms) +
+                                 (json_object_get(step, "timed_out") ? USUAL_REACH_MS : 0);
+        failed = t.kind == TOPIC_FAILURE ? t.resource : failed;
+        is_stopped = g_strcmp0(failed, t.resource) == 0 ? strcmp(kind, "stop") == 0 : is_stopped;
         if (strcmp(kind, "notice") == 0)
             whole.ended_ms = t.ended_ms;
         else
-            add_topic(q, t,
-                      t.kind != TOPIC_FAILURE
-                          ? 0
-                          : lead_ms + (json_object_get(step, "timed_out") ? USUAL_REACH_MS : 0));
+            add_topic(q, t, t.kind == TOPIC_FAILURE ? reach_ms : 0);
     }
     if (json_is_true(json_object_get(incident, "planned")))
         return;
@@ -152,7 +155,7 @@ static void list_topics(struct inquiry *q)
     g_autofree const char **ids = (const char **)g_hash_table_get_keys_as_array(q->types, NULL);
     whole.kind = TOPIC_FAILURE;
     whole.node = strcmp(cause, "fenced") == 0 ? whole.node : "";
-    for (i = 0; !has_failure && (whole.resource = ids[i]); i++)
+    for (i = 0; !failed && (whole.resource = ids[i]); i++)
         if (log_text_find_name(json_field_text(incident, "summary"), ids[i]))
             add_topic(q, whole, USUAL_REACH_MS);
 }
@@ -224,6 +227,32 @@ static void on_line_near_incident(const struct spooled_line *line, void *inquiry
                       line->at_ms - (n ? clocks_read_lead(q->sequence->clocks, n->id) * 1000 : 0));
 }
 
+static char *explain_missing_lines(const struct inquiry *q, const struct spool *logs, int error)
+{
+    if (error < 0)
+        return g_strdup(
+            error == -EFBIG
+                ? "There are too many logs, and some were not searched; name only those of that "
+                  "day."
+                : "Some logs were not searched, because /var/tmp is full or has failed.");
+    g_autoptr(GString) note = g_string_new(NULL);
+    for (guint i = 0; q->has_zone && i < q->topics->len; i++) {
+        const struct topic *t = &g_array_index(q->topics, struct topic, i);
+        if (t->kind != TOPIC_OPERATION && *t->node && !t->is_covered &&
+            !log_text_find_name(note->str, t->node))
+            g_string_append_printf(note, "%s %s", note->len ? "," : " The logs of", t->node);
+    }
+    if (note->len)
+        g_string_append(note, " are missing for that time, or have another host name.");
+    if (!q->has_zone)
+        g_string_append(note, " The files do not show the cluster's time zone, so lines without "
+                              "one are left out. Set TZ to that zone, as in TZ=UTC.");
+    if (spool_first_unreadable(logs))
+        g_string_append_printf(note, " Lines whose time cannot be read are left out, such as %s.",
+                               spool_first_unreadable(logs));
+    return note->len ? g_utf8_make_valid(note->str + 1, -1) : NULL;
+}
+
 json_t *evidence_collect(struct spool *logs, const struct inputs *in,
                          const struct sequence *sequence, const json_t *incident)
 {
@@ -238,22 +267,16 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
                         .secrets = secrets,
                         .topics = topics,
                         .ranking = ranking_create(topics)};
-    q.began_ms = read_ms_field(incident, "began_ms");
+    q.earliest_ms = q.began_ms = read_ms_field(incident, "began_ms");
     q.ended_ms = read_ms_field(incident, "last_step_ms");
     json_t *inputs = read_incident_inputs(&q, in);
     list_topics(&q);
     find_zone_of_logs(&q, logs, in->zone);
     const int r = spool_visit(
-        logs, (struct spool_query){q.began_ms - ROUTINE_MS, q.ended_ms + MAX_REACH_MS, q.offset_s},
+        logs,
+        (struct spool_query){q.earliest_ms - ROUTINE_MS, q.ended_ms + MAX_REACH_MS, q.offset_s},
         on_line_near_incident, &q);
-    const char *note =
-        r == -EFBIG
-            ? "There are too many logs, and some were not searched; name only those of that day."
-        : r < 0 ? "Some logs were not searched, because /var/tmp is full or has failed."
-        : !q.has_zone && in->has_logs
-            ? "The files do not show the cluster's time zone, so lines without one are left out. "
-              "Set TZ to that zone, as in TZ=UTC."
-            : NULL;
+    g_autofree char *note = in->has_logs ? explain_missing_lines(&q, logs, r) : NULL;
     return json_must(json_pack("{s:o, s:o, s:s?}", "inputs", inputs, "lines",
                                ranking_finish(q.ranking, secrets), "note", note));
 }

@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-/* These are the forms. TIME is "Dec 31 00:14:28.971" or "2026-12-31T00:14:28.971+01:00".
+/* These are the forms. TIME is "Dec 31 00:14:28.971", "Thu 2026-12-31 00:14:28 CET" or "2026-12-31T00:14:28.971+01:00".
  *
  *   TIME host program[pid]: severity: message                 syslog and the journal
  *   TIME host program [pid] (function) severity: message      Pacemaker 2 and 3
@@ -34,9 +34,11 @@ static const char *parse_leading_stamp(const char *at, struct log_stamp *s)
     for (int i = 0; i < 12; i++)
         if (at[0] == months[i][0] && at[1] == months[i][1] && at[2] == months[i][2] && at[3] == ' ')
             s->month = i + 1;
+    const bool has_weekday = !s->month && strcspn(at, " ") == 3 && at[3];
     if (s->month) {
         at += at[4] == ' ' ? 5 : 4;
     } else {
+        at += has_weekday ? 4 : 0;
         s->year = take_stamp_number(&at, 4, "-/");
         s->month = s->year >= 1970 ? take_stamp_number(&at, 2, "-/") : 0;
     }
@@ -56,6 +58,9 @@ static const char *parse_leading_stamp(const char *at, struct log_stamp *s)
         s->day_ms -= sign * (hours * 60 + minutes) * 60000;
         if (hours < 0 || minutes < 0)
             return NULL;
+    } else if (has_weekday && *at == ' ') {
+        s->has_zone = g_str_has_prefix(at, " UTC "); /* other abbreviations are ambiguous */
+        at = strchrnul(at + 1, ' ');
     }
     return s->month >= 1 && s->month <= 12 && s->day >= 1 && s->day <= 31 && *at == ' ' ? at : NULL;
 }

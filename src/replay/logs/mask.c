@@ -8,9 +8,15 @@
 /* Each pattern has a name and then its value. The value is only looked at, because it can be the next name. */
 static const char *const assignment_patterns[] = {
     "name=\\\\?[\"']([\\w.-]+)\\\\?[\"'] +value=(?=" MASKED_VALUE ")",
-    "(?<![\\w.-])([\\w.-]++)\\\\?[\"']? *(?:=>?|:) *(?=" MASKED_VALUE ")",
+    /* "/etc/passwd: " begins a message about a file. */
+    "(?<![\\w.-])(?!(?<=/)[\\w.-]++[\"']?: )([\\w.-]++)\\\\?[\"']? *(?:=>?|:) *(?=" MASKED_VALUE
+    ")",
     "(?<!\\S)--?([\\w-]+) +(?=" MASKED_VALUE ")",
-    "://[^\\s/:@]*:()([^\\s/]+)@", /* the password in a URL has no name */
+    "<([\\w:.-]++)[^<>]*+>(?=(<!\\[CDATA.*?]]>|[^<]+))",
+    /* These have no name. After -p, a path or a port is no password. */
+    "://[^\\s/:@]*:()([^\\s/]+)@",
+    "(?i)\\b(?:Bearer|Authorization\\W+Basic) +()(?=" MASKED_VALUE ")",
+    "(?<!\\S)-[pP](?: ++(?![/-]|\\d{1,5}(?!\\S)))?()(?=" MASKED_VALUE ")",
 };
 
 static char *mask_assignments(char *taken_text, const char *pattern)

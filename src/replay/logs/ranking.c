@@ -17,6 +17,10 @@
 #define FAR_COST 20
 #define ROUTINE_COST 50
 #define REPEAT_COST 12 /* for each line of the same writer that is already quoted */
+#define FIRST_BONUS 20 /* each writer is heard before another goes on */
+
+#define DUMP_LINES 8 /* so many lines of the kernel within a second are one report */
+#define DUMP_BONUS 10
 
 enum writer {
     BY_AGENT,
@@ -27,6 +31,7 @@ enum writer {
     BY_COROSYNC,
     BY_SBD,
     BY_FENCER,
+    BY_FENCING, /* the fencer's notices, of which the last has the result */
     BY_SUPERVISOR,
     BY_SCHEDULER,
     BY_PACEMAKER,
@@ -44,12 +49,16 @@ static const int line_weights[TOPIC_KIND_COUNT][BY_OTHER + 1][LINE_ERROR + 1] = 
                        [BY_SUPERVISOR] = {0, 0, 0, 50, 60},
                        [BY_SCHEDULER] = {0, 0, 0, 20, 30},
                        [BY_PACEMAKER] = {0, 0, 12, 40, 60}},
-    [TOPIC_OPERATION] = {[BY_AGENT] = {0, 0, 0, 12, 50}, [BY_OUTPUT] = {0, 0, 12, 30, 30}},
+    [TOPIC_OPERATION] = {[BY_AGENT] = {0, 0, 0, 12, 40},
+                         [BY_OUTPUT] = {0, 0, 12, 30, 30},
+                         [BY_FENCER] = {0, 0, 0, 40, 50},
+                         [BY_FENCING] = {0, 0, 12}},
     [TOPIC_NODE] = {[BY_KERNEL] = {0, 50, 50, 60, 70},
                     [BY_TOTEM] = {0, 60, 60, 70, 90},
                     [BY_COROSYNC] = {0, 40, 40, 50, 90},
                     [BY_SBD] = {0, 0, 45, 85, 100},
-                    [BY_FENCER] = {0, 0, 65, 85, 85},
+                    [BY_FENCER] = {0, 0, 0, 85, 85},
+                    [BY_FENCING] = {0, 0, 65},
                     [BY_SUPERVISOR] = {0, 0, 0, 70, 70},
                     [BY_SCHEDULER] = {0, 0, 0, 40, 40},
                     [BY_PACEMAKER] = {0, 0, 0, 20, 55}}};
@@ -60,15 +69,16 @@ struct quote {
     int64_t number, at_ms;
     guint shape;
     int weight;
+    const struct topic *guessed; /* an unknown host was taken for this topic's node */
 };
 
 struct ranking {
-    const GArray *topics;
+    GArray *topics;
     struct quote candidates[BY_OTHER][MAX_CANDIDATES];
     uint32_t minutes[SHAPE_SLOTS]; /* has a bit for each earlier minute with that shape */
 };
 
-struct ranking *ranking_create(const GArray *topics)
+struct ranking *ranking_create(GArray *topics)
 {
     struct ranking *r = g_new0(struct ranking, 1);
     r->topics = topics;
@@ -99,7 +109,9 @@ static enum writer find_line_writer(const struct log_line *l)
         return BY_TOTEM;
     for (size_t i = 0; i < G_N_ELEMENTS(programs); i++)
         if (g_str_has_prefix(slash ? slash + 1 : l->program, programs[i].prefix))
-            return programs[i].writer;
+            return programs[i].writer == BY_FENCER && l->severity < LINE_WARNING
+                       ? BY_FENCING
+                       : programs[i].writer;
     return BY_OTHER;
 }
 
@@ -124,14 +136,13 @@ static enum writer relate_to_resource(const struct topic *t, const struct log_li
 static bool is_line_about_node(const struct topic *t, const struct log_line *l, enum writer w,
                                bool is_local)
 {
-    if (w == BY_TOTEM || w == BY_COROSYNC || w == BY_SBD ||
-        (w == BY_FENCER && l->severity >= LINE_WARNING))
+    if (w == BY_TOTEM || w == BY_COROSYNC || w == BY_SBD || w == BY_FENCER)
         return true;
     /* Of the fencer's notices, only those that name an action are about a fencing. */
-    if (w == BY_FENCER && !log_text_find_name(l->message, "reboot") &&
+    if (w == BY_FENCING && !log_text_find_name(l->message, "reboot") &&
         !log_text_find_name(l->message, "off"))
         return false;
-    return (is_local && w != BY_FENCER && w != BY_SCHEDULER) ||
+    return (is_local && w != BY_FENCING && w != BY_SCHEDULER) ||
            log_text_find_name(l->message, t->node);
 }
 
@@ -139,20 +150,23 @@ static bool is_line_about_node(const struct topic *t, const struct log_line *l, 
 static guint hash_line_shape(const struct log_line *l, enum writer w)
 {
     /* Pacemaker leaves out of syslog what follows the bar. */
-    const char *end = w >= BY_FENCER && w != BY_OTHER ? strstr(l->message, " | ") : NULL;
+    const char *end = w >= BY_FENCER && w != BY_OTHER ? strstr(l->message, "| ") : NULL;
     guint shape = g_str_hash(l->program);
     for (const char *at = l->message; *at && at != end && at - l->message < SHAPE_SIZE; at++)
         shape = g_ascii_isalpha(*at) && !g_ascii_isxdigit(*at) ? shape * 33 + (guint)*at : shape;
     return shape;
 }
 
-/* Keeps the weightiest line of each shape. In a flood, each line replaces the one before it, so that the first and the last stay. */
+/* Keeps the weightiest line of each shape. In a flood, the first half stays, and the second has the latest lines. */
 static void keep_candidate(struct quote *all, struct quote q)
 {
     struct quote *slot = all;
     for (struct quote *each = all;
          each < all + MAX_CANDIDATES && slot->text && slot->shape != q.shape; each++)
-        slot = each->shape == q.shape || each->weight <= slot->weight ? each : slot;
+        if (each->shape == q.shape || each->weight < slot->weight ||
+            (each->weight == slot->weight &&
+             (slot < all + MAX_CANDIDATES / 2 || each->number < slot->number)))
+            slot = each;
     const int64_t later_s = q.at_ms / 1000 - slot->at_ms / 1000;
     if (q.weight < slot->weight || (q.weight == slot->weight && q.shape == slot->shape &&
                                     (later_s ? later_s : strcmp(q.file, slot->file)) >= 0))
@@ -168,11 +182,15 @@ void ranking_offer(struct ranking *r, const struct spooled_line *line, const cha
     const struct log_line *l = &line->fields;
     const enum writer writer = find_line_writer(l);
     struct quote q = {line->file, (char *)line->text, line->number, at_ms,
-                      hash_line_shape(l, writer)};
-    bool is_long_before = true;
+                      hash_line_shape(l, writer) + (!node && *l->host)};
+    bool is_far = true;
     for (guint i = 0; i < r->topics->len; i++) {
-        const struct topic *t = &g_array_index(r->topics, struct topic, i);
-        is_long_before &= at_ms < t->began_ms - MAX_REACH_MS;
+        struct topic *t = &g_array_index(r->topics, struct topic, i);
+        const bool is_own = g_ascii_strcasecmp(node ? node : l->host, t->node) == 0;
+        /* Pacemaker logs each failure on its node, but a lost node can be silent. */
+        t->is_covered |= is_own && (t->kind != TOPIC_FAILURE || (at_ms >= t->ended_ms - NEAR_MS &&
+                                                                 at_ms <= t->to_ms + NEAR_MS));
+        is_far &= at_ms < t->began_ms - MAX_REACH_MS || at_ms > t->ended_ms + MAX_REACH_MS;
         /* What the machine says afterwards is the recovery, or the next boot. */
         const bool is_machine = writer == BY_KERNEL || writer == BY_OTHER;
         if (at_ms < (is_machine ? MIN(t->from_ms, t->began_ms - CAUSE_LEAD_MS)
@@ -180,19 +198,20 @@ void ranking_offer(struct ranking *r, const struct spooled_line *line, const cha
             at_ms > (is_machine ? t->ended_ms : t->to_ms) + NEAR_MS)
             continue;
         /* The names of a node and its host can be unrelated. Then the resource's name must do. */
-        const bool is_local = g_ascii_strcasecmp(node ? node : l->host, t->node) == 0 ||
-                              (!is_machine && *t->resource && (!node || !*t->node));
-        const enum writer role = t->kind != TOPIC_NODE ? relate_to_resource(t, l, writer, is_local)
+        const bool is_local = is_own || (!is_machine && *t->resource && (!node || !*t->node));
+        q.guessed = !node && !is_own && *l->host ? t : NULL;
+        const enum writer role = *t->resource ? relate_to_resource(t, l, writer, is_local)
                                  : is_line_about_node(t, l, writer, is_local) ? writer
                                                                               : BY_OTHER;
-        const bool is_near = is_machine || role == BY_FENCER ||
+        const bool is_near = is_machine || role == BY_FENCER || role == BY_FENCING ||
+                             (role == BY_SCHEDULER && at_ms > t->began_ms) ||
                              (at_ms >= t->began_ms - NEAR_MS && at_ms <= t->ended_ms + NEAR_MS);
         q.weight = line_weights[t->kind][role][l->severity] - (is_near ? 0 : FAR_COST);
         if (q.weight > 0)
             keep_candidate(r->candidates[role], q);
     }
     /* The cluster's own programs repeat themselves only when a fault does. */
-    if (is_long_before && (writer == BY_AGENT || writer == BY_KERNEL || writer == BY_OTHER))
+    if (is_far && (writer == BY_AGENT || writer == BY_KERNEL || writer == BY_OTHER))
         r->minutes[q.shape % SHAPE_SLOTS] |= 1u << (uint64_t)at_ms / 60000 % 32;
 }
 
@@ -205,6 +224,19 @@ static int compare_quotes(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
+/* The first line of a report has its trigger, and the last two have its outcome. Between them are stacks and tables. */
+static void weigh_kernel_dumps(struct quote *all)
+{
+    for (struct quote *q = all; q < all + MAX_CANDIDATES && q->text; q++) {
+        int before = 0, rest = 0;
+        for (const struct quote *each = all; each < all + MAX_CANDIDATES && each->text; each++)
+            if (ABS(each->at_ms - q->at_ms) < 1000)
+                ++*(compare_quotes(each, q) < 0 ? &before : &rest);
+        if (before + rest >= DUMP_LINES)
+            q->weight += before == 0 || rest <= 2 ? DUMP_BONUS : -DUMP_BONUS;
+    }
+}
+
 /* Of a writer's equal lines it takes the first and the last in turn: one has the trigger, and the other the conclusion. */
 static struct quote *take_best_quote(struct ranking *r, int taken[BY_OTHER])
 {
@@ -214,9 +246,13 @@ static struct quote *take_best_quote(struct ranking *r, int taken[BY_OTHER])
         for (struct quote *q = r->candidates[w]; q < r->candidates[w] + MAX_CANDIDATES; q++) {
             const bool is_routine =
                 __builtin_popcount(r->minutes[q->shape % SHAPE_SLOTS]) >= ROUTINE_MINUTES;
-            const int weight = q->weight - taken[w] * REPEAT_COST - is_routine * ROUTINE_COST;
-            if (weight > most || (best && weight == most && w == writer &&
-                                  (compare_quotes(q, best) > 0) == taken[w] % 2)) {
+            int weight = q->weight - taken[w] * REPEAT_COST - is_routine * ROUTINE_COST;
+            if (weight <= 0 || (q->guessed && q->guessed->is_covered))
+                continue;
+            weight += taken[w] ? 0 : FIRST_BONUS;
+            if (weight > most ||
+                (best && weight == most && w == writer &&
+                 (compare_quotes(q, best) > 0) == (taken[w] + (w == BY_FENCING)) % 2)) {
                 best = q;
                 most = weight;
                 writer = w;
@@ -231,6 +267,7 @@ json_t *ranking_finish(struct ranking *r, const GPtrArray *secrets)
     struct quote chosen[MAX_QUOTES];
     int taken[BY_OTHER] = {0};
     size_t count = 0;
+    weigh_kernel_dumps(r->candidates[BY_KERNEL]);
     for (struct quote *q; count < MAX_QUOTES && (q = take_best_quote(r, taken)); q->weight = 0)
         chosen[count++] = *q;
     qsort(chosen, count, sizeof(*chosen), compare_quotes);

@@ -16,16 +16,17 @@ enum topic_kind { TOPIC_FAILURE, TOPIC_OPERATION, TOPIC_NODE, TOPIC_KIND_COUNT }
 struct topic {
     enum topic_kind kind;
     const char *node;     /* "" for any */
-    const char *resource; /* "" for TOPIC_NODE */
+    const char *resource; /* "" if it is about the node */
     const char *type;     /* of the resource: its agent or its systemd unit */
     int64_t began_ms, ended_ms;
     int64_t from_ms, to_ms; /* the wider period in which its lines can lie */
+    bool is_covered;        /* ranking_offer() has seen that its node's logs have that time */
 };
 
 struct ranking;
 
 /* Keeps the pointer to the array of struct topic. */
-struct ranking *ranking_create(const GArray *topics);
+struct ranking *ranking_create(GArray *topics);
 /* Considers a line that this node has written. NULL is a host that is no known member. */
 void ranking_offer(struct ranking *r, const struct spooled_line *line, const char *node,
                    int64_t at_ms);

@@ -3,6 +3,8 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
@@ -28,6 +30,7 @@ struct spool_block {
 
 struct spool {
     int fd, error;
+    char *unreadable;
     GArray *blocks;
     struct spool_block open;
     ZSTD_CCtx *packer;
@@ -52,6 +55,7 @@ void spool_destroy(struct spool *s)
     close(s->fd);
     g_array_unref(s->blocks);
     ZSTD_freeCCtx(s->packer);
+    g_free(s->unreadable);
     g_free(s);
 }
 
@@ -94,9 +98,18 @@ void spool_add(struct spool *s, const struct found_line *line)
         b->day = stamp.day;
         b->first_ms = MIN(b->first_ms, stamp.day_ms);
         b->last_ms = MAX(b->last_ms, stamp.day_ms);
+    } else if (!s->unreadable &&
+               sscanf(text, "%*28[^:]:%*2[0-9]:%*2[0-9]%1[ .,Z+-]", (char[2]){0}) == 1) {
+        /* Without a time of day near its start, a line is only a heading or a continuation. */
+        s->unreadable = g_strdup_printf("%s:%" PRId64, line->name, (int64_t)line->number);
     }
     memcpy(s->text + s->size, text, size + 1);
     s->size += size + 1;
+}
+
+const char *spool_first_unreadable(const struct spool *s)
+{
+    return s->unreadable;
 }
 
 /* A stamp without a year is of an earlier one if its log, with the whole years that follow in it, would end after its last change. */

@@ -26,6 +26,8 @@ struct spool_query {
 struct spool *spool_create(void);
 void spool_destroy(struct spool *s); /* accepts NULL */
 void spool_add(struct spool *s, const struct found_line *line);
+/* Returns "FILE:LINE" of the first line whose time has an unknown form, or NULL. */
+const char *spool_first_unreadable(const struct spool *s);
 /* Returns 0, or -errno if some lines are lost. */
 int spool_visit(struct spool *s, struct spool_query q,
                 void (*visit)(const struct spooled_line *line, void *context), void *context);
