@@ -101,6 +101,9 @@ static void survey_report_devices(struct survey *s)
         return;
     json_object_foreach(s->silent, node, value)
     {
+        /* A warning about an older release would stop the very upgrade that ends it. */
+        if (json_integer_value(value) == ERR_INVALID_FUNCTION)
+            continue;
         _cleanup_free_ char *text =
             text_format("its SBD devices were not checked: %s",
                         survey_explain_silence((uint32_t)json_integer_value(value)));
