@@ -46,15 +46,26 @@ const json_t *reconstruction(void)
     return replay_answer;
 }
 
-json_t *latest_recorded_failure(void)
+json_t *latest_recorded_failures(void)
 {
-    const json_t *last = json_array_get(selected_failures, json_array_size(selected_failures) - 1);
+    const size_t count = json_array_size(selected_failures);
+    const json_t *last = json_array_get(selected_failures, count - 1);
     const char *time = json_text_field(last, "began"),
                *cause = json_has_text(last, "kind", "fence") ? "fenced" : "resource-failed";
-    if (!*time)
+    int64_t last_ms, at_ms;
+    if (!parse_json_time(time, &last_ms))
         return NULL;
-    return or_exit(json_pack("{s:s, s:s, s:s, s:s, s:[O]}", "began", time, "ended", time, "cause",
-                             cause, "from", json_text_field(last, "node"), "steps", last));
+    json_t *steps = or_exit(json_array());
+    JSON_FOREACH (failure, selected_failures) {
+        if (failure_at + MAX_SHOWN_FAILURES < count ||
+            !parse_json_time(json_text_field(failure, "began"), &at_ms))
+            continue;
+        json_t *step = or_exit(json_deep_copy(failure));
+        json_object_set_new(step, "offset_ms", json_integer(at_ms - last_ms));
+        json_array_append_new(steps, step);
+    }
+    return or_exit(json_pack("{s:s, s:s, s:s, s:s, s:o}", "began", time, "ended", time, "cause",
+                             cause, "from", json_text_field(last, "node"), "steps", steps));
 }
 
 const char *same_files(void)

@@ -15,8 +15,8 @@
 /* Keeps the answer of clusport-replay, which src/replay/README.md describes, and adopts the cluster's zone unless TZ is set.
  * `name` selects among its failures, and may be NULL. */
 void reconstruction_begin(const struct cli *cli, json_t *answer, const char *name);
-/* Returns the latest of those failures in the form of an incident with one step, or NULL. */
-json_t *latest_recorded_failure(void);
+/* Returns the listed failures as the steps of an incident that begins with the last of them, or NULL. */
+json_t *latest_recorded_failures(void);
 /* Returns the answer, or NULL for a live cluster. */
 const json_t *reconstruction(void);
 /* Returns what a suggested command needs to read the same files, as in " --from report.tar.bz2", or "". */

@@ -296,7 +296,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, ERROR_SUCCESS,
                         "there is no outage %s; `clusport history%s` lists them", outage,
                         same_files());
-    json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failure();
+    json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failures();
     json_auto_t *evidence = wants_logs && topic ? fetch_evidence(topic) : NULL;
     if (wants_logs && topic && !evidence)
         return cli_fail(cli, ERROR_SUCCESS, "the search of the logs has ended without an answer");
@@ -306,6 +306,8 @@ static int verb_why(struct cli *cli, int argc, char **argv)
                                      "incident", e.incident, "related", e.related, "gaps", e.gaps,
                                      "down", e.down, "doubt", e.doubt, "evidence", evidence)));
     print_why(cli, &e, subject, topic, evidence);
+    if (wants_logs && !topic)
+        puts("\nLogs:  not searched, because there is no incident or dated failure to look for");
     return EXIT_DONE;
 }
 
