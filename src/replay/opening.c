@@ -47,6 +47,12 @@ static void rewind_failure(struct rewinding *w, const xmlNode *history)
     if (!failure || cib_number(cib_attribute(failure, "call-id"), 0) < last_call ||
         time < w->time - RECENT_S)
         return;
+    /* If the monitor has succeeded again, something else has made the scheduler run. */
+    CIB_FOREACH (record, history, "lrm_rsc_op") {
+        if (g_strcmp0(cib_attribute(record, "call-id"), cib_attribute(failure, "call-id")) == 0 &&
+            cib_number(cib_attribute(record, "last-rc-change"), 0) > time)
+            return;
+    }
     g_ptr_array_add(w->removed, failure);
     w->first_time = MIN(w->first_time, time);
 }
