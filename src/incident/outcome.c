@@ -123,8 +123,11 @@ void outcome_name_recovery(struct incidents *t, struct incident *i)
         return;
     const struct group_condition c = outcome_read_condition(g);
     const char *to = c.has_instances ? NULL : name_of_node(g->owner);
+    /* The start after a stop can lie between two files. */
+    const unsigned signs =
+        STEPS_UP | (t->latest_ms && i->has_gap && !c.has_instances ? STEPS(STOP) : 0);
     const bool has_started =
-        steps_last(i, STEPS_UP, NULL) || (i->downtime_ms > 0 && !tracker_is_mirror(t));
+        steps_last(i, signs, NULL) || (i->downtime_ms > 0 && !tracker_is_mirror(t));
     i->outcome = has_started ? OUTCOME_RESTARTED : OUTCOME_RECOVERED;
     if (i->promoted_from && c.promoted && strcmp(i->promoted_from, c.promoted->o.name) != 0) {
         i->outcome = OUTCOME_PROMOTED;
