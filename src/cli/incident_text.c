@@ -248,6 +248,13 @@ json_t *fold_incidents(const json_t *incidents)
     return folded;
 }
 
+const char *describe_outage_end(const json_t *outage)
+{
+    if (!*json_text_field(outage, "ended"))
+        return "ONGOING";
+    return json_has_text(outage, "outcome", "deleted") ? "removed" : "back again";
+}
+
 json_t *outage_rows(const json_t *outages)
 {
     json_t *rows = or_exit(json_array());
@@ -258,11 +265,7 @@ json_t *outage_rows(const json_t *outages)
         const json_t *affected = json_object_get(outage, "affected");
         json_t *row = incident_row(outage);
         json_object_set_new(row, "node", json_string(json_text_field(outage, "node")));
-        json_object_set_new(row, "what",
-                            json_string(strcmp(json_text_field(outage, "outcome"), "deleted") == 0
-                                            ? "removed"
-                                        : *json_text_field(outage, "ended") ? "back again"
-                                                                            : "ONGOING"));
+        json_object_set_new(row, "what", json_string(describe_outage_end(outage)));
         json_object_set_new(row, "affected",
                             affected
                                 ? json_take_text(formatted_text("%zu", json_array_size(affected)))

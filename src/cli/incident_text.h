@@ -23,6 +23,7 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps);
 json_t *fold_incidents(const json_t *incidents);
 /* Returns such rows for outages, with "node" and the number of "affected" incidents. */
 json_t *outage_rows(const json_t *outages);
+const char *describe_outage_end(const json_t *outage);
 /* Returns the upper bound of the downtime. The records of release 1.0 have only one value. */
 int64_t incident_max_downtime_ms(const json_t *incident);
 /* Returns "41 s", or "1.2 s to 26 s" if the bounds differ by more than a second and by more than a quarter of the lower one. */

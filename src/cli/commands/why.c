@@ -59,7 +59,7 @@ static void print_incident_head(const struct explanation *e)
                                      is_last_known                    ? "DOWN when last seen"
                                      : is_ongoing && reconstruction() ? "DOWN when the files end"
                                      : is_ongoing                     ? "STILL DOWN"
-                                                                      : "back again",
+                                                  : describe_outage_end(incident),
                                      (long long)json_number_field(incident, "id")));
     else
         print_labeled("Group:",

@@ -131,6 +131,9 @@ class Pacemaker(PacemakerTest):
         self.assertIn("lists the outages", self.done("why"))
         self.assertIn("node2 was shut down", self.done("why", "node2"))
         self.assertIn("node2 was lost", self.done("why", "--outage", "1"))
+        self.report(gone=["2"])
+        until(lambda: "node2, removed" in self.done("why", "--outage", "2"))
+        self.assertRegex(self.done("history"), r"\n2 .* node2 +removed ")
 
     def test_a_shutdown_affects_the_groups_that_left_for_it(self):
         """Both groups leave node2 a while before its shutdown, but one of them because of an earlier loss."""
