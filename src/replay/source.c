@@ -191,7 +191,8 @@ static json_t *list_earlier_failures(const struct inputs *in, const struct seque
         json_set_value(each, "began", time ? format_source_time(time * 1000) : json_null());
         list = g_list_prepend(list, each);
     }
-    for (const GList *e = list = g_list_sort(list, compare_failure_times); e; e = e->next)
+    list = g_list_sort(list, compare_failure_times);
+    for (const GList *e = list; e; e = e->next)
         json_array_append(sorted, e->data);
     return sorted;
 }
