@@ -13,7 +13,7 @@ from guests import Guest, enter_network
 from harness import BUILD, SOURCE
 
 LIMIT = 4 * 3600
-# Each folder of the host covers this one in the guest.
+# Each folder of the host covers this one in the guest. The modules come last, because they lie in /usr.
 FOLDERS = {**{each: each for each in ("/usr", "/etc/alternatives", SOURCE, BUILD)}, f"{disks.BASE}/kernel/lib/modules": "/lib/modules"}
 
 
@@ -26,8 +26,10 @@ def main():
         guest = Guest("node1", disks.evidence_folder("kernel"), scratch, shares, "systemd.unit=wiring.service", cpus, "4G")
         guest.switch_on()
         guest.await_shell()
-        for share, path in shares.items():
+        for share in shares:
             guest.mount(share, f"/mnt/{share}/lower")
+        guest.run(f"insmod /mnt/{list(shares)[-1]}/lower/*/kernel/fs/overlayfs/overlay.ko")
+        for share, path in shares.items():
             guest.run(f"cd /mnt/{share}; mkdir -p upper work {FOLDERS[path]}; "
                       f"mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work overlay {FOLDERS[path]}")
         print(f"Running {len(names)} tests on Linux {guest.run('ldconfig; uname -r').strip()}; {guest.console} shows the progress", flush=True)
