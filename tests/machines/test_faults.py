@@ -183,13 +183,16 @@ class Faults(unittest.TestCase):
             # An emulated boot takes longer than msgwait, so the sender of the pill is held up.
             sender = standby.run("pgrep -f '^sbd .*message'").replace("\n", " ")
             standby.run(f"kill -STOP {sender}")
-            primary.switch_on()
+            with site.step("early-boot", primary):
+                primary.switch_on()
             wait(lambda: primary.has_logged("S_STARTING -> S_PENDING", loss["began"]), "Pacemaker to start")
             standby.run(f"kill -CONT {sender}")
             wait(lambda: primary.has_logged("We were allegedly just fenced", loss["began"]), "the node to hear of its fencing")
             self.expect_failover(site, primary, standby)
+            site.await_message(f"{primary.name} cannot see the cluster")
             with site.undoing(loss):
                 site.follow_advice(primary)
+        self.assertLessEqual(len(site.observers.messages()), 3 + 2, "three tell of a lost node, and two of its stopped cluster")
 
     def test_patching(self):
         """The nodes begin with the last release."""
