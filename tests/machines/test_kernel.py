@@ -32,7 +32,7 @@ def main():
         for share, path in shares.items():
             guest.run(f"cd /mnt/{share}; mkdir -p upper work {FOLDERS[path]}; "
                       f"mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work,metacopy=on overlay {FOLDERS[path]}")
-        print(f"Running {len(names)} tests on Linux {guest.run('ldconfig; uname -r').strip()}; {guest.console} shows the progress", flush=True)
+        print(f"Running {len(names)} tests on Linux {guest.run('uname -r').strip()}; {guest.console} shows the progress", flush=True)
         status, output = guest.attempt(f"set -o pipefail; cd {SOURCE}; HOME=/root LANG=C.UTF-8 tools/run-tests {BUILD} --no-rebuild "
                                        f"--num-processes {cpus + 1} --timeout-multiplier 20 {shlex.join(names)} | tee /dev/hvc0", LIMIT)
         guest.switch_off()
