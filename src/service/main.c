@@ -411,18 +411,18 @@ static int open_pipeline(struct service *s)
     return r < 0 ? report_start_error(error, r) : 0;
 }
 
-/* Refuses a kernel on which clients could write to the feed, or no agent could run. Its version does not tell, because
- * distributions add features. */
+/* Refuses a kernel on which clients could write to the feed. Its version does not tell, because distributions add features. */
 static int check_kernel_features(void)
 {
     _cleanup_close_ int memory = memfd_create("clusport-probe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
     if (memory < 0)
         return report_start_error(NULL, -errno);
-    const bool lacks_seal = fcntl(memory, F_ADD_SEALS, F_SEAL_FUTURE_WRITE) < 0 && errno == EINVAL;
+    const char *too_old = "the kernel is too old: clusportd needs Linux 5.14 or later";
+    if (fcntl(memory, F_ADD_SEALS, F_SEAL_FUTURE_WRITE) < 0 && errno == EINVAL)
+        return report_start_error(too_old, -ENOSYS);
     _cleanup_close_ int process = pidfd_open(getpid(), 0);
-    if (lacks_seal || (process < 0 && errno == ENOSYS))
-        return report_start_error("the kernel is too old: clusportd needs Linux 5.14 or later",
-                                  -ENOSYS);
+    if (process < 0 && errno == ENOSYS)
+        log_warning("agents_unavailable reason=%s", log_quote(too_old));
     return 0;
 }
 

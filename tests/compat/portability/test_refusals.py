@@ -35,13 +35,19 @@ class Processors(unittest.TestCase):
 
 class Kernels(unittest.TestCase):
     def test_service(self):
-        for option in LACKS:
-            with self.subTest(option), Service() as service:
-                service.prefix = [OLD_LINUX, option]
-                service.launch()
-                self.assertEqual(service.process.wait(LIMIT), 1)
-                self.assertIn("the kernel is too old", service.read_log())
-                self.assertFalse(os.path.exists(service.journal))
+        with Service() as service:
+            service.prefix = [OLD_LINUX, *LACKS]
+            service.launch()
+            self.assertEqual(service.process.wait(LIMIT), 1)
+            self.assertIn("the kernel is too old", service.read_log())
+            self.assertFalse(os.path.exists(service.journal))
+
+    def test_service_without_agents(self):
+        with Service() as service:
+            service.prefix = [OLD_LINUX, "--without-pidfd"]
+            service.start()
+            self.assertEqual(service.run("group", "create", "web").returncode, 0)
+            self.assertIn("the kernel is too old", service.read_log())
 
     def test_files_are_read_all_the_same(self):
         command = CLUSPORT, "history", "--from", f"{SOURCE}/examples/report/report.tar.bz2"
