@@ -62,7 +62,7 @@ def outcome(*arguments, **options):
 
 def list_remains():
     """This test has process ids of its own, so all processes of other users are those of its labs."""
-    return shell(f"ps -N -u root -o stat=,args= | sed /^Z/d; find /tmp /dev/shm -maxdepth 1 -user daemon -name '*{NAME}*'").splitlines()
+    return shell(f"ps -N -u root -o stat=,args= | sed /^Z/d; find /tmp /dev/shm -maxdepth 1 -ignore_readdir_race -user daemon -name '*{NAME}*'").splitlines()
 
 
 class LabTest(unittest.TestCase):
