@@ -156,8 +156,7 @@ static bool replay_paths(const struct replay_options *o, char **paths)
     char *error = NULL;
     inputs_init(&in);
     for (; *paths && !error; paths++)
-        error = files_read_with_logs(*paths, on_file_found,
-                                     o->wants_logs ? on_log_line_found : NULL, &in);
+        error = files_read(*paths, on_file_found, o->wants_logs ? on_log_line_found : NULL, &in);
     error = error ? error : inputs_check(&in);
     if (error)
         return send_replay_answer(describe_replay_error(error));

@@ -53,8 +53,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     _cleanup_close_ int fd = memfd_create("file", MFD_CLOEXEC);
     g_autofree char *path = g_strdup_printf("/proc/self/fd/%d", fd);
     CHECK(fd >= 0 && write(fd, data, size) == (ssize_t)size);
-    g_autofree char *error =
-        files_read_with_logs(path, on_fuzzed_file_found, on_fuzzed_line_found, NULL);
+    g_autofree char *error = files_read(path, on_fuzzed_file_found, on_fuzzed_line_found, NULL);
     CHECK(!error || (g_str_has_prefix(error, path) && g_utf8_validate(error, -1, NULL)));
     return 0;
 }

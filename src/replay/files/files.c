@@ -463,8 +463,7 @@ static void search_directory(struct search *s, const char *path, int fd, unsigne
     closedir(directory);
 }
 
-char *files_read_with_logs(const char *path, files_take *take, files_take_line *take_line,
-                           void *context)
+char *files_read(const char *path, files_take *take, files_take_line *take_line, void *context)
 {
     struct search s = {take, take_line, context, .allowance = (int64_t)FREE_UNPACKED_MB << 20,
                        .spare = (int64_t)SPARE_GB << 30};
@@ -483,9 +482,4 @@ char *files_read_with_logs(const char *path, files_take *take, files_take_line *
     else
         search_file(&s, c, fd, &status);
     return s.error;
-}
-
-char *files_read(const char *path, files_take *take, void *context)
-{
-    return files_read_with_logs(path, take, NULL, context);
 }

@@ -36,10 +36,6 @@ struct found_file {
 
 typedef void files_take(const struct found_file *file, void *context);
 
-/* Calls take() for each file, in any order. The path "-" is standard input. Returns NULL, or a message for g_free() that names the
- * path, the cause and what to do. */
-char *files_read(const char *path, files_take *take, void *context);
-
 /* A line of a log. Its strings are valid only during the callback. */
 struct found_line {
     const char *name; /* of the file, as in struct found_file */
@@ -52,8 +48,8 @@ struct found_line {
 
 typedef void files_take_line(const struct found_line *line, void *context);
 
-/* Is like files_read(), and also calls take_line(), unless that is NULL, for each line of each log. A damaged log ends early. */
-char *files_read_with_logs(const char *path, files_take *take, files_take_line *take_line,
-                           void *context);
+/* Calls take() for each file, in any order, and take_line(), unless that is NULL, for each line of each log. A damaged log ends early.
+ * The path "-" is standard input. Returns NULL, or a message for g_free() that names the path, the cause and what to do. */
+char *files_read(const char *path, files_take *take, files_take_line *take_line, void *context);
 
 #endif

@@ -140,7 +140,7 @@ static int compare_found_lines(const void *a, const void *b)
 static void assert_found(const char *path, const char *expected)
 {
     g_autoptr(GPtrArray) lines = g_ptr_array_new_with_free_func(g_free);
-    g_autofree char *error = files_read(path, on_test_file_found, lines);
+    g_autofree char *error = files_read(path, on_test_file_found, NULL, lines);
     g_ptr_array_sort(lines, compare_found_lines);
     g_ptr_array_add(lines, NULL);
     g_autofree char *found = g_strjoinv("", (char **)lines->pdata);
@@ -154,7 +154,7 @@ static void on_test_file_ignored(const struct found_file *file, void *context)
 
 static void assert_reading_fails(const char *path, const char *part)
 {
-    g_autofree char *error = files_read(path, on_test_file_ignored, NULL);
+    g_autofree char *error = files_read(path, on_test_file_ignored, NULL, NULL);
     if (!error || !g_str_has_prefix(error, path) || !strstr(error, part))
         fail_msg("%s: expected \"%s\", got: %s", path, part, error ? error : "no error");
 }
@@ -197,7 +197,7 @@ static void test_unreadable_directory(void **state)
     (void)state;
     assert_int_equal(mkdir("closed", 0755) + mkdir("closed/pengine", 0), 0);
     const int before = setfsuid(NOBODY); /* has an effect only for root */
-    g_autofree char *error = files_read("closed", on_test_file_ignored, NULL);
+    g_autofree char *error = files_read("closed", on_test_file_ignored, NULL, NULL);
     setfsuid((uid_t)before);
     assert_int_equal(rmdir("closed/pengine"), 0);
     assert_non_null(error);
@@ -396,8 +396,8 @@ static void test_sections_and_lines(void **state)
     save_bytes("report",
                PACK(ZIP, NONE, {"messages_node2.2.bz2", BZIP(make_bytes("e\n\nf"))},
                     {"cron.log", make_bytes("g\n")}, {"node2_kern.log", make_bytes("h\n")}));
-    assert_null(files_read_with_logs("scc", on_test_file_ignored, on_test_line_found, lines));
-    assert_null(files_read_with_logs("report", on_test_file_ignored, on_test_line_found, lines));
+    assert_null(files_read("scc", on_test_file_ignored, on_test_line_found, lines));
+    assert_null(files_read("report", on_test_file_ignored, on_test_line_found, lines));
     assert_string_equal(lines->str, "first 3:a 4:lon 5:b first 1:e 2: 3:f first 1:h ");
 }
 
