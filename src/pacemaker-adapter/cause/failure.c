@@ -118,17 +118,36 @@ static bool was_running_on(const struct scope *s, const char *id, const struct c
     return false;
 }
 
+/* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does, and the node may look up by then. */
+static bool has_ended_with_node(const struct comparison *c,
+                                const struct timeline_operation *erasure)
+{
+    const struct outage *outage = outages_find(c->past->outages, erasure->node);
+    if (!outage || outage->began_ms > c->at_ms)
+        return false;
+    const struct timeline_entry *e;
+    for (uint64_t n = c->to.position;
+         outage->ended_ms && (e = timeline_get(c->past->timeline, n)) &&
+         e->at_ms >= outage->ended_ms;
+         n--) {
+        TIMELINE_FOREACH_OPERATION(o, e)
+        {
+            if (o->kind == TIMELINE_START && strcmp(o->node, erasure->node) == 0 &&
+                strcmp(o->resource, erasure->resource) == 0)
+                return false;
+        }
+    }
+    return !outage->ended_ms || outage->ended_ms >= c->at_ms ||
+           finding_is_in_response(
+               c, (struct response){outage->ended_ms, TIMELINE_START, erasure->node});
+}
+
 /* Pacemaker counts no failure if a probe finds a resource dead. The scheduler takes the resource for stopped from the erasure
  * on, so the finding belongs there. */
 static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
-    /* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does. */
-    const struct outage *outage = outages_find(c->past->outages, o->node);
-    if (outage && outage->began_ms <= c->at_ms &&
-        (!outage->ended_ms || outage->ended_ms >= c->at_ms))
-        return;
-    if (!n || !was_running_on(c->before, o->resource, n))
+    if (!n || !was_running_on(c->before, o->resource, n) || has_ended_with_node(c, o))
         return;
     const struct cib_resource *r = find_failed_instance(c->before, o->resource, n);
     json_t *answer =
