@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """An ordinary user runs the installed clusport-lab: test_lab.py BUILD [TEST...]. tests/cluster has labs of root."""
 
+import glob
 import os
 import random
 import shutil
@@ -62,7 +63,8 @@ def outcome(*arguments, **options):
 
 def list_remains():
     """This test has process ids of its own, so all processes of other users are those of its labs."""
-    return shell(f"ps -N -u root -o stat=,args= | sed /^Z/d; find /tmp /dev/shm -maxdepth 1 -ignore_readdir_race -user daemon -name '*{NAME}*'").splitlines()
+    processes = shell("ps -N -u root -o stat=,args= | sed /^Z/d").splitlines()
+    return processes + glob.glob(f"/tmp/*{NAME}*") + glob.glob(f"/dev/shm/*{NAME}*")
 
 
 class LabTest(unittest.TestCase):
