@@ -72,6 +72,13 @@ bool obstacle_is_switched_off(const struct obstacle_search *s, const xmlNode *el
     return role && g_ascii_strcasecmp(role, "Stopped") == 0;
 }
 
+bool obstacle_is_wanted(const struct cluster_state *state, const xmlNode *cib,
+                        const xmlNode *primitive)
+{
+    const struct obstacle_search s = obstacle_search_for(state, cib, NULL);
+    return !obstacle_is_switched_off(&s, primitive);
+}
+
 const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct cib_resource *r)
 {
     if (r->xml || r->orphan)

@@ -54,6 +54,10 @@ char *obstacle_explain_instance(const struct cluster_state *s, const xmlNode *ci
                                 const struct cib_group *group, const char *id,
                                 const struct cib_node *node);
 
+/* Returns whether the target-role of this <primitive> lets it run. */
+bool obstacle_is_wanted(const struct cluster_state *s, const xmlNode *cib,
+                        const xmlNode *primitive);
+
 /* Returns as malloc'ed text why Pacemaker does not manage a resource and how to change that, or NULL if out of memory. */
 char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r);

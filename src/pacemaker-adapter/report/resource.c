@@ -579,10 +579,13 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
         return;
     g_autofree char *id = g_strndup(name, (gsize)(at - name));
     const xmlNode *clone = b->state->groups[group].xml;
-    if (!(cib_is(clone, "clone") || cib_is(clone, "master")) || !cib_find_primitive(clone, id))
+    const bool is_clone = cib_is(clone, "clone") || cib_is(clone, "master");
+    const xmlNode *primitive = is_clone ? cib_find_primitive(clone, id) : NULL;
+    if (!primitive)
         return; /* the resource was deleted */
     const bool is_left = is_left_running(b, e, node);
     json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
+    json_set_value(j, "wanted", json_boolean(obstacle_is_wanted(b->state, b->cib, primitive)));
     if (*json_field_text(j, "failure") && node->online && !has_history(b->cib, node, id))
         forget_reported_failure(j);
     if (is_left || (is_active_state(json_field_text(j, "state")) && node->online &&
