@@ -107,15 +107,16 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
         scope_add_hosted(c->before, n->id, f->groups);
 }
 
-static bool was_running_on(const struct scope *s, const char *id, const struct cib_node *n)
+static const struct cib_resource *find_running_instance(const struct scope *s, const char *id,
+                                                        const struct cib_node *n)
 {
     SCOPE_FOREACH_RESOURCE(r, s)
     {
         if (is_instance_of(r, id) && r->condition == CIB_ONLINE && !r->pending_operation &&
             r->node_count == 1 && r->nodes[0] == n)
-            return true;
+            return r;
     }
-    return false;
+    return NULL;
 }
 
 /* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does, and the node may look up by then. */
@@ -147,9 +148,9 @@ static bool has_ended_with_node(const struct comparison *c,
 static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
-    if (!n || !was_running_on(c->before, o->resource, n) || has_ended_with_node(c, o))
+    const struct cib_resource *r = n ? find_running_instance(c->before, o->resource, n) : NULL;
+    if (!r || has_ended_with_node(c, o))
         return;
-    const struct cib_resource *r = find_failed_instance(c->before, o->resource, n);
     json_t *answer =
         cause_answer_create(CAUSE_RESOURCE_FAILED, "%s was found stopped on %s after a cleanup",
                             obstacle_resource_name(r), n->name);
