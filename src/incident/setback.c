@@ -61,10 +61,14 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
     tracker_touch(t, i);
 }
 
-/* A new leader sees the failure of a primary together with all that has followed it. */
+/* A primary that has failed is the cause, whichever node is lost before the engine answers. With the loss of its own node the
+ * failure may be made up. But a new leader sees the failure together with all that has followed it. */
 static void note_failed_primary(struct incidents *t, struct incident *i, const struct group *g)
 {
-    for (size_t k = 0; tracker_is_resuming(t) && k < g->resources.count; k++) {
+    const struct node *host = tracker_find_node(t, i->setback.from);
+    if (!tracker_is_resuming(t) && (!host || host->o.state == NODE_DOWN))
+        return;
+    for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
         const struct resource_past *past = map_get(t->resources, r->o.id);
         if (past && past->failed_in == t->transaction && i->promoted_from &&
