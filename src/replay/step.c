@@ -127,6 +127,9 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r, 
             set_record_value(node, down[k][0], down[k][1]);
     (erases_history ? patch_add_differences : patch_add_attributes)(c.patch, n->state, node);
     xmlFreeNode(node);
+    /* Its attributes go with it. Otherwise it would still be shutting down when it returns. */
+    if (!erases_history && cib_first(n->state, "transient_attributes"))
+        patch_add_deletion(c.patch, cib_first(n->state, "transient_attributes"));
     /* The fencer records only the end. A member is off before that, for as long as its loss can go without a file. */
     if (r->fencing && !n->unclean) {
         c.earliest_ms = MAX(s->since_ms, step_find_earliest_loss(s) - (s->until_ms - r->at_ms));

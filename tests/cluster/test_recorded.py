@@ -60,6 +60,9 @@ class Recorded(unittest.TestCase):
         for run in IN_GAPS:
             self.judged(run)
 
+    def test_reboot_between_two_files(self):
+        self.assertEqual(self.told("reboot_between_files")[-1], ("web", "rebalance", "moved"))
+
     def test_each_missing_input_is_a_gap(self):
         for path in self.inputs("node_reboots")[-4:-1]:
             os.rename(path, f"{self.folder}/aside")
