@@ -192,7 +192,7 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
         return strdup("");
     if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online &&
         (i->is_down || !r->is_instance))
-        return text_format("It keeps failing. Remove the reason that the steps name, or end the "
+        return text_format("It keeps failing. Fix the cause, or end the "
                            "attempts with 'clusport group offline %s'.",
                            shell_escaped_name(i->name));
     return strdup(r->o.state == RESOURCE_FAILED || r->o.detail ? "" : "Wait for that to finish.");
