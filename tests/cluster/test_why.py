@@ -184,8 +184,8 @@ class Long(Causes):
                        'score="INFINITY"/>')
         self.known["sql"] = max((each["id"] for each in self.history("sql")), default=0)
         # A score that rises would count as the effect of its node's return from an earlier test.
-        self.tool(f"attrd_updater -N {primary} -n master-engine -U 1")
-        self.expect("sql", "attribute", f"master-engine of {primary} .* to 1")
+        self.tool(f"attrd_updater -N {primary} -n master-engine -U -1000")
+        self.expect("sql", "attribute", f"master-engine of {primary} .* to -1000")
         self.expect("address", "dependency", "sql .*with-primary")
 
         self.place("frail", "node3")
