@@ -40,8 +40,34 @@ void cluster_snapshot_forget(struct cluster_snapshot *snapshot)
     snapshot->external.author = NULL;
 }
 
+static bool erases_history_below(const xmlNode *change, const char *prefix)
+{
+    const char *path = cib_attribute(change, "path");
+    return cib_has(change, "operation", "delete") && path && g_str_has_prefix(path, prefix) &&
+           strstr(path, "/lrm_resource[") && !strstr(path, "/lrm_rsc_op[");
+}
+
+/* Returns whether the change erases the history of a resource, while its patch leaves others on that node. */
+static bool is_partial_erasure(const xmlNode *cib, const xmlNode *change, const char *node_id)
+{
+    g_autofree char *prefix = g_strdup_printf("/cib/status/node_state[@id='%s']", node_id);
+    int left = 0;
+    if (!erases_history_below(change, prefix))
+        return false;
+    CIB_FOREACH (node, cib_first(cib, "status"), "node_state") {
+        const xmlNode *lrm = cib_has(node, "id", node_id) ? cib_first(node, "lrm") : NULL;
+        CIB_FOREACH (history, cib_first(lrm, "lrm_resources"), "lrm_resource") {
+            left++;
+        }
+    }
+    CIB_FOREACH (other, change->parent, "change") {
+        left -= erases_history_below(other, prefix);
+    }
+    return left > 0;
+}
+
 /* A node that has come back has its old history until Pacemaker has probed it. The first change ends the holds of all its
- * resources. */
+ * resources, but the cleanup of one says nothing about the others. */
 bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNode *patch)
 {
     json_t *heard = snapshot->external.heard;
@@ -55,7 +81,7 @@ bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNod
             continue;
         const char *rest = path + used;
         if ((strncmp(rest, "/lrm[", 5) != 0 && (*rest || !cib_first(change, "lrm"))) ||
-            json_object_get(heard, id))
+            json_object_get(heard, id) || is_partial_erasure(snapshot->tree, change, id))
             continue;
         json_set_value(heard, id, json_true());
         has_new = true;
