@@ -76,9 +76,11 @@ class Presence:
                 yield Departure(span, node, kind, back)
 
     def recovery(self, step, node):
-        """Returns when a node is a member again after a step. One that was never expelled does not join."""
+        """Returns when a node is a member again after a step. One that was never expelled does not join, unless its controller has ended."""
+        ended = [self.back(node, time) for time in self.times_of_state(node, "TERMINATE")
+                 if step["name"] == "kill" and step["began"] < time < step["undone"]]
         fenced = [self.back(node, each["time"] + 1) for each in self.fencings_during(step) if each["node"] == node and each["is_done"]]
-        return max([min(self.back(node, step["undone"]), step["undone"] + self.timing.aftermath + self.timing.election), *fenced])
+        return max([min(self.back(node, step["undone"]), step["undone"] + self.timing.aftermath + self.timing.election), *fenced, *ended])
 
     def reunion(self, node, time):
         """Returns when a node first has company from that time on. One that boots during a cut is its own DC."""
