@@ -42,6 +42,7 @@ struct known_node {
     bool lacks_memory;         /* that was the reason */
     struct node_record record; /* the last one that it has sent, by this node's wall clock */
     uint64_t record_in;        /* the transaction in which that came, or 0 */
+    bool is_new_run;           /* no leader had a record from this run of its service before */
 };
 
 /* The last request for a group or node. */

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "incident/account.h"
+#include "incident/archive.h"
 #include "incident/internal.h"
 
 /* Asks nodes for their own records, and adds those to outages, to timeouts, and to what was found after a gap. A node that has
@@ -105,12 +106,14 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
     struct known_node *k = n ? tracker_node(t, n->o.id) : NULL;
     int64_t skew_ms = model_time(t->model) / NS_PER_MS - record->alive_ms;
     skew_ms = llabs(skew_ms) < SKEW_MS ? 0 : skew_ms;
+    json_auto_t *before = n ? ledger_read(t, NOTE_WITNESS, n->o.name) : NULL;
     /* Before the term has begun, the node goes on offering it. */
     if (!k || !t->term.transaction ||
         (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, record->run, skew_ms)))
         return;
     k->record = *record;
     k->record_in = t->transaction;
+    k->is_new_run = json_integer_value(json_object_get(before, "run")) != record->run;
     node_record_shift(&k->record, skew_ms);
 }
 
@@ -264,14 +267,28 @@ static bool take_shutdown(struct incidents *t, struct incident *i, const struct 
     return true;
 }
 
-/* Nobody has seen a node go down that was back before this term. */
-static void add_missed_outage(struct incidents *t, const struct node *n,
-                              const struct node_record *r)
+/* Returns since when the node may have been away unseen. The first term after a gap can end before the node's record arrives. */
+static int64_t find_unseen_since(struct incidents *t, const struct node *n,
+                                 const struct known_node *k)
 {
+    const int64_t own_ms = MIN(t->term.blind_since_ms, t->term.stored_ms);
+    json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
+    if (!k->is_new_run || json_array_size(gaps) == 0)
+        return own_ms;
+    const struct archive_gap last = archive_read_gap(gaps, json_array_size(gaps) - 1);
+    const bool is_recent = tracker_time_of(t, last.ended_ns) > own_ms - SETTLE_MS;
+    return is_recent && n->o.state_ns < last.began_ns
+               ? MIN(tracker_time_of(t, last.began_ns), own_ms)
+               : own_ms;
+}
+
+/* Nobody has seen a node go down that was back before this term. */
+static void add_missed_outage(struct incidents *t, const struct node *n, const struct known_node *k)
+{
+    const struct node_record *r = &k->record;
     const int64_t resumed_ms = tracker_time_of(t, t->term.began_ns);
     const struct seen_outage o = {t->timing, .began_ms = t->term.began_ns / NS_PER_MS,
-                                  .gap_ms =
-                                      resumed_ms - MIN(t->term.blind_since_ms, t->term.stored_ms)};
+                                  .gap_ms = resumed_ms - find_unseen_since(t, n, k)};
     const struct node_fact *end = o.gap_ms >= REPORT_MS ? account_find_end(r, &o) : NULL;
     const struct incident *last = tracker_latest(t, n->o.id);
     if (!end || (last && last->id == 0) ||
@@ -418,7 +435,7 @@ void witness_commit(struct incidents *t)
         size_t k = t->changed.count;
         for (take_untold(t, n->o.name); k < t->changed.count; k++)
             apply_record(t, t->changed.items[k], n->o.name, &known->record);
-        add_missed_outage(t, n, &known->record);
+        add_missed_outage(t, n, known);
         add_missed_pauses(t, n, &known->record);
         explain_last_gap(t);
     }
