@@ -51,7 +51,8 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
     int64_t at_ms = i->began_ms;
     if (i->is_beginning_unseen)
         at_ms = blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->gap_ms, in->notice_ms);
-    at_ms -= i->unnoticed_ms;
+    /* A gap already includes the silence before a loss of quorum. */
+    at_ms = MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->unnoticed_ms);
     /* Whatever the cause is, it may have been down since its node was lost. */
     if (outage && outage->id > 0 && !outage->is_planned && i->began_down && !i->supersedes &&
         outage->began_ms < i->began_ms - REPORT_MS && incident_lasts_beyond(outage, i->began_ms))
