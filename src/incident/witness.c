@@ -227,6 +227,11 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     const bool needs_reason =
         i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN || is_unexplained;
     tracker_set_string(t, &i->account, needs_reason || !a.fact ? a.name : ACCOUNT_NONE);
+    /* An outage that was found after a gap had begun when its node had stopped. */
+    if (a.fact && a.fact->kind == FACT_STOPPED && is_unexplained) {
+        i->began_down = false; /* it may have been back in between */
+        steps_begin_earlier(i, account_stopped_by_ms(a.fact) - wall_shift_ms(i));
+    }
     if (a.fact && is_unexplained)
         replace_cause(t, i, CAUSE_NODE_LOST, text_format("%s was lost: %s", i->name, a.text));
     else if (a.fact && needs_reason && i->summary)
