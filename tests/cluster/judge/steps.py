@@ -97,8 +97,9 @@ class Run:
         return True, lambda: [write(path) for path in paths]
 
     def stop_cleanly(self, name, _, nodes):
-        """`leave` is `pcs cluster stop`. `shutdown` stops the machine, whose clusportd outlasts Pacemaker."""
-        daemons = ["pacemakerd", *["clusportd"] * (name == "shutdown"), *["corosync-qdevic"] * (self.site.plan.site == "qdevice"), "corosync"]
+        """`leave` is `pcs cluster stop`. `shutdown` stops the machine, whose clusportd outlasts Pacemaker and the notifier."""
+        daemons = ["pacemakerd", *["clusport-notify", "clusportd"] * (name == "shutdown"),
+                   *["corosync-qdevic"] * (self.site.plan.site == "qdevice"), "corosync"]
         has_worked = all(self.in_each(nodes, f"for pid in $(pgrep -x {each}); do kill $pid; tail -f -s 0.1 --pid $pid /dev/null; done")
                          for each in daemons)
         if name == "shutdown" and has_worked:
