@@ -274,7 +274,9 @@ class Cluster(ClusterInBrowser):
         self.causes = dict.fromkeys(["2", *map(guid, names)], lost)
         self.report(nodes=[{**NODES[1], "state": "Down"}])
         self.report_groups(names, "Offline", "2")
-        self.assertRegex(self.browser.wait_for_text("problem-list", "are DOWN: node2 was lost"), r"(?s)^✕ Critical\s+Since .*Affects: .*Open outage 1$")
+        self.browser.wait_for_text("problem-list", "are DOWN")  # a status that was read during the loss may lack the node
+        self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage"),
+                         r"(?s)^✕ Critical\s+Since .*are DOWN: node2 was lost.*Affects: .*Open outage 1$")
         self.assertIn("1 problem,", self.browser.text("summary"))
         self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
                   origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
