@@ -88,9 +88,9 @@ void witness_forget(struct incidents *t, const char *node)
 }
 
 /* A record that has waited on its way looks like one from a slow clock. So a skew counts only when it is measured again. */
-static bool confirm_skew(struct incidents *t, const char *node, int64_t run, int64_t skew_ms)
+static bool confirm_skew(struct incidents *t, const char *node, const json_t *before, int64_t run,
+                         int64_t skew_ms)
 {
-    json_auto_t *before = ledger_read(t, NOTE_WITNESS, node);
     const int64_t last_ms = json_integer_value(json_object_get(before, "skew_ms"));
     const bool is_confirmed =
         skew_ms == 0 || (last_ms > skew_ms - SAME_SKEW_MS && last_ms < skew_ms + SAME_SKEW_MS);
@@ -109,7 +109,7 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
     json_auto_t *before = n ? ledger_read(t, NOTE_WITNESS, n->o.name) : NULL;
     /* Before the term has begun, the node goes on offering it. */
     if (!k || !t->term.transaction ||
-        (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, record->run, skew_ms)))
+        (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, before, record->run, skew_ms)))
         return;
     k->record = *record;
     k->record_in = t->transaction;
