@@ -133,6 +133,9 @@ def causes_were_injected(case):
         if incident["cause"] == "rebalance" and not any(case.truth.has_done(action, incident["group"], None, (earliest, latest))
                                                         for action in ("stop", "demote")):
             yield f"{incident['name']} is a failback, but began with no stop or demotion"
+        # What has happened in a gap shows only after the probes. The clients have known it since their outage began.
+        if incident["has_gap"]:
+            earliest = min([earliest, *(began for began, ended in case.truth.outages(incident["group"]) if began < incident["span"][0] < ended)])
         # A group that has not recovered can begin an incident long after the cause, when it supersedes another.
         if any(abs(each["span"][1] - incident["span"][0]) < 1 for each in case.of(incident["group"]) if each is not incident):
             earliest = case.record["began"]
