@@ -26,10 +26,11 @@ static int64_t add_blind_periods(const struct incident *i, const struct bounds_i
         const bool is_long_pause = p->reason == BLIND_LONG_PAUSE;
         if (!does_period_count(i, p, in->notice_ms))
             continue;
-        /* A node that is lost just before the leader's pause is missed only after it. */
+        /* A node that is lost just before the leader's pause is missed only after it. The engine can date a loss that Corosync has
+         * announced by then, even if the cluster had not settled. */
         const bool hides_loss =
             is_long_pause && i->id > 0 && !i->is_planned && p->from_ms < i->began_ms;
-        spans_add(&b->spans, SPAN_DOUBT, p->from_ms - (hides_loss ? in->notice_ms : 0),
+        spans_add(&b->spans, SPAN_DOUBT, p->from_ms - (hides_loss ? in->notice_ms - SETTLE_MS : 0),
                   MAX(p->until_ms, i->began_ms));
         /* An engine that dates a beginning back into the period has proof of it, unless it was paused itself. */
         if ((i->shown_ms < p->until_ms || is_long_pause) &&
@@ -53,8 +54,9 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
         at_ms = blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->gap_ms, in->notice_ms);
     /* A gap already includes the silence before a loss of quorum. */
     at_ms = MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->unnoticed_ms);
-    /* Whatever the cause is, it may have been down since its node was lost. */
-    if (outage && outage->id > 0 && !outage->is_planned && i->began_down && !i->supersedes &&
+    /* Whatever the cause is, it may have been down since its node was lost. A superseded incident has counted that, if it was seen. */
+    const bool is_counted = i->supersedes && !i->is_beginning_unseen;
+    if (outage && outage->id > 0 && !outage->is_planned && i->began_down && !is_counted &&
         outage->began_ms < i->began_ms - REPORT_MS && incident_lasts_beyond(outage, i->began_ms))
         at_ms = MIN(at_ms, MAX(outage->began_ms, incident_sound_ms(i)));
     return at_ms;
