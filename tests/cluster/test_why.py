@@ -238,11 +238,11 @@ class Long(Causes):
         self.place("target", "node3", meta={"resource-stickiness": 1000})
         self.crash("culprit", "node2")
         self.expect("culprit", "resource-failed", "node2 had to be fenced")
-        self.expect("victim", "fenced", "node2 was fenced because monitor of culprit failed")
+        self.expect("victim", "fenced", "decided to fence node2 because monitor of culprit failed")
         self.assertIn("culprit failed there", json.dumps(self.first("node1", "node/node2", "node.fenced")))
         self.make_whole()
         self.tool("stonith_admin --fence node3")
-        self.expect("target", "fenced", "node3 was fenced .*stonith_admin")
+        self.expect("target", "fenced", "stonith_admin asked to fence node3")
         self.make_whole()
         self.assertIn("stonith_admin", self.clusport("node3", "why", "node3"))
 
@@ -252,7 +252,7 @@ class Long(Causes):
         self.place("bystander", "node2", meta={"resource-stickiness": 1000})
         self.tool("crm_resource -r stuck --meta -p target-role -v Stopped")
         self.expect("stuck", "configuration", "target-role")
-        self.expect("bystander", "fenced", "node2 was fenced because stop of stuck failed")
+        self.expect("bystander", "fenced", "decided to fence node2 because stop of stuck failed")
 
     def test_quorum(self):
         self.place("alone", "node1")

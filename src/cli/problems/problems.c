@@ -97,7 +97,7 @@ static void examine_node(struct problem_survey *s, const json_t *node)
                                                               : "is down");
     if (!outage)
         return;
-    if (!is_unfenced || !json_has_text(outage, "cause", "fenced")) /* it would say "was fenced" */
+    if (!is_unfenced || !json_has_text(outage, "cause", "fenced")) /* 1.1.0 says "was fenced" */
         problem_add_text(p, "why", json_text_field(outage, "summary"));
     problem_add_text(p, "advice", json_text_field(outage, "advice"));
     problem_note_time(p, json_text_field(outage, "began"));

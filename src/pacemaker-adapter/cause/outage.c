@@ -67,10 +67,11 @@ bool fencing_client_is_controller(const char *client)
     return strcmp(client, "pacemaker-controld") == 0 || strcmp(client, "crmd") == 0;
 }
 
+/* A cause is told while its fencing can still fail, so these name only the decision. */
 static json_t *describe_requested_fencing(const char *node, const char *client)
 {
-    return cause_answer_create(CAUSE_FENCED, "%s was fenced at the request of %s", node,
-                               *client ? client : "another program");
+    return cause_answer_create(CAUSE_FENCED, "%s asked to fence %s",
+                               *client ? client : "another program", node);
 }
 
 static json_t *describe_fencing_for_failure(const struct cluster_snapshot *snapshot,
@@ -83,9 +84,9 @@ static json_t *describe_fencing_for_failure(const struct cluster_snapshot *snaps
             operation =
                 strcmp(r->failed_operation, "asyncmon") == 0 ? "monitor" : r->failed_operation;
     }
-    return cause_answer_create(CAUSE_FENCED, "%s was fenced because %s of %s failed%s", n->name,
-                               operation, n->failed_resource,
-                               strcmp(operation, "stop") == 0 ? "" : " (on-fail=fence)");
+    return cause_answer_create(
+        CAUSE_FENCED, "Pacemaker decided to fence %s because %s of %s failed%s", n->name, operation,
+        n->failed_resource, strcmp(operation, "stop") == 0 ? "" : " (on-fail=fence)");
 }
 
 static bool has_left_corosync(const struct external_state *external, const struct cib_node *n)
@@ -170,7 +171,8 @@ static json_t *explain_outage(const struct followed_node *f,
         return describe_requested_fencing(n->name, f->fencing_client);
     if (cib_true(cib_node_attribute(n, "terminate"), false))
         return cause_answer_create(
-            CAUSE_FENCED, "%s was fenced because its attribute terminate was set", n->name);
+            CAUSE_FENCED, "Pacemaker decided to fence %s because its attribute terminate was set",
+            n->name);
     if (n->kind != CIB_NODE_MEMBER && !n->is_dismissed && !is_after_gap)
         return cause_answer_create(CAUSE_NODE_LOST, "the connection to %s was lost", n->name);
     /* A node that has booted before the end of its fencing exits when it hears of that. */
