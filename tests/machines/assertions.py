@@ -9,6 +9,7 @@ import sys
 from evidence import read_record
 from judge import verdict
 from judge.case import Case
+from judge.presence import HEARTBEAT, Blindness
 from judge.report import describe_run
 from judge.truth import Truth
 
@@ -22,6 +23,11 @@ class StockTruth(Truth):
         return super().doubts(group, node, has_accounts) + [
             each["span"] for each in self.operations if (each["group"], each["node"]) == (group, node) and
             each["action"] in ("start", "stop", "promote", "demote")]
+
+    def blindnesses(self):
+        """Corosync has real-time priority, and can hold a guest's only CPU for seconds while a node joins. The kernel logs that."""
+        return super().blindnesses() + [Blindness((when - HEARTBEAT, when + HEARTBEAT), {"pause"}, [node])
+                                        for when, node in self.record["throttlings"]]
 
     def follows_kill(self, shutdown, node):
         return any(step.get("fault") == "starve" and node in step["nodes"] for step in self.named("crash"))

@@ -69,7 +69,7 @@ def read_record(folder):
     return {**run, "site": "two", "nodes": NODES, "groups": GROUPS, "error": None, "stalls": [], "has_deadlines": False, "reason": "patching",
             "timing": dataclasses.asdict(TIMING),
             "operations": consoles.operations(), "fencings": consoles.fencings(), "memberships": consoles.memberships(),
-            "controller_states": consoles.controller_states(), "commits": commits,
+            "controller_states": consoles.controller_states(), "commits": commits, "throttlings": consoles.logged("sched: RT throttling activated"),
             "answers": [each for each in consoles.answers(commits) if each["time"] < run["ended"]],
             "messages": read_lines(f"{folder}/messages"), "loop": read(f"{folder}/loop"),
             "events": {node: read_lines(f"{folder}/{node}.events") for node in NODES}}
