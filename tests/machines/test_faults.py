@@ -164,6 +164,11 @@ class Faults(unittest.TestCase):
     def test_clock_step(self):
         """Pacemaker overlooks a failure that is dated before the start. Only our advice brings the application back."""
         with self.cluster() as (site, primary, standby):
+            # The step must cross the monitor's first result, which is as old as the frozen cluster.
+            since = time.time()
+            primary.run(f"crm_resource --refresh --force --resource postgres --node {primary.name}")
+            wait(lambda: primary.has_logged("Result of monitor operation for postgres", since), "a new monitor")
+            site.await_health()
             primary.run("date --set '-7 minutes'")
             self.assertRegex(site.type(standby, "clusport check")[1], rf"{primary.name}.*its clock is 4\d\d s behind")
             with site.step("crash", primary, what="postgres") as crash:
@@ -175,7 +180,8 @@ class Faults(unittest.TestCase):
             primary.run("date --set '+7 minutes'")
 
     def test_boot_before_fencing_ends(self):
-        """The node hears of its own fencing, and stops its cluster. Our advice starts that again."""
+        """The node hears of its own fencing, and stops its cluster. Our advice starts that again. If it hears late, Pacemaker fences it
+        once more before the failover."""
         with self.cluster() as (site, primary, standby):
             with site.step("power", primary) as loss:
                 primary.switch_off()
@@ -189,9 +195,14 @@ class Faults(unittest.TestCase):
             standby.run(f"kill -CONT {sender}")
             wait(lambda: primary.has_logged("We were allegedly just fenced", loss["began"]), "the node to hear of its fencing")
             self.expect_failover(site, primary, standby)
-            site.await_message(f"{primary.name} cannot see the cluster")
-            with site.undoing(loss):
-                site.follow_advice(primary)
+            if primary.is_on():
+                site.await_message(f"{primary.name} cannot see the cluster")
+                with site.undoing(loss):
+                    site.follow_advice(primary)
+            else:
+                with site.undoing(loss):
+                    primary.switch_on()
+                    primary.await_shell()
         self.assertLessEqual(len(site.observers.messages()), 3 + 2, "three tell of a lost node, and two of its stopped cluster")
 
     def test_patching(self):
