@@ -11,8 +11,9 @@ up() {
     create_folder
     mkdir -p "$lab/node1/log"
     ln -s "$build" "$lab/node1/build"
-    touch "$lab/embedded"
+    touch "$lab/embedded" "$lab/stopped" # a service that has never started has nothing to stop
     start node1
+    rm "$lab/stopped"
 }
 
 # The service gets no bus, so it cannot start or stop a unit of this machine.

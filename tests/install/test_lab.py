@@ -125,6 +125,10 @@ class Embedded(LabTest):
             remove(link)
             self.assertEqual([text for text in said if "not a private folder of yours" not in text], [])
 
+    def test_failed_start_is_told_once(self):
+        result, said = outcome("--name", NAME, "run", "true", env={**ENVIRONMENT, "CLUSPORT_LAB_OPTIONS": "--no-such-option"})
+        self.assertEqual((result, said.count("clusportd does not start")), (125, 1), said)
+
     def test_what_is_missing_is_named(self):
         self.assertIn("need --nodes", self.run_script("true", "--timing", "cloud", code=125))
         self.addCleanup(write, "/mnt/ids", IDS)
