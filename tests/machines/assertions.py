@@ -25,8 +25,9 @@ class StockTruth(Truth):
             each["action"] in ("start", "stop", "promote", "demote")]
 
     def blindnesses(self):
-        """Corosync has real-time priority, and can hold a guest's only CPU for seconds while a node joins. The kernel logs that."""
-        return super().blindnesses() + [Blindness((when - HEARTBEAT, when + HEARTBEAT), {"pause"}, [node])
+        """Corosync has real-time priority, and can hold a guest's only CPU for seconds while a node joins. The kernel logs that.
+        The gaps of release 1.1.0 have no reason."""
+        return super().blindnesses() + [Blindness((when - HEARTBEAT, when + HEARTBEAT), {"pause", "unknown"}, [node])
                                         for when, node in self.record["throttlings"]]
 
     def follows_kill(self, shutdown, node):
