@@ -257,7 +257,7 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
         return false;
     }
     if (!result.answer)
-        result.answer = cause_answer_create(CAUSE_UNKNOWN, "the scheduler took too long to answer");
+        result = inquiry_explain_in_haste(&w->past, &w->cache, q->disturbance);
     report_cause(w, q->number, date_answer(w, result, q->disturbance));
     return true;
 }

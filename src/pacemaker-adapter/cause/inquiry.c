@@ -501,6 +501,37 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
                                                               : "no change explains it");
 }
 
+static bool has_only_orders(const struct comparison *c)
+{
+    for (guint i = 0; i < c->findings->len; i++) {
+        const struct finding *f = c->findings->pdata[i];
+        if (!cause_answer_is(f->answer, CAUSE_STANDBY) &&
+            !cause_answer_is(f->answer, CAUSE_REQUEST))
+            return false;
+    }
+    return true;
+}
+
+struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
+                                               struct inquiry_cache *cache,
+                                               const struct disturbance *d)
+{
+    struct search_goal goal = {d->members, TIMELINE_STOP};
+    find_first_operation(past, cache, d, &goal);
+    const struct timeline_entry *e = NULL;
+    uint64_t n = goal.end.position;
+    while (goal.has_begun && (e = timeline_get(past->timeline, n)) && !e->is_input)
+        n--;
+    /* The comparison reaches until the operation, so it finds the rules that have turned since. */
+    const struct comparison *c = e && !was_started_since(past->timeline, d, n)
+                                     ? compare_moments(past, cache, (struct moment){n - 1, e->time},
+                                                       (struct moment){n, goal.end.time})
+                                     : NULL;
+    return find_direct_finding(c, d->group) && has_only_orders(c)
+               ? conclude_directly(c, d->group)
+               : give_up_inquiry("the scheduler took too long to answer");
+}
+
 /* Adds the disturbed groups that depend on the one that has failed. */
 static struct inquiry_result conclude_with_dependents(const struct comparison *c, const char *group)
 {

@@ -24,7 +24,12 @@ struct inquiry_result {
 /* Steps of the answer are dated as if the disturbance had just begun. */
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d);
-/* The same for the first failure of an operation that the report has shown, whatever was under way. It needs no replay. */
+/* Answers when the time for replays is up. It names a standby, a shutdown or a request if that concerns the group, and was the last
+ * change before Pacemaker acted. Any other change may be harmless, so the cause is unknown then. */
+struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
+                                               struct inquiry_cache *cache,
+                                               const struct disturbance *d);
+/* Explains the first failure of an operation that the report has shown, whatever was under way. It needs no replay. */
 struct inquiry_result inquiry_explain_failure(const struct recollection *past,
                                               struct inquiry_cache *cache,
                                               const struct disturbance *d);

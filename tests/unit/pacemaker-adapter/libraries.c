@@ -112,6 +112,7 @@ static void deliver_to_cib(const char *kind, const json_t *e);
 static gboolean announce_exit(gpointer child)
 {
     g_autofree struct child *c = child;
+    elapsed_ms += json_integer_value(call_stage("[s]", "program_duration"));
     json_auto_t *patch = json_incref((json_t *)call_stage("[s]", "program_ends"));
     if (json_is_object(patch))
         deliver_to_cib("patch", patch);

@@ -359,6 +359,9 @@ class Stage:
     def do_meanwhile(self, *parts):
         self.meanwhile.append(parts)
 
+    def on_program_duration(self):
+        return 0
+
     def on_program_ends(self):
         if not self.meanwhile:
             return None

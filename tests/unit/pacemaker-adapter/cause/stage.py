@@ -25,7 +25,7 @@ class CauseStage(base.Stage):
         super().__init__(program)
         os.unlink("crm_simulate")
         os.symlink(SCHEDULER, "crm_simulate")
-        self.elapsed_ms = self.transition = self.utc_offset = 0
+        self.elapsed_ms = self.transition = self.utc_offset = self.run_ms = 0
         self.questions, self.fencing_history = [], []
         self.maps[base.CONFIG] |= {"runtime.config.totem.token": 3000, "runtime.config.totem.consensus": 3600}
 
@@ -69,6 +69,13 @@ class CauseStage(base.Stage):
     def replace_status(cib, status):
         cib.remove(cib.find("status"))
         cib.append(status)
+
+    def do_slow_runs(self, ms):
+        self.run_ms = ms
+
+    def on_program_duration(self):
+        self.elapsed_ms += self.run_ms
+        return self.run_ms
 
     def do_count_runs(self, step):
         os.unlink("crm_simulate")
