@@ -26,6 +26,7 @@ def main():
         guest = Guest("node1", disks.evidence_folder("kernel"), scratch, shares, "systemd.unit=wiring.service", cpus, "4G")
         guest.switch_on()
         guest.await_shell()
+        guest.run("rm /etc/default/sbd")  # The tests' services would take it for that of their cluster.
         for share in shares:
             guest.mount(share, f"/mnt/{share}/lower")
         guest.run(f"insmod /mnt/{list(shares)[-1]}/lower/*/kernel/fs/overlayfs/overlay.ko")
