@@ -237,7 +237,7 @@ class Long(Causes):
         self.place("victim", "node2", meta={"resource-stickiness": 1000})
         self.place("target", "node3", meta={"resource-stickiness": 1000})
         self.crash("culprit", "node2")
-        self.expect("culprit", "resource-failed", "node2 had to be fenced")
+        self.expect("culprit", "resource-failed", "decided to fence node2")
         self.expect("victim", "fenced", "decided to fence node2 because monitor of culprit failed")
         self.assertIn("culprit failed there", json.dumps(self.first("node1", "node/node2", "node.fenced")))
         self.make_whole()

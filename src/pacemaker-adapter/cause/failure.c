@@ -57,7 +57,7 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
     if (id)
         json_set_text(answer, "resource", id);
     if (has_hit_node && n->on_fail == ON_FAIL_FENCE) {
-        cause_answer_set(answer, "addition", ", for which %s had to be fenced", n->name);
+        cause_answer_set(answer, "addition", ", so Pacemaker decided to fence %s", n->name);
     } else if (has_hit_node) {
         cause_answer_set(answer, "addition", ", which put %s in standby (on-fail=standby)",
                          n->name);
