@@ -280,10 +280,12 @@ static bool is_new_incident(const struct incidents *t, const struct incident *i,
                                !shutdowns_is_departing(t, node) && !f->has_gap;
     if (i->is_planned && (is_trouble(i, f) || has_lost_host))
         return true;
+    /* Planned work excuses only what nobody could see. */
+    const bool may_be_sequel = f->cause == CAUSE_UNKNOWN && (!i->is_planned || f->has_gap);
     const bool is_same_cause =
         is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
         (i->setback.node_id && !is_trouble(i, f)) ||
-        (f->cause == CAUSE_UNKNOWN && i->setback.at_ms < i->began_ms + tracker_notice_ms(t));
+        (may_be_sequel && i->setback.at_ms < i->began_ms + tracker_notice_ms(t));
     return is_apart_from_incident(&i->setback) && !is_same_cause;
 }
 
