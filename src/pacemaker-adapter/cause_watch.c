@@ -253,6 +253,9 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
         json_set_value(result.answer, "unexamined", json_true());
     }
     if (!result.answer && adapter_now_ms() < q->deadline_ms) {
+        if (!w->around.schedule) /* files have time for all replays */
+            result.needed =
+                inquiry_choose_replay(&w->past, &w->cache, q->disturbance, result.needed);
         request_replay(w, result.needed, q->deadline_ms);
         return false;
     }

@@ -501,35 +501,53 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
                                                               : "no change explains it");
 }
 
-static bool has_only_orders(const struct comparison *c)
+/* Sets the goal, and returns the moment just before the last input that precedes the group's first operation. Its position is 0 if
+ * there is none. */
+static struct moment find_last_input(const struct recollection *past, struct inquiry_cache *cache,
+                                     const struct disturbance *d, struct search_goal *goal)
 {
-    for (guint i = 0; i < c->findings->len; i++) {
-        const struct finding *f = c->findings->pdata[i];
-        if (!cause_answer_is(f->answer, CAUSE_STANDBY) &&
-            !cause_answer_is(f->answer, CAUSE_REQUEST))
-            return false;
-    }
-    return true;
+    const struct timeline *t = past->timeline;
+    *goal = (struct search_goal){d->members, TIMELINE_STOP};
+    find_first_operation(past, cache, d, goal);
+    for (uint64_t n = goal->end.position;
+         goal->has_begun && timeline_get(t, n - 1) && !timeline_get(t, n - 1)->is_incomplete; n--)
+        if (timeline_get(t, n)->is_input)
+            return (struct moment){was_started_since(t, d, n) ? 0 : n - 1,
+                                   timeline_get(t, n)->time};
+    return (struct moment){0};
+}
+
+struct moment inquiry_choose_replay(const struct recollection *past, struct inquiry_cache *cache,
+                                    const struct disturbance *d, struct moment needed)
+{
+    struct search_goal goal;
+    const struct moment before = find_last_input(past, cache, d, &goal);
+    return before.position && !replay_find(cache->replays, before) ? before : needed;
+}
+
+static bool has_date(const struct comparison *c)
+{
+    for (guint i = 0; i < c->findings->len; i++)
+        if (cause_answer_is(((struct finding *)c->findings->pdata[i])->answer, CAUSE_TIME))
+            return true;
+    return false;
 }
 
 struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d)
 {
-    struct search_goal goal = {d->members, TIMELINE_STOP};
-    find_first_operation(past, cache, d, &goal);
-    const struct timeline_entry *e = NULL;
-    uint64_t n = goal.end.position;
-    while (goal.has_begun && (e = timeline_get(past->timeline, n)) && !e->is_input)
-        n--;
-    /* The comparison reaches until the operation, so it finds the rules that have turned since. */
-    const struct comparison *c = e && !was_started_since(past->timeline, d, n)
-                                     ? compare_moments(past, cache, (struct moment){n - 1, e->time},
-                                                       (struct moment){n, goal.end.time})
-                                     : NULL;
-    return find_direct_finding(c, d->group) && has_only_orders(c)
-               ? conclude_directly(c, d->group)
-               : give_up_inquiry("the scheduler took too long to answer");
+    struct search_goal goal;
+    const struct moment before = find_last_input(past, cache, d, &goal);
+    const struct replay *v = replay_find(cache->replays, before);
+    if (v && v->transition && !replay_has_action(v, goal.resources, goal.kind)) {
+        /* The comparison reaches until the operation, so it finds the rules that have turned since. */
+        const struct comparison *c = compare_moments(
+            past, cache, before, (struct moment){before.position + 1, goal.end.time});
+        if (find_direct_finding(c, d->group) && !has_date(c))
+            return conclude_directly(c, d->group);
+    }
+    return give_up_inquiry("the search for its cause took too long");
 }
 
 /* Adds the disturbed groups that depend on the one that has failed. */

@@ -24,8 +24,11 @@ struct inquiry_result {
 /* Steps of the answer are dated as if the disturbance had just begun. */
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d);
-/* Answers when the time for replays is up. It names a standby, a shutdown or a request if that concerns the group, and was the last
- * change before Pacemaker acted. Any other change may be harmless, so the cause is unknown then. */
+/* Returns the moment to replay next if time may run out: that which inquiry_explain_in_haste() lacks, or else the needed one. */
+struct moment inquiry_choose_replay(const struct recollection *past, struct inquiry_cache *cache,
+                                    const struct disturbance *d, struct moment needed);
+/* Answers when the time is up. One replay proves the usual case: the scheduler did not want the group's first operation before the
+ * last change, and that change concerns the group. Otherwise the cause is unknown. */
 struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d);
