@@ -8,6 +8,7 @@ import glob
 import json
 import os
 import re
+import shutil
 import subprocess
 import unittest
 
@@ -121,6 +122,34 @@ class Data(unittest.TestCase):
                 self.assertEqual(code, 0, PROMISE.format(name) + error)
                 self.assertEqual(other.say("resource", "show", "server")["id"], said["resource"]["server"]["id"])
                 self.expect_nothing(name, missing(said, describe(other)))
+
+    def test_skipped_revisions_in_a_journal(self) -> None:
+        for name in "1.2.0", "1.2.0-node":
+            with self.subTest(name):
+                service = self.start(name)
+                self.expect_events_around_gap(name, service)
+
+    def test_skipped_revisions_in_a_backup(self) -> None:
+        service = StoredService(unpack(os.path.join(HERE, "1.2.0.tar.xz")))
+        self.addCleanup(service.remove)
+        shutil.rmtree(service.state)
+        service.start()
+        code, _, error = service.outcome("backup", "--restore", f"{service.folder}/backup")
+        self.assertEqual(code, 0, PROMISE.format("1.2.0") + error)
+        self.expect_events_around_gap("1.2.0", service)
+
+    def expect_events_around_gap(self, name: str, service: StoredService) -> None:
+        """Checks the log too, because a gap that is taken for damage looks the same to readers."""
+        stored = [(each.get("revision"), each.get("lost"))
+                  for each in self.read_said(service)["events"]]
+        gaps = [lost for _, lost in stored[1:-1] if lost]
+        self.assertEqual(len(gaps), 1)
+        output = service.outcome("watch", "--since", "0", "--timeout", "0", "--format", "json")[1]
+        found = [(each.get("revision"), each.get("lost"))
+                 for each in map(json.loads, output.splitlines())]
+        self.assertEqual(found[:len(stored)], stored, PROMISE.format(name))
+        service.stop()
+        self.assertNotIn("damaged", service.read_log(), PROMISE.format(name))
 
     def test_record_of_a_node(self):
         """A record that the service cannot read would begin anew, with the time of this start."""

@@ -190,12 +190,23 @@ class Delivery(PacemakerTest):
         until(lambda: len(subjects()) >= count, subjects)
         return sorted(subjects())
 
-    def test_it_continues_from_the_state_of_release_1_1(self):
-        subprocess.run(["tar", "--no-same-owner", "-xmf", f"{SOURCE}/tests/system/cli/notifier-1.1.0.tar.xz", "-C", self.folder], check=True)
+    def continue_from_release(self, version: str) -> None:
+        """Starts a service and a notifier with the state that record_notifier.py has stored."""
+        archive = f"{SOURCE}/tests/system/cli/notifier-{version}.tar.xz"
+        subprocess.run(["tar", "--no-same-owner", "-xmf", archive, "-C", self.folder], check=True)
         self.start_groups(*RECORDED_GROUPS)
         self.webhook.start()
         self.notify()
+
+    def test_it_continues_from_the_state_of_release_1_1(self):
+        self.continue_from_release("1.1.0")
         self.assertEqual(self.told(4), ["open runs", "unseen runs", "unsent began", "unsent runs"])
+        self.assertNotIn("node_record_ignored", self.service.read_log())
+
+    def test_it_continues_from_the_state_of_release_1_2(self) -> None:
+        self.continue_from_release("1.2.0")
+        self.assertEqual(self.told(4),
+                         ["open runs", "unseen runs", "unsent is DOWN", "unsent runs"])
         self.assertNotIn("node_record_ignored", self.service.read_log())
 
     def test_a_clock_that_is_set_neither_mutes_nor_repeats(self):
