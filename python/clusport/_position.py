@@ -12,7 +12,8 @@ from ._errors import Error
 FilePath = Union[str, "os.PathLike[str]"]
 
 _MAX_READ = 4096  # comments may come before the position
-_LINE = re.compile(rb"\+?(?:0[xX]([0-9a-fA-F]+)|([0-9]+))(?:[ \t]+([0-9a-f]{16}))?(?:[ \t].*)?")
+_LINE = re.compile(rb"\+?(?:0[xX]([0-9a-fA-F]+)|([0-9]+))(?:[ \t]+([0-9a-f]{16}))?([ \t].*)?")
+_SAVED_LINE = re.compile(rb"[0-9][0-9a-f ]* {8}\n")  # each release has padded its line
 _ERROR_INVALID_DATA, _ERROR_SHARING_VIOLATION = 13, 32
 
 
@@ -27,12 +28,20 @@ Position.__module__ = "clusport"  # pickles hold this name
 
 
 def _parse(data: bytes) -> Optional[Position]:
-    """Reads the first line that is neither empty nor a comment: a revision, perhaps a history, and then anything."""
+    """Reads a revision, and perhaps a history. A comment without '#' may follow, either in that
+    line or below it. A log or a list has more lines like its first."""
+    saved = _SAVED_LINE.match(data)
+    if saved:  # after it comes the rest of what it has overwritten
+        data = saved[0]
+    if len(data) >= _MAX_READ:
+        return None
     if data.startswith((b"\xff\xfe", b"\xfe\xff")):  # PowerShell writes UTF-16
         data = data[2:].replace(b"\0", b"")
     lines = (line.partition(b"#")[0].strip() for line in data.removeprefix(b"\xef\xbb\xbf").splitlines())
     found = _LINE.fullmatch(next(filter(None, lines), b""))
-    if not found:
+    if not found or b"\0" in data:
+        return None
+    if any(found[4] or line[:1].isdigit() for line in lines if line):
         return None
     revision = int(found[1], 16) if found[1] else int(found[2])
     return Position(revision, (found[3] or b"").decode()) if revision < 1 << 64 else None
@@ -67,8 +76,9 @@ class PositionFile:
         data = os.pread(self._fd, _MAX_READ, 0)
         self._saved = _parse(data)
         if data and not self._saved:
-            raise Error(f"'{self._path}' holds no position", _ERROR_INVALID_DATA,
-                        "write the revision of the last handled event into it, as a plain number")
+            raise Error(f"'{self._path}' holds no position, or other data too", _ERROR_INVALID_DATA,
+                        "specify a file that is new, or has only the revision of the last handled "
+                        "event")
         if not data and self._has_existed and not initial:  # an interrupted snapshot leaves it empty, and starts over
             logging.getLogger("clusport").warning(
                 "%r is empty, so this is a first start; if a saved position was lost, events since then may be skipped", self._path)

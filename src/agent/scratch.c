@@ -164,12 +164,27 @@ struct removal {
     char boot_id[BOOT_ID_SIZE];
 };
 
+/* Returns whether the name is a boot id, perhaps with the suffix of a container. */
+static bool is_boot_name(const char *name)
+{
+    char id[KERNEL_BOOT_ID_LENGTH + 1];
+
+    if (snprintf(id, sizeof(id), "%s", name) < KERNEL_BOOT_ID_LENGTH)
+        return false;
+    if (sd_id128_from_string(id, &(sd_id128_t){0}) < 0)
+        return false;
+    const char *suffix = name + KERNEL_BOOT_ID_LENGTH;
+    if (*suffix == '-')
+        suffix += 1 + strspn(suffix + 1, "0123456789");
+    return *suffix == '\0';
+}
+
 static const char *next_earlier_boot(struct removal *r)
 {
     const struct dirent *e;
 
     while ((e = readdir(r->folder)))
-        if (e->d_name[0] != '.' && strcmp(e->d_name, r->boot_id) != 0)
+        if (e->d_type != DT_REG && is_boot_name(e->d_name) && strcmp(e->d_name, r->boot_id) != 0)
             return e->d_name;
     return NULL;
 }
@@ -246,8 +261,11 @@ int scratch_prepare(const char *state_dir, char **ret)
     if (!former || !former_scratch || !agents || !scratch)
         return -ENOMEM;
     bool has_link = readlink(former, (char[1]){0}, 1) > 0;
+    /* A directory "agents" without this boot may be the user's own. */
+    const bool is_former_in_use =
+        access(former_scratch, F_OK) == 0 || has_scratch_without_suffix(state, "/agents");
     /* The state folder may be a disk of its own: then it is used until the next boot. */
-    if (!has_link && rename(former, agents) < 0 && errno == EXDEV &&
+    if (!has_link && is_former_in_use && rename(former, agents) < 0 && errno == EXDEV &&
         access(former_scratch, W_OK) == 0) {
         *ret = TAKE_PTR(former_scratch);
         return 0;

@@ -10,8 +10,8 @@
  * If the folder is on a copy-on-write file system and /run is not, BOOT is a link to a folder in /run. Otherwise no
  * agent could write its pid file on a full disk, and nothing would start.
  *
- * A folder that an earlier version left in the state folder is moved, because it holds the pid files of running
- * resources.
+ * A folder that an earlier version left in the state folder during this boot is moved, because it
+ * holds the pid files of running resources. Nothing else is moved or removed.
  *
  * *ret is malloc'ed. Returns 0 or -errno; -EPERM if another user owns the folder or can write to it. */
 int scratch_prepare(const char *state_dir, char **ret);

@@ -64,6 +64,8 @@ static void run_record_read(struct worker_job *work)
     _cleanup_close_ int fd = folder < 0 ? -1 : openat(folder, RECORD_FILE, O_RDONLY | O_CLOEXEC);
     const ssize_t size = fd < 0 ? -1 : read(fd, file, sizeof(file));
     j->result = size < 0 ? -errno : node_record_decode_file(file, (size_t)size, &j->record);
+    if (j->result < 0 && size > 0 && size != NODE_RECORD_FILE_SIZE) /* it may be the user's file */
+        renameat(folder, RECORD_FILE, folder, RECORD_FILE ".unreadable");
 }
 
 /* Overwrites a slot in place, for which most file systems need no free space. */

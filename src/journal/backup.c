@@ -110,6 +110,19 @@ static int check_copy(const char *path, struct journal_backup *ret)
     return r == -ENODATA || r == -EMEDIUMTYPE ? -EUCLEAN : r;
 }
 
+bool journal_is_foreign_file(const char *path)
+{
+    struct stat st;
+    sqlite3 *db = NULL;
+    if (lstat(path, &st) < 0 || !S_ISREG(st.st_mode) || st.st_size == 0)
+        return false;
+    int result = journal_open_sqlite(path, SQLITE_OPEN_READONLY, &db);
+    if (result == SQLITE_OK)
+        result = sqlite3_exec(db, "SELECT 1 FROM meta, object, change LIMIT 0", NULL, NULL, NULL);
+    sqlite3_close(db);
+    return result == SQLITE_NOTADB || result == SQLITE_ERROR;
+}
+
 int journal_backup(const char *path, const char *copy, struct journal_backup *ret)
 {
     _cleanup_free_ char *new = text_format("%s-new", copy);

@@ -139,6 +139,8 @@ struct journal_backup {
  * existing file only when it is complete, checked and on disk. Only its owner can read it. Returns 0, or -ENOSPC, -EIO,
  * -EUCLEAN (damaged, or no journal) or another -errno, and then nothing has changed. Always sets *ret. */
 int journal_backup(const char *path, const char *copy, struct journal_backup *ret);
+/* Returns whether the file has content that is no database, or a database with other tables. */
+bool journal_is_foreign_file(const char *path);
 /* Removes the other files of a journal that no process uses, because SQLite would add an old log to a new file. Returns 0 or
  * -errno. */
 int journal_remove_others(const char *path);

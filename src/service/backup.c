@@ -102,6 +102,11 @@ static void run_backup(struct worker_job *job)
     _cleanup_free_ char *copy = text_format("%s/" STATE_JOURNAL, b->folder);
     int r = journal && copy ? check_backup_folder(b) : -ENOMEM;
     struct journal_backup made = {0};
+    if (r == 0 && journal_is_foreign_file(copy)) {
+        b->reason = text_format(
+            "'%s' exists and is not a backup; move it away, or specify another directory", copy);
+        r = -EEXIST;
+    }
     if (r == 0)
         r = journal_backup(journal, copy, &made);
     if (r == -EUCLEAN && !b->reason)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/watch_position.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
@@ -21,7 +22,8 @@
 
 #define LINE_SIZE 53
 #define HISTORY_DIGITS 16
-#define MAX_READ 4096 /* comments may come before the position */
+#define PADDING "        " /* each release has ended its line with at least these spaces */
+#define MAX_READ 4096      /* comments may come before the position */
 
 /* Reads the port's position, and returns whether it differs from the saved one. */
 static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_POSITION *ret)
@@ -110,12 +112,16 @@ int position_begin(struct cli *cli, struct position *p, HCHANGE port)
     return exit_code;
 }
 
-/* Returns the text after a byte order mark. Of UTF-16, which PowerShell writes, it keeps the ASCII characters. */
+/* Returns the text after a byte order mark, or NULL for binary data. Of UTF-16, which PowerShell
+ * writes, it keeps the ASCII characters. */
 static char *decode_position_text(char *text, size_t size)
 {
     text[size] = '\0';
-    if (strncmp(text, "\xff\xfe", 2) != 0 && strncmp(text, "\xfe\xff", 2) != 0)
+    if (strncmp(text, "\xff\xfe", 2) != 0 && strncmp(text, "\xfe\xff", 2) != 0) {
+        if (strlen(text) < size)
+            return NULL;
         return strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
+    }
     size_t used = 0;
     for (size_t i = 2; i < size; i++)
         if (text[i])
@@ -124,27 +130,48 @@ static char *decode_position_text(char *text, size_t size)
     return text;
 }
 
-/* Reads the first line that is neither empty nor a comment after '#'. Its first word is the revision. The second one is the
- * history if it has the form of one; all else is a comment. */
+/* Returns the next line that has more than a comment after '#', without that comment; or NULL. */
+static char *next_position_line(char **text)
+{
+    for (char *line; (line = strsep(text, "\r\n"));) {
+        line[strcspn(line, "#")] = '\0';
+        line += strspn(line, " \t");
+        if (*line)
+            return line;
+    }
+    return NULL;
+}
+
+/* Reads a revision, and then a history if the next word has the form of one. A comment without '#'
+ * may follow, either in that line or below it. A log or a list has more lines like its first. */
 static bool parse_position(char *text, CLUSPORT_POSITION *ret)
 {
-    for (char *line; (line = strsep(&text, "\r\n"));) {
-        char *rest;
-        uint64_t revision;
-        line[strcspn(line, "#")] = '\0';
-        const char *number = strtok_r(line, " \t", &rest);
-        if (!number)
-            continue;
-        if (!parse_unsigned(number, &revision))
-            return false;
-        ret->ullRevision = revision;
-        const char *history = strtok_r(NULL, " \t", &rest);
-        if (history && strlen(history) == HISTORY_DIGITS &&
-            strspn(history, "0123456789abcdef") == HISTORY_DIGITS)
-            memcpy(ret->szHistory, history, HISTORY_DIGITS + 1);
-        return true;
+    char *line = next_position_line(&text), *rest;
+    uint64_t revision;
+    if (!line || !parse_unsigned(strtok_r(line, " \t", &rest), &revision))
+        return false;
+    ret->ullRevision = revision;
+    const char *word = strtok_r(NULL, " \t", &rest);
+    if (word && strlen(word) == HISTORY_DIGITS &&
+        strspn(word, "0123456789abcdef") == HISTORY_DIGITS) {
+        memcpy(ret->szHistory, word, HISTORY_DIGITS + 1);
+        word = strtok_r(NULL, " \t", &rest);
     }
-    return false;
+    while ((line = next_position_line(&text)))
+        if (word || isdigit((unsigned char)*line))
+            return false;
+    return true;
+}
+
+static bool parse_position_file(char *text, size_t size, CLUSPORT_POSITION *ret)
+{
+    text[size] = '\0';
+    /* After the line that a watch has saved comes the rest of what it has overwritten. */
+    const size_t length = strspn(text, "0123456789abcdef ");
+    if (isdigit((unsigned char)*text) &&
+        memmem(text, length + 1, PADDING "\n", strlen(PADDING "\n")))
+        size = length;
+    return size < MAX_READ && parse_position(decode_position_text(text, size), ret);
 }
 
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port)
@@ -170,10 +197,10 @@ int position_open(struct cli *cli, struct position *p, const char *path, CLUSPOR
             path);
     if (p->is_new)
         return EXIT_DONE;
-    if (!parse_position(decode_position_text(text, (size_t)size), &p->at))
+    if (!parse_position_file(text, (size_t)size, &p->at))
         return cli_fail(cli, 0,
-                        "'%s' holds no position; write the revision of the last handled event into "
-                        "it, as a plain number",
+                        "'%s' holds no position, or other data too; specify a file that is new, or "
+                        "has only the revision of the last handled event",
                         path);
     *port = (CLUSPORT_OPTIONS){.cbSize = sizeof(*port),
                                .fSince = TRUE,

@@ -154,9 +154,10 @@ bool listener_start(struct cli *cli, struct http_listener *l, bool has_tls, int 
 
 void listener_stop(struct http_listener *l)
 {
+    struct stat st;
     if (l->daemon) {
         MHD_stop_daemon(l->daemon);
-        if (l->transport == TRANSPORT_UNIX)
+        if (l->transport == TRANSPORT_UNIX && lstat(l->where, &st) == 0 && S_ISSOCK(st.st_mode))
             unlink(l->where);
     }
     free(l->url);

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import tempfile
 import urllib.error
+from pathlib import Path
 
 from commands import DUMMY, USER, CommandTest, open_url, run, run_shell
 from files import read, write
@@ -112,6 +113,15 @@ class CommandLine(CommandTest):
             said = self.refused(1, "recover", *options)
             self.assertIn("nothing was done: this cluster has one node", said)
         self.refused(2, "recover", "--now")
+
+    def test_a_backup_replaces_no_other_file(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.done("backup", folder)
+        file = Path(folder, "clusport.db")
+        for content in b"my notes\n", file.read_bytes().replace(b"meta", b"mine"):
+            file.write_bytes(content)
+            self.assertIn("exists and is not a backup", self.refused(1, "backup", folder))
+            self.assertEqual(file.read_bytes(), content)
 
     def test_backup(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -12,6 +12,7 @@ import subprocess
 import time
 
 from commands import CommandTest
+from files import write
 from gateway import Gateway, next_event
 from handles import Handles
 from harness import LIMIT, SOURCE, main, until
@@ -229,6 +230,9 @@ class Serve(CommandTest):
         gateway = Gateway(self, "--listen", path)
         self.assertEqual(gateway.end(), 0)
         self.assertFalse(os.path.exists(path))
+        gateway = Gateway(self, "--listen", path)
+        os.rename(write(path + ".txt", "mine"), path)
+        self.assertEqual((gateway.end(), os.path.isfile(path)), (0, True))
 
     def test_page_and_headers(self):
         gateway = Gateway(self)

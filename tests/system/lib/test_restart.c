@@ -291,7 +291,7 @@ static void a_backup_is_restored(void **state)
         gone = OpenClusterGroup(restored, L"unsaved");
     } while (!restored || gone || GetLastError() != ERROR_GROUP_NOT_FOUND);
     assert_int_equal(service_pid(service), before);
-    snprintf(file, sizeof(file), "%s/state/restored.db", service_folder(service));
+    snprintf(file, sizeof(file), "%s/state/clusport.restored.db", service_folder(service));
     assert_int_equal(access(file, F_OK), -1);
     CloseCluster(cluster);
     cluster = restored;

@@ -59,7 +59,11 @@ class Positions(OneMachine):
         n = self.revision()
         self.add("a")
         for data in (f"{n}".encode(), f"# {80 * 'x'}\n\n +0{n} by hand\r\n".encode(), f"{n:#x}#".encode("utf-8-sig"),
-                     f"{n}\r\n".encode("utf-16"), f"{n} {17 * 'a'}".encode()):
+                     f"{n}\r\n".encode("utf-16"), f"{n} {17 * 'a'}".encode(),
+                     f"{n}\nset by hand\nafter the outage\n".encode(),
+                     f"{n} by hand\n# 2 hooks\n\n".encode(),
+                     f"# {80 * 'x'}\r\n{n}\r\n".encode("utf-16"),
+                     f"{n:<20}\nrest of a comment\n1\n".encode()):
             for resume in self.resume, self.resume_by_command:
                 self.file.write_bytes(data)
                 self.assertEqual((resume(), resume()), (["a"], []), data)
@@ -67,6 +71,15 @@ class Positions(OneMachine):
             self.file.write_bytes(data)
             self.assertRaisesRegex(clusport.Error, "holds no position|lies ahead", self.resume)
             self.assertRegex(self.resume_by_command(), "holds no position|has not reached")
+            self.assertEqual(self.file.read_bytes(), data)
+
+    def test_other_files_that_begin_with_a_number_stay(self):
+        self.add("a")
+        for data in (b"1 group.added a\n2 group.added b\n", b"1\n2\n", b"2 eggs\nflour\n",
+                     b"1 \0\1\2", b"1 " * 3000, b"1 # a\n2 # b\n", "1\r\n2\r\n".encode("utf-16")):
+            self.file.write_bytes(data)
+            self.assertRaisesRegex(clusport.Error, "other data too", self.resume)
+            self.assertIn("other data too", self.resume_by_command())
             self.assertEqual(self.file.read_bytes(), data)
 
     def test_an_event_comes_again_until_it_is_handled(self):

@@ -92,6 +92,37 @@ static void test_earlier_boots_are_removed_and_links_not_followed(void **state)
     assert_int_equal(access(scratch, W_OK), 0);
 }
 
+static void test_folders_of_the_user_stay(void **state)
+{
+    static const char *const kept[] = {"%s/home",
+                                       "%s/home/agents",
+                                       "%s/home/agents/acme",
+                                       ("%s/home/agents/" EARLIER_BOOT),
+                                       "%s/work",
+                                       "%s/work.agents",
+                                       "%s/work.agents/acme",
+                                       ("%s/work.agents/" EARLIER_BOOT "-copy")};
+    struct agent_fixture *f = *state;
+    _cleanup_free_ char *home = text_format("%s/home", f->folder), *of_home = NULL;
+    _cleanup_free_ char *work = text_format("%s/work", f->folder), *of_work = NULL;
+    char path[256];
+
+    for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
+        make(kept[i], f->folder);
+    snprintf(path, sizeof(path), "%s/work.agents/" EARLIER_BOOT "-4711", f->folder);
+    make("%s", path);
+    assert_int_equal(scratch_prepare(home, &of_home), 0);
+    assert_int_equal(scratch_prepare(work, &of_work), 0);
+    while (access(path, F_OK) == 0) /* the test's time limit ends it */
+        sched_yield();
+    for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
+        struct stat st;
+        snprintf(path, sizeof(path), kept[i], f->folder);
+        assert_return_code(lstat(path, &st), errno);
+        assert_true(S_ISDIR(st.st_mode));
+    }
+}
+
 static void test_folder_of_another_user_is_refused(void **state)
 {
     struct agent_fixture *f = *state;
@@ -198,6 +229,7 @@ int main(void)
         TEST(test_folder_is_beside_a_closed_state_folder),
         TEST(test_folder_of_an_earlier_version_is_moved),
         TEST(test_earlier_boots_are_removed_and_links_not_followed),
+        TEST(test_folders_of_the_user_stay),
         TEST(test_folder_of_another_user_is_refused),
         TEST(test_link_in_place_of_the_folder_is_refused),
         TEST(test_service_notes_its_process),

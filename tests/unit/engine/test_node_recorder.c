@@ -236,6 +236,7 @@ static void only_a_boot_without_a_clean_stop_is_a_fact(_unused_ void **state)
     put_file("node-record", "damaged");
     start_recorder();
     expect_facts("['no-record',47000,47000,false,'',0]");
+    assert_int_equal(unlink("node-record.unreadable"), 0);
 }
 
 static void pauses_and_pressure_are_noted_while_the_disk_hangs(_unused_ void **state)
