@@ -44,6 +44,8 @@ void parameters_hide(const struct parameters *p, char *text)
     for (size_t i = 0; i < p->count; i++)
         if (p->items[i].secret)
             secret_hide(text, p->items[i].value);
+        else
+            secret_hide_inner(text, p->items[i].value);
 }
 
 /* Returns whether the name is allowed. It becomes part of an environment variable's name, and a property must not

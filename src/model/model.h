@@ -328,7 +328,7 @@ int model_properties(const struct model *m, const struct object *o, enum propert
  * A secret is a private property that its type marks, or a value with a name like a password's, in the registry
  * too. No change record contains it, because every reader sees all of them. */
 bool model_is_secret(const struct object *o, const char *property);
-/* Empties the values of secrets. */
+/* Empties the values of secrets, and masks the passwords inside other values. */
 void model_blank_secrets(const struct object *o, struct property_table *t);
 /* Empties values in stored changes that have become secret since. `records` has whole records. Returns 0 or
  * -ENOMEM. */
@@ -340,6 +340,10 @@ bool model_has_new_secrets(const struct model *m);
 void hide_secrets(const struct object *o, char *text);
 /* Replaces the secret by "***", also a part of it at the end of a text that was cut. */
 void secret_hide(char *text, const char *secret);
+/* Hides in a text the passwords that are inside a value, such as "user=a,password=b". */
+void secret_hide_inner(char *text, const char *value);
+/* Replaces the passwords inside a value by "***". Returns whether it has any. */
+bool secret_mask_value(char *value);
 /* The failovers that FailoverThreshold and FailoverPeriod still allow. */
 struct failovers {
     uint32_t left;     /* number of failovers because of failures */

@@ -2,11 +2,14 @@
 #include <ctype.h>
 #include <errno.h>
 
+#include "base/secret_value.h"
 #include "model/internal.h"
 
 /* Shorter parts of a secret occur in many texts by chance. */
 #define MIN_PART 4
 #define HIDDEN "***"
+/* Pacemaker and the adapter cut an agent's message, but to no less than this length. */
+#define MIN_CUT_LENGTH 100
 
 bool model_is_secret(const struct object *o, const char *property)
 {
@@ -18,24 +21,27 @@ bool model_is_secret(const struct object *o, const char *property)
            property_find(&((const struct resource *)o)->resource_type->secret, property);
 }
 
+static bool is_string_property(const struct property *p)
+{
+    return p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ ||
+           p->format == PROPERTY_EXPANDED_SZ;
+}
+
+static bool has_property_strings(const struct property *p)
+{
+    return is_string_property(p) || p->format == PROPERTY_MULTI_SZ;
+}
+
 /* Returns whether the property had a value. */
 static bool blank_property(struct property *p)
 {
-    bool is_text = p->format == PROPERTY_SZ || p->format == PROPERTY_EXPAND_SZ ||
-                   p->format == PROPERTY_EXPANDED_SZ;
+    bool is_text = is_string_property(p);
     bool had_value = p->size > is_text || p->number != 0;
     if (p->size > 0)
         memset(p->data, 0, p->size);
     p->size = is_text && p->size > 0 ? 1 : 0;
     p->number = 0;
     return had_value;
-}
-
-void model_blank_secrets(const struct object *o, struct property_table *t)
-{
-    for (size_t i = 0; i < t->count; i++)
-        if (model_is_secret(o, t->items[i].name))
-            blank_property(&t->items[i]);
 }
 
 static void replace_by_marks(char *at, size_t size)
@@ -46,25 +52,84 @@ static void replace_by_marks(char *at, size_t size)
     memmove(at + shown, at + size, strlen(at + size) + 1);
 }
 
+bool secret_mask_value(char *value)
+{
+    size_t from = 0, used = 0, size;
+    for (const char *found; (found = secret_find_in_value(value, from, &size));) {
+        const size_t kept = (size_t)(found - value) - from, marks = MIN(size, strlen(HIDDEN));
+        memmove(value + used, value + from, kept);
+        memset(value + used + kept, HIDDEN[0], marks);
+        used += kept + marks;
+        from += kept + size;
+    }
+    if (used < from)
+        memmove(value + used, value + from, strlen(value + from) + 1);
+    return from > 0;
+}
+
+/* Returns whether one of the property's strings had a password in it. */
+static bool mask_property_strings(struct property *p)
+{
+    char *data = p->data;
+    size_t used = 0;
+    bool had_password = false;
+    if (!has_property_strings(p))
+        return false;
+    for (size_t at = 0; at < p->size;) {
+        char *string = data + at;
+        at += strlen(string) + 1;
+        had_password |= secret_mask_value(string);
+        const size_t size = strlen(string) + 1;
+        memmove(data + used, string, size);
+        used += size;
+    }
+    if (used < p->size) {
+        memset(data + used, 0, p->size - used);
+        p->size = used;
+    }
+    return had_password;
+}
+
+void model_blank_secrets(const struct object *o, struct property_table *t)
+{
+    for (size_t i = 0; i < t->count; i++)
+        if (model_is_secret(o, t->items[i].name))
+            blank_property(&t->items[i]);
+        else
+            mask_property_strings(&t->items[i]);
+}
+
+/* ---- secrets in messages ---- */
+
+/* Returns whether a message may have been cut at this offset, before our own words continue. */
+static bool may_be_cut_at(const char *text, size_t offset)
+{
+    const char *rest = text + offset;
+    if (!*rest)
+        return true;
+    return offset >= MIN_CUT_LENGTH && (strchr(");", *rest) || strncmp(rest, " (", 2) == 0);
+}
+
 static void hide_long_secret(char *text, const char *part, size_t size)
 {
     for (char *at = text; (at = memmem(at, strlen(at), part, size));
          at += MIN(size, strlen(HIDDEN)))
         replace_by_marks(at, size);
-    /* The end of the text may have been cut within the secret. */
-    size_t length = strlen(text);
-    for (size_t cut = MIN(size - 1, length); cut >= MIN_PART; cut--)
-        if (memcmp(text + length - cut, part, cut) == 0) {
-            replace_by_marks(text + length - cut, cut);
-            return;
-        }
+    /* The text may have been cut within the secret. */
+    for (char *at = text; (at = memmem(at, strlen(at), part, MIN_PART)); at++) {
+        size_t same = MIN_PART;
+        while (same < size && at[same] == part[same])
+            same++;
+        if (may_be_cut_at(text, (size_t)(at - text) + same))
+            replace_by_marks(at, same);
+    }
 }
 
 /* Hides a short secret only where a text shows a value: NAME=x, 'x', "x". Anywhere else it occurs by chance,
  * and each mark would tell a reader which letters it has. */
 static void hide_short_secret(char *text, const char *secret, size_t size)
 {
-    for (char *at = text; (at = strstr(at, secret)); at++) {
+    for (char *at = text; (at = memmem(at, strlen(at), secret, size)); at++) {
         const char before = at > text ? at[-1] : '\0', after = at[size];
         const bool is_quoted = before && strchr("'\"`", before) && after == before;
         const bool is_assigned = before == '=' && !isalnum((unsigned char)after);
@@ -76,32 +141,50 @@ static void hide_short_secret(char *text, const char *secret, size_t size)
     }
 }
 
-/* Hides a secret and its parts, because agents print a value of several lines line by line, and the value of
- * NAME=VALUE alone. */
-void secret_hide(char *text, const char *secret)
+/* Hides a secret, and its parts between the separators. */
+static void hide_with_parts(char *text, const char *secret, size_t length, const char *separators)
 {
-    const size_t length = strlen(secret);
     if (length >= MIN_PART)
         hide_long_secret(text, secret, length);
     else if (length > 0)
         hide_short_secret(text, secret, length);
-    for (const char *at = secret; *at;) {
-        size_t size = strcspn(at, " \t\r\n=");
+    for (size_t at = 0; at < length;) {
+        const size_t size = MIN(strcspn(secret + at, separators), length - at);
         if (size >= MIN_PART)
-            hide_long_secret(text, at, size);
-        at += size + (at[size] != '\0');
+            hide_long_secret(text, secret + at, size);
+        at += size + 1;
     }
+}
+
+void secret_hide_inner(char *text, const char *value)
+{
+    size_t from = 0, size;
+    for (const char *found; (found = secret_find_in_value(value, from, &size));) {
+        hide_with_parts(text, found, size, SECRET_SEPARATORS);
+        from = (size_t)(found - value) + size;
+    }
+}
+
+/* Agents print a value of several lines line by line, and the value of NAME=VALUE alone. */
+void secret_hide(char *text, const char *secret)
+{
+    hide_with_parts(text, secret, strlen(secret), " \t\r\n=");
+    secret_hide_inner(text, secret);
 }
 
 void hide_secrets(const struct object *o, char *text)
 {
     for (size_t i = 0; text && i < o->private_.count; i++) {
         const struct property *p = &o->private_.items[i];
-        if (p->size == 0 || !model_is_secret(o, p->name))
-            continue;
+        const bool is_secret = p->size > 0 && model_is_secret(o, p->name);
         const char *data = p->data; /* always ends with a NUL */
+        if (!is_secret && !has_property_strings(p))
+            continue;
         for (size_t at = 0; at < p->size; at += strlen(data + at) + 1)
-            secret_hide(text, data + at);
+            if (is_secret)
+                secret_hide(text, data + at);
+            else
+                secret_hide_inner(text, data + at);
     }
 }
 
@@ -127,6 +210,8 @@ static int blank_value(const struct change *c, const struct resource_type *t,
         if (name_is_secret(values.items[i].name) ||
             (t && property_find(&t->secret, values.items[i].name)))
             has_secrets |= blank_property(&values.items[i]);
+        else if (c->kind == CHANGE_RESOURCE_PRIVATE_PROPERTY)
+            has_secrets |= mask_property_strings(&values.items[i]);
     if (!has_secrets)
         return 1;
     r = property_list_encode(&values, list);

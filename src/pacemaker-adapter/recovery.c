@@ -59,10 +59,10 @@ static void on_recovery_step_exit(GPid pid, gint status, gpointer context)
     g_spawn_close_pid(pid);
     if (is_check)
         close(s->output);
+    /* The agent's reason may contain a secret, which only the service can hide. */
     if (s->ended && outcome == RECOVERY_UNCLEAR)
-        log_warning("left_to_monitor resource=%s option=%s exit_code=%d reason=%s",
-                    log_quote(s->id), is_check ? "--force-check" : "--fail", code,
-                    log_quote(reason));
+        log_warning("left_to_monitor resource=%s option=%s exit_code=%d", log_quote(s->id),
+                    is_check ? "--force-check" : "--fail", code);
     if (s->ended) {
         g_autofree char *unclear = g_strdup_printf(
             "left to the monitor, because a check exited with %d instead of 7", code);

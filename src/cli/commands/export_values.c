@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/secret_name.h"
+#include "base/secret_value.h"
 #include "cli/diagnostics.h"
 #include "cli/properties.h"
 #include "cli/text.h"
@@ -159,6 +160,14 @@ static bool is_secret_property(const json_t *definition, const char *name)
     return is_secret;
 }
 
+static bool has_inner_password(const json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (has_inner_password(json_array_get(value, i)))
+            return true;
+    return json_is_string(value) && secret_find_in_value(json_string_value(value), 0, &(size_t){0});
+}
+
 json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
                               json_t *secrets)
 {
@@ -177,7 +186,7 @@ json_t *export_private_values(struct cli *cli, const struct cli_object *o, const
             !check_settable(cli, o->name, formats, name))
             continue;
         append_assignment(pairs, name, value);
-        if (is_secret_property(definition, name))
+        if (is_secret_property(definition, name) || has_inner_password(value))
             json_array_append_new(secrets, or_exit(json_sprintf("%s of '%s'", name, o->name)));
     }
     json_decref(definition);

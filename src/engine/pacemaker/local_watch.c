@@ -258,9 +258,14 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
         return;
     free(r->loss);
     r->loss = strdup(reported_text(report, "what"));
+    /* The report can quote the agent. */
+    const struct resource *resource = model_resource(w->options->model, r->id);
+    if (resource)
+        hide_secrets(&resource->o, r->loss);
+    if (r->loss)
+        text_make_utf8(r->loss);
     if (r->may_be_kill)
-        causes_tell_kill(w->options, reported_text(report, "instance"),
-                         reported_text(report, "what"));
+        causes_tell_kill(w->options, reported_text(report, "instance"), r->loss ? r->loss : "");
     r->may_be_kill = false;
     if (are_losses_shown(w, r))
         tell_losses_now(w);

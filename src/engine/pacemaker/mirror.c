@@ -340,13 +340,26 @@ static void mirror_wanted(const struct mirror *c, const struct object *o, const 
         model_record_wanted(c->m, o, is_reported_wanted(reported));
 }
 
-/* Returns the reason of a failure that followed a loss, or NULL for other failures; malloc'ed. Pacemaker knows only that it was
- * told of a failure. */
-static char *explain_simulated_failure(const struct mirror *c, const struct resource *r,
-                                       const json_t *o, int64_t failed_ns)
+/* Returns whether the model has this failure already, in its own words or without its secrets. A
+ * password that has been changed since could not be masked again. */
+static bool is_failure_reworded(const struct resource *r, const json_t *o, int64_t failed_ns)
 {
-    const bool is_known = r->failure && r->failure_time_ns == failed_ns;
-    if (!json_is_true(json_object_get(o, "simulated")) || (!is_known && (!r->loss || !r->node)))
+    if (!r->failure || r->failure_time_ns != failed_ns)
+        return false;
+    if (json_is_true(json_object_get(o, "simulated")))
+        return true;
+    const char *mark = strchr(r->failure, '*'), *reported = reported_text(o, "failure");
+    return mark && *reported && strncmp(r->failure, reported, (size_t)(mark - r->failure)) == 0;
+}
+
+/* Returns the text that replaces the reported failure, or NULL; malloc'ed. After a loss Pacemaker
+ * knows only that it was told of a failure. */
+static char *reword_reported_failure(const struct mirror *c, const struct resource *r,
+                                     const json_t *o, int64_t failed_ns)
+{
+    const bool is_known = is_failure_reworded(r, o, failed_ns);
+    const bool follows_loss = json_is_true(json_object_get(o, "simulated")) && r->loss && r->node;
+    if (!is_known && !follows_loss)
         return NULL;
     char *text = is_known ? strdup(r->failure)
                           : text_format("check on %s failed: %s", r->node->o.name, r->loss);
@@ -393,7 +406,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     const int64_t failed_ns = MIN(MAX(failed_s, 0), INT64_MAX / NS_PER_S) * NS_PER_S;
     if (state == NO_STATE)
         return;
-    _cleanup_free_ char *cause = explain_simulated_failure(c, r, o, failed_ns);
+    _cleanup_free_ char *cause = reword_reported_failure(c, r, o, failed_ns);
     _cleanup_free_ char *detail = cause ? replace_reported_failure(c, o, cause) : NULL;
     const char *failure = cause ? cause : reported_text(o, "failure");
     const bool is_promoted = json_is_true(json_object_get(o, "promoted"));

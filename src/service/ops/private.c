@@ -304,6 +304,20 @@ PRIVATE_OPERATION(Recover)
 
 /* ---- resource types ---- */
 
+/* Masks the passwords inside a string, or a list of strings. Returns 0 or -ENOMEM. */
+static int mask_defined_value(json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (mask_defined_value(json_array_get(value, i)) < 0)
+            return -ENOMEM;
+    if (!json_is_string(value))
+        return 0;
+    _cleanup_free_ char *text = strdup(json_string_value(value));
+    if (!text)
+        return -ENOMEM;
+    return secret_mask_value(text) && json_string_set(value, text) < 0 ? -ENOMEM : 0;
+}
+
 /* Removes secrets from a type's definition: a default or a fixed parameter can be a password too. */
 static int blank_definition(json_t *definition)
 {
@@ -322,11 +336,15 @@ static int blank_definition(json_t *definition)
             (name && property_find(&secrets, name)) ||
             (parameter && property_find(&secrets, parameter)))
             json_object_del(item, "default");
+        else if (mask_defined_value(json_object_get(item, "default")) < 0)
+            return -ENOMEM;
     }
     json_object_foreach(json_object_get(definition, "parameters"), name, item)
     {
         if (name_is_secret(name) || property_find(&secrets, name))
             json_object_set_new(json_object_get(definition, "parameters"), name, json_string(""));
+        else if (mask_defined_value(item) < 0)
+            return -ENOMEM;
     }
     return 0;
 }

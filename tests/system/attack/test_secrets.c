@@ -46,7 +46,9 @@ static void secrets_stay_with_agents_and_admins(void **state)
                                 "open-sesame", strlen("open-sesame")),
                      0);
     for (size_t i = 0; i < ARRAY_SIZE(resources); i++) {
-        assert_int_equal(set_private(&client, resources[i], "place", "behind-the-picture", 0), 0);
+        const char *place = "behind-the-picture,password=under-the-mat";
+        assert_int_equal(set_private(&client, resources[i], "place", place, 0), 0);
+        assert_private(&client, resources[i], "place", place);
         start_and_wait(&client, resources[i], RESOURCE_FAILED);
     }
 
@@ -60,6 +62,8 @@ static void secrets_stay_with_agents_and_admins(void **state)
         assert_null(strstr(log, secrets[i].value));
     }
     assert_int_equal(look_for(&client, &reader, "Safe", "open-sesame"), 0);
+    assert_int_equal(look_for(&client, &reader, "Safe", "under-the-mat"), 0);
+    assert_null(strstr(log, "under-the-mat"));
 
     client_restart(&client);
     assert_private(&client, REPLY_OF(&client, OpenResource, .name = "Safe").resource, "Code",

@@ -142,6 +142,8 @@ class Export(CliTest):
         for text in result.stdout.splitlines()[1], result.stderr:
             self.assertIn("contains secrets: Password of 'mail', Environment of 'app'", text)
             self.assertNotIn("hunter2", text)
+        self.done("resource", "set", "app", "CommandLine=login --password=hunter2")
+        self.assertIn("CommandLine of 'app'", run("export").stderr)
 
     def test_what_a_script_would_lose_is_named(self):
         script = self.shop() + "clusport resource set app CurrentDirectory=/tmp\n"

@@ -162,6 +162,30 @@ static void the_note_goes_when_the_process_is_back(void **state)
     assert_int_equal(waitpid(program, NULL, 0), program);
 }
 
+static void the_note_has_no_secret(void **state)
+{
+    struct engine_fixture *f = *state;
+    begin_with_program(f);
+    report_and_wait(f, ONLINE(",'parameters':{'password':'sesame'}"));
+    kill_watched_program();
+    expect_lost(f, false);
+    report("{'report':'loss','instance':'r','what':'sesame is gone'}\n");
+    run_until(f, has_site_detail, "*** is gone, and Pacemaker has not checked it yet");
+    assert_string_equal(model_resource(f->model, "site")->loss, "*** is gone");
+}
+
+#define REFUSED ",'failure':'no sesame','detail':'no sesame','failure_time':5"
+
+static void a_failure_stays_masked_when_the_password_changes(void **state)
+{
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    report_and_wait(f, ONLINE(REFUSED ",'parameters':{'password':'sesame'}"));
+    report_and_wait(f, ONLINE(REFUSED ",'parameters':{'password':'barley'}"));
+    assert_string_equal(model_resource(f->model, "site")->failure, "no ***");
+    assert_true(has_site_detail(f, "no ***"));
+}
+
 static void the_note_goes_when_the_agent_has_refuted_it(void **state)
 {
     struct engine_fixture *f = *state;
@@ -222,6 +246,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(only_selected_resources_are_recovered),
         TEST(the_note_goes_when_the_process_is_back),
+        TEST(the_note_has_no_secret),
+        TEST(a_failure_stays_masked_when_the_password_changes),
         TEST(the_note_goes_when_the_agent_has_refuted_it),
         TEST(the_note_goes_with_the_watch),
         TEST(the_note_awaits_the_result_of_the_monitor),

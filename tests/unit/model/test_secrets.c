@@ -40,6 +40,58 @@ static void test_only_the_secret_is_hidden(void **state)
     assert_string_equal(assigned, "=a");
 }
 
+static void test_a_secret_that_pacemaker_has_cut(void **state)
+{
+    char text[256];
+    (void)state;
+    snprintf(text, sizeof(text), "%120sopen-ses (exit code 1)", "");
+    secret_hide(text, "open-sesame");
+    assert_string_equal(text + 120, "*** (exit code 1)");
+}
+
+static void test_passwords_inside_values(void **state)
+{
+    static const struct {
+        const char *value, *shown;
+    } cases[] = {
+        {"user=a,password=sesame,ro", "user=a,password=***,ro"},
+        {"password=sesame a;b,ro", "password=***,ro"},
+        {"ro,pass=a,,sesame b,password2=other", "ro,pass=***,password2=***"},
+        {"Server=a;PWD={b;sesame};Uid=c", "Server=a;PWD=***;Uid=c"},
+        {"host=a password='b\\' sesame' port=1", "host=a password=*** port=1"},
+        {"run --db-password=a,sesame  -v", "run --db-password=***  -v"},
+        {"env 'TOKEN=a sesame' run", "env 'TOKEN=***' run"},
+        {"https://a/?token=sesame&b=c", "https://a/?token=***&b=c"},
+        {"password=\"sesame\\", "password=***"},
+        {"secret=sesame,secretfile=/a,credentials=/b", "secret=***,secretfile=/a,credentials=/b"},
+        {"=,password=,passive=1,pass=sesame", "=,password=,passive=1,pass=***"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char value[64], text[] = "user sesame is refused";
+        snprintf(value, sizeof(value), "%s", cases[i].value);
+        secret_hide_inner(text, value);
+        assert_string_equal(text, "user *** is refused");
+        for (int again = 0; again < 2; again++) { /* stored changes are masked when read */
+            assert_true(secret_mask_value(value));
+            assert_string_equal(value, cases[i].shown);
+        }
+    }
+}
+
+static void test_passwords_inside_a_list(void **state)
+{
+    static const char shown[] = "pass=***\0ro\0token=***";
+    char data[] = "pass=sesame\0ro\0token=barley";
+    struct property p = {
+        .name = "Options", .format = PROPERTY_MULTI_SZ, .data = data, .size = sizeof(data)};
+    (void)state;
+    model_blank_secrets(&(struct object){.type = OBJECT_GROUP},
+                        &(struct property_table){.items = &p, .count = 1});
+    assert_int_equal(p.size, sizeof(shown));
+    assert_memory_equal(data, shown, sizeof(shown));
+}
+
 /* A program that may only read does not see these properties. */
 static void test_which_properties_are_secret(void **state)
 {
@@ -85,6 +137,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_the_secret_is_hidden),
+        cmocka_unit_test(test_a_secret_that_pacemaker_has_cut),
+        cmocka_unit_test(test_passwords_inside_values),
+        cmocka_unit_test(test_passwords_inside_a_list),
         cmocka_unit_test(test_which_properties_are_secret),
         cmocka_unit_test(test_each_word_for_a_secret),
     };
