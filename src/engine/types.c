@@ -200,6 +200,15 @@ int types_report(const struct engine_options *o,
     return error;
 }
 
+json_t *types_describe_agent(const char *ocf_path, const char *spec)
+{
+    const struct agent_options agents = {.ocf_path = ocf_path};
+    json_auto_t *definition = json_pack("{s:s, s:s}", "name", spec, "agent", spec);
+    if (!definition || agent_add_secrets(&agents, definition) < 0)
+        return NULL;
+    return json_incref(definition);
+}
+
 uint32_t types_define_agent(const struct engine_options *o, const char *spec,
                             void (*report)(void *engine, const struct model_command *in),
                             void *engine)
@@ -213,10 +222,8 @@ uint32_t types_define_agent(const struct engine_options *o, const char *spec,
         o->host.explain(o->host.context, reason);
     if (r < 0)
         return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
-    json_auto_t *definition = json_pack("{s:s, s:s}", "name", spec, "agent", spec);
-    _cleanup_free_ char *text = definition && agent_add_secrets(&agents, definition) == 0
-                                    ? json_dumps(definition, JSON_COMPACT)
-                                    : NULL;
+    json_auto_t *definition = types_describe_agent(o->ocf_path, spec);
+    _cleanup_free_ char *text = definition ? json_dumps(definition, JSON_COMPACT) : NULL;
     if (!text)
         return ERR_NOT_ENOUGH_MEMORY;
     report(engine,

@@ -3,37 +3,24 @@
 
 #include <string.h>
 
-#include "model/model.h"
 #include "pacemaker-adapter/cause/timeline.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/text.h"
 #include "replay/fencings.h"
 
-static void hide_configured_secrets(const xmlNode *n, char *text)
-{
-    if (cib_attribute(n, "value") && name_is_secret(cib_attribute(n, "name")))
-        secret_hide(text, cib_attribute(n, "value"));
-    CIB_FOREACH (child, n, NULL)
-        hide_configured_secrets(child, text);
-}
-
 static void add_recorded_failure(json_t *all, const struct cib_node *n, const xmlNode *record,
                                  int64_t time)
 {
     const char *history = cib_attribute(record->parent, "id"),
                *words = cib_attribute(record, "exit-reason"), *group = NULL;
-    g_autofree char *id = g_strndup(history, strcspn(history, ":")),
-                    *reason = g_strdup(words ? words : "");
-    if (*reason)
-        hide_configured_secrets(cib_first(xmlDocGetRootElement(record->doc), "configuration"),
-                                reason);
+    g_autofree char *id = g_strndup(history, strcspn(history, ":"));
     for (const struct cib_resource *r = n->in->resources;
          r < n->in->resources + n->in->resource_count; r++)
         group = strcmp(r->id, id) == 0 || strcmp(r->id, history) == 0 ? r->group : group;
     g_autofree char *text = text_of_failure(&(struct cib_resource){
         .failed_operation = cib_attribute(record, "operation"),
-        .failed_reason = reason,
+        .failed_reason = words ? words : "",
         .failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0),
         .failed_status = (int)cib_number(cib_attribute(record, "op-status"), 0),
         .failed_node = n});

@@ -7,6 +7,7 @@
 #include <zstd.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "replay/exit_reasons.h"
 #include "replay/zone.h"
 
 #define LATEST_TIME INT64_C(7000000000) /* its nanoseconds still fit into 64 bits */
@@ -274,7 +275,10 @@ xmlDoc *inputs_parse(const struct inputs *in, const struct input *which)
     if (ZSTD_decompressDCtx(in->unpacker, text, which->size, which->packed, which->packed_size) !=
         which->size)
         abort();
-    return cib_parse(text, which->size, &doc) == 0 ? doc : NULL;
+    if (cib_parse(text, which->size, &doc) < 0)
+        return NULL;
+    exit_reasons_rewrite(xmlDocGetRootElement(doc), in->secrets);
+    return doc;
 }
 
 /* ---- queries ---- */
@@ -376,6 +380,7 @@ void inputs_init(struct inputs *in)
                           .fencings = g_ptr_array_new_with_free_func(g_free),
                           .saved = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
                           .owners = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+                          .secrets = secrets_create(),
                           .packer = ZSTD_createCCtx(),
                           .unpacker = ZSTD_createDCtx()};
     if (!in->packer || !in->unpacker)
@@ -388,6 +393,7 @@ void inputs_fini(struct inputs *in)
     g_ptr_array_unref(in->fencings);
     g_hash_table_destroy(in->saved);
     g_hash_table_destroy(in->owners);
+    secrets_destroy(in->secrets);
     g_free(in->damaged);
     g_free(in->zone);
     g_free(in->skipped);

@@ -53,6 +53,7 @@ struct inputs {
     char *skipped;      /* why the first file was not read, or NULL */
     GHashTable *saved;  /* has the hashes of the saved CIBs with their folders */
     GHashTable *owners; /* has the name of each directory that a pengine is in */
+    struct secrets *secrets;
     struct ZSTD_CCtx_s *packer;
     struct ZSTD_DCtx_s *unpacker;
 };
@@ -63,7 +64,7 @@ void inputs_add(struct inputs *in, const struct found_file *file);
 /* Returns a message for g_free() if there is nothing to replay, or the files are of several clusters. Otherwise returns NULL.
  * It sets TZ to the cluster's zone, unless the user has set it. */
 char *inputs_check(const struct inputs *in);
-/* Returns the CIB, or NULL if it is not well-formed. */
+/* Returns the CIB after exit_reasons_rewrite(), or NULL if it is not well-formed. */
 xmlDoc *inputs_parse(const struct inputs *in, const struct input *which);
 
 const struct input_node *input_find_node(const struct input *i, const char *id); /* or NULL */

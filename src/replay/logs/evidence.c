@@ -4,11 +4,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "base/secret_name.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/clocks.h"
 #include "replay/logs/ranking.h"
+#include "replay/secrets.h"
 
 #define MAX_NAMED_INPUTS 5
 #define USUAL_REACH_MS 30000 /* lines are sought so far from a time that is only roughly known */
@@ -24,7 +24,6 @@ struct inquiry {
     const struct input *input;  /* the first that shows it */
     GHashTable *types;          /* of the resources, by their ids; all strings here are interned */
     GHashTable *failure_ms;     /* how long their last failed operation took */
-    GPtrArray *secrets;
     GArray *topics;
     struct ranking *ranking;
     const char *needle;
@@ -41,15 +40,12 @@ static int64_t read_ms_field(const json_t *o, const char *name)
 
 static void learn_from_element(struct inquiry *q, const xmlNode *n)
 {
-    const char *id = cib_attribute(n, "id"), *type = cib_attribute(n, "type"),
-               *value = cib_attribute(n, "value");
+    const char *id = cib_attribute(n, "id"), *type = cib_attribute(n, "type");
     if (cib_is(n, "primitive") && id && type)
         g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)g_intern_string(type));
     if (id && g_str_has_suffix(id, "_last_failure_0"))
         g_hash_table_insert(q->failure_ms, (char *)g_intern_string(cib_attribute(n->parent, "id")),
                             GINT_TO_POINTER((int)cib_number(cib_attribute(n, "exec-time"), 0)));
-    if (value && name_is_secret(cib_attribute(n, "name")))
-        g_ptr_array_add(q->secrets, (char *)g_intern_string(value));
     CIB_FOREACH (child, n, NULL)
         learn_from_element(q, child);
 }
@@ -57,8 +53,10 @@ static void learn_from_element(struct inquiry *q, const xmlNode *n)
 static void learn_from_input(struct inquiry *q, const struct inputs *in, const struct input *which)
 {
     xmlDoc *doc = inputs_parse(in, which);
-    if (doc)
-        learn_from_element(q, xmlDocGetRootElement(doc));
+    if (!doc)
+        return;
+    learn_from_element(q, xmlDocGetRootElement(doc));
+    secrets_learn(in->secrets, xmlDocGetRootElement(doc));
     xmlFreeDoc(doc);
 }
 
@@ -258,15 +256,10 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
 {
     g_autoptr(GHashTable) types = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) failure_ms = g_hash_table_new(NULL, NULL);
-    g_autoptr(GPtrArray) secrets = g_ptr_array_new();
     g_autoptr(GArray) topics = g_array_new(FALSE, FALSE, sizeof(struct topic));
-    struct inquiry q = {sequence,
-                        incident,
-                        .types = types,
-                        .failure_ms = failure_ms,
-                        .secrets = secrets,
-                        .topics = topics,
-                        .ranking = ranking_create(topics)};
+    struct inquiry q = {sequence,         incident,
+                        .types = types,   .failure_ms = failure_ms,
+                        .topics = topics, .ranking = ranking_create(topics)};
     q.earliest_ms = q.began_ms = read_ms_field(incident, "began_ms");
     q.ended_ms = read_ms_field(incident, "last_step_ms");
     json_t *inputs = read_incident_inputs(&q, in);
@@ -278,5 +271,5 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
         on_line_near_incident, &q);
     g_autofree char *note = in->has_logs ? explain_missing_lines(&q, logs, r) : NULL;
     return json_must(json_pack("{s:o, s:o, s:s?}", "inputs", inputs, "lines",
-                               ranking_finish(q.ranking, secrets), "note", note));
+                               ranking_finish(q.ranking, in->secrets->values), "note", note));
 }

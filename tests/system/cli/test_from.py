@@ -241,6 +241,24 @@ class OneState(FromTest):
         self.assertRegex(next(each["summary"] for each in history["incidents"] if each["group"] == "web"), "stop on node1 failed: sesame is busy")
         self.assertEqual([(each["node"], each["cause"]) for each in history["outages"]], [("node1", "fenced")])
 
+    def test_an_agent_repeats_a_secret(self):
+        for name, value in ("environment", "A=1 'PIN=open sesame'"), ("options", "pass=sesame,ro"):
+            cib = self.failed("stop").replace(
+                'provider="heartbeat" type="anything">',
+                'provider="clusport" type="generic-application"><instance_attributes id="i">'
+                f'<nvpair id="s" name="{name}" value="{value}"/></instance_attributes>')
+            for file in write("pe-warn-7", cib), write("cib.xml", cib):
+                for command in "history", "status":
+                    text = run(command, "--from", file, "--format", "json").stdout
+                    self.assertIn("*** is busy", text)
+                    self.assertNotIn("sesame", text)
+
+    def test_a_reported_crash_is_not_called_simulated(self):
+        cib = self.failed("asyncmon").replace("sesame is busy", "Simulated failure")
+        text = self.done("history", "--from", write("pe-input-7", cib), "--format", "json")
+        self.assertIn("reported by ClusPort's immediate recovery, or with", text)
+        self.assertNotIn("simulated", text.lower())
+
     def test_a_cib_with_a_failure(self):
         write("cib.xml", self.failed("start").replace('<nvpair id="db-delay"', '<nvpair id="s" name="passwd" value="sesame"/><nvpair id="db-delay"'))
         for line in ("history",), ("why", "WEB"), ("history", "db"):
