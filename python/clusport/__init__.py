@@ -11,6 +11,7 @@
 
 Any thread may call any function. A failure raises clusport.Error with the reason. After fork() the child must open
 the cluster and its watches again; those of the parent continue undisturbed.
+A NUL in a string raises ValueError.
 """
 
 from . import _events

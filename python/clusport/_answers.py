@@ -12,6 +12,7 @@ from typing import Any, Optional
 from . import _api
 from ._api import lib
 from ._errors import check_code
+from ._values import check_string
 
 _LATEST_NS = 2**63 - 1
 
@@ -221,6 +222,7 @@ def _group_forecast(given: dict[str, Any]) -> GroupForecast:
 
 
 def _ask_history(cluster: int, flags: int, name: Optional[str], since: Optional[datetime], until: Optional[datetime]) -> Any:
+    check_string(name or "")
     wanted = _api.IncidentFilter(size=sizeof(_api.IncidentFilter), flags=flags, name=name,
                                  since=_nanoseconds(since), until=_nanoseconds(until))
     return _ask(lambda place: int(lib.ClusportGetIncidents(cluster, byref(wanted), place)), "cannot read the history")

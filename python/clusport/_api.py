@@ -4,9 +4,13 @@
 from __future__ import annotations
 
 import ctypes
+import functools
 import sys
+from collections.abc import Callable
 from ctypes import POINTER, byref, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p, c_wchar_p
 from typing import Any, Optional
+
+from ._values import check_string
 
 DWORD = c_uint32
 INFINITE = 0xFFFFFFFF
@@ -92,6 +96,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
     "ClusportGetIncidents": (DWORD, c_void_p, POINTER(IncidentFilter), POINTER(c_void_p)),
+    "ClusportDescribeType": (DWORD, c_void_p, c_wchar_p, c_char_p, POINTER(DWORD)),
     "ClusportSetRequestReason": (DWORD, c_void_p, c_wchar_p),
     "LocalFree": (c_void_p, c_void_p),
     "CloseClusterNotifyPort": (c_int, c_void_p),
@@ -131,6 +136,16 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
 }
 
 
+def _with_checked_strings(function: Callable[..., Any]) -> Callable[..., Any]:
+    @functools.wraps(function, assigned=("__name__", "restype", "argtypes"))
+    def call(*arguments: object) -> Any:
+        for argument in arguments:
+            if isinstance(argument, str):
+                check_string(argument)
+        return function(*arguments)
+    return call
+
+
 def _load() -> ctypes.CDLL:
     """Returns the library with its functions declared."""
     if sys.byteorder != "little" or sys.maxsize < 1 << 32:
@@ -140,6 +155,8 @@ def _load() -> ctypes.CDLL:
         for name, (result, *arguments) in _FUNCTIONS.items():
             function = getattr(library, name)
             function.restype, function.argtypes = result, arguments
+            if c_wchar_p in arguments:
+                setattr(library, name, _with_checked_strings(function))
     except (OSError, AttributeError) as error:  # there is no library, or an old one without one of the functions
         raise ImportError(f"{error}. Install the library of the same ClusPort as this package: the package libclusapi0 "
                           "(libclusapi on Red Hat's systems), or `sudo make install` in the source. "

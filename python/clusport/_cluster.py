@@ -18,6 +18,7 @@ from ._api import lib
 from ._errors import Error, check_code, check_handle
 from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
 from ._position import FilePath, Position
+from ._types import warn_of_unknown_properties
 from ._values import Value
 from ._watch import AsyncWatch, Watch, snapshot
 
@@ -59,6 +60,7 @@ class Cluster:
         self._reason: Optional[str] = None
         if name and socket is not None:
             raise ValueError("give the name of a cluster or a socket, not both")
+        _values.check_string(socket or "")
         if socket is None:
             name = name or os.environ.get("CLUSPORT_CLUSTER")
         if name:
@@ -170,7 +172,9 @@ class Cluster:
     def create_resource(self, name: str, *, group: str, type: str,
                         properties: Mapping[str, Optional[Value]] = {}) -> Resource:
         """Creates an offline resource and its private properties in one transaction. `clusport type list` shows the types,
-        `clusport type show` their properties."""
+        `clusport type show` their properties. A property that the type does not know causes a
+        UserWarning."""
+        warn_of_unknown_properties(self._handle, type, properties)
         Group(self, group)._create(name, type, properties)
         return Resource(self, name)
 
@@ -219,6 +223,7 @@ class Cluster:
 
     def set_value(self, key: str, name: str, value: Value) -> None:
         """Sets a value of the registry, and creates its key if necessary."""
+        _values.check_string(name)  # before the key is created
         kind, data = _values.write_registry(value)
         with self._key(key, create=True) as handle:
             check_code(lib.ClusterRegSetValue(handle, name, kind, data, len(data)), f"cannot set the value '{name}'")

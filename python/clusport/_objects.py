@@ -15,6 +15,7 @@ from . import _cluster  # for annotations only, which typing.get_type_hints() ev
 from ._api import lib
 from ._errors import Error, NotFound, Timeout, check_code, check_handle
 from ._events import STATES, Event
+from ._types import warn_of_unknown_properties
 from ._values import Value
 from ._watch import snapshot
 
@@ -190,11 +191,11 @@ class _Configured(_Object):
         return self._get(_api.GET_COMMON)
 
     def set(self, properties: Mapping[str, Optional[Value]]) -> None:
-        """Changes private properties, atomically. None restores the default. A running resource gets them at its next start."""
+        """Changes private properties, atomically. None restores the default."""
         self._set(properties, _api.PRIVATE_FORMATS, _api.SET_PRIVATE)
 
     def set_common(self, properties: Mapping[str, Optional[Value]]) -> None:
-        """Changes common properties, as set() does."""
+        """Changes common properties, atomically. None restores the default."""
         self._set(properties, _api.COMMON_FORMATS, _api.SET_COMMON)
 
     def _request(self, call: Callable[[int], int], verb: str, state: str, wait: bool, timeout: Optional[float]) -> None:
@@ -285,6 +286,18 @@ class Resource(_Configured):
     def group(self) -> str:
         """The name of the resource's group."""
         return self.info.group
+
+    def set(self, properties: Mapping[str, Optional[Value]]) -> None:
+        """Changes private properties, atomically. None restores the default. A property that the
+        type does not know causes a UserWarning.
+
+        On Pacemaker a changed parameter of the agent restarts a running resource and its
+        dependents, as with pcs. With the embedded engine it takes effect at the next start.
+        """
+        fixed = self._get(_api.GET_RO_COMMON)  # a stock agent can be shown as a Physical Disk
+        type = str(fixed.get("RealType") or self.type)
+        warn_of_unknown_properties(self._cluster._handle, type, properties)
+        super().set(properties)
 
     def _members(self) -> list[Resource]:
         return [self]

@@ -16,9 +16,16 @@ _TEXTS, _LIST = (0x3, 0x4, 0x8), 0x5
 _REG_SZ, _REG_EXPAND_SZ, _REG_BINARY, _REG_DWORD, _REG_MULTI_SZ, _REG_QWORD = 1, 2, 3, 4, 7, 11
 
 
+def check_string(text: str) -> str:
+    """Returns the string, unless it has a NUL: the library would silently ignore the rest."""
+    if "\0" in text:
+        raise ValueError("a string must not contain a NUL character")
+    return text
+
+
 def wide(text: str) -> bytes:
     """Returns a WCHAR string with its NUL."""
-    return (text + "\0").encode("utf-32-le")
+    return (check_string(text) + "\0").encode("utf-32-le")
 
 
 def text(data: bytes) -> str:

@@ -20,6 +20,7 @@ from ._api import lib
 from ._errors import Error, check_code
 from ._events import CLUSTER_NAME_KEY, Event, to_event
 from ._position import FilePath, Position, PositionFile, identify
+from ._values import check_string
 
 # Events have the cluster, groups and nodes by name. The port itself delivers their new names, in order with all other events.
 _NAMES_KEY = 1
@@ -114,6 +115,8 @@ class Watch(Iterator[Event]):
         revision, history = since if isinstance(since, (tuple, list)) else (since or 0, "")  # JSON makes a Position a list
         if not 0 <= revision < 1 << 64:
             raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER, f"{revision} is not a revision")
+        check_string(filter)
+        check_string(history)
         options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=initial,
                                history=history.encode())
         own = [type(o)(cluster, o.name) for o in objects]  # a port takes handles of its own cluster only

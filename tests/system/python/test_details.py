@@ -14,6 +14,7 @@ import struct
 import threading
 import time
 import unittest
+import warnings
 from ctypes import c_void_p, cast, sizeof
 from unittest import mock
 
@@ -115,6 +116,36 @@ class OneNode(CliTest):
         r.set({"Count": 9})  # it takes effect later, which is no error
         self.group.offline(wait=True, timeout=LIMIT)
         self.assertEqual((r.state, r.properties["Count"]), ("Offline", 9))
+
+    def test_unknown_properties_cause_a_warning(self):
+        with self.assertWarnsRegex(UserWarning, "no property 'Cont'; did you mean 'Count'") as got:
+            r = self.create(Cont=1, Count=1)
+        self.assertEqual((got.filename, r.properties["Cont"]), (__file__, "1"))
+        with warnings.catch_warnings():
+            warnings.simplefilter("error", UserWarning)
+            r.set({"COUNT": 2, "Cont": None})
+            self.group.set({"Note": "a"})
+            self.assertRaisesRegex(UserWarning, "type show", r.set, {"Count": 3, "Zzz": 1})
+            self.assertRaisesRegex(UserWarning, "mean 'fake'", self.cluster.create_resource, "bare",
+                                   group=self.name, type="ocf:heartbeat:Dummy",
+                                   properties={"Fake": "1"})
+        self.assertEqual((r.properties["Count"], len(self.group.resources)), (2, 1))
+
+    def test_a_nul_is_an_error(self):
+        c, r, bad = self.cluster, self.create(), self.name + "\0x"
+        before = self.revision()
+        for call, *arguments in (
+                (clusport.Cluster, bad), (lambda: clusport.Cluster(name=".\0"),),
+                (c.create_group, bad), (c.groups.get, bad), (self.group.move, bad),
+                (lambda: c.create_resource("a\0", group=self.name, type="Formats"),),
+                (lambda: c.create_resource("a", group=self.name, type="Formats\0"),),
+                (r.set, {"Path": bad}), (r.set, {"List": [bad]}), (self.group.set, {bad: "a"}),
+                (c.set_value, bad, "a", 1), (c.set_value, "Nul", bad, 1),
+                (c.set_value, "Nul", "a", bad), (c.get_value, bad, "a"),
+                (c.history, bad), (c.outages, bad), (c.reason(bad).__enter__,), (c.watch, "*\0"),
+                (lambda: c.watch(since=clusport.Position(1, "\0")),)):
+            self.assertRaisesRegex(ValueError, "NUL", call, *arguments)
+        self.assertEqual(self.revision(), before)
 
     def test_resource_is_added_with_its_properties(self):
         self.create(Count=7)
