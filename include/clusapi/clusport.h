@@ -303,6 +303,42 @@ typedef enum CLUSPORT_REQUEST {
 CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
                                                      LPSTR *ppszPreview);
 
+/* Each comment names the kind of object, and the fields of CLUSPORT_CHANGE that count. */
+typedef enum CLUSPORT_CHANGE_KIND {
+    ClusportChangeProperties = 1,       /* group or resource; lpCommon and lpPrivate */
+    ClusportChangeOwners = 2,           /* group (preferred) or resource (possible); all owners */
+    ClusportChangeAddDependency = 3,    /* resource; its provider */
+    ClusportChangeRemoveDependency = 4, /* resource; its provider */
+    ClusportChangeDependencies = 5,     /* resource; pszExpression */
+    ClusportChangeGroup = 6,            /* resource; its new group */
+    ClusportChangeMaintenanceOn = 7,    /* resource or cluster */
+    ClusportChangeMaintenanceOff = 8,   /* resource or cluster */
+    ClusportChangeCleanUp = 9,          /* resource */
+    ClusportChangeFail = 10,            /* resource */
+    ClusportChangePause = 11,           /* node, which is not drained */
+    ClusportChangeResume = 12,          /* node */
+    ClusportChangeEvict = 13,           /* node, even if its clusportd still runs */
+} CLUSPORT_CHANGE_KIND;
+
+typedef struct CLUSPORT_CHANGE {
+    DWORD cbSize;           /* sizeof(CLUSPORT_CHANGE) */
+    DWORD dwKind;           /* CLUSPORT_CHANGE_KIND */
+    const HANDLE *phOthers; /* the owners, the provider or the new group */
+    DWORD cOthers;
+    LPCWSTR pszExpression;            /* as for SetClusterResourceDependencyExpression */
+    const void *lpCommon, *lpPrivate; /* property lists, or NULL */
+    DWORD cbCommon, cbPrivate;        /* their sizes in bytes, or 0 */
+} CLUSPORT_CHANGE;
+
+/* Works like ClusportPreviewRequest for the other calls that can stop or move something. These do
+ * not ask for an interruption, so each stop, restart, move and demotion that they would cause is
+ * "unasked". There are two exceptions: a failure asks for restarts and moves within the resource's
+ * group, and an eviction counts as a drain.
+ * The errors are those of ClusportPreviewRequest, and RPC_S_PROCNUM_OUT_OF_RANGE from a service of
+ * release 1.2.0 or older. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,
+                                                    LPSTR *ppszPreview);
+
 /* ---- incidents ---- */
 
 #define CLUSPORT_INCIDENTS_STEPS 1u /* each one has its "steps" */
@@ -353,11 +389,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
 
 /* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource that should be online
  * starts. The read-only property FailCounts has them, as strings "NODE=COUNT"; COUNT is a number or INFINITY.
+ * On Pacemaker its group can then move back to a node that it prefers.
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource);
 
-/* Enables or disables maintenance mode, in which Pacemaker starts, stops and monitors no resource. ERROR_INVALID_HANDLE,
- * ERROR_NOT_SUPPORTED (a single machine), or the service's error. */
+/* Enables or disables maintenance mode, in which Pacemaker starts, stops and monitors no resource.
+ * When the mode ends, Pacemaker stops, restarts and moves whatever the changes since then demand.
+ * ERROR_INVALID_HANDLE, ERROR_NOT_SUPPORTED (a single machine), or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL fOn);
 
 /* ---- the cluster's log and its readers ---- */

@@ -71,6 +71,14 @@ json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD
     return parse_answer(r, answer, ret_error);
 }
 
+json_t *fetch_change_preview(HANDLE object, CLUSPORT_CHANGE change, DWORD *ret_error)
+{
+    char *answer = NULL;
+    change.cbSize = sizeof(change);
+    const DWORD r = ClusportPreviewChange(object, &change, &answer);
+    return parse_answer(r, answer, ret_error);
+}
+
 static DWORD ask_for_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                                char **ret)
 {

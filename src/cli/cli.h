@@ -42,8 +42,8 @@ struct cli {
 
 enum verb_effect {
     EFFECT_NONE,      /* the verb starts, stops and moves nothing */
-    EFFECT_ACTS,      /* it may do that, and so takes --reason */
-    EFFECT_PREVIEWED, /* it also takes --dry-run and --safe, and calls preview_request() */
+    EFFECT_ACTS,      /* it affects only later starts, and takes --reason */
+    EFFECT_PREVIEWED, /* it may stop or move something, and takes --dry-run and --safe too */
 };
 
 /* A verb is the second word of a command, as in `clusport group create NAME`. */

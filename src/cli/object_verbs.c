@@ -50,7 +50,43 @@ int verb_object_rename(struct cli *cli, int argc, char **argv)
                : cli_fail(cli, r, "cannot rename %s '%s'", object_type_word(o.type), o.name);
 }
 
+int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names)
+{
+    _cleanup_free_ HANDLE *nodes = or_exit(calloc((size_t)count, sizeof(*nodes)));
+    int opened = 0;
+    while (opened < count && (nodes[opened] = cli_object_open(cli, CLI_NODE, names[opened]).handle))
+        opened++;
+    const CLUSPORT_CHANGE change = {
+        .dwKind = ClusportChangeOwners, .phOthers = nodes, .cOthers = (DWORD)count};
+    const int verdict = opened == count ? preview_change(cli, o->handle, change) : EXIT_ERROR;
+    while (opened > 0)
+        CloseClusterNode(nodes[--opened]);
+    return verdict;
+}
+
 /* ---- dependencies ---- */
+
+static bool has_provider(const struct cli_object *o, const struct cli_object *provider)
+{
+    json_auto_t *names = cli_object_related_names(o, CLUSTER_RESOURCE_ENUM_DEPENDS);
+    json_auto_t *name = ask_text(provider->handle, CLUSCTL_RESOURCE_GET_NAME);
+    for (size_t i = 0; i < json_array_size(names); i++)
+        if (json_equal(json_array_get(names, i), name))
+            return true;
+    return false;
+}
+
+static int preview_dependency(struct cli *cli, const struct cli_object *o,
+                              const struct cli_object *provider, bool adds, bool may_exist)
+{
+    if (o->type == CLI_GROUP || (may_exist && has_provider(o, provider)))
+        return preview_harmless_change(cli);
+    const CLUSPORT_CHANGE change = {.dwKind = adds ? ClusportChangeAddDependency
+                                                   : ClusportChangeRemoveDependency,
+                                    .phOthers = &provider->handle,
+                                    .cOthers = 1};
+    return preview_change(cli, o->handle, change);
+}
 
 static int change_dependency(struct cli *cli, char **argv, bool adds, bool may_exist)
 {
@@ -60,6 +96,9 @@ static int change_dependency(struct cli *cli, char **argv, bool adds, bool may_e
     _cleanup_object_ struct cli_object provider = cli_object_open(cli, o.type, argv[2]);
     if (!provider.handle)
         return EXIT_ERROR;
+    const int verdict = preview_dependency(cli, &o, &provider, adds, may_exist);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     DWORD r;
     if (o.type == CLI_GROUP)
         r = adds ? AddClusterGroupDependency(o.group, provider.group)

@@ -107,6 +107,9 @@ static bool resembles_option(const struct option *options, const char *given)
     struct suggestion s = {.given = name};
     for (; options->name; options++)
         suggestion_consider(&s, options->name);
+    /* As the name of a property, a typo in these would let the change happen. */
+    suggestion_consider(&s, "--dry-run");
+    suggestion_consider(&s, "--safe");
     free(name);
     return *s.best;
 }

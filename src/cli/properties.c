@@ -284,6 +284,8 @@ static WORD find_property_format(const void *formats, DWORD size, const char *wa
 {
     struct property_walk w = {.data = formats, .size = size, .at = 4};
     struct property_entry name, value;
+    if (!formats)
+        return CLUSPROP_FORMAT_SZ;
     while (size > 4 && next_entry(&w, &name) && name.syntax == CLUSPROP_SYNTAX_NAME &&
            next_entry(&w, &value)) {
         json_t *j = wide_value(&name);
@@ -403,6 +405,19 @@ static void put_name_entry(BYTE **list, DWORD *size, const char *name)
     put_list_entry(list, size, CLUSPROP_SYNTAX_NAME, wide,
                    (DWORD)(((size_t)lstrlenW(wide) + 1) * sizeof(WCHAR)));
     free(wide);
+}
+
+BYTE *list_of_one_property(const char *name, DWORD syntax, const void *data, DWORD size,
+                           DWORD *ret_size)
+{
+    const DWORD count = 1;
+    BYTE *list = or_exit(malloc(sizeof(count)));
+    memcpy(list, &count, sizeof(count));
+    *ret_size = sizeof(count);
+    put_name_entry(&list, ret_size, name);
+    put_list_entry(&list, ret_size, syntax, data, size);
+    put_end_mark(&list, ret_size);
+    return list;
 }
 
 /* Returns a malloc'ed list that gives each of these properties its default. */
@@ -587,4 +602,19 @@ int properties_unset(struct cli *cli, const struct property_change *change, cons
     hint_at_properties(cli, change->items, change->count, formats, formats_size);
     free(formats);
     return exit_code;
+}
+
+int property_change_encode(struct cli *cli, const struct property_change *change, bool unsets,
+                           struct property_arguments *out)
+{
+    DWORD error;
+    *out = (struct property_arguments){
+        .items = change->items, .count = change->count, .are_common = change->are_common};
+    if (change->count == 0)
+        return 0;
+    out->formats = ask_object(change->handle, change->formats_code, &out->formats_size, &error);
+    if (!unsets)
+        return property_arguments_encode(cli, out);
+    out->list = default_properties(change->items, change->count, &out->list_size);
+    return 0;
 }

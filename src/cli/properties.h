@@ -31,6 +31,9 @@ json_t *formats_to_json(const void *list, DWORD size);
 json_t *ask_formats(void *object, DWORD code);
 /* Returns whether the object has a key that is the NAME of `item`, ignoring case. `item` is NAME or NAME=VALUE. */
 bool has_property_of(const json_t *properties, const char *item);
+/* Returns a malloc'ed list. A value without data stands for the property's default. */
+BYTE *list_of_one_property(const char *name, DWORD syntax, const void *data, DWORD size,
+                           DWORD *ret_size);
 /* NAME=VALUE arguments on their way to the service. */
 struct property_arguments {
     char **items;
@@ -55,6 +58,10 @@ struct property_change {
  * code. properties_unset() restores the defaults, and removes properties that have none. */
 int properties_set(struct cli *cli, const struct property_change *change, const char *failure);
 int properties_unset(struct cli *cli, const struct property_change *change, const char *failure);
+/* Makes the list that one of the two would send, or none without items. Returns 0, or an exit code
+ * after a message. In both cases the caller passes *out to property_arguments_finish(). */
+int property_change_encode(struct cli *cli, const struct property_change *change, bool unsets,
+                           struct property_arguments *out);
 /* Returns one malloc'ed line of standard input without its end, or NULL. A terminal does not echo the line; Ctrl-C restores
  * the echo. */
 char *read_hidden_line(const char *name);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/properties.h"
+#include "cli/request_options.h"
 
 /* The API sets private and common properties with separate calls. This file lets one command name both. */
 
@@ -27,24 +28,57 @@ static DWORD code_for_object(DWORD object, DWORD resource_code)
     return (object << CLUSCTL_OBJECT_SHIFT) | (resource_code & ((1u << CLUSCTL_OBJECT_SHIFT) - 1));
 }
 
-int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
-                        bool unsets, const char *failure)
+static struct property_change private_part_of(void *handle, DWORD object,
+                                              const struct scoped_items *s)
 {
-    int (*const apply)(struct cli *, const struct property_change *, const char *) =
-        unsets ? properties_unset : properties_set;
-    struct property_change own = {
+    return (struct property_change){
         .handle = handle,
         .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS),
         .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES),
         .items = s->items,
         .count = s->private_count};
-    struct property_change common = {
+}
+
+static struct property_change common_part_of(void *handle, DWORD object,
+                                             const struct scoped_items *s)
+{
+    return (struct property_change){
         .handle = handle,
         .formats_code = code_for_object(object, CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS),
         .set_code = code_for_object(object, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES),
         .are_common = true,
         .items = s->items + s->private_count,
         .count = s->count - s->private_count};
+}
+
+int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+                         bool unsets)
+{
+    const struct property_change own_part = private_part_of(handle, object, s);
+    const struct property_change common_part = common_part_of(handle, object, s);
+    struct property_arguments own = {0}, common = {0};
+    int verdict = property_change_encode(cli, &own_part, unsets, &own);
+    if (verdict == 0)
+        verdict = property_change_encode(cli, &common_part, unsets, &common);
+    const CLUSPORT_CHANGE change = {.dwKind = ClusportChangeProperties,
+                                    .lpCommon = common.list,
+                                    .cbCommon = common.list_size,
+                                    .lpPrivate = own.list,
+                                    .cbPrivate = own.list_size};
+    if (verdict == 0)
+        verdict = preview_change(cli, handle, change);
+    property_arguments_finish(cli, &own, verdict);
+    property_arguments_finish(cli, &common, verdict);
+    return verdict;
+}
+
+int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+                        bool unsets, const char *failure)
+{
+    int (*const apply)(struct cli *, const struct property_change *, const char *) =
+        unsets ? properties_unset : properties_set;
+    const struct property_change own = private_part_of(handle, object, s);
+    const struct property_change common = common_part_of(handle, object, s);
     if (common.count == 0 || own.count == 0)
         return apply(cli, common.count > 0 ? &common : &own, failure);
     struct property_change check = own;

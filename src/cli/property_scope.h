@@ -20,5 +20,8 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
  * CLUS_OBJECT_GROUP or CLUS_OBJECT_CLUSTER. Returns an exit code. */
 int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
                         bool unsets, const char *failure);
+/* Works as preview_request() for that change of a resource or group. */
+int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+                         bool unsets);
 
 #endif

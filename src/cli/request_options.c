@@ -52,6 +52,11 @@ static int extend_call_limit(const struct cli *cli, int argc, char **argv)
 
 int take_request_options(struct cli *cli, int *argc, char **argv)
 {
+    /* Scripts store data such as "--safe". */
+    if (strcmp(cli->command->name, "registry") == 0 && strcmp(cli->verb->name, "set") == 0 &&
+        registry_set_is_positional(*argc, argv))
+        return 0;
+    const bool can_wait = strstr(cli->verb->arguments, "--timeout");
     const bool has_preview = cli->verb->effect == EFFECT_PREVIEWED;
     const struct option options[] = {
         {.name = "--reason", .text = &cli->request.reason},
@@ -60,7 +65,7 @@ int take_request_options(struct cli *cli, int *argc, char **argv)
         {0}};
     const int exit_code =
         cli->verb->effect == EFFECT_NONE ? 0 : cli_take_known_options(cli, argc, argv, options);
-    return exit_code == 0 && has_preview ? extend_call_limit(cli, *argc, argv) : exit_code;
+    return exit_code == 0 && can_wait ? extend_call_limit(cli, *argc, argv) : exit_code;
 }
 
 void print_request_warning(const struct cli *cli, DWORD result)
@@ -188,28 +193,23 @@ static void note_replication(struct cli *cli, const json_t *actions)
     }
 }
 
-static int report_missing_preview(struct cli *cli, const struct cli_object *o, DWORD error)
+static int report_missing_preview(struct cli *cli, DWORD error, const char *refusal)
 {
+    if (!cli->request.is_dry_run && !cli->request.is_safe)
+        return REQUEST_GOES_ON;
     const char *outcome = cli->request.is_dry_run ? "" : "; nothing was changed";
     if (error == RPC_S_PROCNUM_OUT_OF_RANGE)
         return cli_fail(cli, ERROR_SUCCESS,
                         "the service is too old to predict what a request would do%s", outcome);
     if (error == ERROR_CAN_NOT_COMPLETE)
         return cli_fail(cli, error, "cannot predict what the request would do%s", outcome);
-    return cli_fail(cli, error, "cannot %s %s '%s'", cli->verb->name, object_type_word(o->type),
-                    o->name);
+    return cli_fail(cli, error, "%s", refusal);
 }
 
-int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
-                    HNODE node)
+static int judge_preview(struct cli *cli, json_t *preview)
 {
     const struct request_options *given = &cli->request;
-    DWORD error = ERROR_SUCCESS;
-    json_auto_t *preview = fetch_preview(o->handle, request, node, &error);
     const json_t *actions = json_object_get(preview, "actions");
-    if (!actions)
-        return given->is_dry_run || given->is_safe ? report_missing_preview(cli, o, error)
-                                                   : REQUEST_GOES_ON;
     int exit_code = given->is_dry_run ? print_preview(cli, preview) : REQUEST_GOES_ON;
     note_replication(cli, actions);
     char *unasked = describe_unasked_actions(actions);
@@ -221,4 +221,39 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
         cli_note(cli, "warning: this will also %s; --safe refuses such a request", unasked);
     free(unasked);
     return exit_code;
+}
+
+int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
+                    HNODE node)
+{
+    DWORD error = ERROR_SUCCESS;
+    json_auto_t *preview = fetch_preview(o->handle, request, node, &error);
+    if (json_object_get(preview, "actions"))
+        return judge_preview(cli, preview);
+    _cleanup_free_ char *refusal =
+        formatted_text("cannot %s %s '%s'", cli->verb->name, object_type_word(o->type), o->name);
+    return report_missing_preview(cli, error, refusal);
+}
+
+int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change)
+{
+    DWORD error = ERROR_SUCCESS;
+    json_auto_t *preview = fetch_change_preview(object, change, &error);
+    if (json_object_get(preview, "actions"))
+        return judge_preview(cli, preview);
+    const int verdict = report_missing_preview(cli, error, "the request would be refused");
+    if (verdict == REQUEST_GOES_ON && error == ERROR_CAN_NOT_COMPLETE)
+        cli_note(cli, "warning: cannot predict whether this stops or moves something");
+    return verdict;
+}
+
+int preview_plain_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE_KIND kind)
+{
+    return preview_change(cli, object, (CLUSPORT_CHANGE){.dwKind = kind});
+}
+
+int preview_harmless_change(struct cli *cli)
+{
+    json_auto_t *preview = or_exit(json_pack("{s:[]}", "actions"));
+    return judge_preview(cli, preview);
 }

@@ -25,5 +25,10 @@ int report_unfinished_request(const struct cli *cli, const char *name);
  * NULL. Returns REQUEST_GOES_ON if the caller is to send the request, or else an exit code. */
 int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
                     HNODE node);
+/* These do the same for any other change, for one that needs only its kind, and for one that is
+ * known to affect no resource. */
+int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change);
+int preview_plain_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE_KIND kind);
+int preview_harmless_change(struct cli *cli);
 
 #endif

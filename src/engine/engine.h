@@ -30,6 +30,7 @@ struct engine_preview {
     /* `text` is the JSON of ClusportPreviewRequest(), or after an error a sentence for people, "" or NULL. */
     void (*done)(struct engine_preview *p, uint32_t code, const char *text);
     uint64_t token; /* the engine may set it for a move, whose command then needs no second check */
+    size_t refused; /* index of the command for which preview() has returned an error */
 };
 
 struct engine_host {
@@ -99,8 +100,11 @@ struct engine_methods {
      * forgets the request when it frees the engine. */
     uint32_t (*request)(struct engine *e, uint64_t number, const struct model_command *in);
     /* Finds out what a request would do, on any node. Returns a Win32 code, or ENGINE_ANSWERS_LATER if it calls p->done(), which
-     * may be at once. `in` has the type of its object. The deletion of a resource includes taking it offline. */
-    uint32_t (*preview)(struct engine *e, const struct model_command *in, struct engine_preview *p);
+     * may be at once. The request has `count` commands, each with the type of its object. They are
+     * all checked against the present model. The deletion of a resource includes taking it
+     * offline. */
+    uint32_t (*preview)(struct engine *e, const struct model_command *in, size_t count,
+                        struct engine_preview *p);
     /* Performs an action of this engine whose decision is durable. The engine owns it from now on. */
     void (*perform)(struct engine *e, struct engine_action *a);
     /* Takes all resources offline in order, because the machine shuts down, and starts no more. Wanted resources

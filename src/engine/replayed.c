@@ -26,7 +26,7 @@ static uint32_t replayed_request(_unused_ struct engine *e, _unused_ uint64_t nu
 }
 
 static uint32_t replayed_preview(_unused_ struct engine *e, _unused_ const struct model_command *in,
-                                 _unused_ struct engine_preview *p)
+                                 _unused_ size_t count, _unused_ struct engine_preview *p)
 {
     return ERR_NOT_SUPPORTED;
 }

@@ -11,6 +11,7 @@
 /* The functions of clusport.h that say what would happen and what has happened, and the remedies. */
 
 #define LONGEST_REASON 1000
+#define MAX_OTHERS 16384 /* a cluster has no more objects */
 
 static uint32_t return_json(const void *json, size_t size, LPSTR *ret)
 {
@@ -38,6 +39,11 @@ DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds, LPSTR 
     return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ppszForecast);
 }
 
+static bool takes_requests(const struct api_object *o)
+{
+    return o->type == OBJECT_GROUP || o->type == OBJECT_RESOURCE || o->type == OBJECT_NODE;
+}
+
 DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
                                     LPSTR *ppszPreview)
 {
@@ -46,8 +52,7 @@ DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode
     _cleanup_(object_unrefp) struct api_object *node =
         hNode ? object_acquire(hNode, LIB_HANDLE_NODE) : NULL;
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    if (!o || (o->type != OBJECT_GROUP && o->type != OBJECT_RESOURCE && o->type != OBJECT_NODE) ||
-        (hNode && (!node || node->session != o->session)))
+    if (!o || !takes_requests(o) || (hNode && (!node || node->session != o->session)))
         return ERR_INVALID_HANDLE;
     if (!ppszPreview)
         return ERR_INVALID_PARAMETER;
@@ -56,6 +61,58 @@ DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode
                                        .object_id = o->id,
                                        .node_id = node ? node->id : ""};
     const uint32_t error = object_ask(o, &private_op_PreviewRequest, &a, &arena);
+    return error != 0 ? error : return_json(a.preview.data, a.preview.size, ppszPreview);
+}
+
+static uint32_t list_other_ids(const struct api_object *o, const CLUSPORT_CHANGE *change,
+                               struct rpc_arena *arena, struct rpc_texts *ret)
+{
+    if (change->cOthers > MAX_OTHERS || (change->cOthers > 0 && !change->phOthers))
+        return ERR_INVALID_PARAMETER;
+    char **ids = rpc_arena_alloc(arena, (change->cOthers + 1) * sizeof(*ids));
+    if (!ids)
+        return ERR_NOT_ENOUGH_MEMORY;
+    for (DWORD i = 0; i < change->cOthers; i++) {
+        _cleanup_(object_unrefp) struct api_object *other =
+            object_acquire(change->phOthers[i], LIB_HANDLE_ANY);
+        if (!other || !takes_requests(other) || other->session != o->session)
+            return ERR_INVALID_HANDLE;
+        ids[i] = rpc_arena_text(arena, other->id);
+        if (!ids[i])
+            return ERR_NOT_ENOUGH_MEMORY;
+    }
+    *ret = (struct rpc_texts){.items = ids, .count = change->cOthers};
+    return ERR_SUCCESS;
+}
+
+DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,
+                                   LPSTR *ppszPreview)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *o = object_acquire(hObject, LIB_HANDLE_ANY);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer common = {0};
+    _cleanup_(buffer_fini) struct buffer private_ = {0};
+    if (!o || (!takes_requests(o) && o->type != OBJECT_CLUSTER))
+        return ERR_INVALID_HANDLE;
+    if (!ppszPreview || !pChange || pChange->cbSize < sizeof(*pChange))
+        return ERR_INVALID_PARAMETER;
+    struct private_PreviewChange a = {.kind = pChange->dwKind,
+                                      .object_type = o->type,
+                                      .object_id = o->type == OBJECT_CLUSTER ? "" : o->id,
+                                      .expression = ""};
+    uint32_t error = list_other_ids(o, pChange, &arena, &a.other_ids);
+    if (error == 0 && pChange->pszExpression)
+        error = api_text(pChange->pszExpression, &a.expression, &arena);
+    if (error == 0)
+        error = api_property_list(pChange->lpCommon, pChange->cbCommon, &common);
+    if (error == 0)
+        error = api_property_list(pChange->lpPrivate, pChange->cbPrivate, &private_);
+    if (error != 0)
+        return error;
+    a.common = (struct rpc_bytes){.data = common.data, .size = (uint32_t)common.size};
+    a.private_ = (struct rpc_bytes){.data = private_.data, .size = (uint32_t)private_.size};
+    error = object_ask(o, &private_op_PreviewChange, &a, &arena);
     return error != 0 ? error : return_json(a.preview.data, a.preview.size, ppszPreview);
 }
 

@@ -5,7 +5,6 @@
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
-#include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
@@ -36,6 +35,7 @@ struct preview {
     struct preview_runner *runner;
     int64_t number;
     json_t *in;   /* the request that is previewed */
+    json_t *with; /* the requests that follow it at once, or NULL */
     json_t *then; /* the request that follows when that has settled, or NULL */
     enum preview_phase phase;
     unsigned transitions; /* runs of the scheduler since SETTLING or BASELINE began */
@@ -71,6 +71,7 @@ static void preview_free(struct preview *v)
     placement_destroy(v->after);
     xmlFreeDoc(v->copy);
     json_decref(v->in);
+    json_decref(v->with);
     json_decref(v->then);
     json_decref(v->cleanups);
     g_free(v);
@@ -160,12 +161,32 @@ static enum preview_phase phase_after_change(const struct preview *v)
     return v->plan.move ? PREVIEW_MOVING : PREVIEW_SETTLING;
 }
 
+/* Takes the reference to `in`. */
+static void turn_to_following_request(struct preview *v, json_t *in)
+{
+    plan_fini(&v->plan);
+    v->plan = (struct plan){0};
+    json_decref(v->in);
+    v->in = in;
+    plan_prepare_request(v->runner->snapshot, in);
+    schedule_preview(v);
+}
+
+static json_t *take_first_request(json_t *requests)
+{
+    json_t *first = json_incref(json_array_get(requests, 0));
+    json_array_remove(requests, 0);
+    return first;
+}
+
 static void carry_out_on_copy(struct preview *v)
 {
     if (!v->copy || rehearsal_apply(&v->plan, v->copy, v->cleanups) < 0)
         give_up_preview(v);
     else if (v->plan.is_part)
         schedule_preview(v);
+    else if (json_array_size(v->with) > 0)
+        turn_to_following_request(v, take_first_request(v->with));
     else
         simulate_copy(v, phase_after_change(v));
 }
@@ -194,12 +215,12 @@ static void assume_loss_of_drained_node(const struct preview *v, const struct cl
 static void plan_first_part(struct preview *v)
 {
     const struct cluster_snapshot *real = v->runner->snapshot;
-    plan_note_owner(real, v->in);
+    plan_prepare_request(real, v->in);
     begin_plan_of_preview(v, real, 0);
     plan_request(&v->plan);
     if (refuse_as_planned(v))
         return;
-    if (changes_nothing(&v->plan) && !v->then) {
+    if (changes_nothing(&v->plan) && !v->with && !v->then) {
         answer_preview(v, ERR_SUCCESS, NULL, json_must(json_array()));
         return;
     }
@@ -288,15 +309,6 @@ static void judge_outcome(struct preview *v, struct placement *now, bool is_last
     }
 }
 
-static void turn_to_following_request(struct preview *v)
-{
-    plan_fini(&v->plan);
-    v->plan = (struct plan){0};
-    json_decref(v->in);
-    v->in = TAKE_PTR(v->then);
-    schedule_preview(v);
-}
-
 static void on_preview_simulated(struct scheduler_result *result, void *context)
 {
     struct preview *v = context;
@@ -321,7 +333,7 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
     } else if (v->then) {
-        turn_to_following_request(v);
+        turn_to_following_request(v, TAKE_PTR(v->then));
     } else {
         judge_outcome(v, read_placement_of(v, v->copy), result->transition->actions->len == 0);
     }
@@ -329,24 +341,14 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
 
 /* ---- from the other parts ---- */
 
-static bool can_be_previewed(const json_t *of, const json_t *then)
-{
-    static const char *const first[] = {"online", "offline", "move",  "restart",
-                                        "delete", "destroy", "pause", NULL};
-    static const char *const following[] = {"online", "offline", "delete", NULL};
-    return g_strv_contains(first, json_field_text(of, "command")) &&
-           !json_is_false(json_object_get(of, "drain")) &&
-           (!then || g_strv_contains(following, json_field_text(then, "command")));
-}
-
 void preview_runner_handle(struct preview_runner *runner, const json_t *in)
 {
     const int64_t number = json_integer_value(json_object_get(in, "request"));
     const json_t *of = json_object_get(in, "of");
     json_t *then = json_object_get(in, "then");
-    if (!can_be_previewed(of, then)) {
-        report_preview(runner, number, ERR_INVALID_PARAMETER,
-                       "the adapter has no preview of this request", NULL, 0);
+    if (!json_is_object(of)) {
+        report_preview(runner, number, ERR_INVALID_PARAMETER, "the preview names no request", NULL,
+                       0);
         return;
     }
     if (runner->previews.length == MAX_PREVIEWS) {
@@ -359,6 +361,7 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
                           .number = number,
                           .in = json_must(json_deep_copy(of)),
                           .cleanups = json_must(json_array()),
+                          .with = json_incref(json_object_get(in, "with")),
                           .then = json_incref(then)};
     g_queue_push_tail(&runner->previews, v);
     if (runner->previews.length <= MAX_RUNNING_PREVIEWS)

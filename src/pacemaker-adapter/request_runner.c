@@ -4,7 +4,7 @@
 
 #include "base/error.h"
 #include "base/log.h"
-#include "pacemaker-adapter/plan/pause.h"
+#include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/preview.h"
 #include "pacemaker-adapter/request_internal.h"
 #include "pacemaker-adapter/upkeep.h"
@@ -29,12 +29,7 @@ static struct adapter_request *add_adapter_request(struct request_runner *runner
 
 static void begin_request(struct request_runner *runner, int64_t number, json_t *in)
 {
-    const struct cib_object *o =
-        cluster_snapshot_find(runner->snapshot, json_field_text(in, "object"));
-    if (o && o->group && !o->group->has_anchor && cib_is(o->group->xml, "primitive"))
-        properties_translate_for_lone_group(in);
-    properties_translate_request(in, o && o->group && o->group->has_anchor);
-    plan_note_owner(runner->snapshot, in);
+    plan_prepare_request(runner->snapshot, in);
     adapter_request_start(add_adapter_request(runner, number, in));
 }
 

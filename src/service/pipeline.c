@@ -655,15 +655,16 @@ char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id)
     return p->engine ? p->engine->methods->describe_watch(p->engine, resource_id) : NULL;
 }
 
-void pipeline_preview(struct pipeline *p, const struct model_command *in,
+void pipeline_preview(struct pipeline *p, const struct model_command *in, size_t count,
                       struct engine_preview *preview)
 {
     const uint32_t code = p->engine && !p->error && !p->is_stale && !p->forming
-                              ? p->engine->methods->preview(p->engine, in, preview)
+                              ? p->engine->methods->preview(p->engine, in, count, preview)
                               : ERR_CLUSTER_NODE_NOT_READY;
     if (code == ENGINE_ANSWERS_LATER)
         return;
-    _cleanup_free_ char *reason = explain_refusal(p->model, in, code);
+    _cleanup_free_ char *reason =
+        count > 0 ? explain_refusal(p->model, &in[preview->refused], code) : NULL;
     preview->done(preview, code, reason);
 }
 

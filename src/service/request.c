@@ -466,7 +466,7 @@ const struct object *object_of_handle(const struct request *r, const struct rpc_
 }
 
 uint32_t request_set_list(const struct request *r, struct model_command *command,
-                          const struct rpc_context *object, const char *name,
+                          enum object_type type, const char *id, const char *name,
                           const struct buffer *texts)
 {
     _cleanup_(property_table_fini) struct property_table table = {0};
@@ -478,8 +478,8 @@ uint32_t request_set_list(const struct request *r, struct model_command *command
         return ERR_NOT_ENOUGH_MEMORY;
     uint32_t code = request_set_bytes(r, list.data, list.size, &copy);
     command->kind = COMMAND_SET_LIST;
-    command->object_type = payload_of(object)->type;
-    command->object_id = payload_of(object)->id;
+    command->object_type = type;
+    command->object_id = id;
     command->data = copy.data;
     command->size = copy.size;
     return code;

@@ -115,8 +115,11 @@ uint32_t request_create(struct request *r, struct model_command *command,
                         struct rpc_context *ret);
 /* Makes a command that sets a list of the object, one of schema_lists in src/model/schema.c. Each text ends with a NUL. */
 uint32_t request_set_list(const struct request *r, struct model_command *command,
-                          const struct rpc_context *object, const char *name,
+                          enum object_type type, const char *id, const char *name,
                           const struct buffer *texts);
+/* Fills the command that sets the preferred owners of a group. Returns a Win32 code. */
+uint32_t request_prefer_owners(const struct request *r, struct model_command *command,
+                               const char *group_id, const struct rpc_texts *node_ids);
 const struct model *request_model(const struct request *r);
 /* Returns ERR_CLUSTER_NODE_NOT_READY, with the reason, while this node has no quorum. */
 uint32_t request_check_states(struct request *r);

@@ -10,6 +10,7 @@ from nodes import Adapter, Nodes, main, primitive
 
 DUMMY, STATEFUL = "ocf:pacemaker:Dummy", "ocf:pacemaker:Stateful"
 WATCHED = ('interval="1s"',)
+PAIR = f'<group id="pair">{primitive("first", DUMMY)}{primitive("second", DUMMY)}</group>'
 
 
 def location(resource, node, score="-INFINITY"):
@@ -45,7 +46,7 @@ class PreviewNodes(Nodes):
         return self.inside("node1", "cibadmin", "--query", "--scope", "configuration")
 
     def expect(self, request, *unasked):
-        """Previews a request, makes it, and compares. `unasked` are the resources that it leaves stopped or demoted unasked."""
+        """Previews a request, makes it, and compares. `unasked` are the resources that it disturbs unasked."""
         words = request.split()
         before, configuration = self.active(), self.configuration()
         actions = json.loads(self.clusport("node2", *words, "--dry-run", "--format", "json"))["actions"]
@@ -65,6 +66,12 @@ class PreviewNodes(Nodes):
             happened.update(self.differences(before, self.active()))
             return happened == foreseen
         until(agrees, lambda: f"{request}: {foreseen} instead of {happened}")
+
+    def expect_nothing(self, *requests):
+        before = self.active()
+        for request in requests:
+            self.clusport("node2", *request.split(), "--safe")
+        self.assertEqual(self.active(), before)
 
     @staticmethod
     def differences(before, after):
@@ -111,6 +118,11 @@ class Previews(PreviewNodes):
         self.expect("group offline main")
         self.drain("node2", "partner")
 
+    def test_settings(self):
+        self.arrange(PAIR, location("pair", "node1", 1))
+        self.expect("resource set first state=/run/other", "first", "second")
+        self.expect("group owners pair node2", "first", "second")
+
     def test_remedies(self):
         self.arrange(primitive("app", DUMMY, WATCHED), location("app", "node1"))
         self.break_and_clean_up("app", "node2")
@@ -145,6 +157,45 @@ class EachKind(PreviewNodes):
         self.expect("group offline pair", "later")
         self.expect("group online pair")
         self.expect("group delete later --recursive")
+
+    def test_settings_in_a_group_of_pacemaker(self):
+        self.arrange(PAIR, location("pair", "node1", 50), location("pair", "node2", 20))
+        self.expect_nothing("resource set first Description=x IsAlivePollInterval=9s",
+                            "resource owners first node1 node2",
+                            "node pause node1", "node resume node1")
+        before = self.active()["second"]  # Pacemaker records the reload of `first` as a start
+        self.clusport("node2", "resource", "set", "first", "fake=reloaded", "--safe")
+        self.assertEqual(self.active()["second"], before)
+        self.expect("resource set second state=/run/other Description=y", "second")
+        self.expect("resource unset second state", "second")
+        self.expect_nothing("cluster maintenance on", "resource set first state=/run/first")
+        self.expect("cluster maintenance off", "first", "second")
+        self.expect("node pause node1 --drain")
+        self.expect("node resume node1", "first", "second")
+        self.expect("resource fail first")
+        self.expect("resource set first --unchecked Pacemaker.migration-threshold=1",
+                    "first", "second")
+        self.expect("resource cleanup first", "first", "second")
+        self.expect("resource fail first")
+        self.expect("resource offline second")
+        self.expect_nothing("resource owners first node2 node3")
+        self.expect("resource owners second node3", "first")
+
+    def test_settings_in_an_own_group(self):
+        self.arrange("")
+        self.clusport("node1", "group", "create", "shop")
+        for name in "data", "till":
+            self.clusport("node1", "resource", "create", name, "--group", "shop", "--type", DUMMY)
+        self.clusport("node1", "group", "create", "annex")
+        self.settle()
+        self.clusport("node1", "group", "online", "shop", "--node", "node1", "--wait")
+        self.expect_nothing("resource depend till data", "group owners shop node3",
+                            "resource maintenance till on", "resource set till state=/run/till")
+        self.expect("resource maintenance till off", "till")
+        self.expect("resource set data state=/run/data", "data", "till")
+        self.expect("group set shop AutoFailbackType=1", "data", "till")
+        self.clusport("node1", "group", "move", "annex", "--node", "node3")
+        self.expect_nothing("resource undepend till data", "resource move till --group annex")
 
     def test_no_room_elsewhere(self):
         self.set_option("node1", "placement-strategy", "utilization")

@@ -80,7 +80,7 @@ class PacemakerTest(CliTest):
         self.done("cluster", "maintenance", "off")  # the service reads its answer after the report
 
     def answer_preview(self, request):
-        self.previews.append(request["of"])
+        self.previews += [request["of"], *request.get("with", [])]
         result = {"actions": self.actions, **self.rest_of_preview}
         answer = {"code": ERROR_CAN_NOT_COMPLETE} if self.actions is None else {"code": 0, "result": result}
         self.send(report="answer", request=request["request"], reason="", **answer)

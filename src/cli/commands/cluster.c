@@ -15,6 +15,7 @@
 #include "cli/output.h"
 #include "cli/properties.h"
 #include "cli/property_scope.h"
+#include "cli/request_options.h"
 #include "cli/suggest.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
@@ -164,6 +165,10 @@ static int verb_cluster_maintenance(struct cli *cli, int argc, char **argv)
     const bool on = strcmp(argv[1], "on") == 0;
     if (!on && strcmp(argv[1], "off") != 0)
         return cli_usage(cli, "the mode must be on or off, not '%s'", argv[1]);
+    const int verdict = preview_plain_change(
+        cli, cli->cluster, on ? ClusportChangeMaintenanceOn : ClusportChangeMaintenanceOff);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = ClusportSetMaintenanceMode(cli->cluster, on);
     return r == ERROR_SUCCESS
                ? print_done_as(cli, on ? "in maintenance" : "maintained no more", "the cluster",
@@ -176,7 +181,7 @@ static const struct verb verbs[] = {
     {"rename", "NEW-NAME", verb_cluster_rename},
     {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set},
     {"unset", "[--common] PROPERTY...", verb_cluster_unset},
-    {"maintenance", "on|off", verb_cluster_maintenance, EFFECT_ACTS},
+    {"maintenance", "on|off", verb_cluster_maintenance, EFFECT_PREVIEWED},
     {NULL},
 };
 
@@ -184,6 +189,7 @@ const struct command command_cluster = {
     .name = "cluster",
     .summary = "show and change cluster-wide settings",
     .help = "maintenance: while on, Pacemaker does not start, stop or monitor any resource.\n"
+            "When it ends, the changes made meanwhile can stop, restart or move resources.\n"
             "\n"
             "WatchResources=NAMES  resources or groups (or 'all' or 'none') to recover as\n"
             "                      soon as something they rely on disappears. Default: all\n"
@@ -193,6 +199,8 @@ const struct command command_cluster = {
             "                      show ocf:heartbeat:Filesystem on a block device with the\n"
             "                      type \"Physical Disk\"\n"
             "--common              accept only the properties that Windows clusters have\n"
-            "--reason              record a reason, which `clusport history` shows",
+            "--reason              record a reason, which `clusport history` shows\n"
+            "--dry-run             list what would start, stop and move, without doing it\n"
+            "--safe                refuse to stop, restart or move anything",
     .verbs = verbs,
 };

@@ -218,6 +218,9 @@ static int verb_group_set(struct cli *cli, int argc, char **argv)
     struct scoped_items given = {.items = argv + 2, .count = argc - 2};
     if (sort_group_properties(cli, &given) != 0)
         return EXIT_USAGE;
+    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_GROUP, &given, false);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     char *failure = formatted_text("cannot change group '%s'", o.name);
     const int exit_code =
         change_scoped_items(cli, o.handle, CLUS_OBJECT_GROUP, &given, false, failure);
@@ -231,6 +234,9 @@ static int verb_group_owners(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_GROUP, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     int count = argc - 2, opened = 0, exit_code = EXIT_ERROR;
     HNODE *nodes = or_exit(calloc((size_t)count, sizeof(HNODE)));
     while (opened < count &&
@@ -263,8 +269,8 @@ static const struct verb verbs[] = {
     {"create", "GROUP [--or-update] [--force]", verb_group_create},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
-    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_ACTS},
-    {"owners", "GROUP NODE...", verb_group_owners, EFFECT_ACTS},
+    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_PREVIEWED},
+    {"owners", "GROUP NODE...", verb_group_owners, EFFECT_PREVIEWED},
     {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online,
      EFFECT_PREVIEWED},
     {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
@@ -281,6 +287,7 @@ const struct command command_group = {
     .help = "owners: set the group's preferred nodes, most preferred first.\n"
             "set: change the common properties that `clusport group show` lists, such as\n"
             "Priority. SingleNode=1 exempts a group meant for one node from `clusport check`.\n"
+            "On Pacemaker, owners and set can move or stop running groups at once.\n"
             "depend: start GROUP after EARLIER-GROUP. Starting GROUP starts both; GROUP stays\n"
             "online when EARLIER-GROUP stops.\n"
             "start and stop are aliases for online and offline.\n"
@@ -293,7 +300,8 @@ const struct command command_group = {
             "             has overtaken this one)\n"
             "--reason     record a reason, which `clusport history` shows\n"
             "--dry-run    list what would start, stop and move, without changing anything\n"
-            "--safe       refuse a request that would also stop something else",
+            "--safe       refuse a request that would also stop something else, or a setting\n"
+            "             that would stop, restart or move anything",
     .verbs = verbs,
     .object_type = CLI_GROUP,
 };

@@ -98,8 +98,6 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
         return exit_code;
     if ((target_name || waits) && !drain)
         return cli_usage(cli, "%s needs --drain", target_name ? "--to" : "--wait");
-    if ((cli->request.is_dry_run || cli->request.is_safe) && !drain)
-        return cli_usage(cli, "%s needs --drain", cli->request.is_safe ? "--safe" : "--dry-run");
     if (target_name && strcmp(name, target_name) == 0)
         return cli_usage(cli, "--to must name another node, not '%s' itself", name);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
@@ -115,6 +113,9 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
                    ? drain_node(cli, name, o.node, target.node, waits, timeout)
                    : exit_code;
     }
+    const int verdict = preview_plain_change(cli, o.handle, ClusportChangePause);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = PauseClusterNodeEx(o.node, FALSE, 0, NULL);
     return r == ERROR_SUCCESS ? print_done(cli, "paused", name)
                               : cli_fail(cli, r, "cannot pause '%s'", name);
@@ -125,6 +126,9 @@ static int verb_node_resume(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_plain_change(cli, o.handle, ClusportChangeResume);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = ResumeClusterNode(o.node);
     print_request_warning(cli, r);
     return r == ERROR_SUCCESS ? print_done(cli, "resumed", o.name)
@@ -136,6 +140,9 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_plain_change(cli, o.handle, ClusportChangeEvict);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = EvictClusterNodeEx(o.node, INFINITE, NULL);
     if (r == ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP)
         cli_fail(cli, r, "'%s' has left, but was not cleaned up", o.name);
@@ -149,8 +156,8 @@ static const struct verb verbs[] = {
     {"show", "NODE", verb_node_show},
     {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
      EFFECT_PREVIEWED},
-    {"resume", "NODE", verb_node_resume, EFFECT_ACTS},
-    {"evict", "NODE", verb_node_evict, EFFECT_ACTS},
+    {"resume", "NODE", verb_node_resume, EFFECT_PREVIEWED},
+    {"evict", "NODE", verb_node_evict, EFFECT_PREVIEWED},
     {NULL},
 };
 
@@ -161,10 +168,12 @@ const struct command command_node = {
             "move to other nodes, preferably to the one given with --to.\n"
             "--wait waits until all groups have left and run elsewhere (exit code 124 on\n"
             "timeout, 3 if a group runs nowhere, or a resource or the node fails).\n"
+            "Groups that prefer a resumed node can move back to it.\n"
             "An evicted node leaves the cluster permanently.\n"
             "\n"
             "--reason   record a reason, which `clusport history` shows\n"
-            "--dry-run  list what a drain would start, stop and move, without doing it\n"
-            "--safe     refuse a drain that would leave something stopped",
+            "--dry-run  list what would start, stop and move, without doing it\n"
+            "--safe     refuse a drain or eviction that would leave something stopped, and\n"
+            "           any other request that would stop, restart or move anything",
     .verbs = verbs,
 };

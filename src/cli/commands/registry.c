@@ -11,10 +11,13 @@
 #include "cli/commands.h"
 #include "cli/diagnostics.h"
 #include "cli/last_error.h"
+#include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/properties.h"
 #include "cli/quantity.h"
 #include "cli/registry_value.h"
+#include "cli/request_options.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
 
@@ -146,6 +149,57 @@ static int verb_registry_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", argv[1]);
 }
 
+/* Opens the group or resource whose properties a key shows. Other keys give no handle. */
+static struct cli_object find_object_of_key(struct cli *cli, const char *path, bool *is_private)
+{
+    _cleanup_free_ char *copy = or_exit(strdup(path));
+    char *rest = copy;
+    const char *folder = strsep(&rest, "\\");
+    const char *id = strsep(&rest, "\\");
+    const bool is_group = strcasecmp(folder, "Groups") == 0;
+    *is_private = rest && strcasecmp(rest, "Parameters") == 0;
+    if (!id || (rest && !*is_private))
+        return (struct cli_object){0};
+    if (!is_group && strcasecmp(folder, "Resources") != 0)
+        return (struct cli_object){0};
+    struct cli_object o = cli_object_find(cli->cluster, is_group ? CLI_GROUP : CLI_RESOURCE, id);
+    o.name = path;
+    return o;
+}
+
+static bool is_common_property_of(const struct cli_object *o, const char *name)
+{
+    json_auto_t *common =
+        ask_formats(o->handle, o->type == CLI_GROUP ? CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS
+                                                    : CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS);
+    return has_property_of(common, name);
+}
+
+/* Works as preview_request() for a value that is set or, without data, deleted. */
+static int preview_registry_value(struct cli *cli, const char *path, const char *name, DWORD type,
+                                  const void *data, DWORD size)
+{
+    static const DWORD syntaxes[] = {[REG_SZ] = CLUSPROP_SYNTAX_LIST_VALUE_SZ,
+                                     [REG_EXPAND_SZ] = CLUSPROP_SYNTAX_LIST_VALUE_EXPAND_SZ,
+                                     [REG_DWORD] = CLUSPROP_SYNTAX_LIST_VALUE_DWORD,
+                                     [REG_QWORD] = CLUSPROP_SYNTAX_LIST_VALUE_ULARGE_INTEGER};
+    bool is_private;
+    _cleanup_object_ struct cli_object o = find_object_of_key(cli, path, &is_private);
+    if (!o.handle || (!is_private && !is_common_property_of(&o, name)))
+        return preview_harmless_change(cli);
+    DWORD list_size;
+    _cleanup_free_ BYTE *list = list_of_one_property(name, syntaxes[type], data, size, &list_size);
+    CLUSPORT_CHANGE change = {.dwKind = ClusportChangeProperties};
+    if (is_private) {
+        change.lpPrivate = list;
+        change.cbPrivate = list_size;
+    } else {
+        change.lpCommon = list;
+        change.cbCommon = list_size;
+    }
+    return preview_change(cli, o.handle, change);
+}
+
 static int verb_registry_set(struct cli *cli, int argc, char **argv)
 {
     const char *type = "sz";
@@ -162,7 +216,7 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
                              : cli_bad_argument(cli, argv[4]);
     if (exit_code != 0)
         return exit_code;
-    WCHAR *text = wide_from_text(argv[3]);
+    _cleanup_free_ WCHAR *text = wide_from_text(argv[3]);
     uint64_t number = 0;
     const void *data = text;
     DWORD size = (DWORD)(((size_t)lstrlenW(text) + 1) * sizeof(WCHAR)), number_type = REG_SZ;
@@ -171,7 +225,6 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
     } else if (strcmp(type, "dword") == 0 || strcmp(type, "qword") == 0) {
         bool four = type[0] == 'd';
         if (!parse_unsigned(argv[3], &number) || (four && number > UINT32_MAX)) {
-            free(text);
             return cli_usage(cli, "'%s' is not a %s, which is a whole number from 0 to %" PRIu64,
                              argv[3], type, four ? UINT32_MAX : UINT64_MAX);
         }
@@ -179,19 +232,18 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
         size = four ? 4 : 8;
         number_type = four ? REG_DWORD : REG_QWORD;
     } else if (strcmp(type, "sz") != 0) {
-        free(text);
         return cli_usage(cli, "there is no type '%s'", type);
     }
 
+    const int verdict = preview_registry_value(cli, argv[1], argv[2], number_type, data, size);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     HKEY key = open_registry_path(cli, argv[1], true);
-    if (!key) {
-        free(text);
+    if (!key)
         return EXIT_ERROR;
-    }
     WCHAR *name = wide_from_text(argv[2]);
     DWORD r = ClusterRegSetValue(key, name, number_type, data, size);
     free(name);
-    free(text);
     ClusterRegCloseKey(key);
     return r == ERROR_SUCCESS ? print_done(cli, "set", argv[2])
                               : cli_fail(cli, r, "cannot set value '%s'", argv[2]);
@@ -199,6 +251,10 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
 
 static int verb_registry_delete(struct cli *cli, int argc, char **argv)
 {
+    const int verdict = argc == 3 ? preview_registry_value(cli, argv[1], argv[2], REG_SZ, NULL, 0)
+                                  : preview_harmless_change(cli);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     HKEY key = open_registry_path(cli, argc == 3 ? argv[1] : "", false);
     if (!key)
         return EXIT_ERROR;
@@ -213,15 +269,22 @@ static int verb_registry_delete(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "[KEY]", verb_registry_list},
     {"get", "KEY VALUE", verb_registry_get},
-    {"set", "KEY VALUE DATA [--type sz|expand-sz|dword|qword]", verb_registry_set},
+    {"set", "KEY VALUE DATA [--type sz|expand-sz|dword|qword]", verb_registry_set,
+     EFFECT_PREVIEWED},
     {"create", "KEY", verb_registry_create},
-    {"delete", "KEY [VALUE]", verb_registry_delete},
+    {"delete", "KEY [VALUE]", verb_registry_delete, EFFECT_PREVIEWED},
     {NULL},
 };
 
 const struct command command_registry = {
     .name = "registry",
     .summary = "read and change the keys and values that all nodes share",
-    .help = "KEY is a path from the root, with '\\' as the separator; '' is the root.",
+    .help = "KEY is a path from the root, with '\\' as the separator; '' is the root.\n"
+            "The values below Groups and Resources are properties. On Pacemaker, a change of\n"
+            "one can stop, restart or move resources.\n"
+            "\n"
+            "--reason   record a reason, which `clusport history` shows\n"
+            "--dry-run  list what would start, stop and move, without doing it\n"
+            "--safe     refuse to stop, restart or move anything",
     .verbs = verbs,
 };

@@ -160,9 +160,13 @@ static int verb_resource_set(struct cli *cli, int argc, char **argv)
         cli_note(cli, "no PROPERTY=VALUE is given, so nothing changes");
     char *type = read_real_type(o.resource);
     exit_code = check_setting(cli, &s, type, o.resource);
-    if (exit_code == 0)
-        exit_code = change_resource_properties(cli, &o, &s, false);
     free(type);
+    if (exit_code != 0)
+        return exit_code;
+    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_RESOURCE, &s.given, false);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
+    exit_code = change_resource_properties(cli, &o, &s, false);
     return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "set") : exit_code;
 }
 
@@ -183,6 +187,9 @@ static int verb_resource_unset(struct cli *cli, int argc, char **argv)
     char *type = read_real_type(o.resource);
     choose_scopes(cli, &s, type, o.resource);
     free(type);
+    const int verdict = preview_scoped_items(cli, o.handle, CLUS_OBJECT_RESOURCE, &s.given, true);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     exit_code = change_resource_properties(cli, &o, &s, true);
     return exit_code == EXIT_DONE ? print_stored(cli, &o, &s, "unset") : exit_code;
 }
@@ -272,6 +279,10 @@ static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP g
         exit_code = check_setting(cli, s, type, o->resource);
     if (exit_code != 0)
         return exit_code;
+    const int verdict =
+        preview_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, false);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     json_t *before = read_settable_properties(o->resource);
     exit_code = s->given.count ? change_resource_properties(cli, o, s, false) : EXIT_DONE;
     json_t *after = read_settable_properties(o->resource);
@@ -281,6 +292,14 @@ static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP g
     json_decref(after);
     json_decref(before);
     return exit_code;
+}
+
+/* A new resource stops nothing, unless the service is too old to preview this empty change. */
+static int preview_creation(struct cli *cli, const struct cli_object *group)
+{
+    if (!cli->request.is_dry_run && !cli->request.is_safe)
+        return REQUEST_GOES_ON;
+    return preview_plain_change(cli, group->handle, ClusportChangeProperties);
 }
 
 static int verb_resource_create(struct cli *cli, int argc, char **argv)
@@ -312,8 +331,12 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     if (existing.handle)
         return update_resource(cli, &existing, group.group, type, &s);
     exit_code = check_setting(cli, &s, type, NULL);
-    if (exit_code == 0)
-        exit_code = create_resource_in(cli, group.group, name, type, &s);
+    if (exit_code != 0)
+        return exit_code;
+    const int verdict = preview_creation(cli, &group);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
+    exit_code = create_resource_in(cli, group.group, name, type, &s);
     if (exit_code == 0 && !forced)
         warn_of_look_alike(cli, CLUSTER_ENUM_RESOURCE, name);
     return exit_code;
@@ -389,8 +412,16 @@ static int verb_resource_move(struct cli *cli, int argc, char **argv)
     if (!o.handle)
         return EXIT_ERROR;
     _cleanup_object_ struct cli_object group = cli_object_find(cli->cluster, CLI_GROUP, group_name);
-    json_t *before = group.handle ? cli_object_resource_names(&group) : NULL;
-    DWORD r = group.handle ? ChangeClusterResourceGroup(o.resource, group.group) : GetLastError();
+    if (!group.handle)
+        return cli_fail(cli, GetLastError(), "cannot move resource '%s' to group '%s'", name,
+                        group_name);
+    const CLUSPORT_CHANGE change = {
+        .dwKind = ClusportChangeGroup, .phOthers = &group.handle, .cOthers = 1};
+    const int verdict = preview_change(cli, o.handle, change);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
+    json_t *before = cli_object_resource_names(&group);
+    DWORD r = ChangeClusterResourceGroup(o.resource, group.group);
     char *moved =
         r == ERROR_SUCCESS ? added_names(before, cli_object_resource_names(&group)) : NULL;
     json_decref(before);
@@ -407,9 +438,13 @@ static int set_expression(struct cli *cli, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    WCHAR *expression = wide_from_text(argv[2]);
+    _cleanup_free_ WCHAR *expression = wide_from_text(argv[2]);
+    const CLUSPORT_CHANGE change = {.dwKind = ClusportChangeDependencies,
+                                    .pszExpression = expression};
+    const int verdict = preview_change(cli, o.handle, change);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     DWORD r = SetClusterResourceDependencyExpression(o.resource, expression);
-    free(expression);
     return r == ERROR_SUCCESS
                ? print_done_as(cli, "depends", argv[1], "depends on %s", argv[2])
                : cli_fail(cli, r, "cannot make '%s' depend on '%s'", argv[1], argv[2]);
@@ -437,6 +472,9 @@ static int verb_resource_fail(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_plain_change(cli, o.handle, ClusportChangeFail);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = FailClusterResource(o.resource);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot fail resource '%s'", o.name);
@@ -449,6 +487,9 @@ static int verb_resource_cleanup(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_plain_change(cli, o.handle, ClusportChangeCleanUp);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     const DWORD r = ClusportCleanUpResource(o.resource);
     print_request_warning(cli, r);
     return r == ERROR_SUCCESS ? print_done(cli, "cleaned up", o.name)
@@ -468,12 +509,25 @@ static DWORD allow_node(struct cli *cli, HRESOURCE resource, const char *name, b
                : r;
 }
 
+/* Returns whether an argument, which may be a node's id, means the node with this name. */
+static bool is_node_named(struct cli *cli, const char *given, const json_t *name)
+{
+    if (strcasecmp(given, json_string_value(name)) == 0)
+        return true;
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, given);
+    json_auto_t *own = o.handle ? ask_text(o.handle, CLUSCTL_NODE_GET_NAME) : NULL;
+    return json_equal(own, name);
+}
+
 /* Adds the listed nodes before it removes the others, so that the resource always has a possible owner. */
 static int verb_resource_owners(struct cli *cli, int argc, char **argv)
 {
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_owners(cli, &o, argc - 2, argv + 2);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     json_t *others = cluster_names(cli, CLUSTER_ENUM_NODE), *name;
     DWORD r = others ? ERROR_SUCCESS : GetLastError();
     size_t i;
@@ -483,7 +537,7 @@ static int verb_resource_owners(struct cli *cli, int argc, char **argv)
     {
         bool is_listed = false;
         for (int k = 2; k < argc; k++)
-            is_listed = is_listed || strcasecmp(argv[k], json_string_value(name)) == 0;
+            is_listed = is_listed || is_node_named(cli, argv[k], name);
         if (!is_listed && r == ERROR_SUCCESS)
             r = allow_node(cli, o.resource, json_string_value(name), false);
     }
@@ -505,6 +559,10 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
+    const int verdict = preview_plain_change(
+        cli, o.handle, on ? ClusportChangeMaintenanceOn : ClusportChangeMaintenanceOff);
+    if (verdict != REQUEST_GOES_ON)
+        return verdict;
     CLUS_MAINTENANCE_MODE_INFO mode = {.InMaintenance = on};
     DWORD r = ClusterResourceControl(o.resource, NULL, CLUSCTL_RESOURCE_SET_MAINTENANCE_MODE, &mode,
                                      sizeof(mode), NULL, 0, NULL);
@@ -518,21 +576,22 @@ static const struct verb verbs[] = {
     {"list", "", verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
-     verb_resource_create, EFFECT_ACTS},
+     verb_resource_create, EFFECT_PREVIEWED},
     {"delete", "RESOURCE [--force]", verb_resource_delete, EFFECT_PREVIEWED},
-    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set, EFFECT_ACTS},
-    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset, EFFECT_ACTS},
+    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set, EFFECT_PREVIEWED},
+    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset, EFFECT_PREVIEWED},
     {"rename", "RESOURCE NEW-NAME [--force]", verb_object_rename},
-    {"move", "RESOURCE --group GROUP", verb_resource_move, EFFECT_ACTS},
-    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend, EFFECT_ACTS},
-    {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_ACTS},
-    {"owners", "RESOURCE NODE...", verb_resource_owners, EFFECT_ACTS},
+    {"move", "RESOURCE --group GROUP", verb_resource_move, EFFECT_PREVIEWED},
+    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend,
+     EFFECT_PREVIEWED},
+    {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_PREVIEWED},
+    {"owners", "RESOURCE NODE...", verb_resource_owners, EFFECT_PREVIEWED},
     {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online, EFFECT_PREVIEWED},
     {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
     {"restart", "RESOURCE [--wait] [--timeout DURATION]", verb_resource_restart, EFFECT_PREVIEWED},
-    {"fail", "RESOURCE", verb_resource_fail, EFFECT_ACTS},
-    {"cleanup", "RESOURCE", verb_resource_cleanup, EFFECT_ACTS},
-    {"maintenance", "RESOURCE on|off", verb_resource_maintenance, EFFECT_ACTS},
+    {"fail", "RESOURCE", verb_resource_fail, EFFECT_PREVIEWED},
+    {"cleanup", "RESOURCE", verb_resource_cleanup, EFFECT_PREVIEWED},
+    {"maintenance", "RESOURCE on|off", verb_resource_maintenance, EFFECT_PREVIEWED},
     {NULL},
 };
 
@@ -557,8 +616,11 @@ const struct command command_resource = {
             "                   later request has overtaken this one)\n"
             "--reason           record a reason, which `clusport history` shows\n"
             "--dry-run          list what would start, stop and move, without doing it\n"
-            "--safe             refuse a request that would also stop something else\n"
+            "--safe             refuse a request that would also stop something else, or a\n"
+            "                   setting that would stop, restart or move anything\n"
             "\n"
+            "Each action with --dry-run can stop or move resources. On Pacemaker, a changed\n"
+            "parameter restarts the resource and its dependents at once.\n"
             "depend: add a dependency on PROVIDER. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])', either one is enough.\n"
             "owners: restrict the resource, and thus its group, to these nodes.\n"

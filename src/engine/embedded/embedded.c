@@ -485,13 +485,14 @@ static uint32_t embedded_request(struct engine *e, uint64_t number, const struct
                : code;
 }
 
-static uint32_t embedded_preview(struct engine *e, const struct model_command *in,
+static uint32_t embedded_preview(struct engine *e, const struct model_command *in, size_t count,
                                  struct engine_preview *p)
 {
     const struct embedded *m = embedded_of(e);
     _cleanup_(buffer_fini) struct buffer json = {0};
-    const uint32_t code =
-        m->model_is_broken ? ERR_NOT_ENOUGH_MEMORY : failover_preview(m->failover, in, &json);
+    const uint32_t code = m->model_is_broken
+                              ? ERR_NOT_ENOUGH_MEMORY
+                              : failover_preview(m->failover, in, count, &p->refused, &json);
 
     if (code)
         return code;

@@ -37,9 +37,9 @@ void failover_set_time(struct failover *f, uint64_t now_ms);
  * takes time. */
 uint32_t failover_apply(struct failover *f, const struct model_command *in);
 /* Appends what a request would do, as the JSON of ClusportPreviewRequest() with a NUL. Needs no transaction. Returns the Win32 code
- * with which the request would be refused. */
-uint32_t failover_preview(const struct failover *f, const struct model_command *in,
-                          struct buffer *out);
+ * with which the request would be refused, and then the index of that command in *refused. */
+uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
+                          size_t *refused, struct buffer *out);
 /* Handles the result of an operation. exit_code is an enum agent_exit, and detail is the reason for people. A result
  * that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,

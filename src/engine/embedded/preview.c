@@ -94,14 +94,30 @@ static void preview_online(struct preview *p, const struct group *g, const struc
     }
 }
 
+static uint32_t preview_failure(struct preview *p, const struct resource *r)
+{
+    if (r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_FAILED)
+        return ERR_INVALID_STATE;
+    const struct managed_resource failed = {.r = managed_of(p->f, r)->r, .reason = REASON_REQUEST};
+    const bool restarts = managed_restarts_automatically(p->f, &failed);
+    p->named = r;
+    preview_check(p, failover_list_stopping(p->f, r, restarts ? &p->restarts : &p->stops));
+    return ERR_SUCCESS;
+}
+
 static uint32_t preview_resource_request(struct preview *p, const struct model_command *in)
 {
     const struct resource *r = model_resource(p->f->model, in->object_id);
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
+    if (in->kind == COMMAND_FAIL_RESOURCE)
+        return preview_failure(p, r);
     const bool is_restart = in->kind == COMMAND_RESTART_RESOURCE;
-    if (in->kind == COMMAND_ONLINE_RESOURCE ||
-        (is_restart && r->o.state == RESOURCE_FAILED && r->want_online)) {
+    const bool is_cleanup = in->kind == COMMAND_CLEAN_UP_RESOURCE;
+    const bool is_down = r->o.state == RESOURCE_FAILED && r->want_online;
+    if (is_cleanup && !is_down)
+        return ERR_SUCCESS;
+    if (in->kind == COMMAND_ONLINE_RESOURCE || is_cleanup || (is_restart && is_down)) {
         preview_online(p, r->group, r);
         return failover_check_online_resource(p->f, r);
     }
@@ -125,6 +141,29 @@ static uint32_t preview_group_request(struct preview *p, const struct model_comm
     for (size_t i = 0; i < g->resources.count; i++)
         preview_check(p, list_append(&p->stops, g->resources.items[i]));
     return ERR_SUCCESS;
+}
+
+static uint32_t preview_command(struct preview *p, const struct model_command *in)
+{
+    switch (in->kind) {
+    case COMMAND_ONLINE_RESOURCE:
+    case COMMAND_OFFLINE_RESOURCE:
+    case COMMAND_RESTART_RESOURCE:
+    case COMMAND_DELETE_RESOURCE:
+    case COMMAND_FAIL_RESOURCE:
+    case COMMAND_CLEAN_UP_RESOURCE:
+        return preview_resource_request(p, in);
+    case COMMAND_ONLINE_GROUP:
+    case COMMAND_OFFLINE_GROUP:
+    case COMMAND_MOVE_GROUP:
+        return preview_group_request(p, in);
+    case COMMAND_EVICT_NODE:
+        return ERR_CANT_EVICT_ACTIVE_NODE;
+    case COMMAND_SET_MAINTENANCE_MODE:
+        return ERR_NOT_SUPPORTED;
+    default: /* on a single machine neither a setting nor a drain stops anything */
+        return model_check(p->f->model, in);
+    }
 }
 
 static void put_action_node(struct buffer *out, const char *name, const struct node *n)
@@ -156,16 +195,17 @@ static void put_preview_action(const struct preview *p, const struct pointer_lis
     json_end(out, '}');
 }
 
-uint32_t failover_preview(const struct failover *f, const struct model_command *in,
-                          struct buffer *out)
+uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
+                          size_t *refused, struct buffer *out)
 {
     _cleanup_(preview_fini) struct preview p = {.f = f};
-    /* On a single machine a drain only pauses the node. */
-    const uint32_t code = in->object_type == OBJECT_RESOURCE ? preview_resource_request(&p, in)
-                          : in->object_type == OBJECT_GROUP  ? preview_group_request(&p, in)
-                                                             : model_check(f->model, in);
-    if (code)
-        return code;
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t code = preview_command(&p, &in[i]);
+        if (code) {
+            *refused = i;
+            return code;
+        }
+    }
     json_begin(out, '{');
     json_key(out, "actions");
     json_begin(out, '[');

@@ -100,11 +100,11 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
     return send_to_adapter(p, number, in);
 }
 
-uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
+uint32_t pacemaker_preview(struct engine *e, const struct model_command *in, size_t count,
                            struct engine_preview *preview)
 {
     struct pacemaker *p = pacemaker_of(e);
     return p->is_available && p->adapter && !p->model_is_broken
-               ? waits_send_preview(&p->waits, p->adapter, p->options->model, in, preview)
+               ? waits_send_preview(&p->waits, p->adapter, p->options->model, in, count, preview)
                : ERR_CLUSTER_NODE_NOT_READY;
 }

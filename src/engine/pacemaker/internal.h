@@ -54,7 +54,7 @@ static inline struct pacemaker *pacemaker_of(struct engine *e)
 /* ---- dispatch.c ---- */
 
 uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model_command *in);
-uint32_t pacemaker_preview(struct engine *e, const struct model_command *in,
+uint32_t pacemaker_preview(struct engine *e, const struct model_command *in, size_t count,
                            struct engine_preview *preview);
 
 /* ---- pending.c ---- */

@@ -31,35 +31,52 @@ static uint32_t send_and_wait(struct adapter_waits *all, struct adapter_process 
     return ENGINE_ANSWERS_LATER;
 }
 
-static int set_inner_request(json_t *preview, const char *name, const struct buffer *line)
+static int append_inner_request(json_t *requests, const struct buffer *line)
 {
     json_t *inner = NULL;
     if (line->size == 0)
         return 0;
     const int r = json_text_parse((const char *)line->data, line->size, NULL, &inner);
     json_object_del(inner, "request");
-    return r < 0 ? r : json_object_set_new(preview, name, inner);
+    return r < 0 ? r : json_array_append_new(requests, inner);
 }
 
-uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter,
-                            struct model *m, const struct model_command *in,
-                            struct engine_preview *preview)
+/* Appends a command's request to `now`, and one that follows when that has settled to `later`. */
+static uint32_t encode_previewed_command(struct model *m, const struct model_command *in,
+                                         json_t *now, json_t *later)
 {
     _cleanup_(buffer_fini) struct buffer line = {0};
     _cleanup_(buffer_fini) struct buffer next = {0};
     const uint32_t code = request_encode_preview(m, in, &line, &next);
     if (code)
         return code;
-    if (line.size == 0) {
+    if (append_inner_request(now, &line) < 0 || append_inner_request(later, &next) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return ERR_SUCCESS;
+}
+
+uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter,
+                            struct model *m, const struct model_command *in, size_t count,
+                            struct engine_preview *preview)
+{
+    json_auto_t *now = json_array(), *later = json_array();
+    for (size_t i = 0; i < count; i++) {
+        const uint32_t code = encode_previewed_command(m, &in[i], now, later);
+        if (code) {
+            preview->refused = i;
+            return code;
+        }
+    }
+    if (json_array_size(now) == 0) {
         preview->done(preview, ERR_SUCCESS, "{\"actions\":[]}");
         return ENGINE_ANSWERS_LATER;
     }
-    json_auto_t *request = json_pack("{s:s}", "command", "preview");
-    if (!request || set_inner_request(request, "of", &line) < 0 ||
-        set_inner_request(request, "then", &next) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    return send_and_wait(all, adapter, TAKE_PTR(request),
-                         (struct adapter_wait){.preview = preview});
+    json_auto_t *first = json_incref(json_array_get(now, 0));
+    json_array_remove(now, 0);
+    json_t *request =
+        json_pack("{s:s, s:O, s:O*, s:O*}", "command", "preview", "of", first, "with",
+                  json_array_size(now) > 0 ? now : NULL, "then", json_array_get(later, 0));
+    return send_and_wait(all, adapter, request, (struct adapter_wait){.preview = preview});
 }
 
 uint32_t waits_send_await_forecast(struct adapter_waits *all, struct adapter_process *adapter,

@@ -14,7 +14,7 @@ struct adapter_waits {
 
 /* These return ENGINE_ANSWERS_LATER or a Win32 code. `request` is the number of the service's request that waits. */
 uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter,
-                            struct model *m, const struct model_command *in,
+                            struct model *m, const struct model_command *in, size_t count,
                             struct engine_preview *preview);
 uint32_t waits_send_await_forecast(struct adapter_waits *all, struct adapter_process *adapter,
                                    uint64_t request);

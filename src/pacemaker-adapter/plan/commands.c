@@ -14,6 +14,15 @@
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 
+void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
+{
+    const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(in, "object"));
+    if (o && o->group && !o->group->has_anchor && cib_is(o->group->xml, "primitive"))
+        properties_translate_for_lone_group(in);
+    properties_translate_request(in, o && o->group && o->group->has_anchor);
+    plan_note_owner(snapshot, in);
+}
+
 void plan_request(struct plan *p)
 {
     static const struct {

@@ -21,21 +21,42 @@ static void note_named(struct request_intent *intent, const struct cluster_snaps
         intent->drained = g_strdup(o->node->name);
 }
 
+static bool is_command_among(const json_t *in, const char *const *commands)
+{
+    return g_strv_contains(commands, json_field_text(in, "command"));
+}
+
+static bool empties_node(const json_t *in)
+{
+    static const char *const leaving[] = {"pause", "evict", NULL};
+    return is_command_among(in, leaving) && !json_is_false(json_object_get(in, "drain"));
+}
+
+static char *copy_failing_group(const struct cluster_snapshot *snapshot, const json_t *in)
+{
+    if (strcmp(json_field_text(in, "command"), "fail") != 0)
+        return NULL;
+    const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(in, "object"));
+    return o && o->resource ? g_strdup(o->resource->group) : NULL;
+}
+
 void request_intent_init(struct request_intent *intent, const struct cluster_snapshot *snapshot,
                          const json_t *in)
 {
-    const char *command = json_field_text(in, "command");
+    static const char *const stopping[] = {"offline", "delete", "destroy", "fail", NULL};
+    static const char *const switching[] = {"online", "offline", "move", "restart",
+                                            "delete", "destroy", NULL};
     const json_t *id;
     size_t i;
     *intent = (struct request_intent){
         .snapshot = snapshot,
         .resources = json_must(json_object()),
         .groups = json_must(json_object()),
-        .stops = strcmp(command, "offline") == 0 || strcmp(command, "delete") == 0 ||
-                 strcmp(command, "destroy") == 0,
+        .stops = is_command_among(in, stopping),
+        .interrupts = is_command_among(in, switching) || empties_node(in),
+        .failing_group = copy_failing_group(snapshot, in),
     };
-    note_named(intent, snapshot,
-               json_object_get(in, strcmp(command, "pause") == 0 ? "node" : "group"));
+    note_named(intent, snapshot, json_object_get(in, empties_node(in) ? "node" : "group"));
     note_named(intent, snapshot, json_object_get(in, "object"));
     /* The service lists the dependents of a resource after the one that the user has named. */
     note_named(intent, snapshot, json_array_get(json_object_get(in, "objects"), 0));
@@ -49,6 +70,7 @@ void request_intent_fini(struct request_intent *intent)
 {
     json_decref(intent->resources);
     json_decref(intent->groups);
+    g_free(intent->failing_group);
     g_free(intent->drained);
 }
 
@@ -101,19 +123,32 @@ static void add_preview_action(const struct placement_comparison *c, const char 
         abort();
 }
 
+/* Returns whether the resource would run on undisturbed without the request, which does not ask to
+ * interrupt it. */
+static bool should_stay_undisturbed(const struct placement_comparison *c,
+                                    const struct placed_resource *r)
+{
+    if (c->intent->interrupts || g_strcmp0(c->intent->failing_group, r->group) == 0)
+        return false;
+    const struct placed_resource *anyway = placement_find(c->baseline, r->name);
+    return anyway && strcmp(anyway->node, r->node) == 0 &&
+           strcmp(anyway->activation, r->activation) == 0;
+}
+
 /* `now` is NULL if the resource ends up stopped. */
 static void compare_active_resource(const struct placement_comparison *c,
                                     const struct placed_resource *was,
                                     const struct placed_resource *now)
 {
+    const bool should_stay = should_stay_undisturbed(c, was);
     if (was->is_promoted && !(now && now->is_promoted))
-        add_preview_action(c, "demote", was, NULL, loses_promotion(c, was));
+        add_preview_action(c, "demote", was, NULL, should_stay || loses_promotion(c, was));
     if (!now)
-        add_preview_action(c, "stop", was, NULL, is_lost_by_request(c, was));
+        add_preview_action(c, "stop", was, NULL, should_stay || is_lost_by_request(c, was));
     else if (strcmp(was->node, now->node) != 0)
-        add_preview_action(c, "move", was, now, false);
+        add_preview_action(c, "move", was, now, should_stay);
     else if (was->is_promoted == now->is_promoted && strcmp(was->activation, now->activation) != 0)
-        add_preview_action(c, "restart", was, now, false);
+        add_preview_action(c, "restart", was, now, should_stay);
 }
 
 /* Adds a verdict to the last action. No request asks for old data, not even one that names the instance. */

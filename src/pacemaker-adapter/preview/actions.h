@@ -12,6 +12,8 @@ struct request_intent {
     const struct cluster_snapshot *snapshot; /* the real cluster */
     json_t *resources, *groups; /* the keys of these objects are what the request names */
     bool stops;                 /* the request asks to stop them */
+    bool interrupts;            /* it asks for any restart or move that it causes */
+    char *failing_group;        /* id of the group in which a failure asks for those, or NULL */
     char *drained;              /* name of the node that it drains, or NULL */
 };
 

@@ -121,9 +121,22 @@ static void rehearse_cleanup(const struct plan *p, xmlNode *cib, const char *res
 
 /* ---- plans ---- */
 
-int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
+static void rehearse_failure(const struct plan *p, xmlDoc *copy)
 {
-    xmlNode *cib = xmlDocGetRootElement(copy);
+    const struct cib_resource *r = plan_named(p, json_object_get(p->in, "object"))->resource;
+    simulated_cib_fail_resource(copy, r->nodes[0], r->id, p->snapshot->state->now);
+}
+
+/* pcs shuts the node down first, which empties it as a standby does. */
+static void rehearse_eviction(const struct plan *p, xmlDoc *copy)
+{
+    const struct cib_node *n = plan_named(p, json_object_get(p->in, "node"))->node;
+    if (n->online)
+        simulated_cib_set_attribute(copy, n, "standby", "on");
+}
+
+static void rehearse_cleanups(const struct plan *p, xmlNode *cib, json_t *cleared)
+{
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
     size_t i;
     json_array_foreach(p->tools, i, run)
@@ -131,5 +144,16 @@ int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
         rehearse_cleanup(p, cib, json_string_value(json_array_get(run, 3)),
                          json_string_value(json_array_get(run, 5)), cleared);
     }
+}
+
+int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared)
+{
+    xmlNode *cib = xmlDocGetRootElement(copy);
+    if (p->fails)
+        rehearse_failure(p, copy);
+    else if (p->evicts)
+        rehearse_eviction(p, copy);
+    else
+        rehearse_cleanups(p, cib, cleared);
     return cib_apply_edit(cib, &p->edit);
 }

@@ -12,7 +12,7 @@ int rehearsal_snapshot_init(struct cluster_snapshot *s, const xmlDoc *copy,
                             const struct cluster_snapshot *real);
 void rehearsal_snapshot_fini(struct cluster_snapshot *s); /* leaves it empty */
 
-/* Makes the cleanups and the change of a plan in a copy of the plan's CIB, and appends the "cleanups" of ClusportPreviewRequest() to
+/* Records the programs and the change of a plan in a copy of the plan's CIB, and appends the "cleanups" of ClusportPreviewRequest() to
  * `cleared`. Returns 0 or -ENOMEM. */
 int rehearsal_apply(const struct plan *p, xmlDoc *copy, json_t *cleared);
 

@@ -259,6 +259,33 @@ static void record_simulated_fencing(xmlNode *state)
     set_simulated_attribute(state, "expected", "down");
 }
 
+static xmlNode *add_simulated_result(xmlNode *history, const char *operation, const char *node,
+                                     int exit_code, int64_t now)
+{
+    const char *id = cib_attribute(history, "id");
+    int64_t call = 1;
+    CIB_FOREACH (op, history, "lrm_rsc_op") {
+        call = MAX(call, CLAMP(cib_number(cib_attribute(op, "call-id"), 0), 0, INT32_MAX) + 1);
+    }
+    g_autofree char *entry = g_strdup_printf("%s_%s_0", id, exit_code ? "last_failure" : "last");
+    g_autofree char *magic = g_strdup_printf("0:%d;" TRANSITION_KEY, exit_code);
+    g_autofree char *key = g_strdup_printf("%s_%s_0", id, operation);
+    cib_drop_element(find_simulated_element(history, "lrm_rsc_op", entry));
+    xmlNode *op = add_simulated_element(history, "lrm_rsc_op", entry);
+    set_simulated_attribute(op, "operation_key", key);
+    set_simulated_attribute(op, "operation", operation);
+    /* Without it Pacemaker 3 orders the history by time, and not by the numbers of the calls. */
+    set_simulated_attribute(op, "on_node", node);
+    set_simulated_attribute(op, "transition-key", TRANSITION_KEY);
+    set_simulated_attribute(op, "transition-magic", magic);
+    set_simulated_number(op, "call-id", call);
+    set_simulated_number(op, "rc-code", exit_code);
+    set_simulated_number(op, "op-status", 0);
+    set_simulated_number(op, "interval", 0);
+    set_simulated_number(op, "last-rc-change", now);
+    return op;
+}
+
 static void record_simulated_operation(xmlNode *state, const struct transition_action *a,
                                        const char *operation, int64_t now)
 {
@@ -269,29 +296,27 @@ static void record_simulated_operation(xmlNode *state, const struct transition_a
     set_simulated_attribute(lrm, "id", cib_attribute(state, "id"));
     xmlNode *history = ensure_simulated_element(
         ensure_simulated_element(lrm, "lrm_resources", NULL), "lrm_resource", id);
-    int64_t call = 1;
     set_simulated_attribute(history, "class", a->class_);
     set_simulated_attribute(history, "provider", a->provider);
     set_simulated_attribute(history, "type", a->agent);
-    CIB_FOREACH (op, history, "lrm_rsc_op") {
-        call = MAX(call, CLAMP(cib_number(cib_attribute(op, "call-id"), 0), 0, INT32_MAX) + 1);
-    }
-    g_autofree char *entry = g_strdup_printf("%s_last_0", id);
-    g_autofree char *key = g_strdup_printf("%s_%s_0", id, operation);
-    cib_drop_element(find_simulated_element(history, "lrm_rsc_op", entry));
-    xmlNode *op = add_simulated_element(history, "lrm_rsc_op", entry);
-    set_simulated_attribute(op, "operation_key", key);
-    set_simulated_attribute(op, "operation", operation);
-    /* Without it Pacemaker 3 orders the history by time, and not by the numbers of the calls. */
-    set_simulated_attribute(op, "on_node", a->node);
-    set_simulated_attribute(op, "transition-key", TRANSITION_KEY);
-    set_simulated_attribute(op, "transition-magic", "0:0;" TRANSITION_KEY);
+    xmlNode *op = add_simulated_result(history, operation, a->node, 0, now);
     set_simulated_attribute(op, "op-digest", a->digest);
-    set_simulated_number(op, "call-id", call);
-    set_simulated_number(op, "rc-code", 0);
-    set_simulated_number(op, "op-status", 0);
-    set_simulated_number(op, "interval", 0);
-    set_simulated_number(op, "last-rc-change", now);
+}
+
+void simulated_cib_fail_resource(xmlDoc *copy, const struct cib_node *n, const char *resource,
+                                 int64_t now)
+{
+    xmlNode *state = find_simulated_state(copy, n->id, n->name);
+    xmlNode *history = simulated_cib_find_history(state, resource);
+    if (!history)
+        return;
+    add_simulated_result(history, "asyncmon", n->name, 1, now);
+    /* Pacemaker sums up the counts of all operations, so a name of our own adds one. */
+    g_autofree char *count = g_strdup_printf("fail-count-%s#simulated_0", resource);
+    g_autofree char *last = g_strdup_printf("last-failure-%s#simulated_0", resource);
+    g_autofree char *seconds = g_strdup_printf("%" G_GINT64_FORMAT, now);
+    simulated_cib_set_attribute(copy, n, count, "1");
+    simulated_cib_set_attribute(copy, n, last, seconds);
 }
 
 /* Returns a weight for the action. The weights of a restart in place sum up to 0. */

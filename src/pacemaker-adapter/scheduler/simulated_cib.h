@@ -18,6 +18,10 @@ void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const 
 void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const char *name,
                                  const char *value);
 
+/* Records what "crm_resource --fail" does to a resource that runs on the node. */
+void simulated_cib_fail_resource(xmlDoc *copy, const struct cib_node *n, const char *resource,
+                                 int64_t now);
+
 /* Records that each action of a transition has succeeded. Returns whether the next transition may differ. */
 bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now);
 

@@ -2,7 +2,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/clock.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
@@ -12,7 +11,7 @@
 #include "service/ops/survey.h"
 #include "service/request.h"
 
-/* The operations that say what would happen: after the loss of a node, and after a request. */
+/* The operations that say what would happen after the loss of a node, and the remedies. */
 
 #define LONGEST_WAIT_MS 50000 /* the library gives up after a minute */
 
@@ -237,64 +236,6 @@ PRIVATE_OPERATION(GetForecast)
     s->forecast_waits = w;
     rpc_call_on_gone(r->call, on_forecast_wait_gone, w);
     ask_for_forecast(s);
-    return REQUEST_PENDING;
-}
-
-/* ---- previews ---- */
-
-/* The requests have the numbers of CLUSPORT_REQUEST. A group is deleted when it is offline, which stops nothing more. */
-static enum command_kind command_of_preview(uint32_t request, enum object_type type)
-{
-    static const enum command_kind of_group[] = {[1] = COMMAND_ONLINE_GROUP,
-                                                 [2] = COMMAND_OFFLINE_GROUP,
-                                                 [3] = COMMAND_MOVE_GROUP,
-                                                 [5] = COMMAND_OFFLINE_GROUP};
-    static const enum command_kind of_resource[] = {[1] = COMMAND_ONLINE_RESOURCE,
-                                                    [2] = COMMAND_OFFLINE_RESOURCE,
-                                                    [4] = COMMAND_RESTART_RESOURCE,
-                                                    [5] = COMMAND_DELETE_RESOURCE};
-    if (type == OBJECT_GROUP && request < ARRAY_SIZE(of_group))
-        return of_group[request];
-    if (type == OBJECT_RESOURCE && request < ARRAY_SIZE(of_resource))
-        return of_resource[request];
-    return type == OBJECT_NODE && request == 6 ? COMMAND_PAUSE_NODE : COMMAND_NONE;
-}
-
-struct preview_call {
-    struct engine_preview preview;
-    struct request *request;
-};
-
-static void on_previewed(struct engine_preview *preview, uint32_t code, const char *text)
-{
-    struct request *r = container_of(preview, struct preview_call, preview)->request;
-    struct private_PreviewRequest *a = r->args;
-    r->client->preview_token = preview->token;
-    r->client->preview_ms = clock_now_ms(CLOCK_MONOTONIC);
-    if (!code)
-        code = request_set_bytes(r, text, strlen(text), &a->preview);
-    else if (text && *text)
-        request_explain(r, "%s", text);
-    request_reply(r, code);
-}
-
-/* A preview runs Pacemaker's scheduler, and real requests wait for theirs. So a user who may only read gets none. */
-PRIVATE_OPERATION(PreviewRequest)
-{
-    const struct model_command in = {
-        .kind = command_of_preview(a->request, (enum object_type)a->object_type),
-        .object_type = (enum object_type)a->object_type,
-        .object_id = a->object_id,
-        .parent_id = *a->node_id ? a->node_id : NULL,
-        .number = a->object_type == OBJECT_NODE ? NODE_DRAIN_ALL : 0};
-    uint32_t code = request_check_access(r, ACCESS_OPERATE);
-    if (!code)
-        code = in.kind == COMMAND_NONE ? ERR_INVALID_PARAMETER : request_check_states(r);
-    struct preview_call *c = code ? NULL : request_alloc(r, sizeof(*c));
-    if (!c)
-        return code ? code : ERR_NOT_ENOUGH_MEMORY;
-    *c = (struct preview_call){.preview.done = on_previewed, .request = r};
-    pipeline_preview(r->service->pipeline, &in, &c->preview);
     return REQUEST_PENDING;
 }
 

@@ -113,21 +113,27 @@ static void add_id_once(struct buffer *ids, const char *id)
 }
 
 /* Nodes that the client does not list follow those that it lists: [MS-CMRP] 3.1.4.2.55. */
-OPERATION(SetGroupNodeList)
+uint32_t request_prefer_owners(const struct request *r, struct model_command *command,
+                               const char *group_id, const struct rpc_texts *node_ids)
 {
-    if (!group_of(r, &a->group))
-        return ERR_GROUP_NOT_AVAILABLE;
     const struct map *nodes = model_objects(request_model(r), OBJECT_NODE);
     _cleanup_(buffer_fini) struct buffer ids = {0};
-    for (uint32_t i = 0; i < a->nodes.count; i++) {
-        const struct object *node = map_get(nodes, a->nodes.items[i]);
+    for (uint32_t i = 0; i < node_ids->count; i++) {
+        const struct object *node = map_get(nodes, node_ids->items[i]);
         if (!node)
             return ERR_ASSERTION_FAILURE;
         add_id_once(&ids, node->id);
     }
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
         add_id_once(&ids, ((const struct object *)e->value)->id);
-    return request_set_list(r, command, &a->group, PREFERRED_OWNERS, &ids);
+    return request_set_list(r, command, OBJECT_GROUP, group_id, PREFERRED_OWNERS, &ids);
+}
+
+OPERATION(SetGroupNodeList)
+{
+    if (!group_of(r, &a->group))
+        return ERR_GROUP_NOT_AVAILABLE;
+    return request_prefer_owners(r, command, payload_of(&a->group)->id, &a->nodes);
 }
 
 static uint32_t add_preferred_owners(const struct request *r, const struct group *g,

@@ -258,9 +258,57 @@ if node2 fails, groups on other nodes STOP too: web
                                                               "move   app       web    node1  node2\n"
                                                               "stop   pg        db     node1  -      NOT ASKED FOR\n")
         self.assertIn("did you mean '--dry-run'?", self.refused(2, "group", "delete", "web", "--dryrun"))
-        self.assertIn("--dry-run needs --drain", self.refused(2, "node", "pause", "node1", "--dry-run"))
-        self.refused(2, "resource", "fail", "app", "--dry-run")
         self.assertEqual(self.requests, [])
+
+    def test_a_change_is_previewed_as_it_is_sent(self):
+        self.report(nodes=[{"id": "3", "name": "node3", "state": "Paused"}],
+                    resources=[resource("ip", "web", parameters={"fake": "1"}),
+                               resource("top", "web", depends=[guid("ip")])])
+        self.done("wait", "--for", "state=paused", "node", "node3")
+        self.actions = [action("restart", "pg", "db", True, "node1")]
+        agent = self.json("resource", "show", "ip")["type"]
+        for line in ("resource set ip --unchecked fake=2", "resource unset ip fake",
+                     "resource set ip --common RestartThreshold=1",
+                     f"resource create ip --group web --type {agent} --or-update --unchecked a=2",
+                     "resource owners off 2", "resource move app --group idle",
+                     "resource depend app ip", "resource depend app [ip]",
+                     "resource undepend top ip", "resource fail app", "resource cleanup app",
+                     "resource maintenance app on", "resource maintenance app off",
+                     "group set web Priority=1000 SingleNode=1", "group owners web node2",
+                     "node pause node1", "node resume node3", "node evict node2",
+                     "cluster maintenance on", "cluster maintenance off",
+                     f"registry delete Resources\\{guid('ip')}\\Parameters fake"):
+            with self.subTest(line):
+                words = line.split()
+                self.requests.clear()
+                self.assertEqual(self.json(*words, "--dry-run")["actions"], self.actions)
+                self.assertIn("would also restart 'pg'", self.refused(1, *words, "--safe"))
+                self.assertEqual(self.requests, [])
+                self.previews.clear()
+                code, _, errors = outcome(*words)
+                self.assertEqual(code, 0, errors)
+                self.assertIn("warning: this will also restart 'pg'", errors)
+                self.assertEqual([{**each, "request": 0} for each in self.previews],
+                                 [{**each, "request": 0} for each in self.requests])
+
+    def test_registry_values_that_are_properties(self):
+        self.actions = [action("restart", "app", "web", True, "node1")]
+        key = f"Resources\\{guid('app')}"
+        self.refused(1, "registry", "set", f"{key}\\Parameters", "fake", "2", "--safe")
+        self.assertEqual(self.previews.pop()["parameters"], {"fake": "2"})
+        self.refused(1, "registry", "set", key, "RestartThreshold", "1", "--type=dword", "--safe")
+        self.assertEqual(self.previews.pop()["common"], {"RestartThreshold": "1"})
+        self.assertEqual(self.json("registry", "set", key, "Own", "1", "--dry-run")["actions"], [])
+        self.assertEqual(self.requests, [])
+        self.done("registry", "set", "Shop", "option", "--dry-run")
+        self.assertEqual(self.json("registry", "get", "Shop", "option")["value"], "--dry-run")
+
+    def test_a_change_without_a_prediction(self):
+        self.actions = None
+        self.assertIn("cannot predict", self.refused(1, *"group owners web node2 --safe".split()))
+        self.assertEqual(self.requests, [])
+        self.assertIn("warning: cannot predict", run("group", "owners", "web", "node2").stderr)
+        self.assertEqual(len(self.requests), 1)
 
     def test_only_safe_stops_a_request(self):
         harmful, harmless = [action("stop", "pg", "db", True)], [action("stop", "app", "web", False)]
@@ -327,6 +375,16 @@ class OneMachine(CommandTest):
         self.assertEqual(self.do("resource online base --dry-run"), "nothing would start, stop or move\n")
         self.assertIn("an online resource cannot be deleted", run("resource", "delete", "top", "--dry-run").stderr)
         self.assertIn("needs --recursive", run("group", "delete", self.group, "--dry-run").stderr)
+        for line in ("resource set base RestartDelay=1s", "resource unset base RestartDelay",
+                     "resource depend top base --or-update", "resource undepend top base",
+                     "resource cleanup base", "resource maintenance base on",
+                     "resource move base --group 'Cluster Group'", "resource owners base node1",
+                     f"resource create new --group {self.group} --type ocf:heartbeat:Dummy",
+                     f"group owners {self.group} node1", "node pause node1", "registry set a b c"):
+            self.assertEqual(self.do(f"{line} --dry-run"), "nothing would start, stop or move\n")
+        for line in "resource depend base top", "node evict node1", "cluster maintenance on":
+            self.assertIn("would be refused", self.refused(1, *line.split(), "--dry-run"))
+        self.assertIn("did you mean", self.refused(2, "resource", "unset", "top", "a", "--dryrun"))
         self.assertEqual(self.revision(), before)
 
 

@@ -123,12 +123,47 @@ static void one_machine_answers_what_would_happen(void **state)
     offline_and_wait(resource);
 }
 
+static void the_preview_of_a_change_checks_its_arguments(void **state)
+{
+    HGROUP group;
+    HRESOURCE resource = make_with_group(L"web", DUMMY, &group);
+    const HANDLE others[] = {group, NULL};
+    const DWORD size = sizeof(CLUSPORT_CHANGE);
+    const struct {
+        CLUSPORT_CHANGE change;
+        DWORD code;
+    } cases[] = {
+        {{size - 1, ClusportChangeCleanUp}, ERROR_INVALID_PARAMETER},
+        {{size, 0}, ERROR_INVALID_PARAMETER},
+        {{size, ClusportChangeResume}, ERROR_INVALID_PARAMETER},
+        {{size, ClusportChangeGroup}, ERROR_INVALID_PARAMETER},
+        {{size, ClusportChangeGroup, NULL, 1}, ERROR_INVALID_PARAMETER},
+        {{size, ClusportChangeGroup, others, 1}, ERROR_ALREADY_EXISTS},
+        {{size, ClusportChangeOwners, others, 1}, ERROR_CLUSTER_NODE_NOT_FOUND},
+        {{size, ClusportChangeOwners, others, 2}, ERROR_INVALID_HANDLE},
+        {{size, ClusportChangeProperties, .cbPrivate = 4}, ERROR_INVALID_PARAMETER},
+        {{size, ClusportChangeDependencies, .pszExpression = L"[x]"}, ERROR_RESOURCE_NOT_FOUND},
+    };
+    const CLUSPORT_CHANGE good = {size, ClusportChangeCleanUp};
+    LPSTR json = NULL;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
+        assert_int_equal(ClusportPreviewChange(resource, &cases[i].change, &json), cases[i].code);
+    assert_int_equal(ClusportPreviewChange(NULL, &good, &json), ERROR_INVALID_HANDLE);
+    assert_int_equal(ClusportPreviewChange(resource, NULL, &json), ERROR_INVALID_PARAMETER);
+    assert_int_equal(ClusportPreviewChange(resource, &good, NULL), ERROR_INVALID_PARAMETER);
+    assert_ok(ClusportPreviewChange(resource, &good, &json));
+    assert_contains(json, "\"actions\":[]");
+    assert_ok(DeleteClusterResource(resource));
+    assert_int_equal(ClusportPreviewChange(resource, &good, &json), ERROR_RESOURCE_NOT_FOUND);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         OWN_CLUSTER_TEST(filters_select_incidents, cluster_setup),
         OWN_CLUSTER_TEST(a_reason_outlasts_the_connection, cluster_setup),
         OWN_CLUSTER_TEST(one_machine_answers_what_would_happen, cluster_setup),
+        OWN_CLUSTER_TEST(the_preview_of_a_change_checks_its_arguments, cluster_setup),
     };
     return cmocka_run_group_tests_name("answers", tests, NULL, NULL);
 }

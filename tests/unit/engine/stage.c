@@ -380,7 +380,7 @@ static void preview(struct model_command in)
                          ? OBJECT_GROUP
                          : OBJECT_RESOURCE;
     const uint32_t code = the.engine->methods->preview(
-        the.engine, &in, &(struct engine_preview){.done = on_previewed});
+        the.engine, &in, 1, &(struct engine_preview){.done = on_previewed});
     if (code != ENGINE_ANSWERS_LATER)
         report("!%s", code_name(code));
 }

@@ -276,7 +276,7 @@ static void play_request(bool is_preview, char *rest)
         .detail = rest,
         .actor = {.node = "node1", .program = "test", .reason = REASON_REQUEST}};
     const uint32_t code = is_preview
-                              ? the.engine->methods->preview(the.engine, &in, &preview)
+                              ? the.engine->methods->preview(the.engine, &in, 1, &preview)
                               : the.engine->methods->request(the.engine, ++the.last_request, &in);
     if (code != ENGINE_ANSWERS_LATER)
         report("!code %u", code);

@@ -82,12 +82,34 @@ static void previews_list_the_net_actions(void **state)
         {CLONE(""), ONLY_ON_2("all"), DRAIN_2, "stop all/db@node2 node2>!"},
         {CLONE(OPTION("clone-max", "1")), LIKES("all", "node2") BANNED("all", "node1"), DRAIN_2,
          "stop all/db@node2 node2>, start all/db@node3 >node3"},
+        {PAIR, LIKES("pair", "node2"), "'command':'set','object':'db','parameters':{'state':'/x'}",
+         "restart pair/db node2>node2!, restart pair/app node2>node2!"},
+        {DB, LIKES("db", "node2"),
+         "'command':'set','object':'db','settings':{'target-role':'Stopped'}",
+         "stop db/db node2>!"},
+        {DB APP, LIKES("db", "node2") LIKES("app", "node1") DB_THEN_APP,
+         "'command':'fail','object':'db'",
+         "restart db/db node2>node2, restart app/app node1>node1!"},
+        {DUMMY("db", OPTION("migration-threshold", "1")),
+         LIKES("db", "node2") BANNED("db", "node1"), "'command':'fail','object':'db'",
+         "move db/db node2>node3"},
+        {DB APP, LIKES("db", "node2") BANNED("db", "node1") ONLY_ON_2("app"),
+         "'command':'evict','node':'node2'", "move db/db node2>node3, stop app/app node2>!"},
     };
     struct cluster *c = *state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         cluster_start_with(c, cases[i].resources, cases[i].constraints);
         expect_preview(c, cases[i].request, cases[i].actions);
     }
+}
+
+static void a_setting_is_not_blamed_for_a_pending_restart(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, DB, LIKES("db", "node2"));
+    cluster_run(c, "crm_resource --resource db --set-parameter state --parameter-value /x");
+    expect_preview(c, "'command':'set','object':'db','common':{'Description':'x'}",
+                   "restart db/db node2>node2");
 }
 
 static void a_drain_needs_another_instance_to_promote(void **state)
@@ -214,7 +236,7 @@ static void a_preview_is_refused_like_its_request(void **state)
         assert_null(c->result);
     }
     EXPECT(ERR_INVALID_PARAMETER, c, "'command':'preview'");
-    EXPECT(ERR_INVALID_PARAMETER, c, "'command':'preview','of':{'command':'fail','object':'db'}");
+    EXPECT(ERR_INVALID_PARAMETER, c, "'command':'preview','of':{'command':'melt','object':'db'}");
 
     g_autofree char *path = g_strdup(getenv("PATH"));
     setenv("PATH", c->folder, 1);
@@ -231,6 +253,7 @@ int main(void)
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
+        CLUSTER_TEST(a_setting_is_not_blamed_for_a_pending_restart),
         CLUSTER_TEST(a_start_follows_its_cleanups),
         CLUSTER_TEST(a_failed_resource_moves),
         CLUSTER_TEST(a_preview_is_refused_like_its_request),
