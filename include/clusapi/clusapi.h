@@ -133,8 +133,22 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterQuorumResource(HRESOURCE hResource, LPCW
  * A code that sets properties changes all or none. It may return ERROR_INVALID_DATA or ERROR_INVALID_PARAMETER (treat
  * them alike), ERROR_RESOURCE_PROPERTY_UNCHANGEABLE (a property is read-only), ERROR_INSUFFICIENT_BUFFER (the list
  * runs past the buffer), RPC_X_BAD_STUB_DATA (there is no input), ERROR_RESOURCE_PROPERTIES_STORED (a success: the
- * values take effect when the resource next comes online), or ERROR_NOT_ENOUGH_QUOTA (the object's common or private
- * properties would be more than 4096, or take more than 1 MiB in the service's list). 3.1.4.3. */
+ * resource runs on a single machine, and gets the values when it next comes online), or
+ * ERROR_NOT_ENOUGH_QUOTA (the object's common or private properties would be more than 4096, or
+ * take more than 1 MiB in the service's list). 3.1.4.3.
+ *
+ * Differs: Pacemaker applies a change at once, so these codes can interrupt an application.
+ * ClusportPreviewChange() says what they would do.
+ *   CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES
+ *       A new, changed or removed parameter of the agent restarts a running resource and all that
+ *       depends on it, unless the agent can reload it. "Pacemaker.*" can stop or move it.
+ *   CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES
+ *       RestartThreshold, RestartPeriod and RestartAction can move or stop the group of a resource
+ *       that has failed before.
+ *   CLUSCTL_GROUP_SET_COMMON_PROPERTIES
+ *       Failback, failover limits, Priority and AntiAffinityClassNames can move or stop groups.
+ *   CLUSCTL_RESOURCE_SET_MAINTENANCE_MODE
+ *       The end of the mode applies all changes that were made during it. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterControl(HCLUSTER hCluster, HNODE hHostNode,
                                              DWORD dwControlCode, LPVOID lpInBuffer,
                                              DWORD nInBufferSize, LPVOID lpOutBuffer,
@@ -204,7 +218,9 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterNodeId(HNODE hNode, LPWSTR lpszNodeId, L
  * functions. */
 CLUSAPI_FUNCTION HCLUSTER WINAPI GetClusterFromNode(HNODE hNode);
 /* These pause and resume a node. A paused node keeps its groups and accepts no new ones. Pausing twice succeeds.
- * ERROR_CLUSTER_NODE_NOT_PAUSED (there is nothing to resume), ERROR_CLUSTER_NODE_DOWN. 3.1.4.2.70, .71. */
+ * ERROR_CLUSTER_NODE_NOT_PAUSED (there is nothing to resume), ERROR_CLUSTER_NODE_DOWN. 3.1.4.2.70, .71.
+ * On Pacemaker a colocation can move a resource off a paused node, and groups that prefer a
+ * resumed node can move back to it. */
 CLUSAPI_FUNCTION DWORD WINAPI PauseClusterNode(HNODE hNode);
 CLUSAPI_FUNCTION DWORD WINAPI ResumeClusterNode(HNODE hNode);
 /* Opens a node by its number, like OpenClusterNode. Returns NULL on failure: ERROR_CLUSTER_NODE_NOT_FOUND. */
@@ -274,18 +290,23 @@ CLUSAPI_FUNCTION CLUSTER_GROUP_STATE WINAPI GetClusterGroupState(HGROUP hGroup, 
 CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupName(HGROUP hGroup, LPCWSTR lpszGroupName);
 /* Brings all resources of a group online, on hDestinationNode or, if that is NULL, on its current node.
  * ERROR_IO_PENDING, ERROR_INVALID_STATE (a resource is pending), ERROR_HOST_NODE_NOT_AVAILABLE (its node is down, or
- * it cannot move to the destination), ERROR_SHARING_PAUSED (the node is paused). 3.1.4.2.50. */
+ * it cannot move to the destination), ERROR_SHARING_PAUSED (the node is paused). 3.1.4.2.50.
+ * On Pacemaker this can stop or move groups that must not share its node, or whose capacity it
+ * needs. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
 /* Takes a group offline, moves it, and brings online the resources that were online before. With a NULL node the
  * cluster chooses one. A move to the current node succeeds and does nothing. ERROR_INVALID_STATE (the group is
  * pending), ERROR_HOST_NODE_NOT_AVAILABLE (no node can take it; with one node that is always the result for NULL).
- * 3.1.4.2.52, .53. */
+ * 3.1.4.2.52, .53.
+ * On Pacemaker this can also stop, restart or move what constraints tie to the group. */
 CLUSAPI_FUNCTION DWORD WINAPI MoveClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
 /* Takes all resources of a group offline, dependents first, and failed and pending ones too. ERROR_IO_PENDING.
- * 3.1.4.2.51. */
+ * 3.1.4.2.51.
+ * On Pacemaker this also stops what is colocated with the group or ordered after it. */
 CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterGroup(HGROUP hGroup);
 /* Deletes a group. The caller must still close the handle. ERROR_DIR_NOT_EMPTY (it has resources), ERROR_CORE_RESOURCE
- * (it is "Cluster Group"). 3.1.4.2.44. */
+ * (it is "Cluster Group"). 3.1.4.2.44.
+ * On Pacemaker its constraints are deleted too, so what they tied to it can start or move. */
 CLUSAPI_FUNCTION DWORD WINAPI DeleteClusterGroup(HGROUP hGroup);
 /* Works like CreateClusterGroup, and gives the group a type (CLUSGROUP_TYPE), which its property GroupType shows.
  * pGroupInfo may be NULL. ERROR_INVALID_PARAMETER (another dwVersion). */
@@ -309,16 +330,20 @@ CLUSAPI_FUNCTION DWORD WINAPI CancelClusterGroupOperation(HGROUP hGroup,
 /* Takes a group offline, deletes it with its resources, and returns when it is gone. ERROR_CORE_RESOURCE (it is
  * "Cluster Group"), ERROR_QUORUM_RESOURCE (it contains that resource). After ERROR_RESOURCE_FAILED (a resource could
  * not be stopped) and ERROR_RESOURCE_ONLINE (another program brought one online meanwhile) the group stays, with its
- * remaining resources. After ERROR_TIMEOUT the work continues. 3.1.4.2.44. */
+ * remaining resources. After ERROR_TIMEOUT the work continues. 3.1.4.2.44.
+ * On Pacemaker it affects other groups as OfflineClusterGroup and DeleteClusterGroup do. */
 CLUSAPI_FUNCTION DWORD WINAPI DestroyClusterGroup(HGROUP hGroup);
-/* Sends a code CLUSCTL_GROUP_*; see ClusterControl. */
+/* Sends a code CLUSCTL_GROUP_*; see ClusterControl.
+ * On Pacemaker a code that sets properties can move or stop groups. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterGroupControl(HGROUP hGroup, HNODE hHostNode,
                                                   DWORD dwControlCode, LPVOID lpInBuffer,
                                                   DWORD nInBufferSize, LPVOID lpOutBuffer,
                                                   DWORD nOutBufferSize, LPDWORD lpBytesReturned);
 /* Sets the preferred owners of a group, the most preferred node first. Other nodes follow in any order. A group goes
  * to the first node that can host it. ERROR_INVALID_HANDLE (the group's, or one in the list), ERROR_INVALID_PARAMETER
- * (a count without a list), ERROR_ASSERTION_FAILURE (a node is no longer in the cluster). 3.1.4.2.55. */
+ * (a count without a list), ERROR_ASSERTION_FAILURE (a node is no longer in the cluster). 3.1.4.2.55.
+ * Differs: on Pacemaker a running group moves to a better owner at once, unless its stickiness
+ * holds it. A group made with pcs may have none, whatever its AutoFailbackType shows. */
 CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupNodeList(HGROUP hGroup, DWORD NodeCount,
                                                       HNODE NodeList[]);
 /* These enumerate the group's resources and its preferred owners: CLUSTER_GROUP_ENUM_*. Before SetClusterGroupNodeList
@@ -346,7 +371,9 @@ CLUSAPI_FUNCTION BOOL WINAPI CloseClusterResource(HRESOURCE hResource);
 CLUSAPI_FUNCTION HCLUSTER WINAPI GetClusterFromResource(HRESOURCE hResource);
 /* Deletes an offline or failed resource. The caller must still close the handle. ERROR_RESOURCE_ONLINE (it is in
  * another state; Microsoft's page names ERROR_INVALID_STATE for 2012), ERROR_DEPENDENT_RESOURCE_EXISTS,
- * ERROR_QUORUM_RESOURCE, ERROR_INVALID_STATE (it has failed and is being cleaned up). 3.1.4.2.11. */
+ * ERROR_QUORUM_RESOURCE, ERROR_INVALID_STATE (it has failed and is being cleaned up). 3.1.4.2.11.
+ * On Pacemaker its constraints are deleted too, so its group and what they tied to it can start
+ * or move. */
 CLUSAPI_FUNCTION DWORD WINAPI DeleteClusterResource(HRESOURCE hResource);
 /* Returns the resource's state, and the names of its owner and its group (each text+cch, and each may be NULL). On
  * failure the state is ClusterResourceStateUnknown, and GetLastError() says why. After ERROR_MORE_DATA both lengths
@@ -359,29 +386,38 @@ CLUSAPI_FUNCTION CLUSTER_RESOURCE_STATE WINAPI GetClusterResourceState(HRESOURCE
 /* Renames a resource. The rules of CreateClusterGroup hold, but a name that is taken gives ERROR_ALREADY_EXISTS. */
 CLUSAPI_FUNCTION DWORD WINAPI SetClusterResourceName(HRESOURCE hResource, LPCWSTR lpszResourceName);
 /* Makes the cluster act as if the resource had failed: its policy decides between restart and failover.
- * ERROR_INVALID_STATE (it is neither online nor pending). 3.1.4.2.17. */
+ * ERROR_INVALID_STATE (it is neither online nor pending). 3.1.4.2.17.
+ * Its dependents stop with it, and on Pacemaker so does what constraints tie to it. */
 CLUSAPI_FUNCTION DWORD WINAPI FailClusterResource(HRESOURCE hResource);
 /* Brings a resource online, its providers first. It succeeds if the resource is online already. ERROR_IO_PENDING
  * (Differs: also if it is already coming online), ERROR_INVALID_STATE (it or a provider is going offline),
- * ERROR_SHARING_PAUSED, ERROR_HOST_NODE_NOT_AVAILABLE. 3.1.4.2.18. */
+ * ERROR_SHARING_PAUSED, ERROR_HOST_NODE_NOT_AVAILABLE. 3.1.4.2.18.
+ * On Pacemaker this can move its group, restart what is ordered after it, and stop or move what
+ * must not share its node. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResource(HRESOURCE hResource);
 /* Takes a resource offline, its dependents first. ERROR_IO_PENDING. A failed resource goes offline too, as Microsoft's
  * page says; 3.1.4.2.19 has ERROR_RESOURCE_FAILED. Differs: a pending resource goes offline too; Windows returns
- * ERROR_INVALID_STATE. */
+ * ERROR_INVALID_STATE.
+ * On Pacemaker this also stops the later members of a group made with pcs, and what is colocated
+ * with or ordered after the resource or such a group. */
 CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResource(HRESOURCE hResource);
 /* Moves a resource into another group, together with all resources that dependencies tie to it.
  * ERROR_HOST_NODE_NOT_GROUP_OWNER (the groups have different owners), ERROR_ALREADY_EXISTS (it is in that group),
- * ERROR_GROUP_NOT_AVAILABLE. 3.1.4.2.26. */
+ * ERROR_GROUP_NOT_AVAILABLE. 3.1.4.2.26.
+ * On Pacemaker their constraints and failures then count for the new group, so either group can
+ * move. */
 CLUSAPI_FUNCTION DWORD WINAPI ChangeClusterResourceGroup(HRESOURCE hResource, HGROUP hGroup);
 /* Makes hResource depend on hDependsOn. ERROR_INVALID_PARAMETER (they are in different groups),
  * ERROR_DEPENDENCY_ALREADY_EXISTS, ERROR_CIRCULAR_DEPENDENCY (also for the resource itself),
  * ERROR_DEPENDENCY_NOT_ALLOWED (hResource is the quorum resource), ERROR_DEPENDENCY_TREE_TOO_COMPLEX (the tree would
  * be deeper than 100, or hResource has 200 dependencies), ERROR_RESOURCE_ONLINE (hResource is online or pending, and
- * hDependsOn is not online). 3.1.4.2.20. */
+ * hDependsOn is not online). 3.1.4.2.20.
+ * On Pacemaker hResource restarts or stops too if hDependsOn is about to. */
 CLUSAPI_FUNCTION DWORD WINAPI AddClusterResourceDependency(HRESOURCE hResource,
                                                            HRESOURCE hDependsOn);
 /* Removes a dependency. ERROR_DEPENDENCY_NOT_FOUND, ERROR_RESOURCE_ONLINE (hResource is online, and no alternative to
- * hDependsOn is). 3.1.4.2.21. */
+ * hDependsOn is). 3.1.4.2.21.
+ * On Pacemaker a resource that has waited for hDependsOn starts, which can move its group. */
 CLUSAPI_FUNCTION DWORD WINAPI RemoveClusterResourceDependency(HRESOURCE hResource,
                                                               HRESOURCE hDependsOn);
 /* Returns whether hResource could depend on hResourceDependent. A failure returns FALSE too; if the answer is no,
@@ -396,13 +432,16 @@ CLUSAPI_FUNCTION DWORD WINAPI GetClusterResourceDependencyExpression(
 /* Sets the resource's dependencies from an expression of names or ids; "" removes all. Of the resources that "or" joins,
  * one is enough. An "and" is not allowed within an "or". ERROR_INVALID_PARAMETER (the expression is malformed, or
  * names a resource of another group), ERROR_RESOURCE_NOT_FOUND, and the errors of AddClusterResourceDependency.
- * 3.1.4.2.109. */
+ * 3.1.4.2.109.
+ * On Pacemaker it can restart, stop or move what adding and removing these dependencies would. */
 CLUSAPI_FUNCTION DWORD WINAPI
 SetClusterResourceDependencyExpression(HRESOURCE hResource, LPCWSTR lpszDependencyExpression);
 /* These add a node to the possible owners of a resource, and remove one. The resource does not run on other nodes, and
  * its group does not fail over to them. ERROR_OBJECT_ALREADY_EXISTS (the node is a possible owner),
  * ERROR_CLUSTER_NODE_NOT_FOUND (it is not one, or has left the cluster), ERROR_INVALID_STATE (the resource is on that
- * node, and not offline). 3.1.4.2.23, .24. */
+ * node, and not offline). 3.1.4.2.23, .24.
+ * Differs: on Pacemaker the running group can move to an added node. It can move or stop when
+ * its node is removed, even for a resource that is offline. */
 CLUSAPI_FUNCTION DWORD WINAPI AddClusterResourceNode(HRESOURCE hResource, HNODE hNode);
 CLUSAPI_FUNCTION DWORD WINAPI RemoveClusterResourceNode(HRESOURCE hResource, HNODE hNode);
 /* Returns the name (text+cch) of the "Network Name" on which the resource depends, directly or through others. Returns
@@ -418,13 +457,16 @@ CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResourceEx(HRESOURCE hResource, DWOR
 /* Takes a resource offline and brings it online again, with its dependents. ERROR_IO_PENDING. A resource that is
  * offline (ERROR_SUCCESS) or pending (ERROR_IO_PENDING) is left alone.
  *   dwFlags  has no effect
- * 3.1.4.2.146. */
+ * 3.1.4.2.146.
+ * On Pacemaker all that OfflineClusterResource would stop restarts too. */
 CLUSAPI_FUNCTION DWORD WINAPI RestartClusterResource(HRESOURCE hResource, DWORD dwFlags);
 /* Works like ChangeClusterResourceGroup. The only flag is about shared volumes, and gives ERROR_CALL_NOT_IMPLEMENTED. */
 CLUSAPI_FUNCTION DWORD WINAPI ChangeClusterResourceGroupEx(HRESOURCE hResource, HGROUP hGroup,
                                                            ULONGLONG Flags);
 /* Sends a code CLUSCTL_RESOURCE_*; see ClusterControl. GET_RESOURCE_TYPE returns the type's name, which programs
- * compare with lstrcmpi. 3.1.4.2.74. */
+ * compare with lstrcmpi. 3.1.4.2.74.
+ * On Pacemaker a code that sets properties or ends maintenance can restart, stop or move the
+ * resource and its dependents. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterResourceControl(HRESOURCE hResource, HNODE hHostNode,
                                                      DWORD dwControlCode, LPVOID lpInBuffer,
                                                      DWORD cbInBufferSize, LPVOID lpOutBuffer,
@@ -578,10 +620,13 @@ CLUSAPI_FUNCTION LONG WINAPI ClusterRegEnumKey(HKEY hKey, DWORD dwIndex, LPWSTR 
 /* Sets a value to cbData bytes. Its type is REG_* or any other number. ERROR_INVALID_NAME (the name is longer than
  * 16,383). ERROR_INVALID_PARAMETER: the data has more than 1 MiB (as UTF-16); or, with 32-bit WCHARs, the type is one
  * for strings, and the data is not a string or its size not a multiple of four. Programs with 16-bit WCHARs may set any data:
- * other programs then get an unpaired surrogate as U+FFFD, and an odd last byte as a WCHAR. */
+ * other programs then get an unpaired surrogate as U+FFFD, and an odd last byte as a WCHAR.
+ * On Pacemaker a value that is a property can restart, stop or move resources; see
+ * ClusterControl. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterRegSetValue(HKEY hKey, LPCWSTR lpszValueName, DWORD dwType,
                                                  const BYTE *lpData, DWORD cbData);
-/* Deletes a value. ERROR_FILE_NOT_FOUND. */
+/* Deletes a value. ERROR_FILE_NOT_FOUND.
+ * On Pacemaker it can restart, stop or move resources, as ClusterRegSetValue can. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusterRegDeleteValue(HKEY hKey, LPCWSTR lpszValueName);
 /* Reads a value. ERROR_FILE_NOT_FOUND.
  *   lpdwValueType  out, may be NULL: REG_*

@@ -3,7 +3,8 @@
 #define CLUSPORT_CLUSAPI_BATCH_H
 
 /* This part of clusapi.h has the batches of the cluster registry: many changes as one, ports that wait for them, and
- * many reads at once. */
+ * many reads at once. On Pacemaker a batch that sets properties can restart, stop or move
+ * resources; see ClusterControl. */
 
 #include "clusapi_types.h"
 

@@ -168,7 +168,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetBinaryValue(HKEY hkeyClusterKey, LPCWSTR
 #define ResUtilGetMultiSzValue(key, name, value, size)                                             \
     ResUtilGetBinaryValue((key), (name), (LPBYTE *)(value), (size))
 
-/* These set a value.
+/* These set a value. On Pacemaker that can restart a resource; see ClusterRegSetValue.
  *   ppszOutString, ppbOutValue, pdwOutValue  in and out, may be NULL: the program's copy of the value, which is freed
  *                                            and replaced by a new one */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetSzValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
@@ -254,7 +254,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilEnumProperties(const RESUTIL_PROPERTY_ITEM 
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilVerifyPropertyTable(
     const RESUTIL_PROPERTY_ITEM *pPropertyTable, PVOID Reserved, BOOL bAllowUnknownProperties,
     PVOID pInPropertyList, DWORD cbInPropertyListSize, LPBYTE pOutParams);
-/* Checks a list like ResUtilVerifyPropertyTable, and then stores its values in the cluster's registry. */
+/* Checks a list like ResUtilVerifyPropertyTable, and then stores its values in the cluster's registry.
+ * On Pacemaker that can restart a resource; see ClusterRegSetValue. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetPropertyTable(HKEY hkeyClusterKey,
                                                       const RESUTIL_PROPERTY_ITEM *pPropertyTable,
                                                       PVOID Reserved, BOOL bAllowUnknownProperties,
