@@ -138,6 +138,11 @@ struct agent_question {
  * -errno. */
 int agent_control(const struct agent_options *options, const struct agent_question *q,
                   struct buffer *answer);
+/* Runs "validate-all", or "monitor" as a probe, in the same way, but without the question's code and
+ * input. `reason` gets the agent's complaint without secrets, or "". */
+#define AGENT_REASON_SIZE 200
+int agent_try(const struct agent_options *options, const struct agent_question *q,
+              const char *operation, char reason[AGENT_REASON_SIZE]);
 /* Adds to a type's definition which parameters of its OCF agent are secret: the agent's metadata has <parameter
  * name="..." secret="1">. Reads the agent's text and does not run it. Returns 0 or -ENOMEM. */
 int agent_add_secrets(const struct agent_options *options, json_t *definition);

@@ -169,6 +169,12 @@ static int add_declared_parameters(struct parameters *to, const json_t *declared
     return 0;
 }
 
+bool parameter_can_have_format(enum property_format format)
+{
+    return format != PROPERTY_BINARY && format != PROPERTY_SECURITY_DESCRIPTOR &&
+           format != PROPERTY_FILETIME;
+}
+
 static int add_properties_as_parameters(struct parameters *to,
                                         const struct property_table *properties)
 {
@@ -176,9 +182,9 @@ static int add_properties_as_parameters(struct parameters *to,
 
     for (size_t i = 0; i < properties->count; i++) {
         const struct property *p = &properties->items[i];
-        bool has_text = p->format != PROPERTY_BINARY && p->format != PROPERTY_SECURITY_DESCRIPTOR &&
-                        p->format != PROPERTY_FILETIME;
-        r = !has_text ? 0 : add_text_parameter(to, p->name, property_as_text(p), false);
+        if (!parameter_can_have_format(p->format))
+            continue;
+        r = add_text_parameter(to, p->name, property_as_text(p), false);
         if (r < 0)
             return r;
     }
@@ -270,4 +276,17 @@ int definition_resolve(const char *json, const struct property_table *properties
     else
         *ret = d;
     return r;
+}
+
+const json_t *definition_find_property(const json_t *definition, const char *field,
+                                       const char *value)
+{
+    const json_t *o;
+    size_t i;
+    json_array_foreach(json_object_get(definition, "properties"), i, o)
+    {
+        if (text_equal(json_string_value(json_object_get(o, field)), value))
+            return o;
+    }
+    return NULL;
 }

@@ -2,6 +2,7 @@
 #ifndef AGENT_DEFINITION_H
 #define AGENT_DEFINITION_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 
@@ -34,6 +35,9 @@ struct parameters {
     size_t capacity;
 };
 
+/* Returns whether an agent gets values of this format. It gets no bytes and no FILETIME. */
+bool parameter_can_have_format(enum property_format format);
+
 void parameters_fini(struct parameters *p);
 /* Copies a parameter unless there is one of this name. Returns 0 or -ENOMEM. */
 int parameters_add(struct parameters *p, const char *name, const char *value);
@@ -53,5 +57,9 @@ void definition_fini(struct definition *d);
  * -ENOMEM. */
 int definition_resolve(const char *json, const struct property_table *properties,
                        struct definition *ret);
+
+/* Returns the entry of "properties" that has this value in `field`, ignoring case, or NULL. */
+const json_t *definition_find_property(const json_t *definition, const char *field,
+                                       const char *value);
 
 #endif

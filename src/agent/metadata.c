@@ -2,18 +2,16 @@
 #include "agent/metadata.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "agent/agent.h"
+#include "agent/source.h"
 #include "base/buffer.h"
 #include "base/macro.h"
 
 #define ATTRIBUTE_SIZE 128
-#define MAX_PROGRAM_SIZE ((size_t)1 << 20)
 #define MAX_TIMEOUT_MS 86400000.0
 
 /* Reads an attribute of the element that begins at `element`. Gives "" if it is absent. */
@@ -93,37 +91,6 @@ int metadata_add_defaults(const char *xml, struct parameters *ret)
     return 0;
 }
 
-static int read_agent_file(const char *path, struct buffer *ret)
-{
-    _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t n = fd < 0 ? -1 : 1;
-
-    while (n > 0 && ret->size < MAX_PROGRAM_SIZE) {
-        if (buffer_reserve(ret, 64 << 10) < 0)
-            return -ENOMEM;
-        n = read(fd, ret->data + ret->size, 64 << 10);
-        ret->size += n > 0 ? (size_t)n : 0;
-    }
-    return n < 0 ? -errno : buffer_append(ret, "", 1);
-}
-
-/* Reads the text of the definition's OCF agent. The text stays empty if there is none. Returns 0 or -ENOMEM. */
-static int read_definition_agent(const struct agent_options *options, const json_t *definition,
-                                 struct buffer *ret)
-{
-    const char *agent = json_string_value(json_object_get(definition, "agent"));
-    _cleanup_free_ char *path = NULL, *obstacle = NULL;
-
-    if (!agent || strncmp(agent, "ocf:", 4) != 0)
-        return 0;
-    int r = agent_find(options, agent, &path, &obstacle);
-    if (r == 0)
-        r = read_agent_file(path, ret);
-    if (r < 0)
-        buffer_clear(ret);
-    return r == -ENOMEM ? r : 0;
-}
-
 /* Accepts any spelling of the attribute, because in doubt a parameter is secret. */
 static bool is_marked_secret(const char *element)
 {
@@ -151,7 +118,7 @@ int agent_add_secrets(const struct agent_options *options, json_t *definition)
                          : json_is_string(known) ? json_pack("[O]", known)
                                                  : json_array();
 
-    if (!names || read_definition_agent(options, definition, &text) < 0)
+    if (!names || agent_source_read(options, definition, &text) < 0)
         return -ENOMEM;
     if (text.size == 0)
         return 0; /* a missing agent has no secrets yet */
@@ -234,15 +201,16 @@ int agent_add_parameters(const struct agent_options *options, json_t *definition
 
     if (json_object_get(definition, "properties"))
         return 0;
-    if (!list || read_definition_agent(options, definition, &text) < 0)
+    if (!list || agent_source_read(options, definition, &text) < 0)
         return -ENOMEM;
     const char *program = text.size > 0 ? (const char *)text.data : "", *end;
     for (const char *at = program; (at = strstr(at, "<parameter ")); at = end) {
         end = strstr(at, "</parameter>");
-        json_t *j = end ? describe_parameter(program, at, end) : NULL;
-
         if (!end)
             break;
+        if (memchr(at, '%', strcspn(at, ">"))) /* a template for printf() has no name */
+            continue;
+        json_t *j = describe_parameter(program, at, end);
         if (!j || json_array_append_new(list, j) < 0)
             return -ENOMEM;
     }

@@ -481,7 +481,7 @@ static int read_agent_answer(int fd, struct buffer *ret)
 
 /* Runs an agent and waits some seconds for it. Returns its exit code or -errno. */
 static int run_agent(const char *path, const char *operation, const struct environment *env,
-                     int input, struct buffer *answer)
+                     int input, int errors, struct buffer *answer)
 {
     _cleanup_close_ int output = create_memory_file(NULL, 0);
     pid_t pid = 0;
@@ -492,7 +492,7 @@ static int run_agent(const char *path, const char *operation, const struct envir
         &(struct child_program){.path = path,
                                 .argv = (char *[]){(char *)path, (char *)operation, NULL},
                                 .envp = env->items,
-                                .standard = {input, output, -1},
+                                .standard = {input, output, errors},
                                 .is_detached = true},
         &pid);
     if (r < 0)
@@ -503,34 +503,80 @@ static int run_agent(const char *path, const char *operation, const struct envir
     return r < 0 ? r : code;
 }
 
-int agent_control(const struct agent_options *options, const struct agent_question *q,
-                  struct buffer *answer)
+/* An agent that is ready to be run for a question. */
+struct agent_call {
+    struct definition definition;
+    struct environment env;
+    char *path;
+};
+
+static void agent_call_fini(struct agent_call *c)
 {
-    _cleanup_(definition_fini) struct definition d = {0};
-    _cleanup_(environment_fini) struct environment env = {0};
-    _cleanup_free_ char *path = NULL, *obstacle = NULL, *scratch = NULL;
-    int r = definition_resolve(q->definition, q->properties, &d);
+    definition_fini(&c->definition);
+    environment_fini(&c->env);
+    free(c->path);
+}
+
+/* Returns 0, -errno, or the exit code that stands for an agent that cannot be run. */
+static int agent_call_prepare(struct agent_call *c, const struct agent_options *options,
+                              const struct agent_question *q, const char *operation)
+{
+    _cleanup_free_ char *obstacle = NULL, *scratch = NULL;
+    int r = definition_resolve(q->definition, q->properties, &c->definition);
     if (r < 0)
         return r;
-    if (strncmp(d.agent, "ocf:", 4) != 0)
+    if (strncmp(c->definition.agent, "ocf:", 4) != 0)
         return AGENT_UNIMPLEMENTED;
-    r = agent_find(options, d.agent, &path, &obstacle);
+    r = agent_find(options, c->definition.agent, &c->path, &obstacle);
     if (r < 0)
         return r == -ENOMEM ? r : AGENT_NOT_INSTALLED;
     if (options->state_dir && (r = scratch_prepare(options->state_dir, &scratch)) < 0)
         return r;
-    const struct operation o = {.name = "control",
+    const struct operation o = {.name = operation,
                                 .resource_id = (char *)q->resource_id,
                                 .resource_name = (char *)q->resource_name,
-                                .spec = d.agent + 4,
-                                .parameters = d.parameters,
+                                .spec = c->definition.agent + 4,
+                                .parameters = c->definition.parameters,
                                 .timeout_ms = CONTROL_MS};
-    build_agent_environment(&o, options, scratch, &env);
-    environment_add(&env, "CLUSPORT_CONTROL_CODE", "0x%08" PRIx32, q->code);
+    build_agent_environment(&o, options, scratch, &c->env);
+    return 0;
+}
+
+int agent_control(const struct agent_options *options, const struct agent_question *q,
+                  struct buffer *answer)
+{
+    _cleanup_(agent_call_fini) struct agent_call c = {0};
+    const int r = agent_call_prepare(&c, options, q, "control");
+    if (r != 0)
+        return r;
+    environment_add(&c.env, "CLUSPORT_CONTROL_CODE", "0x%08" PRIx32, q->code);
     _cleanup_close_ int input = create_memory_file(q->input, q->input_size);
     if (input < 0)
         return input;
-    return run_agent(path, o.name, &env, input, answer);
+    return run_agent(c.path, "control", &c.env, input, -1, answer);
+}
+
+int agent_try(const struct agent_options *options, const struct agent_question *q,
+              const char *operation, char reason[AGENT_REASON_SIZE])
+{
+    _cleanup_(agent_call_fini) struct agent_call c = {0};
+    _cleanup_(buffer_fini) struct buffer output = {0};
+    char line[OUTPUT_LINE_SIZE];
+    reason[0] = '\0';
+    const int r = agent_call_prepare(&c, options, q, operation);
+    if (r != 0)
+        return r;
+    _cleanup_close_ int errors = create_memory_file(NULL, 0);
+    if (errors < 0)
+        return errors;
+    const int exit_code = run_agent(c.path, operation, &c.env, -1, errors, &output);
+    if (read_agent_answer(errors, &output) < 0 || buffer_append(&output, "", 1) < 0)
+        return exit_code;
+    parameters_hide(&c.definition.parameters, (char *)output.data);
+    output_explain((char *)output.data, q->resource_name, operation, false, line);
+    snprintf(reason, AGENT_REASON_SIZE, "%.*s", AGENT_REASON_SIZE - 1, line);
+    text_make_utf8(reason);
+    return exit_code;
 }
 
 int ocf_read_metadata(const char *ocf_path, const char *scratch, const char *spec,
@@ -549,7 +595,7 @@ int ocf_read_metadata(const char *ocf_path, const char *scratch, const char *spe
     if (r < 0)
         return r;
     build_agent_environment(&o, &options, scratch, &env);
-    r = run_agent(path, o.name, &env, -1, ret);
+    r = run_agent(path, o.name, &env, -1, -1, ret);
     return r > 0 ? -EIO : r;
 }
 

@@ -9,7 +9,8 @@
 
 static const struct stock_agent stock_agents[] = {
     {"clusport:ip-address", .has_no_daemon = true},
-    {"heartbeat:anything", .monitors_process = true, .files = {{"binfile", NULL}}},
+    {"heartbeat:anything", .monitors_process = true, .files = {{"binfile", NULL}},
+     .start_needs = "binfile"},
     {"heartbeat:apache", .monitors_process = true,
      .files = {{"httpd", "/usr/sbin/apache2"}, {"configfile", "/etc/apache2/apache2.conf"}}},
     {"heartbeat:asterisk", .monitors_process = true,
@@ -20,7 +21,7 @@ static const struct stock_agent stock_agents[] = {
     {"heartbeat:Dummy", .missing = {"", "state", " is gone"}},
     {"heartbeat:exportfs", .missing = {"", "directory", " is not exported"}},
     {"heartbeat:Filesystem", .missing = {"", "directory", " is not mounted"},
-     .provides = "directory"},
+     .provides = "directory", .start_needs = "directory"},
     {"heartbeat:galera", .monitors_process = true,
      .files = {{"binary", "/usr/bin/mysqld_safe"}, {"config", "/etc/mysql/my.cnf"}}},
     {"heartbeat:garbd", .monitors_process = true},
@@ -92,4 +93,14 @@ const struct stock_agent *stock_agent_find(const char *name)
         if (strcmp(stock_agents[i].name, name) == 0)
             return &stock_agents[i];
     return &unknown;
+}
+
+bool stock_agent_has_provider(const char *agent)
+{
+    static const char *const prefixes[] = {"ocf:heartbeat:", "ocf:pacemaker:"};
+
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+        if (strncmp(agent, prefixes[i], strlen(prefixes[i])) == 0)
+            return true;
+    return false;
 }

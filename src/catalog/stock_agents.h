@@ -50,7 +50,8 @@ struct stock_agent {
     struct {
         const char *parameter, *usual;
     } files[2];
-    const char *provides; /* parameter with a path that its start mounts or creates, or NULL */
+    const char *provides;    /* parameter with a path that its start mounts or creates, or NULL */
+    const char *start_needs; /* required parameter that only its start asks for, or NULL */
     enum late_decision late_decision;
     enum replication_sign replication;
     enum fence_method fence_method;
@@ -59,5 +60,8 @@ struct stock_agent {
 
 /* Returns the agent's entry. For an unknown agent all of its fields are false or NULL. */
 const struct stock_agent *stock_agent_find(const char *name);
+/* Returns whether an agent such as "ocf:heartbeat:nginx" has the provider of resource-agents or of
+ * Pacemaker. */
+bool stock_agent_has_provider(const char *agent);
 
 #endif
