@@ -238,6 +238,18 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpsz
                                                      DWORD cbCommon, const void *lpPrivate,
                                                      DWORD cbPrivate);
 
+/* Says whether a resource of this type would be complete with these private properties, by the test
+ * that the service applies before a start. It creates nothing. A value that the agent calls required
+ * counts as missing only if the agent also rejects the properties, so the service may run the agent,
+ * for up to 16 seconds. The caller needs full access.
+ *   lpPrivate, cbPrivate  as for ClusportCreateResource
+ * ERROR_INVALID_STATE (it would be incomplete, and ClusportGetReason() says what it needs),
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_DATA, ERROR_ACCESS_DENIED,
+ * ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND (also if only other nodes have the agent), or
+ * RPC_S_PROCNUM_OUT_OF_RANGE from a service of release 1.2.0 or older. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,
+                                                    const void *lpPrivate, DWORD cbPrivate);
+
 /* Deletes a resource even if it may still run because its stop has failed, which DeleteClusterResource refuses with
  * ERROR_INVALID_STATE. The caller must clean up what remains of it. The handle stays open. The errors are those of
  * DeleteClusterResource. */

@@ -194,12 +194,11 @@ static char *refuse_property(struct cli *cli, const char *type, const json_t *pr
     return complaint;
 }
 
-char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count, bool is_new)
+char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count)
 {
-    json_t *definition = read_type_definition(cli, type), *p;
+    json_t *definition = read_type_definition(cli, type);
     const json_t *properties = json_object_get(definition, "properties");
     char *complaint = NULL;
-    size_t index;
     for (int i = 0; properties && !complaint && i < count; i++) {
         size_t length = strcspn(pairs[i], "=");
         if (!pairs[i][length])
@@ -210,15 +209,34 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
         complaint = refuse_property(cli, type, properties, name);
         free(name);
     }
-    json_array_foreach(properties, index, p)
-    {
-        const char *name = json_text_field(p, "name");
-        if (is_new && !complaint && json_is_true(json_object_get(p, "required")) &&
-            !json_object_get(p, "default") && !is_property_given(name, pairs, count))
-            complaint =
-                formatted_text("%s needs %s=VALUE (%s); `clusport type show %s` says more", type,
-                               name, json_text_field(p, "description"), shell_name(type, ""));
-    }
     json_decref(definition);
     return complaint;
+}
+
+char *find_required_property(struct cli *cli, const char *type, char **pairs, int count)
+{
+    json_auto_t *definition = read_type_definition(cli, type);
+    const json_t *properties = json_object_get(definition, "properties");
+    for (size_t i = 0; i < json_array_size(properties); i++) {
+        const json_t *p = json_array_get(properties, i);
+        const char *name = json_text_field(p, "name");
+        if (json_is_true(json_object_get(p, "required")) && !json_object_get(p, "default") &&
+            !is_property_given(name, pairs, count))
+            return formatted_text("%s needs %s=VALUE (%s)", type, name,
+                                  json_text_field(p, "description"));
+    }
+    return NULL;
+}
+
+char *ask_what_is_missing(struct cli *cli, const char *type, const struct property_arguments *given)
+{
+    WCHAR *name = wide_from_text(type);
+    const DWORD r = ClusportCheckResource(cli->cluster, name, given->list, given->list_size);
+    free(name);
+    if (r == ERROR_SUCCESS)
+        return NULL;
+    if (r == ERROR_INVALID_STATE)
+        return or_exit(strdup(ClusportGetReason()));
+    /* An older service has no answer, and would let Pacemaker probe the incomplete resource. */
+    return find_required_property(cli, type, given->items, given->count);
 }

@@ -8,6 +8,7 @@
 #include <jansson.h>
 
 #include "cli/cli.h"
+#include "cli/properties.h"
 
 /* Returns the malloc'ed name of the type that defines the resource's properties, also if it is shown as a "Physical Disk". */
 char *read_real_type(HRESOURCE resource);
@@ -25,9 +26,15 @@ void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, D
 json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);
 /* Prints a note for each name of a common property if the type accepts any name, and so takes it for a private one. */
 void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count);
-/* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs or, with is_new, requires more. Returns
- * NULL if it accepts them or if its properties are unknown. */
-char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count,
-                            bool is_new);
+/* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs. Returns NULL if it
+ * accepts them or if its properties are unknown. */
+char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count);
+/* Returns a malloc'ed message if the pairs lack a property that the type calls required, or NULL.
+ * The agent may do without it. */
+char *find_required_property(struct cli *cli, const char *type, char **pairs, int count);
+/* Returns the service's malloc'ed message if a resource with these encoded properties would be
+ * incomplete, or NULL. */
+char *ask_what_is_missing(struct cli *cli, const char *type,
+                          const struct property_arguments *given);
 
 #endif

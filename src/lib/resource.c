@@ -101,6 +101,24 @@ DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
     return error == RPC_S_PROCNUM_OUT_OF_RANGE ? create_resource_in_steps(&n) : error;
 }
 
+DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,
+                                   const void *lpPrivate, DWORD cbPrivate)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    struct private_CheckResource a = {0};
+    DWORD error = cluster ? api_text(lpszResourceType, &a.type_name, &arena) : ERROR_INVALID_HANDLE;
+    if (error == ERROR_SUCCESS)
+        error = api_property_list(lpPrivate, cbPrivate, &list);
+    if (error != ERROR_SUCCESS)
+        return error;
+    a.private_ = (struct rpc_bytes){.data = list.data, .size = (uint32_t)list.size};
+    return object_ask(cluster, &private_op_CheckResource, &a, &arena);
+}
+
 CLUSTER_RESOURCE_STATE WINAPI GetClusterResourceState(HRESOURCE hResource, LPWSTR lpszNodeName,
                                                       LPDWORD lpcchNodeName, LPWSTR lpszGroupName,
                                                       LPDWORD lpcchGroupName)

@@ -80,14 +80,16 @@ static void put_dependency(struct script *s, const char *command, const char *na
     end_command(s, NULL);
 }
 
-/* Returns whether `create` would refuse the properties: they were set by --unchecked, or by a program. */
+/* Returns whether `create` may refuse the properties: they were set by --unchecked, or by a program. */
 static bool needs_unchecked(struct cli *cli, const char *type, const json_t *values)
 {
     const size_t count = json_array_size(values);
     char **pairs = or_exit(calloc(count + 1, sizeof(*pairs)));
     for (size_t i = 0; i < count; i++)
         pairs[i] = (char *)json_string_value(json_array_get(values, i));
-    char *complaint = check_type_properties(cli, type, pairs, (int)count, true);
+    char *complaint = check_type_properties(cli, type, pairs, (int)count);
+    if (!complaint)
+        complaint = find_required_property(cli, type, pairs, (int)count);
     const bool is_refused = complaint != NULL;
     free(complaint);
     free(pairs);

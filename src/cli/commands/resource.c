@@ -113,10 +113,9 @@ static void choose_scopes(struct cli *cli, struct setting *s, const char *type, 
 static int check_setting(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
 {
     choose_scopes(cli, s, type, resource);
-    char *complaint =
-        s->common || s->unchecked
-            ? NULL
-            : check_type_properties(cli, type, s->given.items, s->given.private_count, !resource);
+    char *complaint = s->common || s->unchecked ? NULL
+                                                : check_type_properties(cli, type, s->given.items,
+                                                                        s->given.private_count);
     int exit_code = complaint ? cli_usage(cli, "%s", complaint) : 0;
     free(complaint);
     return exit_code;
@@ -217,6 +216,16 @@ static int send_new_resource(struct cli *cli, HGROUP group, const char *name, co
     return r == ERROR_SUCCESS ? EXIT_DONE : cli_last_error(cli, "cannot create resource", name);
 }
 
+/* Returns 0, or an exit code if the new resource could not start. */
+static int require_complete_resource(struct cli *cli, const char *type,
+                                     const struct property_arguments *own)
+{
+    _cleanup_free_ char *missing = ask_what_is_missing(cli, type, own);
+    if (!missing)
+        return 0;
+    return cli_usage(cli, "%s; `clusport type show %s` says more", missing, shell_name(type, ""));
+}
+
 static int create_resource_in(struct cli *cli, HGROUP group, const char *name, const char *type,
                               const struct setting *s)
 {
@@ -224,6 +233,8 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
     struct property_arguments common = {
         .items = own.items + own.count, .count = s->given.count - own.count, .are_common = true};
     int exit_code = encode_first_properties(cli, type, &own);
+    if (exit_code == 0 && !s->unchecked)
+        exit_code = require_complete_resource(cli, type, &own);
     if (exit_code == 0)
         exit_code = encode_first_properties(cli, type, &common);
     if (exit_code == 0)

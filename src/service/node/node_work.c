@@ -56,16 +56,30 @@ static uint32_t describe_machine(_unused_ const struct node_question *q, struct 
     return sbd_list_devices(answer);
 }
 
+static node_work find_node_work(uint32_t code)
+{
+    switch (code) {
+    case DESCRIBE_AGENT:
+        return describe_agent;
+    case FIND_FILES:
+        return find_files;
+    case DESCRIBE_MACHINE:
+        return describe_machine;
+    case READ_SBD_DEVICE:
+        return sbd_read_device;
+    case CHECK_NEW_RESOURCE:
+        return check_new_resource;
+    default:
+        return control_work(code);
+    }
+}
+
 static void run_node_work(struct worker_job *job)
 {
     struct node_job *w = container_of(job, struct node_job, job);
     struct node_question q = {.options = w->service->options};
     int r = node_question_decode(&w->question, &q);
-    const node_work work = q.code == DESCRIBE_AGENT     ? describe_agent
-                           : q.code == FIND_FILES       ? find_files
-                           : q.code == DESCRIBE_MACHINE ? describe_machine
-                           : q.code == READ_SBD_DEVICE  ? sbd_read_device
-                                                        : control_work(q.code);
+    const node_work work = find_node_work(q.code);
     if (w->is_answered)
         w->code = ERR_SUCCESS;
     else if (r < 0)

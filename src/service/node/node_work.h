@@ -37,6 +37,10 @@ uint32_t sbd_list_devices(struct buffer *answer);
  * without a NUL. */
 #define READ_SBD_DEVICE 4
 uint32_t sbd_read_device(const struct node_question *q, struct buffer *answer);
+/* Asks whether a resource with the question's properties would be complete. `input` is the
+ * definition of its type. The answer is empty, or its flaw. Neither has a NUL. */
+#define CHECK_NEW_RESOURCE 10
+uint32_t check_new_resource(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

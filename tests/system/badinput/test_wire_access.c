@@ -23,7 +23,7 @@ static const char commands[] =
     "AddGroupToGroupSet AddGroupToGroupSetEx RemoveGroupFromGroupSet MoveGroupToGroupSet "
     "AddGroupSetDependency RemoveGroupSetDependency AddGroupToGroupSetDependency "
     "RemoveClusterGroupToGroupSetDependency RemoveClusterGroupDependency "
-    "SetGroupDependencyExpression SetGroupSetDependencyExpression "
+    "CheckResource SetGroupDependencyExpression SetGroupSetDependencyExpression "
     "PreviewRequest PreviewChange CleanUpResource SetMaintenanceMode CreateResourceWithProperties ";
 
 static bool is_command(const struct rpc_op *op)

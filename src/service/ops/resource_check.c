@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <string.h>
+
+#include "agent/completeness.h"
+#include "service/node/node_work.h"
+
+/* Tells a client whether a resource would be complete, before it creates it. */
+
+uint32_t check_new_resource(const struct node_question *q, struct buffer *answer)
+{
+    _cleanup_(completeness_fini) struct completeness c = {0};
+    _cleanup_free_ char *definition = strndup(q->input, q->input_size);
+    const struct agent_options agents = {
+        .ocf_path = q->options->ocf_path, .node_name = q->options->node_name, .cluster_name = ""};
+    const struct agent_question question = {.definition = definition,
+                                            .resource_id = "clusport-check",
+                                            .resource_name = "",
+                                            .properties = &q->properties};
+    const enum completeness_rules rules =
+        q->options->use_pacemaker ? COMPLETE_FOR_PACEMAKER : COMPLETE_FOR_EMBEDDED;
+    if (!definition || completeness_examine(&agents, &question, rules, &c) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (c.needs_agent)
+        completeness_ask_agent(&agents, &question, &c);
+    if (c.flaw)
+        buffer_append(answer, c.flaw, strlen(c.flaw));
+    return ERR_SUCCESS;
+}
+
+struct resource_check {
+    struct replication_call call;
+    struct request *request;
+};
+
+static void on_resource_checked(struct replication_call *call, uint32_t code, const void *flaw,
+                                size_t size)
+{
+    struct request *r = container_of(call, struct resource_check, call)->request;
+    if (!code && size > 0) {
+        request_explain(r, "the resource %.*s", (int)size, (const char *)flaw);
+        code = ERR_INVALID_STATE;
+    }
+    request_reply(r, code);
+}
+
+/* An agent becomes a type only with its first resource. */
+static uint32_t copy_type_definition(const struct request *r, const char *name, char **ret)
+{
+    const struct resource_type *type = model_resource_type(request_model(r), name);
+    const struct agent_options agents = {.ocf_path = r->service->options->ocf_path};
+    _cleanup_free_ char *path = NULL, *obstacle = NULL;
+    if (type) {
+        *ret = strdup(type->definition);
+    } else if (agent_find(&agents, name, &path, &obstacle) == 0) {
+        json_auto_t *definition = json_pack("{s:s}", "agent", name);
+        *ret = json_dumps(definition, JSON_COMPACT);
+    } else {
+        return ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND;
+    }
+    return *ret ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+}
+
+PRIVATE_OPERATION(CheckResource)
+{
+    _cleanup_(property_table_fini) struct property_table properties = {0};
+    _cleanup_free_ char *definition = NULL;
+    uint32_t code = request_check_access(r, ACCESS_ALL);
+    if (!code)
+        code = copy_type_definition(r, a->type_name, &definition);
+    if (code)
+        return code;
+    if (a->private_.data && a->private_.size > 0) {
+        const int error = property_list_decode(a->private_.data, a->private_.size, &properties);
+        if (error < 0)
+            return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_DATA;
+    }
+    const struct node *own = model_node(request_model(r), r->service->options->node_name);
+    if (!own)
+        return ERR_CLUSTER_NODE_NOT_READY;
+    struct resource_check *c = request_alloc(r, sizeof(*c));
+    if (!c)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *c = (struct resource_check){.call.answered = on_resource_checked, .request = r};
+    const struct node_question q = {.code = CHECK_NEW_RESOURCE,
+                                    .properties = properties,
+                                    .input = definition,
+                                    .input_size = strlen(definition)};
+    code = node_ask(r, own, &q, &c->call);
+    return code ? code : REQUEST_PENDING;
+}
