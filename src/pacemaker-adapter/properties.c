@@ -268,6 +268,7 @@ void properties_translate_request(json_t *request, bool has_anchor)
     request_type(request);
     copy_with_prefix(request, "meta", COMMON_PREFIX, json_object_get(request, "common"));
     copy_with_prefix(request, "meta", PRIVATE_PREFIX, json_object_get(request, "private"));
+    copy_with_prefix(request, "meta", FORMAT_PREFIX, json_object_get(request, "formats"));
     copy_with_prefix(request, "meta", "", json_object_get(request, "settings"));
     if (maintenance)
         request_meta(request, "maintenance", json_is_true(maintenance) ? "true" : NULL);
@@ -278,6 +279,20 @@ void properties_translate_request(json_t *request, bool has_anchor)
         request_stickiness(request);
     } else {
         json_object_del(request, "apart");
+    }
+}
+
+void properties_place_unread(json_t *request, const json_t *parameters)
+{
+    const char *name;
+    json_t *value;
+    json_object_foreach(json_object_get(request, "unread"), name, value)
+    {
+        if (json_object_get(parameters, name))
+            continue;
+        json_object_del(json_object_get(request, "parameters"), name);
+        json_object_del(json_object_get(request, "formats"), name);
+        json_set_value(object_in_field(request, "private"), name, json_incref(value));
     }
 }
 
@@ -298,7 +313,7 @@ static void report_first(json_t *values, const char *name, const char *value)
 static bool is_identity(const char *name)
 {
     return strcmp(name, "clusapi-id") == 0 || strcmp(name, "clusapi-name") == 0 ||
-           strcmp(name, "clusapi-group") == 0;
+           strcmp(name, "clusapi-group") == 0 || strcmp(name, CIB_JOINS) == 0;
 }
 
 static void report_property(json_t *values, const char *stored_name, const char *stored_value)
@@ -317,6 +332,8 @@ static void report_meta_attribute(json_t *object, const xmlNode *xml, const char
         report_first(object, "held", value);
     else if (g_str_has_prefix(name, PRIVATE_PREFIX))
         report_property(object_in_field(object, "private"), name + strlen(PRIVATE_PREFIX), value);
+    else if (g_str_has_prefix(name, FORMAT_PREFIX))
+        report_property(object_in_field(object, "formats"), name + strlen(FORMAT_PREFIX), value);
     else if (!g_str_has_prefix(name, COMMON_PREFIX) && !is_shown_otherwise(xml, name))
         report_first(object_in_field(object, "settings"), name, value);
     else if (g_str_has_prefix(name, COMMON_PREFIX) && !is_identity(name) &&

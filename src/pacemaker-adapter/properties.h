@@ -18,6 +18,7 @@
 /* The meta attributes that store properties have these prefixes. */
 #define COMMON_PREFIX "clusapi-"
 #define PRIVATE_PREFIX "clusapi-private-"
+#define FORMAT_PREFIX "clusapi-format-" /* format of a parameter that is no string */
 /* A resource in no group is also shown as a group. Its element keeps the private properties of that group apart from its own. */
 #define LONE_GROUP_PREFIX "clusapi-group-private-"
 
@@ -29,7 +30,11 @@
 /* Adds to a request the fields "meta", "operations" and "failback" that express its properties. Only a group with an anchor has
  * a priority, a stickiness and a failback window. */
 void properties_translate_request(json_t *request, bool has_anchor);
-/* Translates the private properties in a request for the group of a lone resource. Call it before the function above. */
+/* Makes the names that the agent does not read private properties, whose change restarts nothing.
+ * Those that the resource has as `parameters` stay that, because their removal would restart it.
+ * `parameters` is NULL for a new resource. Call it before the function above. */
+void properties_place_unread(json_t *request, const json_t *parameters);
+/* Translates the private properties in a request for the group of a lone resource. Call it first too. */
 void properties_translate_for_lone_group(json_t *request);
 
 /* Puts "common", "private", "type", "held" and "settings" into the report of a group or resource, from the meta attributes

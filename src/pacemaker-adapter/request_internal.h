@@ -55,6 +55,7 @@ struct request_runner {
     struct cib_connection *connection;
     struct report_output *output;
     struct upkeep *upkeep;
+    struct joiner *joiner;
     struct preview_runner *previews;
     struct adapter_request *newest; /* list of the requests without an answer yet */
     /* Only this request may write, because each write outdates the plans of all others. NULL if none wants to. */

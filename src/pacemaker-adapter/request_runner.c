@@ -4,6 +4,7 @@
 
 #include "base/error.h"
 #include "base/log.h"
+#include "pacemaker-adapter/joiner.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/preview.h"
 #include "pacemaker-adapter/request_internal.h"
@@ -166,8 +167,10 @@ void request_runner_state_changed(struct request_runner *runner)
     if (!runner->snapshot->tree)
         return;
     upkeep_constraints(runner->upkeep);
-    if (runner->knows_all_requests)
-        drop_abandoned_moves(runner);
+    if (!runner->knows_all_requests)
+        return;
+    drop_abandoned_moves(runner);
+    joiner_advance(runner->joiner);
 }
 
 struct request_runner *request_runner_create(const struct cluster_snapshot *snapshot,
@@ -180,6 +183,7 @@ struct request_runner *request_runner_create(const struct cluster_snapshot *snap
                                 .connection = connection,
                                 .output = output,
                                 .upkeep = upkeep_create(snapshot, connection),
+                                .joiner = joiner_create(snapshot, connection),
                                 .previews = preview_runner_create(snapshot, connection, output),
                                 .answers = json_must(json_object())};
     return runner;
@@ -190,6 +194,7 @@ void request_runner_destroy(struct request_runner *runner)
     while (runner->newest)
         adapter_request_free(runner->newest);
     preview_runner_destroy(runner->previews);
+    joiner_destroy(runner->joiner);
     upkeep_destroy(runner->upkeep);
     json_decref(runner->answers);
     g_free(runner);

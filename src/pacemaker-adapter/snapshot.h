@@ -41,4 +41,12 @@ int cluster_snapshot_patch(struct cluster_snapshot *snapshot, xmlNode *patch);
 /* Brings the state up to date with the tree and the time. Returns 0 or -errno. */
 int cluster_snapshot_derive(struct cluster_snapshot *snapshot);
 
+/* Returns whether this node has quorum. Without it, a write would change only the copy of the
+ * configuration that this partition has. PRE: the snapshot has a state. */
+static inline bool cluster_snapshot_may_write(const struct cluster_snapshot *snapshot)
+{
+    return snapshot->state->has_quorum &&
+           (!snapshot->external.cluster || snapshot->external.is_quorate);
+}
+
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "pacemaker-adapter/plan/joining.h"
 #include "pacemaker-adapter/plan/pause.h"
 
 struct upkeep {
@@ -15,13 +16,6 @@ struct upkeep {
     char *removal_path;      /* XPath of the constraint that is being removed, or NULL */
     char *closing_epoch;     /* epoch of the write for closed nodes that is under way, or NULL */
 };
-
-/* Without quorum, a write would change only the copy of the configuration that this partition has. */
-static bool may_write_unasked(const struct cluster_snapshot *snapshot)
-{
-    return snapshot->state->has_quorum &&
-           (!snapshot->external.cluster || snapshot->external.is_quorate);
-}
 
 static void clear_leftovers(struct upkeep *u);
 
@@ -51,8 +45,10 @@ static void clear_leftovers(struct upkeep *u)
     if (u->removal_path)
         return;
     const xmlNode *n = find_ended_move(u);
-    if (!n && may_write_unasked(u->snapshot))
+    if (!n && cluster_snapshot_may_write(u->snapshot))
         n = pause_leftover(u->snapshot);
+    if (!n && cluster_snapshot_may_write(u->snapshot))
+        n = joining_find_leftover(u->snapshot);
     if (!n)
         return;
     cib_edit_begin(&e, u->snapshot->tree);
@@ -86,7 +82,7 @@ static void close_nodes(struct upkeep *u)
     const struct cluster_snapshot *snapshot = u->snapshot;
     const char *epoch = cib_attribute(snapshot->tree, "epoch");
     struct plan p = {.snapshot = snapshot};
-    if (u->closing_epoch || !epoch || !may_write_unasked(snapshot))
+    if (u->closing_epoch || !epoch || !cluster_snapshot_may_write(snapshot))
         return;
     cib_edit_begin(&p.edit, snapshot->tree);
     for (size_t i = 0; i < snapshot->state->node_count; i++)

@@ -299,6 +299,19 @@ static int index_ids(struct cib *c, xmlNode *parent)
     return r;
 }
 
+/* Returns the id of the <group> that a primitive is to join, or NULL. An administrator may have
+ * deleted or cloned that group. */
+static const char *find_group_to_join(const struct cib *c, const struct primitive *p)
+{
+    const char *id = cib_own_meta(c, p, CIB_JOINS);
+    const xmlNode *resources = id ? cib_first(c->configuration, "resources") : NULL;
+    CIB_FOREACH (group, resources, "group") {
+        if (cib_has(group, "id", id))
+            return id;
+    }
+    return NULL;
+}
+
 int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct instance *i,
                       struct cib_resource *to)
 {
@@ -309,6 +322,9 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
     const struct instance *anchored = anchor ? cib_get(&c->instances, NULL, anchor) : NULL;
     if (anchored && anchored->part == CIB_PART_ANCHOR)
         group = anchor;
+    const char *joins = outermost ? NULL : find_group_to_join(c, p);
+    if (joins)
+        group = joins;
     const int64_t max_failures = cib_number(cib_meta(c, p, "migration-threshold"), CIB_INFINITY);
     const char *name = i->name;
     if (p->per_node && i->home)
@@ -321,6 +337,7 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
             cib_format(&s->memory, "%s%s%s:%s", p->class_ ? p->class_ : "", p->provider ? ":" : "",
                        p->provider ? p->provider : "", p->agent ? p->agent : ""),
         .part = i->part,
+        .is_joining = joins != NULL,
         .role = i->role,
         .nodes = cib_alloc(&s->memory, i->place_count * sizeof(*to->nodes)),
         .managed = i->managed,

@@ -91,6 +91,7 @@ struct cib_resource {
     bool managed;
     bool maintenance;      /* the resource's own meta attribute "maintenance" is set */
     bool is_instance;      /* an instance of a clone or bundle has its own node, or none */
+    bool is_joining;       /* a new member is still outside its <group>: plan/joining.h */
     bool awaits_promotion; /* one instance of its promotable clone is to be promoted */
     bool blocked;          /* Pacemaker does nothing until the administrator cleans up */
     bool orphan;           /* the resource is active, but no longer configured */

@@ -222,6 +222,22 @@ static int view_choice(struct cluster_state *s, const struct cib_table *by_id, c
     return r;
 }
 
+/* Returns the member that a joining one will follow in its <group>, or NULL if that is empty. */
+static const struct cib_resource *find_predecessor(const struct cluster_state *s,
+                                                   const struct cib_resource *joining)
+{
+    const struct cib_resource *inside = NULL, *outside = NULL;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        if (!can_depend(joining, r))
+            continue;
+        if (!r->is_joining)
+            inside = r;
+        else if (r < joining)
+            outside = r;
+    }
+    return outside ? outside : inside;
+}
+
 /* A <group> is a chain; in a group that ClusPort made, each dependency is an ordering constraint. */
 int cib_view_dependencies(struct cib *c, struct cluster_state *s)
 {
@@ -237,8 +253,13 @@ int cib_view_dependencies(struct cib *c, struct cluster_state *s)
         if (r == 0 && in_chain && before && before->xml->parent == at->xml->parent)
             r = append_provider(s, at, before, false);
         before = in_chain ? at : NULL;
+        const struct cib_resource *predecessor = at->is_joining ? find_predecessor(s, at) : NULL;
+        if (r == 0 && predecessor)
+            r = append_provider(s, at, predecessor, false);
     }
     CIB_FOREACH (o, cib_first(c->configuration, "constraints"), "rsc_order") {
+        if (cib_id_has_prefix(o, CIB_JOINING))
+            continue;
         const struct cib_resource *first = cib_get(&by_id, NULL, cib_attribute(o, "first"));
         struct cib_resource *then = cib_get(&by_id, NULL, cib_attribute(o, "then"));
         if (r == 0 && can_depend(then, first))

@@ -57,10 +57,12 @@ int64_t cib_number(const char *s, int64_t otherwise);
 #define CIB_CLOSED "clusapi-closed"
 #define CIB_DRAIN_TARGET "clusapi-drain-target"
 /* The ids of ClusPort's constraints have these prefixes. */
-#define CIB_MOVE "clusapi-move-"     /* moves a group */
-#define CIB_NOT_OWNER "clusapi-not-" /* excludes a possible owner */
-/* This constraint keeps Pacemaker from probing a new resource until its parameters are set or it goes online. */
-#define CIB_NEW "clusapi-new-"
+#define CIB_MOVE "clusapi-move-"       /* moves a group */
+#define CIB_NOT_OWNER "clusapi-not-"   /* excludes a possible owner */
+#define CIB_NEW "clusapi-new-"         /* parks a resource: plan/parking.h */
+#define CIB_JOINING "clusapi-joining-" /* ties a new member to its <group>: plan/joining.h */
+/* This meta attribute of such a member has the id of the <group>. */
+#define CIB_JOINS "clusapi-joins"
 /* The ids of policies have these prefixes. A policy is a set of meta attributes that follows from a group's properties, and
  * that administrators do not edit. */
 #define CIB_FAILBACK "clusapi-failback-"

@@ -9,14 +9,19 @@
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/plan/order.h"
+#include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/report/config.h"
 
 void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
 {
     const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(in, "object"));
+    json_auto_t *parameters =
+        o && o->resource ? config_parameters(o->resource, config_node_of(o->resource)) : NULL;
+    properties_place_unread(in, parameters);
     if (o && o->group && !o->group->has_anchor && cib_is(o->group->xml, "primitive"))
         properties_translate_for_lone_group(in);
     properties_translate_request(in, o && o->group && o->group->has_anchor);
@@ -35,6 +40,7 @@ void plan_request(struct plan *p)
         {"destroy", plan_destroy},
         {"rename", plan_rename},
         {"online", plan_bring_online},
+        {"unpark", plan_unpark_object},
         {"offline", plan_take_offline},
         {"restart", plan_restart_in_place},
         {"move", plan_move},
@@ -64,6 +70,7 @@ void plan_request(struct plan *p)
         if (strcmp(commands[i].name, name) == 0) {
             commands[i].plan(p);
             plan_keep_failures_of_replicas(p);
+            plan_warn_of_incomplete(p);
             return;
         }
     }

@@ -8,7 +8,9 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/plan/joining.h"
 #include "pacemaker-adapter/plan/operation.h"
+#include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
 #include "pacemaker-adapter/plan/run.h"
@@ -124,20 +126,6 @@ void plan_create_group(struct plan *p)
     plan_put_meta(p, n);
 }
 
-/* Pacemaker probes a new resource on each node, which fails until its parameters are set. */
-static void postpone_probes(struct plan *p, const char *id)
-{
-    xmlNode *section = cib_edit_section(&p->edit, "constraints");
-    xmlNode *n = cib_edit_new(&p->edit, section, "rsc_location", CIB_NEW "%s", id);
-    cib_edit_attribute(&p->edit, n, "rsc", id);
-    cib_edit_attribute(&p->edit, n, "resource-discovery", "never");
-    n = cib_edit_new(&p->edit, n, "rule", CIB_NEW "%s-rule", id);
-    cib_edit_attribute(&p->edit, n, "score", "-INFINITY");
-    n = cib_edit_new(&p->edit, n, "expression", CIB_NEW "%s-nodes", id);
-    cib_edit_attribute(&p->edit, n, "attribute", "#uname");
-    cib_edit_attribute(&p->edit, n, "operation", "defined");
-}
-
 /* Ties a member to the anchor of the request's group. If the member leaves another group, its constraints are reused. */
 static void join_group(struct plan *p, xmlNode *member, const char *anchor)
 {
@@ -190,21 +178,22 @@ void plan_create_resource(struct plan *p)
                         g->group->id, (const char *)group->name);
         return;
     }
-    xmlNode *n = create_primitive(p,
-                                  plan_is_anchor(group) ? cib_edit_section(&p->edit, "resources")
-                                                        : cib_edit_existing(&p->edit, group),
-                                  plan_text(p, "agent"));
+    const bool is_outside = plan_is_anchor(group) || joining_is_needed(p, g->group);
+    xmlNode *parent =
+        is_outside ? cib_edit_section(&p->edit, "resources") : cib_edit_existing(&p->edit, group);
+    xmlNode *n = create_primitive(p, parent, plan_text(p, "agent"));
     cib_edit_option(&p->edit, n, META, "target-role", "Stopped");
     plan_put_parameters(p, n);
     plan_put_meta(p, n);
     plan_put_operations(p, n);
-    if (plan_is_anchor(group)) {
+    if (p->edit.code)
+        return;
+    if (plan_is_anchor(group))
         join_group(p, n, g->group->id);
-        if (!json_is_true(json_object_get(p->in, "configured")))
-            postpone_probes(p, cib_attribute(n, "id"));
-    } else if (!p->edit.code) {
-        check_restart_action(p, n);
-    }
+    else if (is_outside)
+        joining_tie_to_group(p, n, g->group);
+    check_restart_action(p, n);
+    plan_park(p, cib_attribute(n, "id"));
 }
 
 /* ---- delete ---- */
@@ -343,20 +332,22 @@ static bool read_dependent_and_provider(struct plan *p, const xmlNode **ret_a,
     *ret_b = b;
     if (group && other && strcmp(group, other) == 0 && a != b)
         return true;
-    const bool share_group = a->parent == b->parent && cib_is(a->parent, "group");
+    const xmlNode *parent = joining_parent_of(o->resource, a);
+    const bool share_group =
+        parent == joining_parent_of(on->resource, b) && cib_is(parent, "group");
     if (share_group &&
         cib_has(a, "class", "stonith")) /* pcs 0.12 adds no fence device to a group. */
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
             "in Pacemaker's group %s each resource needs the one before it; " CIB_EDITORS
             " changes their order",
-            cib_attribute(a->parent, "id"));
+            cib_attribute(parent, "id"));
     else if (share_group)
         cib_edit_refuse(
             &p->edit, ERR_NOT_SUPPORTED,
             "in Pacemaker's group %s each resource needs the one before it; 'pcs resource "
             "group add %s %s %s %s' changes their order",
-            cib_attribute(a->parent, "id"), cib_attribute(a->parent, "id"), cib_attribute(a, "id"),
+            cib_attribute(parent, "id"), cib_attribute(parent, "id"), cib_attribute(a, "id"),
             strcmp(plan_text(p, "command"), "undepend") == 0 ? "--before" : "--after",
             cib_attribute(b, "id"));
     else
@@ -507,8 +498,8 @@ void plan_set(struct plan *p)
     }
     check_restart_action(p, n);
     xmlNode *u = cib_edit_existing(&p->edit, n);
-    if (json_object_get(p->in, "parameters"))
-        plan_end_new(p, cib_attribute(n, "id"));
+    if (json_is_true(json_object_get(p->in, "park")))
+        plan_park(p, cib_attribute(n, "id"));
     plan_put_parameters(p, u);
     plan_put_meta(p, u);
     plan_put_operations(p, u);
@@ -570,8 +561,9 @@ void plan_change_group(struct plan *p)
     const xmlNode *n = g ? plan_xml(p, o) : NULL, *to = n ? plan_xml(p, g) : NULL;
     if (!to)
         return;
-    if (n != plan_outermost(n) || !plan_is_anchor(to)) {
-        const xmlNode *by_hand = plan_is_anchor(to) ? plan_outermost(n) : to;
+    const xmlNode *from = o->resource->is_joining ? o->resource->in->xml : plan_outermost(n);
+    if (n != from || !plan_is_anchor(to)) {
+        const xmlNode *by_hand = plan_is_anchor(to) ? from : to;
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s is a %s of Pacemaker; %s what belongs to it",
                         cib_attribute(by_hand, "id"), (const char *)by_hand->name,

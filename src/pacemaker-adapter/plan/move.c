@@ -290,6 +290,8 @@ static const char *find_partner(const struct plan *p, const char *group)
 {
     CIB_FOREACH (n, plan_constraints(p), "rsc_colocation") {
         const char *own = cib_attribute(n, "rsc"), *with = cib_attribute(n, "with-rsc");
+        if (cib_id_has_prefix(n, CIB_JOINING))
+            continue;
         if (own && with && (strcmp(own, group) == 0 || strcmp(with, group) == 0) &&
             !plan_anchor_of(cib_resource_xml(&p->edit, own)))
             return strcmp(own, group) == 0 ? with : own;

@@ -157,10 +157,10 @@ static char *list_kept_resources(const struct plan *p, const struct cib_node *no
             add_to_list(list, g->id);
     RESOURCES_FOREACH(r, p->snapshot)
     {
+        const bool is_tied = r->is_joining || (r->in && r->in->has_anchor);
         /* A ban of a member would drive its anchor away. A node does not use a fence device that is banned from it. A connection
          * to a guest node must be where the guest is. */
-        if (r->part == CIB_PART_CONNECTION ||
-            (r->in && r->in->has_anchor && is_listed(list->str, r->group)))
+        if (r->part == CIB_PART_CONNECTION || (is_tied && is_listed(list->str, r->group)))
             add_to_list(list, r->id);
         else if (r->xml && g_str_has_prefix(r->type, "stonith:"))
             add_to_list(list, cib_attribute(plan_outermost(r->xml), "id"));

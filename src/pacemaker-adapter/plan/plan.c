@@ -156,13 +156,29 @@ bool plan_is_stopping(const struct cib_resource *r)
     return r->pending_operation && strcmp(r->pending_operation, "stop") == 0;
 }
 
-void plan_end_new(struct plan *p, const char *resource)
+xmlNode *plan_add_score_everywhere(struct plan *p, const char *prefix, const char *id,
+                                   const char *score)
 {
-    CIB_FOREACH (n, plan_constraints(p), NULL) {
-        const char *id = cib_attribute(n, "id");
-        if (id && strncmp(id, CIB_NEW, strlen(CIB_NEW)) == 0 && cib_has(n, "rsc", resource))
-            cib_edit_remove(&p->edit, n);
+    xmlNode *section = cib_edit_section(&p->edit, "constraints");
+    xmlNode *location = cib_edit_new(&p->edit, section, "rsc_location", "%s%s", prefix, id);
+    cib_edit_attribute(&p->edit, location, "rsc", id);
+    xmlNode *rule = cib_edit_new(&p->edit, location, "rule", "%s%s-rule", prefix, id);
+    cib_edit_attribute(&p->edit, rule, "score", score);
+    xmlNode *nodes = cib_edit_new(&p->edit, rule, "expression", "%s%s-nodes", prefix, id);
+    cib_edit_attribute(&p->edit, nodes, "attribute", "#uname");
+    cib_edit_attribute(&p->edit, nodes, "operation", "defined");
+    return location;
+}
+
+bool plan_lists_resource(const struct plan *p, const char *field, const struct cib_resource *r)
+{
+    const json_t *ids = json_object_get(p->in, field);
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        const struct cib_object *o = plan_named(p, json_array_get(ids, i));
+        if (o && o->resource == r)
+            return true;
     }
+    return false;
 }
 
 void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node)

@@ -67,7 +67,11 @@ bool plan_is_resource(const xmlNode *n); /* n is a primitive or <group> */
 const char *plan_pcs_command(const struct plan *p, const char *id);
 const xmlNode *plan_outermost(const xmlNode *n);
 const char *plan_anchor_of(const xmlNode *member); /* NULL unless its group has an anchor */
-void plan_end_new(struct plan *p, const char *resource);
+/* Returns whether the list of ids in a field of the request names the resource. */
+bool plan_lists_resource(const struct plan *p, const char *field, const struct cib_resource *r);
+/* Adds a location constraint that gives a resource the same score on all nodes, and returns it. */
+xmlNode *plan_add_score_everywhere(struct plan *p, const char *prefix, const char *id,
+                                   const char *score);
 /* The ids of the constraints of order.c have this prefix. */
 #define PLAN_START "clusapi-start-"
 bool plan_is_start_order(const xmlNode *constraint);

@@ -11,6 +11,7 @@
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
+#include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/instance.h"
 
@@ -21,27 +22,13 @@
 
 /* ---- online, offline ---- */
 
-static bool request_names_resource(const json_t *objects, const struct plan *p,
-                                   const struct cib_resource *r)
-{
-    const json_t *id;
-    size_t i;
-    json_array_foreach(objects, i, id)
-    {
-        const struct cib_object *o = plan_named(p, id);
-        if (o && o->resource == r)
-            return true;
-    }
-    return false;
-}
-
 /* Returns whether the request names all resources of a <group>, clone or bundle. */
 static bool names_whole_group(const struct plan *p, const char *id)
 {
     RESOURCES_FOREACH(r, p->snapshot)
     {
         if (r->part == CIB_PART_RESOURCE && strcmp(r->group, id) == 0 &&
-            !request_names_resource(json_object_get(p->in, "objects"), p, r))
+            !plan_lists_resource(p, "objects", r))
             return false;
     }
     return true;
@@ -98,8 +85,7 @@ static void divide_group(struct plan *p, const xmlNode *group)
     RESOURCES_FOREACH(r, p->snapshot)
     {
         const xmlNode *n = cib_resource_xml(&p->edit, r->id);
-        if (n && n->parent == group &&
-            !request_names_resource(json_object_get(p->in, "objects"), p, r))
+        if (n && n->parent == group && !plan_lists_resource(p, "objects", r))
             set_role(p, n, "Stopped");
     }
     set_role(p, group, "Started");
@@ -122,7 +108,7 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
 {
     const struct cluster_state *s = p->snapshot->state;
     const bool is_stopped = r->condition == CIB_OFFLINE || plan_is_stopping(r);
-    plan_end_new(p, r->id);
+    plan_unpark(p, r);
     if (!is_stopped && r->condition != CIB_FAILED)
         return;
     for (size_t i = 0; i < s->node_count; i++)
@@ -278,6 +264,8 @@ static void write_group_role(struct plan *p, const xmlNode *group, const char *r
             return;
         if (strcmp(role, "Started") == 0)
             prepare_start(p, r);
+        if (r->is_joining)
+            set_role(p, r->xml, role);
     }
     if (plan_is_multiple(group) && !cib_is(group, "bundle") && strcmp(role, "Started") == 0)
         prepare_stopped_instances(p, group);
@@ -336,7 +324,7 @@ static bool keep_stopped_for_cleanup(struct plan *p)
     {
         if (!r->wanted || r->role != CIB_STOPPED || r->is_instance || !r->xml ||
             json_object_size(json_object_get(failures, r->id)) < 2 ||
-            !request_names_resource(json_object_get(p->in, "objects"), p, r))
+            !plan_lists_resource(p, "objects", r))
             continue;
         if (!found) { /* the start is planned again in the next stage */
             cib_edit_fini(&p->edit);

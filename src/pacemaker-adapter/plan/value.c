@@ -47,6 +47,14 @@ static void remove_option(struct plan *p, xmlNode *owner, const char *set, const
                         cib_attribute(owner, "id"), name);
 }
 
+/* A name that was unread may be a parameter by now. Its stored value would hide the new one. */
+static void remove_outdated_copy(struct plan *p, xmlNode *primitive, const char *parameter)
+{
+    g_autofree char *name = g_strconcat(PRIVATE_PREFIX, parameter, NULL);
+    if (!json_object_get(json_object_get(p->in, "meta"), name))
+        cib_edit_option(&p->edit, primitive, META, name, NULL);
+}
+
 void plan_put_parameters(struct plan *p, xmlNode *primitive)
 {
     const struct cib_object *o = plan_named(p, json_object_get(p->in, "object"));
@@ -56,6 +64,7 @@ void plan_put_parameters(struct plan *p, xmlNode *primitive)
     json_object_foreach(json_object_get(p->in, "parameters"), name, value)
     {
         const char *text = text_of_option(p, name, value);
+        remove_outdated_copy(p, primitive, name);
         if (!text) {
             remove_option(p, primitive, PARAMETERS, name,
                           inherited_value(p, primitive, PARAMETERS, name));

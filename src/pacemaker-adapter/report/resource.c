@@ -155,6 +155,15 @@ static const GPtrArray *locations_of(struct report_builder *b, const char *id)
     return g_hash_table_lookup(b->locations, id);
 }
 
+static bool has_parking_ban(struct report_builder *b, const struct cib_resource *r)
+{
+    const GPtrArray *locations = locations_of(b, r->id);
+    for (guint i = 0; locations && i < locations->len; i++)
+        if (cib_id_has_prefix(locations->pdata[i], CIB_NEW))
+            return true;
+    return false;
+}
+
 static struct cib_subject about_node(const struct report_builder *b, const struct cib_node *n)
 {
     return (struct cib_subject){.now = b->state->now, .node_id = n->id, .node_name = n->name};
@@ -415,11 +424,15 @@ static bool waits_for_start(struct report_builder *b, struct reported_object *e,
 }
 
 /* Returns why a wanted resource does not run, or "". The service itself says which provider it waits for. */
-static char *explain_absence(const struct report_builder *b, struct reported_object *e,
+static char *explain_absence(struct report_builder *b, struct reported_object *e,
                              const struct cib_resource *r)
 {
     e->is_missing =
         r->role == CIB_STOPPED && r->condition != CIB_PENDING && r->wanted && r->managed && r->xml;
+    if (e->is_missing && has_parking_ban(b, r))
+        return g_strdup_printf("it starts once its properties are complete; 'clusport resource "
+                               "online %s' says what is missing",
+                               shell_escaped_name(obstacle_resource_name(r)));
     bool has_providers = true;
     for (size_t i = 0; i < r->provider_count && has_providers; i++) {
         has_providers = r->providers[i]->condition == CIB_ONLINE;
@@ -554,6 +567,8 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     json_set_text(j, "name", name);
     json_set_text(j, "group", g ? b->all->group_ids[g - b->state->groups] : "");
     json_set_text(j, "agent", r->type);
+    if (has_parking_ban(b, r))
+        json_set_value(j, "parked", json_true());
     json_set_value(j, "maintenance", json_boolean(r->maintenance));
     if (!b->state->has_ruled_parameters)
         config_put_parameters(j, r);

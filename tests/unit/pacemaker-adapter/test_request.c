@@ -21,7 +21,7 @@ static void a_new_resource_is_not_looked_for(void **state)
     assert_string_equal(cluster_node_of(c, "disk"), "");
     assert_non_null(cluster_xml(c, "clusapi-new-disk"));
     EXPECT(0, c, "'command':'set','object':'disk','parameters':{'state':'/run/disk'}");
-    assert_null(cluster_xml(c, "clusapi-new-disk"));
+    assert_non_null(cluster_xml(c, "clusapi-new-disk"));
     assert_non_null(cluster_xml(c, "clusapi-new-site"));
     EXPECT(ERR_IO_PENDING, c, "'command':'online','objects':['site']");
     assert_null(cluster_xml(c, "clusapi-new-site"));

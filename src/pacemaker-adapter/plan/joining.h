@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_JOINING_H
+#define PACEMAKER_ADAPTER_PLAN_JOINING_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* A stopped member of a <group> stops whatever is colocated with the group or ordered after it. So
+ * a new member of such a group is "joining" until it runs: it is a primitive of its own, with
+ * constraints that make it act like the group's last member. Programs see it as that. Moving it
+ * into the <group> while both run restarts nothing. */
+
+/* Returns whether a new member of this <group> must begin outside it. */
+bool joining_is_needed(const struct plan *p, const struct cib_group *g);
+/* `member` is a new primitive of the update. */
+void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g);
+/* Returns the element that contains `xml`, the element of `r`, or will contain it. */
+const xmlNode *joining_parent_of(const struct cib_resource *r, const xmlNode *xml);
+
+/* Returns a member that can enter its <group> now, or NULL. */
+const struct cib_resource *joining_find_ready(const struct cluster_snapshot *snapshot);
+/* Returns the patch of the CIB that moves it there and removes its ties. The patch is void if the
+ * configuration has changed since. */
+xmlDoc *joining_create_patch(const struct cluster_snapshot *snapshot,
+                             const struct cib_resource *member);
+/* Returns a tie or the mark of a member that an administrator has put into a <group>, or NULL. Such
+ * a tie would order the member after itself. */
+const xmlNode *joining_find_leftover(const struct cluster_snapshot *snapshot);
+
+#endif

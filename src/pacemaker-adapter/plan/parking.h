@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_PARKING_H
+#define PACEMAKER_ADAPTER_PLAN_PARKING_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* Pacemaker neither probes nor starts a parked resource. A probe with incomplete parameters fails,
+ * as does the stop that follows, so each node is fenced. And with some defaults still in place, a
+ * probe can find another application, which Pacemaker then stops.
+ *
+ * A resource is parked from its creation until its first start, and again if it loses a required
+ * value. The service decides whether it is complete. */
+
+void plan_park(struct plan *p, const char *id);
+/* Lets Pacemaker probe and start the resource, unless the request lists it as "incomplete". */
+void plan_unpark(struct plan *p, const struct cib_resource *r);
+/* Adds the request's "warning", which says what those resources lack, to that of the plan. */
+void plan_warn_of_incomplete(struct plan *p);
+/* Plans the command "unpark". */
+void plan_unpark_object(struct plan *p);
+
+#endif
