@@ -135,7 +135,8 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterQuorumResource(HRESOURCE hResource, LPCW
  * runs past the buffer), RPC_X_BAD_STUB_DATA (there is no input), ERROR_RESOURCE_PROPERTIES_STORED (a success: the
  * resource runs on a single machine, and gets the values when it next comes online), or
  * ERROR_NOT_ENOUGH_QUOTA (the object's common or private properties would be more than 4096, or
- * take more than 1 MiB in the service's list). 3.1.4.3.
+ * take more than 1 MiB in the service's list). A running resource cannot lose a property that its
+ * agent needs: ERROR_INVALID_PARAMETER. 3.1.4.3.
  *
  * Differs: Pacemaker applies a change at once, so these codes can interrupt an application.
  * ClusportPreviewChange() says what they would do.
@@ -292,7 +293,8 @@ CLUSAPI_FUNCTION DWORD WINAPI SetClusterGroupName(HGROUP hGroup, LPCWSTR lpszGro
  * ERROR_IO_PENDING, ERROR_INVALID_STATE (a resource is pending), ERROR_HOST_NODE_NOT_AVAILABLE (its node is down, or
  * it cannot move to the destination), ERROR_SHARING_PAUSED (the node is paused). 3.1.4.2.50.
  * On Pacemaker this can stop or move groups that must not share its node, or whose capacity it
- * needs. */
+ * needs. A resource that lacks a required property starts only when it gets that, and
+ * ClusportGetReason() names it. If nothing else is left to start, that is ERROR_INVALID_STATE. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
 /* Takes a group offline, moves it, and brings online the resources that were online before. With a NULL node the
  * cluster chooses one. A move to the current node succeeds and does nothing. ERROR_INVALID_STATE (the group is
@@ -358,6 +360,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterGroupCloseEnum(HGROUPENUM hGroupEnum);
 /* ==== resource ==== */
 
 /* Creates an offline resource in a group, with the defaults of its type. All nodes may own it.
+ * This stops nothing, and neither does setting its properties before its first start.
  *   lpszResourceType  a type's name ("Physical Disk"), not its display name
  *   dwFlags           CLUSTER_RESOURCE_CREATE_FLAGS; each resource always has a monitor of its own
  * Returns NULL on failure: ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, ERROR_OBJECT_ALREADY_EXISTS,
@@ -392,8 +395,10 @@ CLUSAPI_FUNCTION DWORD WINAPI FailClusterResource(HRESOURCE hResource);
 /* Brings a resource online, its providers first. It succeeds if the resource is online already. ERROR_IO_PENDING
  * (Differs: also if it is already coming online), ERROR_INVALID_STATE (it or a provider is going offline),
  * ERROR_SHARING_PAUSED, ERROR_HOST_NODE_NOT_AVAILABLE. 3.1.4.2.18.
- * On Pacemaker this can move its group, restart what is ordered after it, and stop or move what
- * must not share its node. */
+ * On Pacemaker this can move its group, as a failed start does, restart what is ordered after it,
+ * and stop or move what must not share its node.
+ * Differs: if it or a provider lacks a required property, Pacemaker gives ERROR_INVALID_STATE, and
+ * ClusportGetReason() names the property. On a single machine the start fails. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResource(HRESOURCE hResource);
 /* Takes a resource offline, its dependents first. ERROR_IO_PENDING. A failed resource goes offline too, as Microsoft's
  * page says; 3.1.4.2.19 has ERROR_RESOURCE_FAILED. Differs: a pending resource goes offline too; Windows returns

@@ -13,6 +13,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/internal.h"
+#include "engine/property_guard.h"
 #include "engine/transaction.h"
 #include "engine/types.h"
 #include "engine/watching.h"
@@ -410,7 +411,8 @@ static int embedded_open_parts(struct embedded *m)
     m->prerequisites =
         (struct prerequisites){.loop = options->loop, .back = on_prerequisite_back, .context = m};
     m->timers = map_create();
-    int r = m->timers ? failover_create(options->model, &m->failover) : -ENOMEM;
+    m->validator = validator_create(&m->e, options, COMPLETE_FOR_EMBEDDED, NULL);
+    int r = m->timers && m->validator ? failover_create(options->model, &m->failover) : -ENOMEM;
     m->recorder =
         (struct recorder){.ask = embedded_explain_incident, .due = on_incidents_due, .context = m};
     if (r >= 0)
@@ -466,13 +468,30 @@ static int embedded_start(struct engine *e, const struct engine_options *options
     return 0;
 }
 
+/* Returns as property_guard_check(). */
+static uint32_t embedded_guard_command(const struct embedded *m, const struct model_command *in,
+                                       char **ret_reason)
+{
+    if (m->model_is_broken || !m->validator)
+        return ERR_SUCCESS;
+    const struct resource *r = property_guard_subject(m->options->model, in);
+    if (!r || r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_FAILED)
+        return ERR_SUCCESS;
+    return property_guard_check(m->validator, r, in, ret_reason);
+}
+
 static uint32_t embedded_request(struct engine *e, uint64_t number, const struct model_command *in)
 {
     struct embedded *m = embedded_of(e);
+    _cleanup_free_ char *reason = NULL;
     uint32_t code = in->kind == COMMAND_CREATE_RESOURCE
                         ? types_define_agent(m->options, in->type_name, embedded_report, m)
-                        : 0;
+                        : embedded_guard_command(m, in, &reason);
 
+    if (code == VALIDATOR_ASKS)
+        return validator_defer_request(m->validator, number, in);
+    if (reason)
+        m->options->host.explain(m->options->host.context, reason);
     if (code == ERR_SUCCESS && !m->model_is_broken &&
         recorder_note_request(&m->recorder, number, in) < 0)
         code = ERR_NOT_ENOUGH_MEMORY;
@@ -490,6 +509,17 @@ static uint32_t embedded_preview(struct engine *e, const struct model_command *i
 {
     const struct embedded *m = embedded_of(e);
     _cleanup_(buffer_fini) struct buffer json = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        _cleanup_free_ char *reason = NULL;
+        const uint32_t refusal = embedded_guard_command(m, &in[i], &reason);
+        if (refusal == VALIDATOR_ASKS)
+            return validator_defer_preview(m->validator, in, count, p);
+        if (refusal) {
+            p->done(p, refusal, reason);
+            return ENGINE_ANSWERS_LATER;
+        }
+    }
     const uint32_t code = m->model_is_broken
                               ? ERR_NOT_ENOUGH_MEMORY
                               : failover_preview(m->failover, in, count, &p->refused, &json);
@@ -520,6 +550,7 @@ static void embedded_reload(struct engine *e)
 
 static void embedded_close_parts(struct embedded *m)
 {
+    validator_destroy(TAKE_PTR(m->validator));
     links_stop(m->links);
     m->links = NULL;
     recorder_close(&m->recorder);

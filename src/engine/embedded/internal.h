@@ -27,6 +27,7 @@ struct embedded {
     struct failover *failover;
     struct map *timers; /* id → struct failover_timer */
     struct prerequisites prerequisites;
+    struct validator *validator; /* NULL before the start and after the stop */
     struct links *links;
     struct destruction *destructions;
     struct recorder recorder;

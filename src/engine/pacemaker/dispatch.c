@@ -5,6 +5,7 @@
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
 #include "engine/types.h"
+#include "model/json_text.h"
 
 /* Decides where a command goes: to the model, to the adapter, or into the queue of pending.c. */
 
@@ -52,6 +53,24 @@ static bool is_for_order(enum command_kind kind)
     }
 }
 
+/* Lets parking.c amend a line for the adapter, which may be empty. Returns as that does. */
+static uint32_t guard_adapter_line(struct pacemaker *p, const struct model_command *in,
+                                   struct buffer *line, char **ret_reason)
+{
+    json_auto_t *request = NULL;
+    if (line->size == 0)
+        return ERR_SUCCESS;
+    if (json_text_parse((const char *)line->data, line->size, NULL, &request) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const uint32_t code = parking_guard_request(p, in, request, ret_reason);
+    if (code)
+        return code;
+    buffer_clear(line);
+    if (json_text_append(request, line) < 0 || buffer_append(line, "\n", 1) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return ERR_SUCCESS;
+}
+
 static uint32_t send_to_adapter(struct pacemaker *p, uint64_t number,
                                 const struct model_command *in)
 {
@@ -61,6 +80,13 @@ static uint32_t send_to_adapter(struct pacemaker *p, uint64_t number,
                         : ERR_SUCCESS;
     if (!code)
         code = request_encode(p->options->model, number, in, &line, NULL);
+    _cleanup_free_ char *reason = NULL;
+    if (!code)
+        code = guard_adapter_line(p, in, &line, &reason);
+    if (code == VALIDATOR_ASKS)
+        return validator_defer_request(p->validator, number, in);
+    if (reason)
+        p->options->host.explain(p->options->host.context, reason);
     /* A move to the owner overtakes one that a slow Pacemaker has not begun yet. */
     const struct group *g =
         in->kind == COMMAND_MOVE_GROUP ? model_group(p->options->model, in->object_id) : NULL;
@@ -78,7 +104,7 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
         return ERR_CLUSTER_NODE_NOT_READY;
     if (is_for_model(in)) {
         uint32_t code = in->kind == COMMAND_SET_PRIVATE_PROPERTIES
-                            ? properties_check_model_only(in->data, in->size)
+                            ? properties_check_model_only(p->options->model, in)
                             : ERR_SUCCESS;
         return code ? code : apply_in_transaction(p, &in->actor, in);
     }
@@ -100,11 +126,56 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
     return send_to_adapter(p, number, in);
 }
 
+/* ---- previews ---- */
+
+static uint32_t append_previewed_line(struct pacemaker *p, const struct model_command *in,
+                                      const struct buffer *line, json_t *requests,
+                                      char **ret_reason)
+{
+    json_auto_t *request = NULL;
+    if (line->size == 0)
+        return ERR_SUCCESS;
+    if (json_text_parse((const char *)line->data, line->size, NULL, &request) < 0 ||
+        json_array_append(requests, request) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    json_object_del(request, "request");
+    return parking_guard_request(p, in, request, ret_reason);
+}
+
+/* Appends a command's request to `now`, and one that follows when that has settled to `later`. */
+static uint32_t encode_previewed_command(struct pacemaker *p, const struct model_command *in,
+                                         json_t *now, json_t *later, char **ret_reason)
+{
+    _cleanup_(buffer_fini) struct buffer line = {0};
+    _cleanup_(buffer_fini) struct buffer next = {0};
+    uint32_t code = request_encode_preview(p->options->model, in, &line, &next);
+    if (!code)
+        code = append_previewed_line(p, in, &line, now, ret_reason);
+    if (!code)
+        code = append_previewed_line(p, in, &next, later, ret_reason);
+    return code;
+}
+
 uint32_t pacemaker_preview(struct engine *e, const struct model_command *in, size_t count,
                            struct engine_preview *preview)
 {
     struct pacemaker *p = pacemaker_of(e);
-    return p->is_available && p->adapter && !p->model_is_broken
-               ? waits_send_preview(&p->waits, p->adapter, p->options->model, in, count, preview)
-               : ERR_CLUSTER_NODE_NOT_READY;
+    if (!p->is_available || !p->adapter || p->model_is_broken)
+        return ERR_CLUSTER_NODE_NOT_READY;
+    json_auto_t *now = json_array(), *later = json_array();
+    for (size_t i = 0; i < count; i++) {
+        _cleanup_free_ char *reason = NULL;
+        const uint32_t code = encode_previewed_command(p, &in[i], now, later, &reason);
+        if (code == VALIDATOR_ASKS)
+            return validator_defer_preview(p->validator, in, count, preview);
+        if (reason) {
+            preview->done(preview, code, reason);
+            return ENGINE_ANSWERS_LATER;
+        }
+        if (code) {
+            preview->refused = i;
+            return code;
+        }
+    }
+    return waits_send_preview(&p->waits, p->adapter, now, later, preview);
 }

@@ -9,9 +9,10 @@
 #include "engine/pacemaker/own_record.h"
 #include "engine/pacemaker/waits.h"
 #include "engine/recorder.h"
+#include "engine/validator.h"
 
 /* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes the adapter's reports, dispatch.c
- * takes commands, pending.c follows requests until their answers, and recording.c runs transactions. */
+ * takes commands, parking.c guards them, pending.c follows requests until their answers, and recording.c runs transactions. */
 
 /* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of the order during
  * the write makes that write outdated. */
@@ -19,6 +20,9 @@ enum start_order_state { ORDER_WRITTEN, ORDER_UNDER_WAY, ORDER_OUTDATED };
 
 /* Says when the adapter gets the requests that were interrupted. New ones wait until then. */
 enum handover { HANDOVER_AT_REPORT, HANDOVER_AT_JOIN, HANDOVER_AT_TICK, HANDOVER_DONE };
+
+/* The requests for which no program waits have this number, as do the adapter's own. */
+#define OWN_ADAPTER_REQUEST UINT64_MAX
 
 struct pacemaker {
     struct engine e;
@@ -41,7 +45,10 @@ struct pacemaker {
     struct own_record *record; /* NULL without options->keeps_record */
     struct recorder recorder;  /* is open while the node leads */
     struct adapter_waits waits;
-    bool is_suspended;              /* the tracker knows that the engine does not see the cluster */
+    struct validator *validator;
+    struct map *parked;     /* its keys are the ids of the parked resources */
+    bool has_wanted_parked; /* one of them is wanted, and has not been checked since its report */
+    bool is_suspended;      /* the tracker knows that the engine does not see the cluster */
     int64_t paused_ns, unpaused_ns; /* the last pause of the service, by the wall clock */
     bool adapter_leads;             /* the current adapter process knows that the node leads */
 };
@@ -57,11 +64,24 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
 uint32_t pacemaker_preview(struct engine *e, const struct model_command *in, size_t count,
                            struct engine_preview *preview);
 
+/* ---- parking.c ---- */
+
+int parking_read_report(struct pacemaker *p, const json_t *report); /* 0 or -ENOMEM */
+/* Lets the parked resources start that are wanted and complete: an administrator has enabled them
+ * with another tool, or they got their values after the start of their group. */
+void parking_release_wanted(struct engine *e);
+/* Amends the adapter's request for a command. Returns a Win32 code or VALIDATOR_ASKS. A refusal has
+ * a malloc'ed reason. */
+uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *in, json_t *request,
+                               char **ret_reason);
+
 /* ---- pending.c ---- */
 
 int pending_init(struct pacemaker *p);
 void pending_fini(struct pacemaker *p);
 bool pending_moves_group(const struct pacemaker *p, const struct group *g);
+/* Returns whether the adapter has a request that may start a resource of the group. */
+bool pending_starts_group(const struct pacemaker *p, const struct group *g);
 bool pending_must_queue(const struct pacemaker *p, enum command_kind kind);
 /* These three return ENGINE_ANSWERS_LATER, or a Win32 code if nothing has changed. */
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in);

@@ -88,6 +88,11 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     /* After a quick reboot the CIB is empty for some seconds, while the other nodes know better. */
     if (!p->is_available && !(is_joining && model_cluster(p->options->model)))
         announce_availability(p, true);
+    if (parking_read_report(p, line) < 0) {
+        p->model_is_broken = true;
+        p->options->host.fail(p->options->host.context);
+        return;
+    }
     if (!p->leads || (p->awaits_whole_report && !is_whole))
         return;
     p->awaits_whole_report = false;
@@ -215,6 +220,7 @@ static void on_adapter_line(void *context, const json_t *line)
         record_while_leading(p, record_fencing, line);
     else if (!local_watch_handle(p->local, line))
         log_debug("report_unknown kind=%s", log_quote(kind));
+    parking_release_wanted(&p->e);
 }
 
 static void on_adapter_lag(void *context, bool lags)
@@ -264,7 +270,9 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
         return -EEXIST;
     }
     model_report_group_states(options->model);
-    int r = pending_init(p);
+    p->parked = map_create();
+    p->validator = validator_create(e, options, COMPLETE_FOR_PACEMAKER, parking_release_wanted);
+    int r = p->parked && p->validator ? pending_init(p) : -ENOMEM;
     if (r == 0)
         r = local_watch_create(options, on_local_watch_command, p, &p->local);
     if (r == 0 && options->keeps_record)
@@ -307,6 +315,7 @@ static void pacemaker_lead(struct engine *e, bool leads)
     own_record_offer(p->record);
     p->is_ready = false;
     pending_forget_all(p);
+    validator_forget_deferred(p->validator);
     waits_end_all(&p->waits, NULL, ERR_CAN_NOT_COMPLETE, "the cluster is changing its leader");
     recorder_close(&p->recorder);
     if (p->adapter_leads)
@@ -349,6 +358,7 @@ static void pacemaker_stop(struct engine *e)
 {
     struct pacemaker *p = pacemaker_of(e);
     pending_forget_all(p);
+    validator_forget_deferred(p->validator);
     recorder_close(&p->recorder);
     adapter_destroy(p->adapter);
     p->adapter = NULL;
@@ -363,6 +373,8 @@ static void pacemaker_free(struct engine *e)
     local_watch_destroy(p->local);
     own_record_destroy(p->record);
     pending_fini(p);
+    validator_destroy(p->validator);
+    map_destroy(p->parked);
     while (p->watched) {
         struct watched_node *w = p->watched;
         p->watched = w->next;

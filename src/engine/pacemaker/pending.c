@@ -14,10 +14,8 @@
  * with an intent, and takes it only when the journal has that. So a request without an intent has changed nothing, and any adapter
  * can continue one that has. */
 
-#define ORDER_REQUEST 0 /* number of the request that writes the start order */
-#define HOLD_REQUEST                                                                               \
-    UINT64_MAX /* number of the requests that hold a group, and of the adapter's own */
-#define OWN_REQUEST_ID "own" /* id of both */
+#define ORDER_REQUEST 0      /* number of the request that writes the start order */
+#define OWN_REQUEST_ID "own" /* id of that request, and of each OWN_ADAPTER_REQUEST */
 
 #define TICK_USEC 1000000u
 #define TICK_ACCURACY_USEC 10000u
@@ -185,7 +183,7 @@ uint32_t pending_change_order(struct pacemaker *p, uint64_t number, const struct
 void hold_groups(struct pacemaker *p, const json_t *report)
 {
     _cleanup_(buffer_fini) struct buffer lines = {0};
-    uint32_t code = request_hold(p->options->model, HOLD_REQUEST, report, &lines);
+    uint32_t code = request_hold(p->options->model, OWN_ADAPTER_REQUEST, report, &lines);
     if (!code && lines.size > 0 && adapter_send(p->adapter, &lines) < 0)
         code = ERR_CLUSTER_NODE_NOT_READY;
     if (code)
@@ -248,9 +246,16 @@ static bool is_edit_under_way(const struct pacemaker *p)
     return false;
 }
 
+/* A start waits too, because parking.c must see the parameters that it will have. */
+static bool waits_for_edits(enum command_kind kind)
+{
+    return edits_configuration(kind) || kind == COMMAND_ONLINE_RESOURCE ||
+           kind == COMMAND_ONLINE_GROUP;
+}
+
 bool pending_must_queue(const struct pacemaker *p, enum command_kind kind)
 {
-    return p->handover != HANDOVER_DONE || (edits_configuration(kind) && is_edit_under_way(p));
+    return p->handover != HANDOVER_DONE || (waits_for_edits(kind) && is_edit_under_way(p));
 }
 
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in)
@@ -267,7 +272,7 @@ static struct pending_request *find_request_to_dequeue(const struct pacemaker *p
     const bool may_edit = !is_edit_under_way(p);
     struct pending_request *q;
     PENDING_FOREACH (q, p) {
-        if (q->state == PENDING_QUEUED && (may_edit || !edits_configuration(q->in.kind)))
+        if (q->state == PENDING_QUEUED && (may_edit || !waits_for_edits(q->in.kind)))
             return q;
     }
     return NULL;
@@ -293,6 +298,27 @@ bool pending_moves_group(const struct pacemaker *p, const struct group *g)
     PENDING_FOREACH (q, p) {
         if (q->state == PENDING_SENT && q->in.kind == COMMAND_MOVE_GROUP &&
             strcmp(q->in.object_id, g->o.id) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns the group in which a command starts something, or NULL. */
+static const struct group *find_started_group(const struct model *m, const struct model_command *in)
+{
+    if (in->kind == COMMAND_ONLINE_GROUP)
+        return model_group(m, in->object_id);
+    if (in->kind != COMMAND_ONLINE_RESOURCE && in->kind != COMMAND_RESTART_RESOURCE)
+        return NULL;
+    const struct resource *r = model_resource(m, in->object_id);
+    return r ? r->group : NULL;
+}
+
+bool pending_starts_group(const struct pacemaker *p, const struct group *g)
+{
+    const struct pending_request *q;
+    PENDING_FOREACH (q, p) {
+        if (q->state != PENDING_QUEUED && find_started_group(p->options->model, &q->in) == g)
             return true;
     }
     return false;
@@ -325,7 +351,7 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line)
     json_t *intent = json_object_get(line, "intent");
     struct model *m = p->options->model;
     struct model_output out = {0};
-    if (!p->adapter_leads || !(q || number == ORDER_REQUEST || number == HOLD_REQUEST))
+    if (!p->adapter_leads || !(q || number == ORDER_REQUEST || number == OWN_ADAPTER_REQUEST))
         return;
     if (q && !q->intent)
         reset_failover_count(p, &q->in);
@@ -363,8 +389,8 @@ void on_adapter_answer(struct pacemaker *p, const json_t *line)
         reset_failover_count(p, &q->in);
     if (number == ORDER_REQUEST) {
         on_order_written(p, code, reason);
-    } else if (number == HOLD_REQUEST && code) {
-        log_warning("group_not_held reason=%s", log_quote(reason));
+    } else if (number == OWN_ADAPTER_REQUEST && code) {
+        log_warning("own_request_failed reason=%s", log_quote(reason));
     } else if (q && !code && changes_members_of_groups(q->in.kind) &&
                model_has_start_order(p->options->model)) {
         q->state = PENDING_AWAITS_ORDER;

@@ -2,314 +2,22 @@
 #include "engine/pacemaker/properties.h"
 
 #include <errno.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
-#include "agent/agent.h"
 #include "agent/definition.h"
-#include "base/base64.h"
+#include "agent/source.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/map.h"
-#include "base/shell_words.h"
 #include "base/text.h"
+#include "engine/pacemaker/property_text.h"
 #include "model/creation.h"
 #include "model/json_text.h"
 #include "model/schema.h"
 
-/* Private properties with this prefix show the "settings" of the adapter's reports. */
-#define SETTING "Pacemaker."
 #define CLASS_NAMES "AntiAffinityClassNames"
 
-/* ---- values as texts ---- */
-
-static bool has_numeric_value(enum property_format f)
-{
-    return f == PROPERTY_DWORD || f == PROPERTY_LONG || f == PROPERTY_WORD ||
-           f == PROPERTY_ULARGE_INTEGER || f == PROPERTY_LARGE_INTEGER || f == PROPERTY_FILETIME;
-}
-
-static bool has_textual_value(enum property_format f)
-{
-    return f == PROPERTY_SZ || f == PROPERTY_EXPAND_SZ || f == PROPERTY_EXPANDED_SZ;
-}
-
-/* Returns the value as malloc'ed text. A list of texts has one line for each. */
-static char *value_to_text(const struct property *p)
-{
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    if (has_numeric_value(p->format))
-        return text_format("%" PRIu64, p->number);
-    if (has_textual_value(p->format))
-        return strndup(p->data, p->size);
-    if (p->format != PROPERTY_MULTI_SZ) {
-        base64_append(&b, p->data, p->size);
-        return buffer_append(&b, "", 1) < 0 ? NULL : (char *)buffer_take(&b, &(size_t){0});
-    }
-    char *text = calloc(1, p->size + 1);
-    for (size_t i = 0; text && i + 1 < p->size; i++)
-        text[i] = ((const char *)p->data)[i] ? ((const char *)p->data)[i] : '\n';
-    return text;
-}
-
-/* Sets a property from its text, in which `between` separates the items of a list. Returns 0, -EINVAL or -ENOMEM. */
-static int value_from_text(struct property_table *t, const char *name, enum property_format format,
-                           const char *text, char between)
-{
-    struct property p = {.name = (char *)name, .format = format};
-    size_t size = strlen(text);
-    char *end;
-    if (has_numeric_value(format)) {
-        errno = 0;
-        p.number = strtoull(text, &end, 10);
-        return errno || *end || end == text ? -EINVAL : property_set(t, &p);
-    }
-    if (has_textual_value(format))
-        return property_set_text(t, name, text);
-    if (format == PROPERTY_MULTI_SZ && between == ' ') {
-        _cleanup_(buffer_fini) struct buffer words = {0};
-        int r = shell_words_split(text, &words);
-        return r < 0 ? r : property_set_multi(t, name, (char *)words.data, words.size);
-    }
-    if (format == PROPERTY_MULTI_SZ) {
-        _cleanup_free_ char *texts = strdup(text);
-        for (char *c = texts; c && *c; c++)
-            *c = *c == between ? '\0' : *c;
-        return texts ? property_set_multi(t, name, texts, size ? size + 1 : 0) : -ENOMEM;
-    }
-    uint8_t *data;
-    int r = base64_decode(text, &data, &size);
-    if (r < 0)
-        return r == -ENOMEM ? r : -EINVAL;
-    p.data = data;
-    p.size = size;
-    r = property_set(t, &p);
-    free(data);
-    return r;
-}
-
-/* Sets a property that has no declared format. The format precedes the value: "2:5". */
-static int value_from_tagged(struct property_table *t, const char *name, const char *text)
-{
-    char *end;
-    unsigned long format = strtoul(text, &end, 10);
-    if (end == text || *end != ':' || format < PROPERTY_BINARY || format > PROPERTY_FILETIME)
-        return property_set_text(t, name, text);
-    return value_from_text(t, name, (enum property_format)format, end + 1, '\n');
-}
-
-/* ---- definitions ---- */
-
-static const char *text_in(const json_t *o, const char *name)
-{
-    return json_string_value(json_object_get(o, name));
-}
-
-static const char *text_in_value(const json_t *value)
-{
-    return json_is_string(value) ? json_string_value(value) : "";
-}
-
-/* Returns the definition's entry for a private property that has this value in `field`, or NULL. */
-static const json_t *find_declaration(const json_t *definition, const char *field,
-                                      const char *value)
-{
-    const json_t *o;
-    size_t i;
-    json_array_foreach(json_object_get(definition, "properties"), i, o)
-    {
-        if (text_equal(text_in(o, field), value))
-            return o;
-    }
-    return NULL;
-}
-
-uint32_t properties_apply_reported(struct model *m, const struct model_command *in)
-{
-    const uint32_t code = model_apply(m, in);
-    if (code == ERR_NOT_ENOUGH_MEMORY)
-        model_fail(m);
-    return code;
-}
-
-const char *properties_type_name(struct model *m, const json_t *resource)
-{
-    const char *name = text_in(resource, "type");
-    const char *agent = text_in(resource, "agent");
-    if (name && model_resource_type(m, name))
-        return name;
-    if (!agent || model_resource_type(m, agent))
-        return agent;
-    json_auto_t *definition = json_pack("{s:s, s:s}", "name", agent, "agent", agent);
-    _cleanup_free_ char *text =
-        definition && agent_add_secrets(&(struct agent_options){0}, definition) == 0
-            ? json_dumps(definition, JSON_COMPACT)
-            : NULL;
-    const struct model_command in = {
-        .kind = COMMAND_DEFINE_TYPE, .data = text, .size = text ? strlen(text) : 0};
-    if (!text)
-        model_fail(m);
-    return text && properties_apply_reported(m, &in) == ERR_SUCCESS ? agent : NULL;
-}
-
-/* ---- from a report ---- */
-
-struct wanted_properties { /* the future properties of one scope */
-    struct property_table values;
-    int error;
-};
-
-static void keep_memory_error(struct wanted_properties *w, int r)
-{
-    if (r == -ENOMEM)
-        w->error = r;
-}
-
-/* Adds the private properties that are not parameters of the agent. */
-static void want_private(struct wanted_properties *w, const struct property_table *schema,
-                         const json_t *reported)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach(json_object_get(reported, "private"), name, value)
-    {
-        const struct property *known = property_find(schema, name);
-        const char *text = text_in_value(value);
-        keep_memory_error(w, known ? value_from_text(&w->values, name, known->format, text, '\n')
-                                   : value_from_tagged(&w->values, name, text));
-    }
-}
-
-static void want_settings(struct wanted_properties *w, const json_t *reported)
-{
-    const char *name;
-    json_t *value;
-    json_object_foreach(json_object_get(reported, "settings"), name, value)
-    {
-        _cleanup_free_ char *property = text_format(SETTING "%s", name);
-        keep_memory_error(
-            w, property ? property_set_text(&w->values, property, text_in_value(value)) : -ENOMEM);
-    }
-}
-
-static void want_parameters(struct wanted_properties *w, const struct resource_type *t,
-                            const json_t *reported)
-{
-    json_auto_t *definition = NULL;
-    const char *name;
-    json_t *value;
-    keep_memory_error(w, json_text_parse(t->definition, strlen(t->definition), NULL, &definition));
-    json_object_foreach(json_object_get(reported, "parameters"), name, value)
-    {
-        const json_t *d = find_declaration(definition, "parameter", name);
-        const char *property = d ? text_in(d, "name") : name;
-        const struct property *schema = property_find(&t->schema, property);
-        if (json_object_get(json_object_get(definition, "parameters"), name) ||
-            !json_is_string(value))
-            continue; /* the parameter is the same for all resources of the type */
-        keep_memory_error(w, value_from_text(&w->values, property,
-                                             schema ? schema->format : PROPERTY_SZ,
-                                             json_string_value(value), ' '));
-    }
-}
-
-/* Returns whether this is the interval of the resource's type. Then the resource shows none of its own. */
-static bool is_usual_interval(const struct object *o, const char *property, const char *value)
-{
-    return o->type == OBJECT_RESOURCE && text_equal(property, "IsAlivePollInterval") &&
-           strtoul(value, NULL, 10) == ((const struct resource *)o)->resource_type->is_alive_ms;
-}
-
-/* Resets properties with this prefix that are set now but not reported. `known` has those that can be set; NULL means all. */
-static void want_defaults(struct wanted_properties *w, const struct property_table *present,
-                          const struct property_table *known, const char *prefix)
-{
-    for (size_t i = 0; i < present->count; i++) {
-        const struct property p = {
-            .name = present->items[i].name, .format = PROPERTY_BINARY, .data = ""};
-        if (!property_find(&w->values, p.name) && (!known || property_find(known, p.name)) &&
-            strncmp(p.name, prefix, strlen(prefix)) == 0)
-            keep_memory_error(w, property_set(&w->values, &p));
-    }
-}
-
-static void want_common(struct wanted_properties *w, const struct model *m, const struct object *o,
-                        const json_t *reported)
-{
-    _cleanup_(property_table_fini) struct property_table known = {0};
-    const char *name;
-    json_t *value;
-    keep_memory_error(w, model_properties(m, o, PROPERTIES_COMMON, &known));
-    json_object_foreach(json_object_get(reported, "common"), name, value)
-    {
-        const struct property *schema = property_find(&known, name);
-        const char *text = text_in_value(value);
-        if (schema && !is_usual_interval(o, name, text))
-            keep_memory_error(w, value_from_text(&w->values, name, schema->format, text, '\n'));
-    }
-    want_defaults(w, &o->common, &known, "");
-}
-
-static void apply_wanted_properties(struct model *m, const struct object *o, enum command_kind kind,
-                                    struct wanted_properties *w)
-{
-    _cleanup_(buffer_fini) struct buffer list = {0};
-    if (w->error < 0 || property_list_encode(&w->values, &list) == -ENOMEM)
-        model_fail(m);
-    else if (w->values.count > 0)
-        properties_apply_reported(m, &(struct model_command){.kind = kind,
-                                                             .object_type = o->type,
-                                                             .object_id = o->id,
-                                                             .data = list.data,
-                                                             .size = list.size});
-    property_table_fini(&w->values);
-}
-
-bool properties_are_model_only(enum object_type type)
-{
-    return type != OBJECT_GROUP && type != OBJECT_RESOURCE;
-}
-
-uint32_t properties_check_model_only(const void *list, size_t size)
-{
-    _cleanup_(property_table_fini) struct property_table t = {0};
-    if (property_list_decode(list, size, &t) == -ENOMEM)
-        return ERR_NOT_ENOUGH_MEMORY;
-    for (size_t i = 0; i < t.count; i++)
-        if (strncmp(t.items[i].name, SETTING, strlen(SETTING)) == 0)
-            return ERR_RESOURCE_PROPERTY_UNCHANGEABLE;
-    return ERR_SUCCESS;
-}
-
-void properties_show(struct model *m, const struct object *o, const json_t *reported)
-{
-    struct wanted_properties common = {0}, private_ = {0};
-    const bool is_ours = properties_are_model_only(o->type);
-    if (!is_ours)
-        want_common(&common, m, o, reported);
-    apply_wanted_properties(m, o, COMMAND_SET_COMMON_PROPERTIES, &common);
-    static const struct property_table no_schema = {0};
-    const struct resource_type *t =
-        o->type == OBJECT_RESOURCE ? ((const struct resource *)o)->resource_type : NULL;
-    if (t)
-        want_parameters(&private_, t, reported);
-    want_private(&private_, t ? &t->schema : &no_schema, reported);
-    want_settings(&private_, reported);
-    want_defaults(&private_, &o->private_, NULL, is_ours ? SETTING : "");
-    apply_wanted_properties(m, o, COMMAND_SET_PRIVATE_PROPERTIES, &private_);
-}
-
-void properties_show_wanted(struct model *m, const struct object *o, bool online)
-{
-    struct wanted_properties w = {0};
-    keep_memory_error(&w, property_set(&w.values, &(struct property){.name = "PersistentState",
-                                                                     .format = PROPERTY_DWORD,
-                                                                     .number = online}));
-    apply_wanted_properties(m, o, COMMAND_SET_COMMON_PROPERTIES, &w);
-}
-
-/* ---- to a request ---- */
+/* Turns properties into fields of a request. properties_show.c reads them from a report. */
 
 /* Puts a value into an object of the request, and takes the reference. A value of NULL means out of memory. */
 static int put_request_value(json_t *request, const char *field, const char *name, json_t *value)
@@ -327,13 +35,10 @@ static int put_request_text(json_t *request, const char *field, const char *name
 
 static int put_property(json_t *request, const char *field, const struct property *p, bool tagged)
 {
-    if (p->size == 0 && !has_numeric_value(p->format))
+    if (p->size == 0 && !property_text_is_number(p->format))
         return put_request_text(request, field, p->name, NULL);
-    _cleanup_free_ char *text = value_to_text(p);
-    _cleanup_free_ char *whole = text && tagged ? text_format("%d:%s", p->format, text) : NULL;
-    if (!text || (tagged && !whole))
-        return -ENOMEM;
-    return put_request_text(request, field, p->name, whole ? whole : text);
+    _cleanup_free_ char *text = tagged ? property_text_encode_tagged(p) : property_text_encode(p);
+    return text ? put_request_text(request, field, p->name, text) : -ENOMEM;
 }
 
 /* Returns whether the property only describes the object and cannot be set. */
@@ -348,7 +53,7 @@ static bool is_only_shown(const struct property *p)
 
 static int put_setting(json_t *request, const struct property *p)
 {
-    _cleanup_free_ char *text = p->size > 0 ? value_to_text(p) : NULL;
+    _cleanup_free_ char *text = p->size > 0 ? property_text_encode(p) : NULL;
     if (p->size > 0 && !text)
         return -ENOMEM;
     return put_request_text(request, "settings", p->name + strlen(SETTING), text);
@@ -380,7 +85,7 @@ static int put_effective(json_t *request, const char *field, const char *name,
         return put_request_value(request, field, name, json_integer((json_int_t)p->number));
     if (p->format != PROPERTY_MULTI_SZ)
         return 0;
-    _cleanup_free_ char *text = value_to_text(p);
+    _cleanup_free_ char *text = property_text_encode(p);
     return text ? put_request_text(request, field, name, text) : -ENOMEM;
 }
 
@@ -419,20 +124,6 @@ static uint32_t put_type_defaults(const struct resource_type *t, json_t *request
     return r < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
-/* "configured" tells the adapter that the agent has parameters other than its defaults, so that Pacemaker may probe it. */
-static uint32_t put_first_private(const struct model *m, const struct creation *c, json_t *request)
-{
-    json_auto_t *defaults = json_deep_copy(request);
-    const uint32_t code = defaults ? properties_to_set(m, &c->draft.o, PROPERTIES_PRIVATE,
-                                                       c->private_.data, c->private_.size, request)
-                                   : ERR_NOT_ENOUGH_MEMORY;
-    json_t *parameters = json_object_get(request, "parameters");
-    if (code || !parameters || json_equal(parameters, json_object_get(defaults, "parameters")))
-        return code;
-    return json_object_set_new(request, "configured", json_true()) < 0 ? ERR_NOT_ENOUGH_MEMORY
-                                                                       : ERR_SUCCESS;
-}
-
 uint32_t properties_of_new(const struct model *m, const struct model_command *in, json_t *request)
 {
     struct creation c;
@@ -443,10 +134,84 @@ uint32_t properties_of_new(const struct model *m, const struct model_command *in
         code = properties_to_set(m, &c.draft.o, PROPERTIES_COMMON, c.common.data, c.common.size,
                                  request);
     json_object_del(request, "before"); /* Pacemaker does not have the defaults yet */
-    return !code && c.private_.size > 0 ? put_first_private(m, &c, request) : code;
+    if (!code && c.private_.size > 0)
+        code = properties_to_set(m, &c.draft.o, PROPERTIES_PRIVATE, c.private_.data,
+                                 c.private_.size, request);
+    return code;
 }
 
 /* ---- private properties ---- */
+
+/* Returns whether Pacemaker or its tools give a parameter of this name a meaning. */
+static bool is_defined_by_pacemaker(const char *name)
+{
+    static const char *const prefixes[] = {"pcmk_", "trace_", "CRM_", "OCF_"};
+    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+        if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
+            return true;
+    return false;
+}
+
+/* Returns whether a parameter of this name would mean nothing, and only restart the resource. */
+static bool is_unread_name(const json_t *definition, const struct stock_source *source,
+                           const char *name)
+{
+    const char *agent = json_string_value(json_object_get(definition, "agent"));
+    if (!agent || is_defined_by_pacemaker(name))
+        return false;
+    if (strncmp(agent, "systemd:", strlen("systemd:")) == 0)
+        return strcmp(name, "unit") != 0;
+    return !stock_source_may_read(source, name);
+}
+
+/* An agent gets no bytes, and a list only as words, which may not give the same items back. */
+static bool needs_stored_copy(const struct property *p)
+{
+    if (!p || property_asks_for_default(p))
+        return false;
+    return p->format == PROPERTY_MULTI_SZ || !parameter_can_have_format(p->format);
+}
+
+/* A parameter is a string, unless the format in which it was set is stored beside it. */
+static bool needs_stored_format(const struct property *p)
+{
+    return p && !property_asks_for_default(p) && p->format != PROPERTY_SZ &&
+           parameter_can_have_format(p->format);
+}
+
+/* Puts what keeps the format of a value whose type declares no properties. `old` may be NULL. */
+static int put_format_of_value(json_t *request, const struct property *old,
+                               const struct property *p)
+{
+    int r = 0;
+    if (needs_stored_copy(p))
+        r = put_property(request, "private", p, true);
+    else if (needs_stored_copy(old))
+        r = put_request_text(request, "private", p->name, NULL);
+    if (r < 0)
+        return r;
+    if (needs_stored_format(p))
+        return put_request_value(request, "formats", p->name, json_sprintf("%d", p->format));
+    return needs_stored_format(old) ? put_request_text(request, "formats", p->name, NULL) : 0;
+}
+
+/* Puts a private property into the fields other than "parameters". `old` may be NULL. */
+static int put_private_value(const json_t *definition, const struct stock_source *source,
+                             const struct property *old, const struct property *p, json_t *request)
+{
+    if (json_object_get(definition, "properties")) {
+        const json_t *d = definition_find_property(definition, "name", p->name);
+        const bool is_list =
+            p->format == PROPERTY_MULTI_SZ || (old && old->format == PROPERTY_MULTI_SZ);
+        if (json_object_get(d, "parameter") && !is_list)
+            return 0;
+        return put_property(request, "private", p, !d);
+    }
+    const int r = put_format_of_value(request, old, p);
+    if (r < 0 || !is_unread_name(definition, source, p->name))
+        return r;
+    return put_property(request, "unread", p, true);
+}
 
 static int put_private_changes(const struct resource *r, const struct property_table *before,
                                const struct property_table *changes, json_t *request)
@@ -455,8 +220,11 @@ static int put_private_changes(const struct resource *r, const struct property_t
     _cleanup_(property_table_fini) struct property_table after = {0};
     _cleanup_(definition_fini) struct definition from = {0};
     _cleanup_(definition_fini) struct definition to = {0};
+    _cleanup_(stock_source_fini) struct stock_source source = {0};
     json_auto_t *definition = NULL;
     int result = json_text_parse(json, strlen(json), NULL, &definition);
+    if (result == 0)
+        result = stock_source_read(&(struct agent_options){0}, definition, &source);
     for (size_t i = 0; i < before->count && result == 0; i++)
         result = property_set(&after, &before->items[i]);
     for (size_t i = 0; i < changes->count && result == 0; i++) {
@@ -465,16 +233,13 @@ static int put_private_changes(const struct resource *r, const struct property_t
             result = put_setting(request, p);
             continue;
         }
-        const json_t *d = find_declaration(definition, "name", p->name);
-        bool is_parameter = d ? json_object_get(d, "parameter") != NULL
-                              : !json_object_get(definition, "properties");
-        if (p->size == 0 && !has_numeric_value(p->format))
+        if (p->size == 0 && !property_text_is_number(p->format))
             property_remove(&after, p->name);
         else
             result = property_set(&after, p);
-        if (result == 0 && (!is_parameter || p->format == PROPERTY_MULTI_SZ))
-            result = put_property(request, "private", p,
-                                  !property_find(&r->resource_type->schema, p->name));
+        if (result == 0)
+            result =
+                put_private_value(definition, &source, property_find(before, p->name), p, request);
     }
     if (result == 0)
         result = definition_resolve(json, before, &from);
@@ -556,6 +321,17 @@ static uint32_t prepare_changes(const struct property_table *before, struct prop
     return ERR_SUCCESS;
 }
 
+/* A program may write back the list that it has read, with the properties that are only shown. */
+static void drop_unchanged_properties(const struct property_table *before,
+                                      struct property_table *changes)
+{
+    for (size_t i = 0; i < before->count; i++) {
+        const struct property *old = &before->items[i], *p = property_find(changes, old->name);
+        if (p && property_equal(old, p))
+            property_remove(changes, old->name);
+    }
+}
+
 uint32_t properties_to_set(const struct model *m, const struct object *o, enum property_scope scope,
                            const void *list, size_t size, json_t *request)
 {
@@ -570,6 +346,7 @@ uint32_t properties_to_set(const struct model *m, const struct object *o, enum p
     if (scope == PROPERTIES_COMMON)
         return put_common_changes(m, o, &before, &changes, request);
     int r = 0;
+    drop_unchanged_properties(&o->private_, &changes);
     for (size_t i = 0; i < changes.count; i++)
         if (is_only_shown(&changes.items[i]))
             return ERR_RESOURCE_PROPERTY_UNCHANGEABLE;

@@ -9,11 +9,14 @@
 /* Properties of the model as fields of the adapter's requests and reports, where their values are texts. The definition of a
  * resource's type says which private properties are parameters of its agent. The adapter decides where Pacemaker keeps them. */
 
+/* Private properties with this prefix show the "settings" of the adapter's reports. */
+#define SETTING "Pacemaker."
+
 /* Returns whether only the model keeps the properties of this type, as for nodes and networks. The adapter still adds the
  * private properties "Pacemaker.*". */
 bool properties_are_model_only(enum object_type type);
-/* Checks that a list of private properties for such an object has none of "Pacemaker.*". Returns a Win32 code. */
-uint32_t properties_check_model_only(const void *list, size_t size);
+/* Checks that a command for the private properties of such an object changes none of "Pacemaker.*". Returns a Win32 code. */
+uint32_t properties_check_model_only(const struct model *m, const struct model_command *in);
 
 /* Applies a command that follows from a report, and returns its code. Without memory the whole transaction fails, because the
  * adapter does not repeat a report. */

@@ -25,7 +25,7 @@ static uint32_t put_line(struct buffer *out, uint64_t number, json_t *request)
 
 /* ---- online, offline ---- */
 
-static json_t *ids_of(const struct pointer_list *resources)
+json_t *request_list_ids(const struct pointer_list *resources)
 {
     json_t *ids = json_array();
     for (size_t i = 0; i < resources->count; i++)
@@ -41,7 +41,8 @@ static json_t *ids_of(const struct pointer_list *resources)
 static uint32_t put_switch(struct buffer *out, uint64_t number, const char *command,
                            const struct pointer_list *resources, const struct pointer_list *groups)
 {
-    json_t *ids = ids_of(resources), *wholes = groups->count > 0 ? ids_of(groups) : NULL;
+    json_t *ids = request_list_ids(resources),
+           *wholes = groups->count > 0 ? request_list_ids(groups) : NULL;
     if (!ids || (groups->count > 0 && !wholes)) {
         json_decref(ids);
         json_decref(wholes);
@@ -204,7 +205,7 @@ static uint32_t encode_destroy_group(const struct model *m, uint64_t number,
                                      const struct model_command *in, struct buffer *line)
 {
     const struct group *g = model_group(m, in->object_id);
-    json_t *ids = g ? ids_of(&g->resources) : NULL;
+    json_t *ids = g ? request_list_ids(&g->resources) : NULL;
     if (!ids)
         return g ? ERR_NOT_ENOUGH_MEMORY : ERR_GROUP_NOT_FOUND;
     return put_line(
@@ -399,8 +400,9 @@ static int put_order(const struct model *m, const struct group *g, json_t *order
         return json_array_append_new(json_object_get(present, "then"), json_string(g->o.id));
     if (!name || list_groups(m, &order, &first) < 0)
         return -ENOMEM;
-    return json_object_set_new(orders, name,
-                               json_pack("{s:o, s:[s]}", "first", ids_of(&first), "then", g->o.id));
+    return json_object_set_new(
+        orders, name,
+        json_pack("{s:o, s:[s]}", "first", request_list_ids(&first), "then", g->o.id));
 }
 
 uint32_t request_start_order(const struct model *m, uint64_t number, struct buffer *line)

@@ -17,6 +17,9 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
 uint32_t request_encode_preview(struct model *m, const struct model_command *in,
                                 struct buffer *line, struct buffer *next);
 
+/* Returns the ids of a list of objects, or NULL if out of memory. */
+json_t *request_list_ids(const struct pointer_list *resources);
+
 /* Appends a move without any check. `n` may be NULL, and `token` is that of its preview, or 0. Returns a Win32 code. */
 uint32_t request_encode_move(const struct group *g, const struct node *n, uint64_t token,
                              uint64_t number, struct buffer *line);

@@ -2,7 +2,6 @@
 #include "engine/pacemaker/waits.h"
 
 #include "base/error.h"
-#include "engine/pacemaker/request.h"
 #include "model/json_text.h"
 
 struct adapter_wait {
@@ -31,42 +30,9 @@ static uint32_t send_and_wait(struct adapter_waits *all, struct adapter_process 
     return ENGINE_ANSWERS_LATER;
 }
 
-static int append_inner_request(json_t *requests, const struct buffer *line)
+uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter, json_t *now,
+                            json_t *later, struct engine_preview *preview)
 {
-    json_t *inner = NULL;
-    if (line->size == 0)
-        return 0;
-    const int r = json_text_parse((const char *)line->data, line->size, NULL, &inner);
-    json_object_del(inner, "request");
-    return r < 0 ? r : json_array_append_new(requests, inner);
-}
-
-/* Appends a command's request to `now`, and one that follows when that has settled to `later`. */
-static uint32_t encode_previewed_command(struct model *m, const struct model_command *in,
-                                         json_t *now, json_t *later)
-{
-    _cleanup_(buffer_fini) struct buffer line = {0};
-    _cleanup_(buffer_fini) struct buffer next = {0};
-    const uint32_t code = request_encode_preview(m, in, &line, &next);
-    if (code)
-        return code;
-    if (append_inner_request(now, &line) < 0 || append_inner_request(later, &next) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    return ERR_SUCCESS;
-}
-
-uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter,
-                            struct model *m, const struct model_command *in, size_t count,
-                            struct engine_preview *preview)
-{
-    json_auto_t *now = json_array(), *later = json_array();
-    for (size_t i = 0; i < count; i++) {
-        const uint32_t code = encode_previewed_command(m, &in[i], now, later);
-        if (code) {
-            preview->refused = i;
-            return code;
-        }
-    }
     if (json_array_size(now) == 0) {
         preview->done(preview, ERR_SUCCESS, "{\"actions\":[]}");
         return ENGINE_ANSWERS_LATER;

@@ -12,10 +12,10 @@ struct adapter_waits {
     uint32_t last_number;
 };
 
-/* These return ENGINE_ANSWERS_LATER or a Win32 code. `request` is the number of the service's request that waits. */
-uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter,
-                            struct model *m, const struct model_command *in, size_t count,
-                            struct engine_preview *preview);
+/* These return ENGINE_ANSWERS_LATER or a Win32 code. `request` is the number of the service's request that waits.
+ * A preview is of the requests in the array `now`, and of one in `later` when they have settled. */
+uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *adapter, json_t *now,
+                            json_t *later, struct engine_preview *preview);
 uint32_t waits_send_await_forecast(struct adapter_waits *all, struct adapter_process *adapter,
                                    uint64_t request);
 

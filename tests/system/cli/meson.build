@@ -26,6 +26,9 @@ endforeach
 test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_root(), 'Serve.test_refuses'],
   depends: [clusport, clusportd], suite: 'plain', timeout: 60)
 
+test('cli-completeness', files('test_completeness.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
+
 foreach name : ['api', 'api_examples', 'serve_access']
   test('cli-' + name, files('test_@0@.py'.format(name)), args: meson.project_build_root(),
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: name == 'api_examples' ? 'plain' : 'system', timeout: 180)

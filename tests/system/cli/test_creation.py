@@ -25,7 +25,7 @@ class Creation(PacemakerTest):
         self.done(*CREATE)
         request, = self.requests
         self.assertEqual(request["parameters"], {"device": "/dev/d", "directory": "/d", "fstype": "ext4", "force_unmount": "true"})
-        self.assertEqual((request["after"]["RestartThreshold"], request["configured"]), (7, True))
+        self.assertEqual(request["after"]["RestartThreshold"], 7)
         self.assertNotIn("before", request)
 
     def test_old_leader(self):

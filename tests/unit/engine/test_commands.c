@@ -302,7 +302,6 @@ static void properties_and_new_resources_become_lines(void **state)
     in.size = lists.size;
     assert_int_equal(encode_whatever_fails(f, &in, lines), 0);
     assert_non_null(memmem(lines[0].data, lines[0].size, "priority", strlen("priority")));
-    assert_null(memmem(lines[0].data, lines[0].size, "configured", strlen("configured")));
     buffer_fini(&lines[0]);
     in.size = 3;
     assert_int_equal(encode_both(f, &in, NULL, NULL), ERR_INVALID_DATA);

@@ -381,8 +381,6 @@ static void values_of_all_formats_come_back(void **state)
                             json_field_text(json_object_get(request, "private"), "Own"));
         fixture_fini(&f);
         start(&f, resources);
-        if (format == PROPERTY_EXPAND_SZ)
-            sent.items[0].format = PROPERTY_SZ;
         const struct property *shown = property_find(&object_named(&f, "web")->private_, "Own");
         if (!shown || !property_equal(shown, &sent.items[0]))
             fail_msg("format %d is lost in %s", format, resources);

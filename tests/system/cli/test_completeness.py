@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The service keeps incomplete resources from starting, and running ones complete."""
+
+from commands import CommandTest
+from harness import main, until
+from scripted_adapter import PacemakerTest, group, guid, resource
+
+LINK = "ocf:heartbeat:symlink"
+
+
+class Embedded(CommandTest):
+    def test_agent_decides_what_is_required(self):
+        self.done("group", "create", "files")
+        create = "resource create --group files --type ocf:heartbeat:Filesystem".split()
+        self.assertIn("directory=VALUE", self.refused(2, *create, "logs", "device=/dev/none"))
+        self.done(*create, "logs", "device=/dev/none", "--unchecked")
+        self.done(*create, "data", "device=/dev/none", "directory=/none")  # fstype is "required"
+
+    def test_running_resource_stays_complete(self):
+        self.do("group create web",
+                "resource create name --group web --type 'Network Name' Name=web",
+                f"resource create link --group web --type {LINK} link={self.service.folder}/link "
+                "target=/etc",
+                "group online web --wait")
+        for name, needed in ("name", "Name"), ("link", "target"):
+            for words in ("unset", needed), ("set", needed + "="), ("unset", needed, "--dry-run"):
+                self.assertIn(f"needs {needed}=VALUE",
+                              self.refused(1, "resource", words[0], name, *words[1:]))
+            self.assertTrue(self.show(name)["properties"][needed])
+            self.do(f"resource offline {name} --wait", f"resource unset {name} {needed}")
+
+
+class Pacemaker(PacemakerTest):
+    def setUp(self):
+        super().setUp()
+        self.start(groups=[group("web", "Offline")],
+                   resources=[resource("page", "web", "Offline", "", wanted=False), self.link()])
+
+    @staticmethod
+    def link(**fields):
+        return {**resource("link", "web", "Offline", "", agent=LINK, wanted=False, parked=True,
+                           parameters={"link": "/none"}), **fields}
+
+    def test_start_names_what_is_missing(self):
+        for options in (), ("--dry-run",):
+            errors = self.refused(1, "resource", "online", "link", *options)
+            self.assertIn("needs target=VALUE", errors)
+        self.assertEqual(self.requests + self.previews, [])
+
+    def test_group_starts_without_it_until_it_is_complete(self):
+        self.done("group", "online", "web")
+        request = self.requests.pop()
+        self.assertEqual(request["incomplete"], [guid("link")])
+        self.assertIn("needs target=VALUE", request["warning"])
+        self.report(resources=[resource("page", "web"), self.link(wanted=True)])
+        self.await_state("online", "page")
+        self.assertIn("needs target=VALUE", self.refused(1, "group", "online", "web"))
+        self.assertEqual(self.requests, [])
+        self.report(resources=[self.link(wanted=True, parameters={"link": "/a", "target": "/b"})])
+        request, = until(lambda: self.requests)
+        self.assertEqual((request["command"], request["object"]), ("unpark", guid("link")))
+
+    def test_existing_resource_starts_whatever_it_seems_to_lack(self):
+        """A rule may give it the value on its node."""
+        self.report(resources=[resource("page", "web"), self.link(parked=False)])
+        self.await_state("online", "page")
+        self.done("resource", "online", "link")
+        self.assertNotIn("incomplete", self.requests.pop())
+
+    def test_loss_of_a_value_is_refused_or_parks(self):
+        values = {"parked": False, "parameters": {"link": "/a", "target": "/b"}}
+        self.report(resources=[self.link(state="Online", node="1", wanted=True, **values)])
+        self.await_state("online", "link")
+        self.assertIn("needs target=VALUE", self.refused(1, "resource", "unset", "link", "target"))
+        self.report(resources=[self.link(**values)])
+        self.await_state("offline", "link")
+        self.do("resource set link target=/c", "resource unset link target")
+        self.assertEqual([request.get("park") for request in self.requests], [None, True])
+
+    def test_only_names_that_a_stock_agent_ignores_are_unread(self):
+        self.report(resources=[resource("own", "web", agent="ocf:vendor:Own"),
+                               resource("db", "web", agent="ocf:heartbeat:mysql")])
+        self.await_state("online", "db")
+        names = "Note=1 datadir=/a datadir_default=/a data=1 trace_ra=0 pcmk_delay_max=1"
+        self.do(f"resource set db --unchecked {names}", f"resource set own --unchecked {names}")
+        self.assertEqual([request.get("unread") for request in self.requests],
+                         [{"Note": "3:1", "data": "3:1"}, None])
+
+
+if __name__ == "__main__":
+    main()
