@@ -101,6 +101,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_watch.py $(abspath $(BUILD))
 	@tests/cluster/test_hangs.py $(abspath $(BUILD))
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
+	@CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py $(abspath $(BUILD))
 	@tests/cluster/test_reasons.py $(abspath $(BUILD))
 	@tests/cluster/test_requests.py $(abspath $(BUILD))
 	@CLUSPORT_ROUNDS=20 tests/cluster/test_once.py $(abspath $(BUILD)) Faults

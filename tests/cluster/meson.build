@@ -7,7 +7,7 @@ if has_adapter and has_corosync
     'one_history': 'TwoNodes.test_node_is_fenced',
     'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported'}
   last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
-    'once': 'Faults', 'site': 'Site'}
+    'once': 'Faults', 'site': 'Site', 'installers': 'Installers'}
   foreach name, tests : first + last
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
