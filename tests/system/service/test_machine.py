@@ -94,6 +94,19 @@ class Life(CliTest):
         self.done("group", "delete", "h", "--recursive")
         m.shut_down()
 
+    def test_agent_with_units_that_cannot_run(self):
+        """Pacemaker fences the node after a failed stop."""
+        machine.write_unit("empty.service", "[Service]\n")
+        m = boot("dbus.socket")
+        self.addCleanup(m.shut_down)
+        for unit in "none", "empty", "getty@", "getty@.service", "@", "a b", ".service", "x" * 300:
+            for action, code in ("monitor", 7), ("stop", 0):
+                result = subprocess.run([f"{BUILD}/agents/clusport/generic-service", action],
+                                        env={**os.environ, "OCF_RESKEY_unit": unit},
+                                        capture_output=True, text=True, check=False)
+                with self.subTest(unit, action=action):
+                    self.assertEqual(result.returncode, code, result.stderr)
+
     def service(self, what):
         return machine.systemctl("show", "--value", "--property", what, "clusportd").stdout.strip()
 

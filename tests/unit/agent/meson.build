@@ -30,3 +30,5 @@ endforeach
 test('agent-generic_service', files('test_generic_service.py'), suite: 'plain')
 test('agent-exit_codes', files('test_exit_codes.py'), args: meson.project_build_root(),
   depends: shipped_agents, suite: 'plain', timeout: 60)
+test('agent-stops', files('test_stops.py'), args: meson.project_build_root(),
+  depends: shipped_agents, suite: 'plain', timeout: 180)

@@ -51,7 +51,21 @@ class GenericService(unittest.TestCase):
 
     def test_failed_jobs(self):
         self.expect(GENERIC, "start", "could not start web", BROKEN="yes")
+        self.expect(OK, "stop", BROKEN="yes")
+        self.expect(OK, "start")
         self.expect(GENERIC, "stop", "could not stop web", BROKEN="yes")
+
+    def test_running_unit_without_its_file(self):
+        self.expect(OK, "start")
+        self.expect(OK, "stop", unit="removed")
+        self.expect(NOT_RUNNING, "monitor", unit="removed")
+
+    def test_pattern_stops_no_unit(self):
+        self.expect(OK, "start")
+        self.expect(CONFIGURED, "start", "not the name of a unit", unit="w*")
+        self.expect(NOT_RUNNING, "monitor", unit="w*")
+        self.expect(OK, "stop", unit="w*")
+        self.expect(OK, "monitor")
 
     def test_missing_unit(self):
         self.expect(INSTALLED, "start", "no unit nothing", unit="nothing")

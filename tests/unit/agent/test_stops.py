@@ -1,0 +1,151 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""A failed stop fences a node, so our agents fail one only if the resource may be active, and
+succeed only if it is not: test_stops.py BUILD. Root."""
+
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import unittest
+
+from files import shell, write, write_script
+from harness import BUILD, LIMIT, main, need
+from namespaces import enter_namespaces
+
+OK, GENERIC, CONFIGURED, NOT_RUNNING = 0, 1, 6, 7
+ADDRESS = "192.0.2.7"
+
+
+class Resource:
+    """Calls an agent as Pacemaker does. Names in capitals are variables, the others parameters."""
+
+    def __init__(self, agent: str, **values: str) -> None:
+        self.agent = f"{BUILD}/agents/clusport/{agent}"
+        self.variables = {"PATH": os.environ["PATH"], "HA_LOGFACILITY": "none",
+                          "OCF_RESOURCE_INSTANCE": "r", "OCF_RESKEY_CRM_meta_on_node": "node1"}
+        for name, value in values.items():
+            self.variables[name if name.isupper() else f"OCF_RESKEY_{name}"] = value
+        self.said = ""
+
+    def run(self, action: str) -> int:
+        # A pipe would stay open while the stock agent announces an address.
+        with tempfile.TemporaryFile("w+") as output:
+            code = subprocess.call([self.agent, action], env=self.variables, stdout=output,
+                                   stderr=output, timeout=LIMIT)
+            output.seek(0)
+            self.said = output.read()
+        return code
+
+
+class AgentTest(unittest.TestCase):
+    """Each test has a machine with one link, and without systemd or an NFS server."""
+
+    def setUp(self) -> None:
+        for directory in "/run", "/var/lib/nfs", "/proc/fs":
+            shell(f"mount -n -t tmpfs none {directory}")
+            self.addCleanup(shell, f"umount -n --lazy {directory}")
+        shell("touch /var/lib/nfs/etab; mkdir /run/data /run/other; ip link set lo up\n"
+              "ip link add near type veth peer name far; ip address add 192.0.2.1/24 dev near\n"
+              "ip link set near up; ip link set far up")
+        self.addCleanup(shell, "ip link delete near")
+
+    def expect(self, resource: Resource, action: str, code: int, reason: str = "") -> None:
+        self.assertEqual(resource.run(action), code, f"{action}: {resource.said}")
+        self.assertIn(reason, resource.said)
+
+
+def path_without(program: str) -> str:
+    """Returns a PATH with the tools of our agents, except for this one."""
+    directory = tempfile.mkdtemp(dir="/run")
+    for name in {"awk", "cat", "grep", "ip", "mkdir", "readlink", "rm", "sed"} - {program}:
+        os.symlink(str(shutil.which(name)), f"{directory}/{name}")
+    return directory
+
+
+class NothingRuns(AgentTest):
+    def cannot_start(self, agent: str, reason: str = "", **values: str) -> None:
+        with self.subTest(agent, **values):
+            resource = Resource(agent, **values)
+            self.expect(resource, "monitor", NOT_RUNNING)
+            self.expect(resource, "stop", OK)
+            self.assertNotEqual(resource.run("start"), OK)
+            self.assertIn(reason, resource.said)
+            self.expect(resource, "monitor", NOT_RUNNING)
+            self.expect(resource, "stop", OK)
+
+    def test_required_values(self) -> None:
+        for agent, values in (("file-share", {"fsid": "1"}), ("file-share", {"directory": "/run"}),
+                              ("generic-application", {}), ("generic-script", {}),
+                              ("generic-service", {}), ("ip-address", {}), ("network-name", {})):
+            self.cannot_start(agent, **values)
+            self.expect(Resource(agent, **values), "validate-all", CONFIGURED)
+
+    def test_name_is_too_long_for_a_note(self) -> None:
+        for agent in "group", "network-name", "generic-script", "ip-address":
+            self.cannot_start(agent, OCF_RESOURCE_INSTANCE="r" * 250, name="a", script="/bin/true",
+                              ip=ADDRESS)
+
+    def test_service(self) -> None:
+        reason = "systemd is not running"
+        self.cannot_start("generic-service", reason, unit="web")
+        self.cannot_start("generic-service", reason, unit="web", PATH=path_without("systemctl"))
+        os.makedirs("/run/systemd/system")
+        self.cannot_start("generic-service", reason, unit="web")
+
+    def test_address(self) -> None:
+        for address in "all", "10.0.0", "a b", "1::2::3", "/24", "fe80::7", "198.51.100.7":
+            self.cannot_start("ip-address", ip=address)
+        for values in ({"nic": "none0"}, {"nic": "near:a-label-too-long"}, {"cidr_netmask": "x"},
+                       {"arp_count": "x"}, {"network_namespace": "none"}, {"OCF_ROOT": "/run/none"},
+                       {"PATH": path_without("ip")}):
+            self.cannot_start("ip-address", ip=ADDRESS, **values)
+        self.assertIn("192.0.2.1/24", shell("ip address"))
+
+    def test_script(self) -> None:
+        for script in "/run/none", "/run/data", write("/run/text"):
+            self.cannot_start("generic-script", script=script)
+        for line in ("/bin/none", "/bin/sh\r", " /usr/bin/env none", "/usr/bin/env sh -e",
+                     "/usr/bin/env -S none -e", "/run/data"):
+            os.chmod(write("/run/script", f"#!{line}\n"), 0o755)
+            with self.subTest(line):
+                self.cannot_start("generic-script", "the interpreter", script="/run/script")
+
+    def test_application(self) -> None:
+        for line in "/run/none", "'":
+            self.cannot_start("generic-application", command_line=line, check_command="false")
+        for name in "user", "directory", "stop_mode", "success_exit_codes", "wait_for_exit":
+            self.cannot_start("generic-application", command_line="true", **{name: "no such"})
+
+    def test_share(self) -> None:
+        shell("exportfs -o fsid=0 192.0.2.9:/")
+        for values in ({"directory": "/run/none"}, {"directory": "", "fsid": "0"}, {"fsid": "x y"},
+                       {"options": "none"}, {"clientspec": "192.0.2.0/99"},
+                       {"PATH": path_without("exportfs")}):
+            self.cannot_start("file-share", **{"directory": "/run/data", "fsid": "1", **values})
+
+
+class SomethingMayRun(AgentTest):
+    def test_systemd_does_not_answer(self) -> None:
+        os.makedirs("/run/systemd/system")
+        with socket.socket(socket.AF_UNIX) as private:
+            private.bind("/run/systemd/private")
+        for action in "monitor", "stop":
+            self.expect(Resource("generic-service", unit="web"), action, GENERIC)
+
+    def test_script_fails_halfway(self) -> None:
+        script = Resource("generic-script", script=write_script("/run/script", "/run/none"))
+        self.expect(script, "start", GENERIC, "Online gave exit code 127")
+        self.expect(script, "stop", GENERIC, "Terminate gave exit code 127")
+
+    def test_address_cannot_be_listed(self) -> None:
+        self.expect(Resource("ip-address", ip=ADDRESS), "start", OK)
+        blind = Resource("ip-address", ip=ADDRESS, PATH=path_without("ip"), OCF_ROOT="/run/none")
+        self.assertNotEqual(blind.run("stop"), OK)
+
+
+if __name__ == "__main__":
+    need("exportfs", "ip")
+    enter_namespaces("--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child")
+    main()
