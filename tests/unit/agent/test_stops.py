@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 import unittest
 
-from files import shell, write, write_script
+from files import read, shell, write, write_script
 from harness import BUILD, LIMIT, main, need
 from namespaces import enter_namespaces
 
@@ -143,6 +143,21 @@ class SomethingMayRun(AgentTest):
         self.expect(Resource("ip-address", ip=ADDRESS), "start", OK)
         blind = Resource("ip-address", ip=ADDRESS, PATH=path_without("ip"), OCF_ROOT="/run/none")
         self.assertNotEqual(blind.run("stop"), OK)
+
+
+class Script(AgentTest):
+    def test_hung_offline_gets_its_terminate(self) -> None:
+        """Terminate gets the lock only when the processes of Offline are gone."""
+        write_script("/run/script", """trap '' TERM; echo $1 >/run/last
+            case $1 in
+            Offline) flock /run/held sleep 1000 ;;
+            Terminate) flock /run/held true ;;
+            esac""")
+        script = Resource("generic-script", script="/run/script", CRM_meta_timeout="500")
+        self.expect(script, "start", OK)
+        self.expect(script, "stop", OK, "Offline did not finish within 0.400 s")
+        self.assertEqual(read("/run/last"), "Terminate\n")
+        self.expect(script, "monitor", NOT_RUNNING)
 
 
 if __name__ == "__main__":
