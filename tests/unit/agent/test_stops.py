@@ -11,10 +11,10 @@ import tempfile
 import unittest
 
 from files import read, shell, write, write_script
-from harness import BUILD, LIMIT, main, need
+from harness import BUILD, LIMIT, main, need, until
 from namespaces import enter_namespaces
 
-OK, GENERIC, CONFIGURED, NOT_RUNNING = 0, 1, 6, 7
+OK, GENERIC, CONFIGURED, NOT_RUNNING, DEGRADED = 0, 1, 6, 7, 190
 ADDRESS = "192.0.2.7"
 
 
@@ -50,6 +50,7 @@ class AgentTest(unittest.TestCase):
               "ip link add near type veth peer name far; ip address add 192.0.2.1/24 dev near\n"
               "ip link set near up; ip link set far up")
         self.addCleanup(shell, "ip link delete near")
+        until(lambda: "state UP" in shell("ip link show near"))
 
     def expect(self, resource: Resource, action: str, code: int, reason: str = "") -> None:
         self.assertEqual(resource.run(action), code, f"{action}: {resource.said}")
@@ -158,6 +159,41 @@ class Script(AgentTest):
         self.expect(script, "stop", OK, "Offline did not finish within 0.400 s")
         self.assertEqual(read("/run/last"), "Terminate\n")
         self.expect(script, "monitor", NOT_RUNNING)
+
+
+class Address(AgentTest):
+    def setUp(self) -> None:
+        super().setUp()
+        # Newer stock agents would fail without a carrier.
+        self.address = Resource("ip-address", ip=ADDRESS, check_link_status="false")
+        self.expect(self.address, "start", OK)
+
+    def expect_removal(self) -> None:
+        self.expect(self.address, "stop", OK)
+        self.assertEqual(shell("ip -4 -brief address show near").split()[2:], ["192.0.2.1/24"])
+
+    def test_link_is_down(self) -> None:
+        shell("ip link set near down")
+        self.expect(self.address, "monitor", GENERIC, "near is down")
+        self.expect_removal()
+        shell("ip link set near up")
+        self.expect(self.address, "start", OK)
+
+    def test_stock_agent_is_gone(self) -> None:
+        self.address.variables["OCF_ROOT"] = "/run/none"
+        self.expect_removal()
+
+    def test_no_carrier(self) -> None:
+        self.expect(self.address, "monitor", OK)
+        shell("ip link set far down")
+        until(lambda: "NO-CARRIER" in shell("ip link show near"))
+        self.expect(self.address, "monitor", DEGRADED, "near has no carrier")
+        self.expect_removal()
+
+    def test_address_stays(self) -> None:
+        write_script("/run/ip", f'case $* in *delete*) ;; *) {shutil.which("ip")} "$@" ;; esac')
+        self.address.variables.update(PATH=f"/run:{os.environ['PATH']}", OCF_ROOT="/run/none")
+        self.expect(self.address, "stop", GENERIC, f"still has {ADDRESS}")
 
 
 if __name__ == "__main__":
