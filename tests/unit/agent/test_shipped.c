@@ -385,6 +385,7 @@ static void test_file_share(void **state)
     assert_int_equal(mount("none", "/proc/fs", "tmpfs", 0, NULL),
                      0); /* whether the kernel has nfsd or not */
     assert_int_equal(system("mkdir /proc/fs/nfsd && touch /proc/fs/nfsd/unlock_filesystem"), 0);
+    write_text("/proc/fs/nfsd/threads", "8\n");
     snprintf(folder, sizeof(folder), "%s/it's \\my\tdata", f->folder);
     assert_int_equal(mkdir(folder, 0755), 0);
     set(f, "Path", folder);

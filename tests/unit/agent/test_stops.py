@@ -164,8 +164,7 @@ class Script(AgentTest):
 class Address(AgentTest):
     def setUp(self) -> None:
         super().setUp()
-        # Newer stock agents would fail without a carrier.
-        self.address = Resource("ip-address", ip=ADDRESS, check_link_status="false")
+        self.address = Resource("ip-address", ip=ADDRESS)
         self.expect(self.address, "start", OK)
 
     def expect_removal(self) -> None:
@@ -184,6 +183,10 @@ class Address(AgentTest):
         self.expect_removal()
 
     def test_no_carrier(self) -> None:
+        """The stand-in ignores the link, as the stock agent does before version 4.17."""
+        os.makedirs("/run/resource.d/heartbeat")
+        write_script("/run/resource.d/heartbeat/IPaddr2", "true")
+        self.address.variables["OCF_ROOT"] = "/run"
         self.expect(self.address, "monitor", OK)
         shell("ip link set far down")
         until(lambda: "NO-CARRIER" in shell("ip link show near"))
@@ -194,6 +197,58 @@ class Address(AgentTest):
         write_script("/run/ip", f'case $* in *delete*) ;; *) {shutil.which("ip")} "$@" ;; esac')
         self.address.variables.update(PATH=f"/run:{os.environ['PATH']}", OCF_ROOT="/run/none")
         self.expect(self.address, "stop", GENERIC, f"still has {ADDRESS}")
+
+
+class Share(AgentTest):
+    def start(self, clients: str, name: str = "r", fsid: str = "1") -> Resource:
+        share = Resource("file-share", directory="/run/data", fsid=fsid, clientspec=clients,
+                         OCF_RESOURCE_INSTANCE=name)
+        self.expect(share, "monitor", NOT_RUNNING)
+        self.expect(share, "start", OK)
+        return share
+
+    @staticmethod
+    def exports() -> list[str]:
+        return sorted(read("/var/lib/nfs/etab").splitlines())
+
+    def test_no_server(self) -> None:
+        share = self.start("*")
+        self.expect(share, "monitor", DEGRADED, "no NFS server runs")
+        os.mkdir("/proc/fs/nfsd")
+        for threads, code in ("0", DEGRADED), ("8", OK):
+            write("/proc/fs/nfsd/threads", threads + "\n")
+            self.expect(share, "monitor", code)
+
+    def test_exports_of_others_stay(self) -> None:
+        shell("exportfs -o fsid=1 192.0.2.8:/run/data; exportfs -o rw,async 192.0.2.9:/run/data")
+        self.start("198.51.100.0/24", "sibling")
+        before = self.exports()
+        self.expect(self.start("192.0.2.9 *"), "stop", OK)
+        self.assertEqual(self.exports(), before)
+
+    def test_another_directory_gets_the_same_id(self) -> None:
+        share = self.start("*")
+        shell("exportfs -o fsid=1 192.0.2.8:/run/other")
+        self.expect(share, "stop", OK)
+        self.assertEqual([line.split()[0] for line in self.exports()], ["/run/other"])
+
+    def test_stopped_share_does_not_come_back(self) -> None:
+        for share in self.start("*"), self.start("*", "second", "2"):
+            self.expect(share, "stop", OK)
+        self.assertEqual(self.exports(), [])
+
+    def test_stop_finds_its_exports(self) -> None:
+        """Release 1.2.0 wrote no notes."""
+        shell("touch /run/hosts; mount -n --bind /run/hosts /etc/hosts")
+        self.addCleanup(shell, "umount -n /etc/hosts")
+        for change in "rm /run/resource-agents/*", ": >/run/hosts", "rmdir /run/data":
+            with self.subTest(change):
+                write("/run/hosts", "192.0.2.8 host.example alias\n")
+                share = self.start("alias 2001:DB8:0::1 [2001:db8::]/32 10.0.0.0/255.0.0.0 @all")
+                shell(change)
+                self.expect(share, "monitor", DEGRADED)
+                self.expect(share, "stop", OK)
+                self.assertEqual(self.exports(), [])
 
 
 if __name__ == "__main__":
