@@ -61,13 +61,26 @@ static bool has_found_stopped(const xmlNode *record)
            cib_number(cib_attribute(record, "op-status"), STATUS_DONE) == STATUS_DONE;
 }
 
+/* Returns the exit code. Pacemaker takes the two for "degraded" as running and promoted. */
+static int64_t read_plain_result(const xmlNode *record, int64_t fallback)
+{
+    const int64_t result = cib_number(cib_attribute(record, "rc-code"), fallback);
+    return result == 190 ? 0 : result == 191 ? 8 : result;
+}
+
+static bool is_record_of_success(const xmlNode *record)
+{
+    const int64_t result = read_plain_result(record, -1);
+    return result == 0 || result == 8;
+}
+
 bool timeline_is_failure(const xmlNode *record)
 {
     const char *key = cib_attribute(record, "transition-key");
     g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
     const int64_t expected = g_strv_length(parts) == 4 ? cib_number(parts[2], 0) : 0;
     const int64_t status = cib_number(cib_attribute(record, "op-status"), STATUS_DONE);
-    const int64_t result = cib_number(cib_attribute(record, "rc-code"), expected);
+    const int64_t result = read_plain_result(record, expected);
     if (status != STATUS_DONE)
         return status != STATUS_PENDING && status != STATUS_CANCELLED;
     /* A probe may find the resource running, stopped or promoted. */
@@ -122,7 +135,7 @@ static bool has_monitor_succeeded(const xmlNode *cib, const xmlNode *failure, co
     CIB_FOREACH (history, all, "lrm_resource") {
         CIB_FOREACH (record, cib_has(history, "id", resource) ? history : NULL, "lrm_rsc_op") {
             if (cib_has(record, "interval", cib_attribute(failure, "interval")) &&
-                (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+                is_record_of_success(record))
                 return true;
         }
     }
@@ -183,7 +196,7 @@ static bool is_shown_as_running(const xmlNode *cib, const char *resource, const 
     CIB_FOREACH (history, all, "lrm_resource") {
         CIB_FOREACH (record, cib_has(history, "id", resource) ? history : NULL, "lrm_rsc_op") {
             if (!cib_has(record, "operation", "stop") && cib_has(record, "interval", "0") &&
-                (cib_has(record, "rc-code", "0") || cib_has(record, "rc-code", "8")))
+                is_record_of_success(record))
                 return true;
         }
     }

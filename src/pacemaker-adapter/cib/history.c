@@ -31,6 +31,7 @@ struct cib_operation {
     int64_t transition;
     const char *transition_id;
     double order;
+    bool is_degraded;
 };
 
 struct history_reading {
@@ -76,6 +77,7 @@ static struct cib_operation parse_history_entry(const xmlNode *xml)
     o.status = (int)cib_number(cib_attribute(xml, "op-status"), o.status);
     o.rc = (int)cib_number(cib_attribute(xml, "rc-code"), o.rc);
     /* The codes 190 and 191 mean running, but degraded. */
+    o.is_degraded = o.rc == 190 || o.rc == 191;
     o.rc = o.rc == 190 ? RC_OK : o.rc == 191 ? RC_PROMOTED : o.rc;
     return o;
 }
@@ -504,6 +506,23 @@ static void note_last_failure(struct history_reading *r, const struct cib_operat
     i->failure_machine = r->m;
 }
 
+/* Returns the entry of a recurring monitor whose last result is "degraded", or NULL (rule 9). */
+static const xmlNode *find_degraded_result(const struct history_reading *r,
+                                           const struct cib_operation *list, size_t count)
+{
+    const struct cib_operation *found = NULL;
+    for (const struct cib_operation *o = list; o < list + count; o++) {
+        if (o->status != STATUS_DONE)
+            continue;
+        if (o->is_degraded && o->interval_ms > 0)
+            found = o;
+        else if (found && (changes_role(o) || o->interval_ms == found->interval_ms))
+            found = NULL;
+    }
+    const xmlNode *monitor = found ? find_configured(r, found) : NULL;
+    return monitor && cib_true(cib_attribute(monitor, "enabled"), true) ? found->xml : NULL;
+}
+
 /* Notes that a resource is active on a lost node (rules 7 and 14). */
 static void note_lost_node(struct cib *c, struct machine *m, struct instance *i, bool fencing)
 {
@@ -675,8 +694,10 @@ int cib_read_history(struct cib *c, struct machine *m, const xmlNode *history)
         i->start_failure_time = MAX(i->start_failure_time, r.start_failure_time);
     else /* the resource ran here, even if the history has only its stop */
         i->success_time = MAX(i->success_time, r.success_time);
-    if (r.role != CIB_STOPPED)
+    if (r.role != CIB_STOPPED) {
         i->confirmed_time = r.success_time;
+        i->degraded = find_degraded_result(&r, list, count);
+    }
     if (r.pending)
         i->pending = r.pending;
     i->role = MAX(i->role, r.role); /* rule 1 */

@@ -57,6 +57,7 @@ struct instance {
     struct machine *failure_machine;
     bool has_response, is_failure_outdated, is_failure_overlooked; /* see struct cib_resource */
     int64_t confirmed_time;
+    const xmlNode *degraded; /* <lrm_rsc_op> of a monitor that says so now, or NULL */
     enum on_fail on_fail;
     const char *pending;
     bool start_failed; /* a start failed, and nothing has succeeded there since */

@@ -364,6 +364,11 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         return -ENOMEM;
     for (const struct cib_place *at = i->places; at; at = at->next)
         to->nodes[to->node_count++] = &s->nodes[at->machine->index];
+    if (i->degraded) {
+        to->degraded_reason = cib_copy(&s->memory, cib_attribute(i->degraded, "exit-reason"));
+        if (!to->degraded_reason)
+            return -ENOMEM;
+    }
     if (i->failure) {
         to->failed_operation = cib_copy(&s->memory, cib_attribute(i->failure, "operation"));
         to->failed_reason = cib_copy(&s->memory, cib_attribute(i->failure, "exit-reason"));

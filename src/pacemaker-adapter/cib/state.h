@@ -96,6 +96,7 @@ struct cib_resource {
     bool blocked;          /* Pacemaker does nothing until the administrator cleans up */
     bool orphan;           /* the resource is active, but no longer configured */
     bool failed;
+    const char *degraded_reason; /* the words of a monitor that says "degraded", else NULL */
     /* This is the last operation that failed, even if the resource has recovered since, or NULL. */
     const char *failed_operation;
     const char *failed_reason; /* the agent's words, may be "" */

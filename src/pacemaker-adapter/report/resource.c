@@ -511,9 +511,9 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                        : r->is_instance      ? json_field_text(e->last, "node")
                                              : "";
     const bool has_new_node = held == HELD_FAILOVER && !r->is_instance && g && g->owner;
-    const bool is_degraded =
-        r->condition == CIB_ONLINE &&
-        (r->failed || (r->has_response && r->on_fail == ON_FAIL_IGNORE && *failure));
+    const bool is_degraded = r->condition == CIB_ONLINE &&
+                             (r->failed || r->degraded_reason ||
+                              (r->has_response && r->on_fail == ON_FAIL_IGNORE && *failure));
     e->recovers = may_restart(b, e, r);
     if (g) {
         bool is_waiting = r->managed && (r->condition == (r->wanted ? CIB_OFFLINE : CIB_ONLINE) ||

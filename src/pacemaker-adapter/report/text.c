@@ -177,6 +177,10 @@ char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *a
         add_note(notes, "no longer configured");
     note_nodes(notes, r);
     add_note(notes, absence);
+    if (r->degraded_reason && r->condition == CIB_ONLINE) {
+        add_note(notes, *r->degraded_reason ? "degraded: " : "degraded");
+        g_string_append(notes, r->degraded_reason);
+    }
     /* Running on two nodes is a reason of its own. */
     if (*response || (is_failed && r->node_count < 2))
         add_note(notes, failure);

@@ -100,11 +100,27 @@ static void test_search_needs_few_replays(void **state)
     timeline_destroy(t);
 }
 
+static void test_degraded_is_no_failure(void **state)
+{
+    static const struct {
+        int expected, result;
+        bool is_failure;
+    } cases[] = {{0, 190, false}, {8, 191, false}, {8, 190, true}};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        xmlDoc *record = parse_formatted("<lrm_rsc_op transition-key='1:1:%d:u' rc-code='%d'/>",
+                                         cases[i].expected, cases[i].result);
+        assert_int_equal(timeline_is_failure(xmlDocGetRootElement(record)), cases[i].is_failure);
+        xmlFreeDoc(record);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_old_segments_are_forgotten),
         cmocka_unit_test(test_search_needs_few_replays),
+        cmocka_unit_test(test_degraded_is_no_failure),
     };
     crm_log_preinit("test", 0, NULL); /* this prepares the XML functions of Pacemaker */
     return cmocka_run_group_tests(tests, NULL, NULL);
