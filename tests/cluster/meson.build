@@ -5,7 +5,9 @@ subdir('tape')
 if has_adapter and has_corosync
   first = {'cluster': 'Cluster', 'hangs': 'TwoNodes.test_service_of_leader', 'harmless': 'Short',
     'one_history': 'TwoNodes.test_node_is_fenced',
-    'requests': 'Requests', 'watch': 'Watch.test_own_groups_are_recovered_and_others_reported'}
+    'requests': 'Requests',
+    'watch': ['Watch.test_own_groups_are_recovered_and_others_reported',
+      'Watch.test_what_only_monitors_find']}
   last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
     'once': 'Faults', 'site': 'Site', 'installers': 'Installers'}
   foreach name, tests : first + last

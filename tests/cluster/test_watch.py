@@ -44,6 +44,12 @@ while kill -0 $pid 2>/dev/null; do sleep 0.1; done
 sleep 1.5
 /usr/sbin/nginx -c $PWD/nginx.conf
 """
+CABLE_AND_SCRIPT = """ip link add near up type veth peer name far
+ip link set far up
+echo '#!/bin/sh
+case $1 in Online) rm -f /run/sick ;; IsAlive) [ ! -e /run/sick ] ;; esac' >/run/script
+chmod +x /run/script
+"""
 
 
 def application_xml(name, **options):
@@ -126,6 +132,21 @@ class Watch(Nodes):
         stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
         self.assertIn("foreign may be down already: process", stored.stdout)
         self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))
+
+    def test_what_only_monitors_find(self):
+        """An address loses its carrier, and only the IsAlive of a script notices a fault."""
+        for node in NODES:
+            self.inside(node, "sh", "-ec", CABLE_AND_SCRIPT)
+        often = "IsAlivePollInterval=1000"
+        self.own_group("polled", "vip", "IP Address", "Address=192.0.2.7/24", "Device=near", often)
+        self.clusport("node1", "resource", "create", "script", "--group", "polled", "--type",
+                      "Generic Script", "ScriptFilepath=/run/script", often)
+        self.clusport("node1", "group", "online", "polled", "--wait")
+        node = self.show("vip")["owner"]
+        self.inside(node, "touch", "/run/sick")
+        self.first("node1", "resource/script", "IsAlive gave exit code 1")
+        self.inside(node, "ip", "link", "set", "far", "down")
+        self.first("node1", "resource/vip", "the network interface near has no carrier")
 
     def test_note_goes_when_it_is_back(self):
         self.create('<group id="site">' + primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +

@@ -519,6 +519,8 @@ void failover_timer(struct failover *f, uint64_t timer)
         managed_set_poll_timers(f, m);
         if (m->operation == 0)
             managed_begin_operation(f, m, OPERATION_IS_ALIVE);
+        else if (m->operation_kind == OPERATION_LOOKS_ALIVE)
+            m->must_check_again = true; /* with some intervals the two checks always meet */
     } else if (m->order.id == timer) {
         failover_forget_id(f, &m->order.id);
         order_follow(f);

@@ -23,7 +23,7 @@ struct managed_resource {
     uint64_t operation; /* id of the agent's running operation, or 0 */
     enum operation_kind operation_kind;
     bool is_superseded;    /* a later decision has overtaken the operation: a stop follows */
-    bool must_check_again; /* the running check may have missed a loss: failover_check() */
+    bool must_check_again; /* a loss or the timer of IsAlive came during the running check */
     bool is_probed_again;  /* the first probe after the service's start found it not running */
     struct countdown restart, looks_alive, is_alive;
     struct countdown order; /* time until its group may start: order.c */

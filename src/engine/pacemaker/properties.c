@@ -89,6 +89,17 @@ static int put_effective(json_t *request, const char *field, const char *name,
     return text ? put_request_text(request, field, name, text) : -ENOMEM;
 }
 
+/* Puts the OCF_CHECK_LEVEL of the type's IsAlive, if it has one. */
+static int put_type_check_level(json_t *request, const struct resource_type *t)
+{
+    json_auto_t *definition = NULL;
+    const int r = json_text_parse(t->definition, strlen(t->definition), NULL, &definition);
+    json_t *level = json_object_get(definition, "check_level");
+    if (r < 0 || !level)
+        return r;
+    return json_object_set(request, "check_level", level) < 0 ? -ENOMEM : 0;
+}
+
 /* Puts the value that a common property will have into "after". `p` is NULL for the default; `t` is NULL for a group. */
 static int put_after(json_t *request, const struct resource_type *t,
                      const struct property_schema *s, const struct property *p)
@@ -99,8 +110,13 @@ static int put_after(json_t *request, const struct resource_type *t,
         value = *p;
     if (t && is_default && strcmp(s->name, "PendingTimeout") == 0)
         value.number = t->pending_timeout_ms;
-    if (t && value.number == UINT32_MAX && strcmp(s->name, "IsAlivePollInterval") == 0)
-        value.number = t->is_alive_ms;
+    if (t && strcmp(s->name, "IsAlivePollInterval") == 0) {
+        if (value.number == UINT32_MAX)
+            value.number = t->is_alive_ms;
+        const int r = put_type_check_level(request, t);
+        if (r < 0)
+            return r;
+    }
     return put_effective(request, "after", s->name, &value);
 }
 

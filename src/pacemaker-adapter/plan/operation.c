@@ -113,6 +113,18 @@ static xmlNode *add_operation(struct plan *p, xmlNode *primitive, const char *na
     return op;
 }
 
+/* Makes the monitor the thorough check of its type, unless an administrator has given it
+ * parameters. `old` is the monitor as it is now, or NULL. */
+static void put_check_level(struct plan *p, xmlNode *op, const xmlNode *old)
+{
+    const int64_t level = json_integer_value(json_object_get(p->in, "check_level"));
+    char text[32];
+    if (level <= 0 || cib_first(old, "instance_attributes"))
+        return;
+    snprintf(text, sizeof(text), "%" PRId64, level);
+    cib_edit_option(&p->edit, op, "instance_attributes", "OCF_CHECK_LEVEL", text);
+}
+
 /* `attribute` is "timeout" or "interval". */
 static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
                           const char *attribute, int64_t ms)
@@ -153,6 +165,8 @@ static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
         cib_edit_attribute(&p->edit, n, "enabled", ms > 0 ? "true" : "false");
     if (!is_interval || ms > 0)
         cib_edit_attribute(&p->edit, n, attribute, text);
+    if (is_interval)
+        put_check_level(p, n, old);
 }
 
 void plan_put_operations(struct plan *p, xmlNode *primitive)
