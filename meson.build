@@ -83,6 +83,8 @@ jansson_dep = dependency('jansson', version: '>=2.11', required: has_tests)
 zstd_dep = dependency('libzstd', required: has_tests)
 xxhash_dep = dependency('libxxhash', version: '>=0.8', required: has_tests)
 mnl_dep = dependency('libmnl', required: has_tests)
+mount_dep = dependency('mount', version: '>=2.32', required: has_tests)
+blkid_dep = dependency('blkid', version: '>=2.32', required: has_tests)
 microhttpd_dep = dependency('libmicrohttpd', version: '>=0.9.53', required: has_tests)
 gnutls_dep = dependency('gnutls', version: '>=3.6', required: has_tests)
 crypt_dep = cc.find_library('crypt', has_headers: 'crypt.h', required: has_tests)
@@ -99,6 +101,8 @@ service_libraries = {
   'libzstd': zstd_dep.found(),
   'libxxhash 0.8': xxhash_dep.found(),
   'libmnl': mnl_dep.found(),
+  'mount 2.32': mount_dep.found(),
+  'blkid 2.32': blkid_dep.found(),
 }
 cli_libraries = {'jansson 2.11': jansson_dep.found(), 'libunistring': unistring_dep.found()}
 serve_libraries = cli_libraries + {'libmicrohttpd 0.9.53': microhttpd_dep.found()}

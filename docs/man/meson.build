@@ -1,4 +1,5 @@
-pages = ['clusapi.7', 'clusport-clients.7', 'clusport-failures.7', 'clusport-notify.8', 'clusport-pacemaker.7', 'clusportd.8']
+pages = ['clusapi.7', 'clusport-clients.7', 'clusport-disk.7', 'clusport-failures.7',
+  'clusport-notify.8', 'clusport-pacemaker.7', 'clusportd.8']
 index = []
 foreach command : command_pages
   pages += 'clusport-@0@.1'.format(command[0])

@@ -49,6 +49,8 @@ BuildRequires:  pkgconfig(libcmap)
 BuildRequires:  pkgconfig(libcpg)
 BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.53
 BuildRequires:  pkgconfig(libmnl)
+BuildRequires:  pkgconfig(mount)
+BuildRequires:  pkgconfig(blkid)
 BuildRequires:  pkgconfig(libquorum)
 BuildRequires:  pkgconfig(libvotequorum)
 BuildRequires:  pkgconfig(libsystemd) >= 247
@@ -80,6 +82,7 @@ Requires:       iputils
 Requires:       kmod
 Requires:       psmisc
 Requires:       resource-agents
+Requires:       util-linux
 # clusport-notify needs these for HTTPS, for mail and for other services. rpm finds its interpreter automatically.
 Recommends:     ca-certificates
 Suggests:       /usr/sbin/sendmail

@@ -6,6 +6,8 @@ foreach name : ['application_life', 'application_log']
 endforeach
 test('agent-container', files('test_container.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
+test('agent-disk', files('test_disk.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 180)
 test('agent-reasons', files('test_reasons.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
 

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: MIT */
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <linux/sockios.h>
+#include <signal.h>
+#include <stdio.h>
+#include <sys/ioctl.h>
+#include <sys/pidfd.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/xattr.h>
+
+#include "disk.h"
+
+#define OPEN_SOCKET_FILE SIOCPROTOPRIVATE /* SIOCUNIXFILE, whose header conflicts with libc's */
+#define NO_USE (-1)
+
+/* The kernel keeps 15 bytes of a name. */
+#define CLUSTER_DAEMONS                                                                            \
+    "clusportd clusport-pacema clusport-remote clusport-notify corosync corosync-qdevic sbd "      \
+    "dlm_controld pacemakerd pacemaker-attrd pacemaker-based pacemaker-contr pacemaker-execd "     \
+    "pacemaker-fence pacemaker-remot pacemaker-sched"
+
+/* Reads only cached attributes, because the file may be on a dead server. */
+static bool stat_cached(int directory, const char *path, struct statx *ret)
+{
+    return statx(directory, path, AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_TYPE, ret) == 0;
+}
+
+/* Opens the file to which a Unix socket is bound. `link` is /proc/PID/fd/NUMBER. */
+static int open_socket_file(pid_t pid, const char *link)
+{
+    char protocol[32] = "";
+
+    getxattr(link, "system.sockprotoname", protocol, sizeof(protocol) - 1);
+    if (!skip_prefix(protocol, "UNIX"))
+        return -1;
+    _cleanup_close_ int process = pidfd_open(pid, 0);
+    _cleanup_close_ int copy = process < 0 ? -1 : pidfd_getfd(process, atoi(basename(link)), 0);
+    return copy < 0 ? -1 : ioctl(copy, OPEN_SOCKET_FILE);
+}
+
+static int open_process_link(pid_t pid, const char *link)
+{
+    char start[sizeof("socket:")] = "";
+
+    if (readlink(link, start, sizeof(start) - 1) > 0 && strcmp(start, "socket:") == 0)
+        return open_socket_file(pid, link);
+    return open(link, O_PATH | O_CLOEXEC);
+}
+
+/* Returns the `mount_id` of struct user, or NO_USE, like the next two functions. */
+static int find_use_by_link(pid_t pid, const char *link, const struct unmounts *mounts, dev_t block)
+{
+    _cleanup_close_ int file = open_process_link(pid, link);
+    struct statx st;
+
+    if (file < 0)
+        return NO_USE;
+    const int id = mount_id_of_file(file);
+    if (unmounts_have_id(mounts, id))
+        return id;
+    /* After a lazy unmount no table has the mount. */
+    if (block == 0 || !stat_cached(file, "", &st))
+        return NO_USE;
+    return makedev(st.stx_dev_major, st.stx_dev_minor) == block ? 0 : NO_USE;
+}
+
+static int find_use_by_thread(pid_t pid, const char *thread, const char *links,
+                              const struct unmounts *mounts, dev_t block)
+{
+    _cleanup_(globfree) glob_t found = {0};
+    char pattern[PATH_MAX];
+    int use = NO_USE;
+
+    glob(path_format(pattern, "/proc/%s/{%s}", thread, links), GLOB_BRACE, NULL, &found);
+    for (size_t i = 0; i < found.gl_pathc && use == NO_USE; i++)
+        use = find_use_by_link(pid, found.gl_pathv[i], mounts, block);
+    return use;
+}
+
+/* A thread can have directories of its own, and can outlive the main thread. */
+static int find_use_by_process(pid_t pid, const struct unmounts *mounts, dev_t block)
+{
+    _cleanup_(globfree) glob_t threads = {0};
+    const char *links = "cwd,root,exe,fd/*,map_files/*";
+    char path[PATH_MAX], first;
+    int use = NO_USE;
+
+    glob(path_format(path, "/proc/%d/task/*", pid), GLOB_NOSORT, NULL, &threads);
+    for (size_t i = 0; i < threads.gl_pathc && use == NO_USE; i++) {
+        path_format(path, "%s/exe", threads.gl_pathv[i]);
+        if (readlink(path, &first, 1) < 0) /* it has exited, or is the kernel's */
+            continue;
+        use = find_use_by_thread(pid, basename(threads.gl_pathv[i]), links, mounts, block);
+        links = "cwd,root";
+    }
+    return use;
+}
+
+struct users users_find(const struct unmounts *mounts, dev_t block)
+{
+    _cleanup_(proc_list_close) struct proc_list processes = {0};
+    struct users all = {0};
+
+    proc_list_open(&processes);
+    for (struct user u = {0}; (u.pid = proc_list_next(&processes));) {
+        if (u.pid == getpid() || !proc_read_stat(u.pid, &u.stat))
+            continue;
+        /* The agent of another disk opens every file for a moment, as this one does. */
+        if (strcmp(u.stat.name, "physical-disk") == 0)
+            continue;
+        u.mount_id = find_use_by_process(u.pid, mounts, block);
+        if (u.mount_id == NO_USE)
+            continue;
+        u.is_protected =
+            u.pid == 1 || u.pid == getppid() || is_word_of(u.stat.name, CLUSTER_DAEMONS);
+        *APPEND(all.items, all.count) = u;
+    }
+    return all;
+}
+
+bool users_include(const struct users *all, const struct user *u)
+{
+    for (size_t i = 0; i < all->count; i++)
+        if (all->items[i].pid == u->pid && all->items[i].stat.start_ticks == u->stat.start_ticks)
+            return true;
+    return false;
+}
+
+char *users_format(const struct users *all)
+{
+    struct buffer text = {0};
+
+    for (size_t i = 0; i < all->count; i++)
+        buffer_printf(&text, "%s%s (%d)", i > 0 ? ", " : "", all->items[i].stat.name,
+                      all->items[i].pid);
+    for (size_t i = 0; i < text.size; i++) /* a process chooses its own name */
+        if (iscntrl(text.data[i]))
+            text.data[i] = '?';
+    return allocated(buffer_append(&text, "", 1) == 0 ? text.data : NULL);
+}
+
+void users_fini(struct users *all)
+{
+    free(all->items);
+}
+
+/* Returns 0 for an unknown name. */
+static int parse_signal_name(const char *name)
+{
+    static const char *const names[] = {
+        [SIGHUP] = "HUP",   [SIGINT] = "INT",   [SIGQUIT] = "QUIT", [SIGABRT] = "ABRT",
+        [SIGKILL] = "KILL", [SIGUSR1] = "USR1", [SIGUSR2] = "USR2", [SIGALRM] = "ALRM",
+        [SIGTERM] = "TERM", [SIGCONT] = "CONT"};
+
+    if (skip_prefix(name, "SIG"))
+        name += strlen("SIG");
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        if (names[i] && strcmp(names[i], name) == 0)
+            return (int)i;
+    return atoi(name);
+}
+
+void user_signal(const struct user *u, const char *names, int fallback)
+{
+    _cleanup_free_ char *list = allocated(strdup(names));
+    struct proc_stat now;
+
+    PRE(!u->is_protected);
+    if (!proc_read_stat(u->pid, &now) || now.start_ticks != u->stat.start_ticks)
+        return;
+    for (const char *name = strtok(list, " "); name; name = strtok(NULL, " ")) {
+        const int number = parse_signal_name(name);
+        kill(u->pid, number > 0 ? number : fallback);
+    }
+}
+
+static bool is_device_open_in_program(dev_t block)
+{
+    _cleanup_(globfree) glob_t files = {0};
+    struct statx st;
+
+    glob("/proc/[0-9]*/fd/*", GLOB_NOSORT, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        const char *link = files.gl_pathv[i];
+        if (atoi(link + strlen("/proc/")) == getpid() || !stat_cached(AT_FDCWD, link, &st))
+            continue;
+        if (S_ISBLK(st.stx_mode) && makedev(st.stx_rdev_major, st.stx_rdev_minor) == block)
+            return true;
+    }
+    return false;
+}
+
+/* Each mount claims its device, so an exclusive open proves that there is none. */
+bool device_is_mounted(dev_t block, const char *type)
+{
+    _cleanup_close_ int claim = block_open(block, O_EXCL);
+
+    if (claim >= 0)
+        return false;
+    const enum superblock superblock = block_find_superblock(block, type);
+    if (claim != -EBUSY)
+        return superblock == SUPERBLOCK_PRESENT;
+    if (superblock != SUPERBLOCK_ABSENT)
+        return true;
+    /* The claim is that of a program such as fsck, or of an unmount that still writes. */
+    return !is_device_open_in_program(block);
+}

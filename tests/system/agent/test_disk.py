@@ -1,0 +1,458 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The agent of a Physical Disk, on loop devices: test_disk.py BUILD. Root."""
+
+import fcntl
+import glob
+import os
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+from files import read, shell, write, write_script
+from harness import BUILD, LIMIT, main, until
+from loops import READ_ONLY, Loop, isolate_disks
+from namespaces import why_no_namespaces
+
+AGENT = os.path.abspath(f"{BUILD}/agents/clusport/physical-disk")
+OK, FAILED, INSTALLED, CONFIGURED, STOPPED = 0, 1, 5, 6, 7
+SHUTDOWN = 0x4004587D if os.uname().machine.startswith("ppc") else 0x8004587D
+MEGABYTES = {"xfs": 300, "btrfs": 120}
+PRIVATE = "unshare", "--mount", "--propagation", "private"
+SLAVE = "unshare", "--mount", "--propagation", "slave"
+NOTE = "notes/physical-disk-data.started"
+
+
+def is_free(device):
+    try:
+        os.close(os.open(device, os.O_RDONLY | os.O_EXCL))
+    except OSError:
+        return False
+    return True
+
+
+def is_mounted(folder):
+    return f" {os.path.abspath(folder)} " in read("/proc/self/mountinfo")
+
+
+class DiskTest(unittest.TestCase):
+    """Each test runs in a file system of its own, which is shared as under systemd."""
+
+    def setUp(self):
+        self.folder = tempfile.mkdtemp()
+        shell(f"mount -t tmpfs -o mode=755 --make-shared none {self.folder}")
+        self.addCleanup(shell, f"umount --lazy {self.folder}")
+        os.chdir(self.folder)
+        self.addCleanup(os.chdir, "/")
+        shell("mkdir notes bin other")
+        self.label = os.path.basename(self.folder)
+        self.parameters = {"directory": f"{self.folder}/data", "CRM_meta_timeout": LIMIT * 500}
+
+    def attach(self, image, flags=0):
+        loop = Loop(image, flags)
+        self.addCleanup(loop.close)
+        return loop.path
+
+    def need(self, fstype):
+        if not shutil.which(f"mkfs.{fstype}") or fstype not in read("/proc/filesystems").split():
+            self.skipTest(f"this machine lacks {fstype}")
+
+    def new_disk(self, fstype="ext4", image="image", flags=0):
+        """Makes it the resource's disk, and returns its device."""
+        self.need(fstype)
+        shell(f"truncate -s {MEGABYTES.get(fstype, 8)}M {image}\n"
+              f"mkfs.{fstype} -q -L {self.label} {image}")
+        self.parameters.update(device=self.attach(image, flags), fstype=fstype)
+        return self.parameters["device"]
+
+    def online(self, fstype="ext4"):
+        device = self.new_disk(fstype)
+        self.expect("start")
+        return device
+
+    def begin(self, action, instance="data", level=0, **parameters):
+        if action == "poll":
+            parameters["CRM_meta_interval"] = 5000
+        if action in ("poll", "probe"):
+            action = "monitor"
+        variables = {f"OCF_RESKEY_{name}": str(value)
+                     for name, value in {**self.parameters, **parameters}.items()}
+        variables.update(HA_RSCTMP=f"{self.folder}/notes", OCF_RESOURCE_INSTANCE=instance,
+                         OCF_CHECK_LEVEL=str(level), PATH=f"{self.folder}/bin")
+        return subprocess.Popen([AGENT, action], env={**os.environ, **variables}, cwd="/",
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+
+    def finish(self, agent, code=OK, said=""):
+        output = agent.communicate(timeout=LIMIT)[0]
+        self.assertEqual(agent.returncode, code, output)
+        self.assertIn(said, output)
+        return output
+
+    def expect(self, action, code=OK, said="", **parameters):
+        return self.finish(self.begin(action, **parameters), code, said)
+
+    def spawn(self, *command):
+        """Returns a process that has printed a line, and then waits for its input."""
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+        self.addCleanup(process.__exit__, None, None, None)
+        self.addCleanup(process.kill)
+        self.assertTrue(process.stdout.readline(), command)
+        return process
+
+    def program(self, script, prefix=()):
+        return self.spawn(*prefix, "sh", "-ec", f"{script}; echo; read _")
+
+    def python(self, code):
+        return self.spawn(sys.executable, "-Suc", f"{code}\nprint(); input()")
+
+    def expect_stop(self, ended=(), spared=(), **parameters):
+        said = self.expect("stop", **parameters)
+        self.assertFalse(is_mounted("data"))
+        if self.parameters["device"].startswith("/dev/loop"):
+            self.assertTrue(is_free(self.parameters["device"]))
+        for process in ended:
+            self.assertIn(f"({process.pid})", said)
+            self.assertLess(process.wait(LIMIT), 0)
+        for process in spared:
+            self.assertNotIn(f"({process.pid})", said)
+            self.assertIsNone(process.poll())
+        self.assertEqual(glob.glob(NOTE + "*"), [])
+
+    def freeze(self):
+        shell("fsfreeze --freeze data")
+        self.addCleanup(subprocess.run, ["fsfreeze", "--unfreeze", "data"], capture_output=True)
+
+
+class Parameters(DiskTest):
+    def test_what_cannot_run_is_stopped(self):
+        os.symlink("ring", "ring")
+        wrong = [{"device": each} for each in ("", "LABEL=", 'UUID="', "-U", "/", "x" * 5000)]
+        wrong += [{"directory": each, "fstype": "none"}
+                  for each in ("", "/", "/dev/null/a", "a\nb", "/x" * 3000, f"{self.folder}/ring")]
+        wrong += [{}, {"options": '",,=', "fstype": "y" * 99, "CRM_meta_timeout": "-", "level": 3}]
+        self.parameters["device"] = "/dev/missing"
+        for parameters in wrong:
+            for has_note in False, True:
+                with self.subTest(str(parameters)[:80], has_note=has_note):
+                    if has_note:
+                        write(NOTE)
+                    self.expect("probe", STOPPED, **parameters)
+                    self.expect("stop", **parameters)
+
+    def test_validation(self):
+        self.expect("validate-all", CONFIGURED, "Device is not set")
+        self.parameters["device"] = "/dev/missing"
+        self.expect("validate-all", CONFIGURED, "Directory is not set", directory="")
+        self.expect("validate-all", CONFIGURED, "another mount", options="remount,ro")
+        self.expect("validate-all")
+        self.expect("start", INSTALLED, "no device /dev/missing")
+        required = ElementTree.fromstring(self.expect("meta-data")).findall(".//*[@required='1']")
+        self.assertEqual([each.get("name") for each in required], ["device", "directory"])
+
+    def test_names_of_a_disk(self):
+        device = self.new_disk()
+        uuid = shell(f"blkid -p -o value -s UUID {device}").strip()
+        os.symlink(device, "link")
+        os.symlink("other/../data", "way")
+        for name in (f"UUID={uuid}", f'LABEL="{self.label}"', f"-U {uuid}", f"-L{self.label}",
+                     f"--uuid={uuid}", f"{self.folder}/link"):
+            with self.subTest(name):
+                for action in "start", "start", "probe":
+                    self.expect(action, device=name, directory=f"{self.folder}//way/", fstype="")
+                self.assertTrue(is_mounted("data"))
+                self.expect_stop(device="", directory="")
+
+    def test_image(self):
+        self.new_disk()  # mount(8) reuses this loop device, and finds no other in our /dev
+        for action in "start", "poll":
+            self.expect(action, device=f"{self.folder}/image", options="loop")
+        self.expect_stop(ended=[self.program("cd data", PRIVATE)])
+
+    def test_overlay(self):
+        self.parameters.update(device="none", fstype="overlay",
+                               options=f"lowerdir={self.folder}/bin:{self.folder}/other")
+        if "overlay" not in read("/proc/filesystems"):
+            self.skipTest("this machine lacks overlay")
+        self.expect("start")
+        self.expect("poll", level=20)
+        self.expect_stop(ended=[self.program("cd data")], spared=[self.program("cd other")])
+
+    def test_clones(self):
+        self.new_disk()
+        self.expect("start", CONFIGURED, "clone", CRM_meta_clone_max=2, options="ro")
+        self.expect("start", CRM_meta_clone_max=2, force_clones="true")
+
+    def test_fsck(self):
+        self.new_disk()
+        write_script("bin/fsck", "exit 4")
+        self.expect("start", FAILED, "run fsck by hand", run_fsck="force")
+        self.expect("start", FAILED, "run fsck by hand", fstype="")
+        self.expect("start")
+
+    def test_empty_notes_of_earlier_releases(self):
+        device = self.new_disk()
+        for name, options in (device, "rw"), (f"LABEL={self.label}", "ro"), ("LABEL=former", "rw"):
+            with self.subTest(name):
+                shell(f"mkdir -p data; mount -o {options} {device} data")
+                self.expect("probe", STOPPED, device=name)
+                write(NOTE)
+                self.expect("probe", device=name)
+                self.expect("poll", device=name)
+                write(NOTE)
+                self.expect_stop(device=name)
+
+
+class Online(DiskTest):
+    def test_device_is_lost(self):
+        device = self.online()
+        shell(f"sync -f data; truncate -s 0 image; losetup --set-capacity {device}")
+        self.expect("poll", FAILED, f"cannot read {device}")
+        self.expect_stop()
+
+    def shut_down(self, fstype):
+        self.online(fstype)
+        user = self.program("cd data")
+        with open("data/file", "wb") as file:
+            fcntl.ioctl(file, SHUTDOWN, struct.pack("I", 2))
+        self.expect("poll", FAILED, "Input/output error")
+        self.expect_stop(ended=[user])
+
+    def test_ext4_shuts_down(self):
+        self.shut_down("ext4")
+
+    def test_xfs_shuts_down(self):
+        self.shut_down("xfs")
+
+    def test_write_protection(self):
+        self.new_disk(flags=READ_ONLY)
+        self.expect("start", FAILED, "add ro to Options")
+        self.assertFalse(is_mounted("data"))
+        self.expect("start", options="ro")
+        self.expect("poll", options="ro", level=20)
+
+    def test_hidden_mount(self):
+        self.online()
+        shell("mount -t tmpfs none data")
+        self.expect("poll", FAILED, "another mount hides")
+        self.expect_stop()
+
+    def test_another_disk_takes_its_place(self):
+        other = self.new_disk(image="second")
+        self.online()
+        self.expect("poll", FAILED, "Device is now", device=other)
+        shell(f"umount data; mount {other} data")
+        for _ in "with details", "without":
+            self.expect("poll", STOPPED)
+            self.expect("start", FAILED, "did not mount it")
+            self.expect("stop")
+            self.assertTrue(is_mounted("data"))
+            write(NOTE)
+
+    def test_frozen_disk(self):
+        self.online()
+        self.freeze()
+        self.expect("poll", level=10)
+        slow = self.begin("poll", level=20)
+        until(lambda: f" {slow.pid} " in read("/proc/locks"))
+        shell("fsfreeze --unfreeze data")
+        self.finish(slow)
+        self.assertEqual(read(f"data/.Filesystem_status/data_{os.uname().nodename}"), "data\n")
+
+    def test_hung_checks_do_not_pile_up(self):
+        self.online()
+        self.freeze()
+
+        def count_after_timeout():
+            self.expect("poll", FAILED, "does not answer", level=20, CRM_meta_timeout=100)
+            return shell("ps -e -o comm").split().count("physical-disk")
+
+        until(count_after_timeout)
+        self.assertEqual([count_after_timeout(), count_after_timeout()], [1, 1])
+        self.expect_stop()
+
+
+class Offline(DiskTest):
+    def stop_under_container(self, fstype):
+        self.online(fstype)
+        writer = self.program("mount --bind data other; umount data; exec 3>other/log", PRIVATE)
+        self.expect("stop", FAILED, f"sh ({writer.pid})", force_unmount="false")
+        self.expect("poll")
+        self.expect_stop(ended=[writer], spared=[self.program(":", PRIVATE)])
+
+    def test_container_writes(self):
+        self.stop_under_container("ext4")
+
+    def test_container_writes_to_btrfs(self):
+        self.stop_under_container("btrfs")
+
+    def test_idle_namespaces(self):
+        device = self.online()
+        self.expect_stop(force_unmount="false", spared=[
+            self.program(":", SLAVE),
+            self.program("mkdir data/a; mount --bind data/a data/a", SLAVE),
+            self.program("mount --bind data/a other; mount -t tmpfs none other", PRIVATE),
+            self.program(f"mount -t tmpfs none {self.folder}", PRIVATE),
+            self.program(f"exec 3<{device}")])
+
+    def test_idle_user_namespace(self):
+        if reason := why_no_namespaces("--map-root-user", "--mount"):
+            self.skipTest(reason)
+        shell("mkdir -m 750 data; chown 7:8 data; echo kept >data/below")
+        self.online()
+        self.expect_stop(spared=[self.program(":", (*PRIVATE, "--map-root-user"))])
+        self.assertEqual(shell("stat -c '%a %u %g' data*; cat data/below"), "750 7 8\nkept\n")
+
+    def test_kinds_of_use(self):
+        self.online()
+        shell("cp /bin/sh data; cp $(ldd /bin/mount | grep -o '/.*libblkid[^ ]*') data/lib.so")
+        self.expect_stop(ended=[
+            self.spawn("data/sh", "-c", "echo; read _"),
+            self.python("import ctypes; ctypes.CDLL('data/lib.so')"),
+            self.python("import os; os.chroot('data')"),
+            self.python("import socket; s = socket.socket(socket.AF_UNIX); s.bind('data/socket')")])
+
+    def test_user_ignores_the_first_signal(self):
+        self.online()
+        user = self.program("trap '' TERM; cd data")
+        self.expect_stop(ended=[user], CRM_meta_timeout=2000)
+        self.assertEqual(user.returncode, -signal.SIGKILL)
+
+    def test_daemons_of_the_cluster(self):
+        self.online()
+        daemon = self.program("printf clusportd >/proc/self/comm; cd data")
+        self.expect("stop", FAILED, f"clusportd ({daemon.pid})", CRM_meta_timeout=200)
+        self.assertIsNone(daemon.poll())
+
+    def test_other_file_system_below(self):
+        self.online()
+        shell("mkdir data/in other/sub; mount -t tmpfs none other/sub; mount --rbind other data/in")
+        self.expect_stop(ended=[self.program("cd data/in")],
+                         spared=[self.program("cd other"), self.program("cd other/sub", SLAVE)])
+        self.assertTrue(is_mounted("other/sub"))
+
+    def test_bind_mount(self):
+        shell(f"mount {self.new_disk()} other")
+        self.parameters.update(device=f"{self.folder}/other", fstype="none", options="bind,ro")
+        self.expect("start")
+        self.assertEqual([os.access(each, os.W_OK) for each in ("data", "other")], [False, True])
+        self.expect_stop(ended=[self.program("cd data", SLAVE)],
+                         spared=[self.program("cd other"), self.program("cd other", SLAVE)])
+        self.assertTrue(is_mounted("other"))
+
+    def test_lazy_unmount(self):
+        self.online()
+        writer = self.program("exec 3>data/log; umount --lazy data")
+        self.expect("probe", FAILED, "still mounted")
+        self.expect("stop", FAILED, force_unmount="false")
+        self.expect_stop(ended=[writer])
+
+    def test_kernel_uses_it(self):
+        self.online()
+        self.attach(write("data/inner", "x" * 4096))
+        self.expect("stop", FAILED, "a loop device", CRM_meta_timeout=200)
+        shell("umount --lazy data")
+        self.expect("stop", FAILED, "still in use", CRM_meta_timeout=200)
+
+    def test_program_claims_the_device(self):
+        device = self.online()
+        shell("umount data")
+        holder = self.python(f"import os; os.open('{device}', os.O_EXCL)")
+        self.expect("stop")
+        self.expect("start", FAILED, "cannot mount")
+        self.expect("stop")
+        self.assertIsNone(holder.poll())
+
+    def test_device_has_become_another_disk(self):
+        device = self.new_disk()
+        self.parameters["device"] = f"LABEL={self.label}"
+        self.expect("start")
+        shell(f"umount data; mkfs.ext4 -qF {device}; mount {device} other")
+        self.expect_stop(spared=[self.program("cd other")])
+        self.assertTrue(is_mounted("other"))
+
+
+class Start(DiskTest):
+    def test_simultaneous_starts_hide_nothing(self):
+        self.parameters.update(device="none", fstype="tmpfs")
+        os.mkfifo("gate")
+        write_script("bin/mount", f'rm "$0"; cat {self.folder}/gate; exec /bin/mount "$@"')
+        outer = self.begin("start")
+        with open("gate", "wb"):
+            self.expect("start", instance="unrelated", directory=f"{self.folder}/data2")
+            inner = self.begin("start", instance="log", directory=f"{self.folder}/data/log")
+            until(lambda: any("->" in line and f" {inner.pid} " in line
+                              for line in read("/proc/locks").splitlines()))
+        self.finish(outer)
+        self.finish(inner)
+        self.assertTrue(os.path.ismount("data/log"))
+
+    def test_mount_below(self):
+        self.new_disk()
+        shell("mkdir -p data/.log; mount -t tmpfs none data/.log")
+        self.expect("start", FAILED, "mounted below")
+        self.expect_stop()
+        self.assertTrue(os.path.ismount("data/.log"))
+
+    def copies(self, count):
+        self.parameters["device"] = f"LABEL={self.label}"
+        return [self.attach(shutil.copy("image", f"copy{i}")) for i in range(count)]
+
+    def test_copy(self):
+        devices = [self.new_disk(), *self.copies(1)]
+        uuid = shell(f"blkid -p -o value -s UUID {devices[0]}").strip()
+        for name in f"LABEL={self.label}", f"UUID={uuid}", f"/dev/disk/by-uuid/{uuid}":
+            said = self.expect("start", INSTALLED, "several disks have", device=name)
+            self.assertLessEqual(set(devices), set(said.replace(";", " ").split()))
+
+    def test_copy_appears_later(self):
+        device = self.new_disk()
+        self.expect("start", device=f"LABEL={self.label}")
+        self.copies(1)
+        self.expect("poll")
+        self.expect_stop()
+        self.assertTrue(is_free(device))
+
+    def expect_choice(self, device, stacks, real=None):
+        """Imitates device-mapper in sysfs, because many kernels for tests lack it."""
+        for upper, lowers in stacks.items():
+            for lower in lowers:
+                os.makedirs(f"sys{upper}/slaves/{os.path.basename(lower)}")
+        if real:
+            shell(f"mkdir -p sys{real}/dm; echo vg-data-real >sys{real}/dm/name")
+        shell("mount --bind sys/dev /sys/class/block")
+        self.addCleanup(shell, "umount /sys/class/block")
+        self.expect("start")
+        self.assertEqual(os.stat("data").st_dev, os.stat(device).st_rdev)
+
+    def test_multipath(self):
+        first, mapped, second = self.new_disk(), *self.copies(2)
+        self.expect_choice(mapped, {mapped: [first, second]})
+
+    def test_snapshot_of_lvm(self):
+        snapshot, origin, real = self.new_disk(), *self.copies(2)
+        self.expect_choice(origin, {origin: [real], snapshot: [real, "cow"]}, real)
+
+    def test_members_of_btrfs(self):
+        self.need("btrfs")
+        shell("truncate -s 120M one two")
+        members = [self.attach("one"), self.attach("two")]
+        shell(f"mkfs.btrfs -q -L {self.label} {' '.join(members)}")
+        self.parameters.update(fstype="btrfs", options="device=" + ",device=".join(members))
+        for self.parameters["device"] in f"LABEL={self.label}", *members:
+            self.expect("start")
+            self.expect("start", FAILED, "mounted already", instance="second",
+                        directory=f"{self.folder}/other")
+            write(NOTE)
+            self.expect("poll")
+            self.expect_stop()
+            self.assertTrue(all(map(is_free, members)))
+
+
+if __name__ == "__main__":
+    isolate_disks()
+    main()
