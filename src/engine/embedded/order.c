@@ -6,6 +6,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
+#include "engine/embedded/nested_disks.h"
 
 /* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running group stays when
  * an earlier one stops. A group does not wait for one that is not wanted online.
@@ -186,6 +187,9 @@ bool order_lets_start(struct failover *f, struct managed_resource *m)
     struct start_delay d = {0};
     if (model_has_start_order(f->model) && !group_has_begun(f, m->r->group))
         d = delay_of_group(f, m->r->group);
+    const struct resource *outer = d.delay_ms == 0 ? nested_disks_find_awaited(f, m->r) : NULL;
+    if (outer)
+        d = (struct start_delay){.delay_ms = NEVER, .name = outer->o.name, .awaited = outer->group};
     managed_set_timer(f, m, &m->order, d.begun_ms, d.delay_ms == 0 ? NEVER : d.delay_ms);
     m->awaits_priority = d.delay_ms == 0 && priority_of(m) < f->first_priority &&
                          m->reason != REASON_REQUEST && !group_has_begun(f, m->r->group);
@@ -260,9 +264,12 @@ static void start_after_group(struct failover *f, const struct group *g)
 
 void order_follow_group(struct failover *f, const struct group *g)
 {
-    if (f->has_held_back && group_has_begun(f, g))
-        for (size_t i = 0; i < g->resources.count; i++)
-            managed_start_if_ready(f, managed_of(f, g->resources.items[i]));
+    const bool has_begun = f->has_held_back && group_has_begun(f, g);
+    for (size_t i = 0; f->has_held_back && i < g->resources.count; i++) {
+        struct managed_resource *m = managed_of(f, g->resources.items[i]);
+        if (has_begun || m->awaited == g) /* an inner disk waits within its own group */
+            managed_start_if_ready(f, m);
+    }
     if (f->has_held_back && model_has_start_order(f->model) &&
         is_group_online(f, g, &(uint64_t){0}))
         start_after_group(f, g);

@@ -18,6 +18,7 @@ from files import read, shell, write, write_script
 from harness import BUILD, LIMIT, main, until
 from loops import READ_ONLY, Loop, isolate_disks
 from namespaces import why_no_namespaces
+from service import Service
 
 AGENT = os.path.abspath(f"{BUILD}/agents/clusport/physical-disk")
 OK, FAILED, INSTALLED, CONFIGURED, STOPPED = 0, 1, 5, 6, 7
@@ -451,6 +452,40 @@ class Start(DiskTest):
             self.expect("poll")
             self.expect_stop()
             self.assertTrue(all(map(is_free, members)))
+
+
+class NestedDisks(DiskTest):
+    def setUp(self):
+        super().setUp()
+        self.service = Service()
+        self.addCleanup(self.service.close)
+        self.service.start()
+        self.ask("group create g")
+        for name, path in ("log", "data/log"), ("data", "/data/"), ("first", "data2"):
+            self.ask(f"resource create {name} --group g Device=none FSType=tmpfs RestartAction=0 "
+                     f"Directory={self.folder}/{path} --type", "Physical Disk")
+
+    def ask(self, command, *more):
+        result = self.service.run(*command.split(), *more)
+        self.assertEqual(result.returncode, 0, result.stderr)
+
+    def test_outer_disk_starts_first(self):
+        self.ask("resource depend data [first]")
+        self.ask("group online g --wait")
+        self.assertTrue(os.path.ismount("data") and os.path.ismount("data/log"))
+        self.ask("group offline g --wait")
+        self.ask("resource online log --wait")
+        self.assertFalse(is_mounted("data"))
+
+    def test_failed_outer_disk_ends_the_wait(self):
+        self.ask("resource set data Options=wrong")
+        self.ask("group online g")
+        until(lambda: is_mounted("data/log"))
+
+    def test_opposite_dependency_is_no_deadlock(self):
+        self.ask("resource depend data [log]")
+        self.ask("group online g")
+        until(lambda: is_mounted("data/log"))
 
 
 if __name__ == "__main__":
