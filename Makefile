@@ -18,7 +18,7 @@ BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
 # These measures are scripts in bench/; the others are part of one program.
-BENCH_SCRIPTS = alerts growth incidents lab logs readers replay
+BENCH_SCRIPTS = alerts disks growth incidents lab logs readers replay
 
 # ---- The usual targets ----
 
