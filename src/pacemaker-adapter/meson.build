@@ -50,6 +50,7 @@ if has_adapter
     'plan/joining.c',
     'plan/maintenance.c',
     'plan/move.c',
+    'plan/nested_disks.c',
     'plan/node.c',
     'plan/operation.c',
     'plan/order.c',

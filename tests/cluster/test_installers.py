@@ -141,6 +141,17 @@ class Installers(Nodes):
         self.expect_no_harm()
         self.inside(self.owner("node1", "app"), "mountpoint", "/run/data")
 
+    def test_nested_disks_start_from_the_outside_in(self):
+        for name, directory in ("outer", "/run/nest"), ("inner", "/run/nest/logs"):
+            disk = self.add("own", name, "Physical Disk")
+            for pair in ("FSType", "tmpfs"), ("Device", "tmpfs"), ("Directory", directory):
+                set_text(disk, *pair)
+        self.clusport("node2", "group", "online", "own", "--wait")
+        log = read(f"{FOLDER}/{self.owner('node2', 'own')}/log/pacemaker/pacemaker.log")
+        self.assertLess(log.index("Result of start operation for outer"),
+                        log.index("Requesting local execution of start operation for inner"))
+        self.expect_no_harm()
+
     def test_value_that_fails_a_probe(self):
         address = self.add("plain", "address", "ocf:heartbeat:IPv6addr")
         with self.assertRaisesRegex(Refused, "needs ipv6addr=VALUE"):

@@ -7,6 +7,7 @@
 #include "pacemaker-adapter/plan/config.h"
 #include "pacemaker-adapter/plan/maintenance.h"
 #include "pacemaker-adapter/plan/move.h"
+#include "pacemaker-adapter/plan/nested_disks.h"
 #include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/plan/order.h"
 #include "pacemaker-adapter/plan/parking.h"
@@ -33,25 +34,26 @@ void plan_request(struct plan *p)
     static const struct {
         const char *name;
         void (*plan)(struct plan *p);
+        bool orders_disks; /* it can change the order of nested disks, or starts them */
     } commands[] = {
         {"create-group", plan_create_group},
-        {"create-resource", plan_create_resource},
+        {"create-resource", plan_create_resource, .orders_disks = true},
         {"delete", plan_delete},
         {"destroy", plan_destroy},
         {"rename", plan_rename},
-        {"online", plan_bring_online},
-        {"unpark", plan_unpark_object},
+        {"online", plan_bring_online, .orders_disks = true},
+        {"unpark", plan_unpark_object, .orders_disks = true},
         {"offline", plan_take_offline},
         {"restart", plan_restart_in_place},
         {"move", plan_move},
         {"cancel", plan_cancel},
         {"drop-move", plan_drop_move},
         {"fail", plan_fail},
-        {"depend", plan_depend},
-        {"undepend", plan_undepend},
-        {"depend-only", plan_set_dependencies},
-        {"set", plan_set},
-        {"change-group", plan_change_group},
+        {"depend", plan_depend, .orders_disks = true},
+        {"undepend", plan_undepend, .orders_disks = true},
+        {"depend-only", plan_set_dependencies, .orders_disks = true},
+        {"set", plan_set, .orders_disks = true},
+        {"change-group", plan_change_group, .orders_disks = true},
         {"start-order", plan_start_order},
         {"prefer", plan_prefer},
         {"allow", plan_add_owner},
@@ -69,6 +71,8 @@ void plan_request(struct plan *p)
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (strcmp(commands[i].name, name) == 0) {
             commands[i].plan(p);
+            if (commands[i].orders_disks)
+                plan_order_nested_disks(p);
             plan_keep_failures_of_replicas(p);
             plan_warn_of_incomplete(p);
             return;

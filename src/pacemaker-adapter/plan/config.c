@@ -9,6 +9,7 @@
 #include "base/macro.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/plan/joining.h"
+#include "pacemaker-adapter/plan/nested_disks.h"
 #include "pacemaker-adapter/plan/operation.h"
 #include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
@@ -81,6 +82,8 @@ static void remove_references(struct plan *p, const xmlNode *within, const char 
             names = cib_has(n, attributes[i], id);
         if (is_choice_of(n, id) || is_start_order_of(n, id))
             cib_edit_remove(&p->edit, n);
+        else if (names && cib_id_has_prefix(within, PLAN_NESTED)) /* the set has only one other */
+            cib_edit_remove(&p->edit, within->parent);
         else if (names)
             remove_reference(p, n);
         else
