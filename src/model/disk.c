@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/disk.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include "model/internal.h"
@@ -33,6 +34,40 @@ bool mounts_block_device(const char *device, const char *fstype, const char *opt
         if (strncmp(device, prefixes[i], strlen(prefixes[i])) == 0)
             return true;
     return false;
+}
+
+bool may_mount_block_device(const char *device, const char *fstype, const char *options)
+{
+    const bool is_path = device[0] == '/' && device[1] != '/'; /* CIFS has //SERVER/SHARE */
+    return mounts_block_device(is_path ? "/dev/" : device, fstype, options);
+}
+
+/* The last of "ro" and "rw" counts. */
+bool mounts_writable(const char *options)
+{
+    bool writes = true;
+    for (size_t length; *options; options += length + (options[length] != '\0')) {
+        length = strcspn(options, ",");
+        if (length == 2 && strncmp(options, "ro", 2) == 0)
+            writes = false;
+        if (length == 2 && strncmp(options, "rw", 2) == 0)
+            writes = true;
+    }
+    return writes;
+}
+
+bool is_cluster_file_system(const char *fstype, const char *options)
+{
+    if (strcmp(fstype, "vxfs") == 0)
+        return has_comma_item(options, "cluster");
+    return has_comma_item("gfs,gfs2,ocfs2,cvfs,gpfs,acfs", fstype) &&
+           !has_comma_item(options, "lockproto=lock_nolock");
+}
+
+bool resource_is_mount(const struct resource *r)
+{
+    const char *agent = r->resource_type->agent;
+    return strcmp(agent, FILESYSTEM) == 0 || strcmp(agent, "ocf:clusport:physical-disk") == 0;
 }
 
 static const char *private_text_or_empty(const struct object *o, const char *name)
@@ -96,4 +131,52 @@ void emit_shown_types(struct model *m, const struct object *o)
     } else if (selects_physical_disk(&m->cluster->o)) {
         emit_shown_type(m, o, selects_physical_disk(o));
     }
+}
+
+/* ---- one disk, one owner ---- */
+
+bool resource_holds_disk(const struct resource *r)
+{
+    return r->want_online || r->o.state != RESOURCE_OFFLINE;
+}
+
+bool command_can_claim_disk(const struct model_command *in)
+{
+    switch (in->kind) {
+    case COMMAND_ONLINE_GROUP:
+    case COMMAND_ONLINE_RESOURCE:
+    case COMMAND_CLEAN_UP_RESOURCE:
+    case COMMAND_CHANGE_RESOURCE_GROUP:
+    case COMMAND_ADD_POSSIBLE_OWNER:
+        return true;
+    case COMMAND_SET_PRIVATE_PROPERTIES:
+        return in->object_type == OBJECT_RESOURCE;
+    default:
+        return false;
+    }
+}
+
+bool command_has_rivals(const struct model_command *in)
+{
+    return command_can_claim_disk(in) && in->name && *in->name;
+}
+
+const struct resource *command_find_rival(const struct model *m, const struct model_command *in)
+{
+    char id[256];
+    if (!command_has_rivals(in))
+        return NULL;
+    for (const char *at = in->name; at; at = strchr(at + 1, '[')) {
+        const struct resource *r = sscanf(at, "[%255[^]]", id) == 1 ? model_resource(m, id) : NULL;
+        if (r && resource_holds_disk(r))
+            return r;
+    }
+    return NULL;
+}
+
+char *explain_owned_disk(const struct resource *owner)
+{
+    return text_format("the file system belongs to '%s' of group '%s', and mounting it on two "
+                       "nodes would corrupt it; take '%s' offline, or keep both in one group",
+                       owner->o.name, owner->group->o.name, owner->o.name);
 }

@@ -16,6 +16,12 @@
 
 /* Returns whether these parameters of the agent mount a block device. A missing one is "". */
 bool mounts_block_device(const char *device, const char *fstype, const char *options);
+/* Also accepts a path outside /dev, which may be a link to a device. */
+bool may_mount_block_device(const char *device, const char *fstype, const char *options);
+bool mounts_writable(const char *options);
+bool is_cluster_file_system(const char *fstype, const char *options);
+/* Returns whether the resource's agent mounts something. */
+bool resource_is_mount(const struct resource *r);
 
 uint32_t resource_class(const struct resource *r);
 uint32_t resource_subclass(const struct resource *r);
@@ -26,5 +32,22 @@ const struct resource_type *resource_shown_type(const struct model *m, const str
 bool selects_physical_disk(const struct object *o);
 /* Emits the changes of the property "Type" after selects_physical_disk() has changed for the object. */
 void emit_shown_types(struct model *m, const struct object *o);
+
+/* ---- one disk, one owner ----
+ *
+ * Two resources are rivals if they could mount one file system on different nodes while one
+ * writes. Only the nodes can tell, so the program's node asks them: service/ops/disk_guard.c. It
+ * passes the rivals that are offline as "[ID][ID]" in the `name` of the command, and the leader
+ * checks that they still are. */
+
+/* Returns whether the resource should run, or may still run. */
+bool resource_holds_disk(const struct resource *r);
+/* Returns whether a command of this kind can start a disk, or give a running one a rival. */
+bool command_can_claim_disk(const struct model_command *in);
+bool command_has_rivals(const struct model_command *in);
+/* Returns a rival of the command that holds its disk, or NULL. */
+const struct resource *command_find_rival(const struct model *m, const struct model_command *in);
+/* Returns the malloc'ed reason for a refusal, or NULL. */
+char *explain_owned_disk(const struct resource *owner);
 
 #endif

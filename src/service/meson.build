@@ -1,4 +1,6 @@
 service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', 'ops/control_node.c', 'security_descriptor.c', 'node/disk.c', 'node/disk_signature.c',
+  'node/disk_identify.c', 'node/disk_probe.c', 'ops/control_disk.c', 'ops/disk_claims.c',
+  'ops/survey_disks.c',
   'explain.c', 'explain_limit.c', 'forgotten_engine.c', 'node/find_files.c', 'node/hardware.c', 'identity.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'node/node_work.c', 'old_library.c',
   'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/forecast.c', 'ops/group.c', 'ops/group_set.c', 'ops/incident.c',
   'ops/incident_effects.c', 'ops/journal.c', 'ops/network.c', 'ops/node.c',
@@ -8,7 +10,7 @@ service_sources = files('access.c', 'account_groups.c', 'backup.c', 'batch.c', '
   'ops/resource_check.c', 'running.c', 'set_aside.c', 'shutdown.c', 'state_folder.c', 'status.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 service_needs = [base_dep, catalog_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,
-  rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, threads_dep]
+  rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, blkid_dep, threads_dep]
 clusportd = executable('clusportd', service_sources, 'main.c', release_source, c_args: service_args, include_directories: include_dir,
   dependencies: [replication_dep, service_needs], install: true, install_dir: get_option('sbindir'))
 clusport_replayd = executable('clusport-replayd', 'replayd.c', release_source, include_directories: include_dir,

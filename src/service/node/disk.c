@@ -25,7 +25,7 @@
 #define VALUE_SCSI_ADDRESS 0x00060002u
 #define VALUE_DISK_NUMBER 0x00070002u
 #define VALUE_PARTITION 0x00080001u
-#define VALUE_DISK_GUID 0x000b0001u
+#define VALUE_DISK_GUID 0x000b0003u
 #define VALUE_DISK_SIZE 0x000c0006u
 #define VALUE_PARTITION_EX 0x000d0001u
 #define VALUE_PARTITION_EX2 0x000e0001u
@@ -211,7 +211,7 @@ static uint32_t file_system_flags(const struct mount *m, const struct statvfs *f
 struct volume {
     sd_device *device; /* NULL if it is on no disk of this machine */
     char *name, *type; /* the mount point or the device's path; a type such as "ext4" */
-    char label[FSLABEL_MAX + 1];
+    struct disk_content content;
     uint32_t serial, name_max, flags;
     uint64_t size, free;
 };
@@ -242,13 +242,14 @@ uint32_t partition_number(sd_device *d)
 }
 
 /* Appends the fields that CLUS_PARTITION_INFO_EX2 adds. */
-static uint32_t put_partition(struct buffer *out, sd_device *d)
+static uint32_t put_partition(struct buffer *out, const struct volume *v)
 {
+    sd_device *d = v->device;
     const char *mapping = "";
     _cleanup_free_ char *name = strdup(device_property(d, "PARTNAME"));
     if (!name)
         return ERR_NOT_ENOUGH_MEMORY;
-    put_guid(out, device_property(d, "ID_PART_ENTRY_UUID"));
+    put_guid(out, v->content.partition_uuid);
     if (!put_fixed_name(out, name, PATH_UNITS))
         return ERR_FILENAME_EXCED_RANGE;
     if (d)
@@ -264,7 +265,8 @@ static uint32_t put_volume(struct buffer *out, struct volume *v, uint32_t syntax
     _cleanup_(buffer_fini) struct buffer info = {0};
     const bool is_removable = v->device && read_device_number(whole_disk(v->device), "removable");
     buffer_append_u32(&info, IS_STICKY | IS_USABLE | (is_removable ? IS_REMOVABLE : 0));
-    if (!put_fixed_name(&info, v->name, PATH_UNITS) || !put_fixed_name(&info, v->label, PATH_UNITS))
+    if (!put_fixed_name(&info, v->name, PATH_UNITS) ||
+        !put_fixed_name(&info, v->content.label, PATH_UNITS))
         return ERR_FILENAME_EXCED_RANGE;
     buffer_append_u32(&info, v->serial);
     buffer_append_u32(&info, v->name_max);
@@ -276,14 +278,24 @@ static uint32_t put_volume(struct buffer *out, struct volume *v, uint32_t syntax
         buffer_append_u64(&info, v->free);
         buffer_append_u32(&info, v->device ? kernel_number(whole_disk(v->device)) : 0);
         buffer_append_u32(&info, partition_number(v->device));
-        put_guid(&info, device_property(v->device, "ID_FS_UUID"));
+        put_guid(&info, v->content.uuid);
     }
     if (syntax == VALUE_PARTITION_EX2)
-        code = put_partition(&info, v->device);
+        code = put_partition(&info, v);
     if (code || buffer_failed(&info))
         return code ? code : ERR_NOT_ENOUGH_MEMORY;
     put_list_value(out, syntax, info.data, info.size);
     return ERR_SUCCESS;
+}
+
+static void put_disk_guid(struct buffer *out, const struct disk_id *id)
+{
+    char text[40];
+    print_disk_id(id, text);
+    buffer_append_u32(out, VALUE_DISK_GUID);
+    buffer_append_u32(out, 2 * ((uint32_t)strlen(text) + 1));
+    utf16_append(out, text, true);
+    buffer_align(out, 4);
 }
 
 /* Appends the values of a disk. The list must begin with the disk's signature or GUID. */
@@ -295,9 +307,10 @@ static void put_disk(struct buffer *out, sd_device *d, uint32_t serial)
     unsigned host, channel, target, lun;
     if (id.table == TABLE_UNKNOWN)
         put_dword_value(out, VALUE_SIGNATURE, serial);
+    else if (id.table == TABLE_GPT)
+        put_disk_guid(out, &id);
     else
-        put_list_value(out, id.table == TABLE_GPT ? VALUE_DISK_GUID : VALUE_SIGNATURE, id.bytes,
-                       id.size);
+        put_list_value(out, VALUE_SIGNATURE, id.bytes, id.size);
     if (!disk)
         return;
     const uint64_t size = htole64(read_device_number(disk, "size") * 512);
@@ -308,6 +321,73 @@ static void put_disk(struct buffer *out, sd_device *d, uint32_t serial)
         sscanf(address, "%u:%u:%u:%u", &host, &channel, &target, &lun) == 4)
         put_dword_value(out, VALUE_SCSI_ADDRESS,
                         (host & 0xff) | (channel & 0xff) << 8 | (target & 0xff) << 16 | lun << 24);
+}
+
+/* ---- a disk that is not mounted ---- */
+
+static uint32_t put_unmounted_volume(struct block_device *b, uint32_t syntax, struct buffer *out)
+{
+    const char *path = "";
+    sd_device_get_devname(b->device, &path);
+    _cleanup_free_ char *name = strdup(path);
+    struct volume v = {.device = b->device,
+                       .name = name,
+                       .content = *block_device_content(b),
+                       .size = read_device_number(b->device, "size") * 512};
+    v.type = v.content.type;
+    v.serial = file_system_number(&v.content);
+    return name ? put_volume(out, &v, syntax) : ERR_NOT_ENOUGH_MEMORY;
+}
+
+bool is_on_same_disk(sd_device *a, sd_device *b)
+{
+    return kernel_number(whole_disk(a)) == kernel_number(whole_disk(b));
+}
+
+/* Lists all devices, and finds the "Device" of the question's resource among them. */
+static uint32_t find_unmounted(const struct node_question *q, struct block_devices *all,
+                               struct block_device **ret)
+{
+    const struct property *name = property_find(&q->properties, "Device");
+    if (!name || name->format != PROPERTY_SZ || name->size == 0)
+        return ERR_RESOURCE_NOT_ONLINE;
+    if (!is_device_tag(name->data) && device_number_of_name(name->data) == 0)
+        return ERR_RESOURCE_NOT_ONLINE;
+    if (block_devices_list(all) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    block_devices_mark(all, name->data);
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (b->is_named && read_device_number(b->device, "size") > 0 &&
+            block_device_content(b)->is_readable) {
+            *ret = b;
+            return ERR_SUCCESS;
+        }
+    }
+    return ERR_RESOURCE_NOT_ONLINE;
+}
+
+/* Describes the resource's device, or its partitions if it has any. */
+static uint32_t put_unmounted_disk(const struct node_question *q, uint32_t syntax,
+                                   struct buffer *out)
+{
+    _cleanup_(block_devices_fini) struct block_devices all = {0};
+    struct block_device *own = NULL;
+    bool has_partitions = false;
+    uint32_t code = find_unmounted(q, &all, &own);
+    if (code)
+        return code;
+    put_disk(out, own->device, file_system_number(block_device_content(own)));
+    BLOCK_DEVICE_FOREACH (b, &all) {
+        if (!code && b != own &&
+            kernel_number(whole_disk(b->device)) == kernel_number(own->device)) {
+            has_partitions = true;
+            code = put_unmounted_volume(b, syntax, out);
+        }
+    }
+    if (!has_partitions)
+        code = put_unmounted_volume(own, syntax, out);
+    buffer_append_u32(out, 0);
+    return code;
 }
 
 /* ---- a disk that is mounted ---- */
@@ -346,6 +426,36 @@ static uint32_t find_disk(const struct node_question *q, struct mounted_disk *re
     return code ? code : find_mounted(id, ret);
 }
 
+/* Opens nothing on the file system, which would get in the way of an unmount. */
+dev_t device_mounted_at(const char *directory)
+{
+    _cleanup_(mounted_disk_fini) struct mounted_disk m = {.fd = -1};
+    struct statx at;
+    dev_t number = 0;
+    if (statx(AT_FDCWD, directory, AT_STATX_DONT_SYNC, STATX_MNT_ID, &at) < 0 ||
+        !(at.stx_attributes & STATX_ATTR_MOUNT_ROOT))
+        return 0;
+    if (at.stx_dev_major != 0)
+        return makedev(at.stx_dev_major, at.stx_dev_minor);
+    if (find_mounted(at.stx_mnt_id, &m) == ERR_SUCCESS && m.device)
+        sd_device_get_devnum(m.device, &number);
+    return number;
+}
+
+/* Works like find_disk(), but sets only the device if the disk is not mounted. */
+static uint32_t find_device_of_disk(const struct node_question *q, struct mounted_disk *ret)
+{
+    _cleanup_(block_devices_fini) struct block_devices all = {0};
+    struct block_device *own = NULL;
+    uint32_t code = find_disk(q, ret);
+    if (code != ERR_RESOURCE_NOT_ONLINE)
+        return code;
+    code = find_unmounted(q, &all, &own);
+    if (!code)
+        ret->device = sd_device_ref(own->device);
+    return code;
+}
+
 static uint32_t put_mounted_disk(struct mounted_disk *m, uint32_t syntax, struct buffer *out)
 {
     struct statvfs fs;
@@ -359,8 +469,11 @@ static uint32_t put_mounted_disk(struct mounted_disk *m, uint32_t syntax, struct
                        .flags = file_system_flags(&m->mount, &fs),
                        .size = (uint64_t)fs.f_blocks * fs.f_frsize,
                        .free = (uint64_t)fs.f_bavail * fs.f_frsize};
-    if (ioctl(m->fd, FS_IOC_GETFSLABEL, v.label) < 0)
-        v.label[0] = '\0'; /* the file system has no label, or does not report it */
+    disk_read_content(m->device, &v.content);
+    if (v.content.is_readable || *v.content.uuid) /* f_fsid can differ from node to node */
+        v.serial = file_system_number(&v.content);
+    _Static_assert(sizeof(v.content.label) > FSLABEL_MAX, "the kernel's label must fit");
+    ioctl(m->fd, FS_IOC_GETFSLABEL, v.content.label); /* the device may not have a new one yet */
     put_disk(out, m->device, v.serial);
     uint32_t code = put_volume(out, &v, syntax);
     buffer_append_u32(out, 0);
@@ -372,6 +485,8 @@ static uint32_t answer_disk_info(const struct node_question *q, uint32_t syntax,
 {
     _cleanup_(mounted_disk_fini) struct mounted_disk m;
     uint32_t code = find_disk(q, &m);
+    if (code == ERR_RESOURCE_NOT_ONLINE)
+        return put_unmounted_disk(q, syntax, answer);
     return code ? code : put_mounted_disk(&m, syntax, answer);
 }
 
@@ -393,7 +508,7 @@ uint32_t disk_info_ex2(const struct node_question *q, struct buffer *answer)
 uint32_t disk_number(const struct node_question *q, struct buffer *answer)
 {
     _cleanup_(mounted_disk_fini) struct mounted_disk m;
-    uint32_t code = find_disk(q, &m);
+    uint32_t code = find_device_of_disk(q, &m);
     if (code || !m.device)
         return code ? code : ERR_INVALID_FUNCTION;
     put_dword_value(answer, VALUE_DISK_NUMBER, kernel_number(whole_disk(m.device)));
@@ -443,7 +558,7 @@ static void put_disk_id(sd_device *d, struct buffer *answer)
 uint32_t disk_id(const struct node_question *q, struct buffer *answer)
 {
     _cleanup_(mounted_disk_fini) struct mounted_disk m;
-    uint32_t code = find_disk(q, &m);
+    uint32_t code = find_device_of_disk(q, &m);
     if (!code && !m.device)
         code = ERR_INVALID_FUNCTION;
     if (!code)
@@ -453,44 +568,40 @@ uint32_t disk_id(const struct node_question *q, struct buffer *answer)
 
 /* ---- free disks ---- */
 
-/* Returns whether a resource's "Device" names d. That is a path, or a tag as mount(8) takes it. */
-static bool is_device_named(sd_device *d, const char *name)
+/* Marks the devices of resources, and other paths to the same file systems. */
+static void mark_owned_devices(const struct node_question *q, struct block_devices *all)
 {
-    static const struct {
-        const char *prefix, *property;
-    } tags[] = {{"LABEL=", "ID_FS_LABEL"},
-                {"-L", "ID_FS_LABEL"},
-                {"--label", "ID_FS_LABEL"},
-                {"UUID=", "ID_FS_UUID"},
-                {"-U", "ID_FS_UUID"},
-                {"--uuid", "ID_FS_UUID"},
-                {"PARTLABEL=", "ID_PART_ENTRY_NAME"},
-                {"PARTUUID=", "ID_PART_ENTRY_UUID"}};
-    struct stat st;
-    dev_t device = 0;
-    for (size_t i = 0; i < ARRAY_SIZE(tags); i++) {
-        size_t length = strlen(tags[i].prefix);
-        if (strncmp(name, tags[i].prefix, length) != 0)
-            continue;
-        if (*name == '-')
-            length += strspn(name + length, "= \t");
-        return strcmp(device_property(d, tags[i].property), name + length) == 0;
+    const struct property *names = property_find(&q->properties, DISKS_OF_RESOURCES);
+    for (size_t at = 0; names && at < names->size; at += strlen((char *)names->data + at) + 1)
+        block_devices_mark(all, (char *)names->data + at);
+    BLOCK_DEVICE_FOREACH (owned, all) {
+        BLOCK_DEVICE_FOREACH (b, all) {
+            if (owned->is_named && is_same_file_system(block_device_content(owned)->identity,
+                                                       block_device_content(b)->identity))
+                b->is_named = true;
+        }
     }
-    return sd_device_get_devnum(d, &device) >= 0 && stat(name, &st) == 0 && S_ISBLK(st.st_mode) &&
-           st.st_rdev == device;
 }
 
-static bool is_device_of_resource(sd_device *d, const struct property *devices)
+static bool is_on_owned_disk(const struct block_devices *all, sd_device *d)
 {
-    const char *name = devices ? devices->data : "", *end = name + (devices ? devices->size : 0);
-    while (name < end && !is_device_named(d, name))
-        name += strlen(name) + 1;
-    return name < end;
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (b->is_named && is_on_same_disk(b->device, d))
+            return true;
+    }
+    return false;
+}
+
+/* A member of LVM, RAID, DRBD or LUKS looks unused while its volume is active on another node. */
+static bool is_volume_member(struct block_device *b)
+{
+    const char *usage = block_device_content(b)->usage;
+    return strcmp(usage, "raid") == 0 || strcmp(usage, "crypto") == 0;
 }
 
 /* Returns whether a device is writable and unused. The kernel refuses O_EXCL for one that is mounted, is swap space, or
  * belongs to something in use, such as a disk with a mounted partition. */
-static bool is_device_free(sd_device *d)
+bool is_device_free(sd_device *d)
 {
     const char *path = "";
     if (read_device_number(d, "size") == 0 || read_device_number(d, "ro") != 0 ||
@@ -500,47 +611,27 @@ static bool is_device_free(sd_device *d)
     return fd >= 0;
 }
 
-static uint32_t put_free_disk(sd_device *d, uint32_t syntax, struct buffer *out)
-{
-    const char *path = "";
-    sd_device_get_devname(d, &path);
-    _cleanup_free_ char *name = strdup(path), *type = strdup(device_property(d, "ID_FS_TYPE"));
-    if (!name || !type)
-        return ERR_NOT_ENOUGH_MEMORY;
-    struct volume v = {
-        .device = d, .name = name, .type = type, .size = read_device_number(d, "size") * 512};
-    snprintf(v.label, sizeof(v.label), "%s", device_property(d, "ID_FS_LABEL"));
-    put_disk(out, d, file_system_number(d, (uint8_t[16]){0}));
-    return put_volume(out, &v, syntax);
-}
-
-static bool has_disk_id(sd_device *d, const struct disk_id *wanted)
-{
-    const struct disk_id id = read_disk_id(d);
-    return id.table == wanted->table && id.size == wanted->size &&
-           memcmp(id.bytes, wanted->bytes, id.size) == 0;
-}
-
 /* Lists the free disks: all of them, or only that with the id `wanted`. */
 static uint32_t list_free_disks(const struct node_question *q, uint32_t syntax,
                                 const struct disk_id *wanted, struct buffer *answer)
 {
-    const struct property *devices = property_find(&q->properties, DISKS_OF_RESOURCES);
-    sd_device_enumerator *all = NULL;
-    uint32_t code = ERR_SUCCESS;
-    int r = sd_device_enumerator_new(&all);
-    if (r >= 0)
-        r = sd_device_enumerator_add_match_subsystem(all, "block", true);
-    if (r >= 0)
-        r = sd_device_enumerator_allow_uninitialized(all); /* udev may not be running */
-    for (sd_device *d = r < 0 ? NULL : sd_device_enumerator_get_device_first(all); d && !code;
-         d = sd_device_enumerator_get_device_next(all))
-        if (!is_device_of_resource(d, devices) && is_device_free(d) &&
-            (!wanted || has_disk_id(d, wanted)))
-            code = put_free_disk(d, syntax, answer);
-    sd_device_enumerator_unref(all);
+    _cleanup_(block_devices_fini) struct block_devices all = {0};
+    const int r = block_devices_list(&all);
+    if (r < 0)
+        return error_from_errno(r);
+    mark_owned_devices(q, &all);
+    BLOCK_DEVICE_FOREACH (b, &all) {
+        if (is_on_owned_disk(&all, b->device) || !is_device_free(b->device) || is_volume_member(b))
+            continue;
+        if (wanted && (partition_number(b->device) > 0 || !has_disk_id(b, wanted)))
+            continue;
+        put_disk(answer, b->device, file_system_number(block_device_content(b)));
+        const uint32_t code = put_unmounted_volume(b, syntax, answer);
+        if (code)
+            return code;
+    }
     buffer_append_u32(answer, 0);
-    return r < 0 ? error_from_errno(r) : code;
+    return ERR_SUCCESS;
 }
 
 uint32_t disks_free(const struct node_question *q, struct buffer *answer)

@@ -4,8 +4,15 @@
 
 #include "service/node/node_work.h"
 
-/* These answer the control codes of a "Physical Disk", on the machine where it is mounted. They return
- * ERROR_RESOURCE_NOT_ONLINE if it is not mounted here. */
+/* Beside paths and the tags of mount(8), the name of a device can have these prefixes. */
+#define DISK_MOUNTED_AT "MOUNTED-AT=" /* a directory follows */
+#define DISK_IDENTITY "IDENTITY="     /* an identity of IDENTIFY_DISKS follows */
+/* Compares two identities. Storage of different kinds may be two paths to one disk. */
+bool is_same_file_system(const char *a, const char *b);
+
+/* These answer the control codes of a "Physical Disk" from the mount at its "Directory". Without
+ * one they describe its "Device", except for mount points and paths. They return
+ * ERROR_RESOURCE_NOT_ONLINE if this machine has neither. */
 uint32_t disk_info(const struct node_question *q, struct buffer *answer);
 uint32_t disk_info_ex(const struct node_question *q, struct buffer *answer);
 uint32_t disk_info_ex2(const struct node_question *q, struct buffer *answer);
@@ -14,8 +21,8 @@ uint32_t disk_mount_points(const struct node_question *q, struct buffer *answer)
 uint32_t disk_id(const struct node_question *q, struct buffer *answer);
 uint32_t disk_has_path(const struct node_question *q, struct buffer *answer);
 
-/* These answer the control codes of that type, on any machine. The question's property DISKS_OF_RESOURCES lists the values
- * of "Device" of all resources. */
+/* These answer the control codes of that type, on any machine. The question's property DISKS_OF_RESOURCES lists the names
+ * of the devices of all resources. */
 #define DISKS_OF_RESOURCES "Devices"
 uint32_t disks_free(const struct node_question *q, struct buffer *answer);
 uint32_t disks_free_ex(const struct node_question *q, struct buffer *answer);
@@ -25,6 +32,8 @@ uint32_t disk_is_free(const struct node_question *q, struct buffer *answer);
 /* Finds the disk that has the number in the question's properties "Signature", "DiskSignature" or "DiskIdGuid". Answers with a
  * list of the properties that a resource needs to mount it. If no disk has the number, the list has only DISKS_THERE, a text. */
 #define DISKS_THERE "Disks"
+/* With this property, DISKS_THERE has the partitions of the disk that the number could mean. */
+#define DISK_IS_AMBIGUOUS "Ambiguous"
 uint32_t disk_by_signature(const struct node_question *q, struct buffer *answer);
 
 /* These answer questions about a path on this machine. */

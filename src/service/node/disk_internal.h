@@ -5,6 +5,7 @@
 #include <systemd/sd-device.h>
 
 #include "base/buffer.h"
+#include "service/node/disk_probe.h"
 
 /* The id of a disk in its partition table. */
 struct disk_id {
@@ -23,12 +24,16 @@ sd_device *whole_disk(sd_device *d);
 struct disk_id read_disk_id(sd_device *disk);
 const char *device_property(sd_device *d, const char *name); /* returns "" if there is none */
 uint32_t partition_number(sd_device *d);
+bool is_on_same_disk(sd_device *a, sd_device *b);
+bool is_device_free(sd_device *d);
+dev_t device_mounted_at(const char *directory); /* returns 0 if there is none */
 /* Appends a UUID in the order of a GUID's bytes, or zeroes for a text that is no UUID. */
 void put_guid(struct buffer *out, const char *uuid);
 
 /* disk_signature.c */
-/* Returns a number for the file system on the device, which stands for the signature of a disk without a partition table, and
- * its UUID; 0 if there is none. */
-uint32_t file_system_number(sd_device *d, uint8_t ret_uuid[16]);
+/* Prints an id as programs read it, and as `blkid` prints it. */
+void print_disk_id(const struct disk_id *id, char out[40]);
+/* Returns whether programs know the device's disk by this id. */
+bool has_disk_id(struct block_device *b, const struct disk_id *wanted);
 
 #endif

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/error.h"
 #include "base/macro.h"
@@ -13,36 +11,6 @@
 #include "service/node/disk_internal.h"
 
 /* Finds the disk that a program names by its signature, as on Windows. */
-
-static const struct {
-    off_t magic_at, uuid_at;
-    const char *magic;
-    size_t size;
-} file_systems[] = {
-    {0x438, 0x468, "\x53\xef", 2}, /* ext2, ext3, ext4 */
-    {0, 0x20, "XFSB", 4},
-    {0x10040, 0x10020, "_BHRfS_M", 8}, /* btrfs */
-};
-
-uint32_t file_system_number(sd_device *d, uint8_t ret_uuid[16])
-{
-    const char *path = "";
-    char magic[8];
-    uint32_t words[4], number = 0;
-    sd_device_get_devname(d, &path);
-    _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-    for (size_t i = 0; fd >= 0 && number == 0 && i < ARRAY_SIZE(file_systems); i++) {
-        const size_t size = file_systems[i].size;
-        if (pread(fd, magic, size, file_systems[i].magic_at) != (ssize_t)size ||
-            memcmp(magic, file_systems[i].magic, size) != 0 ||
-            pread(fd, words, sizeof(words), file_systems[i].uuid_at) != sizeof(words))
-            continue;
-        memcpy(ret_uuid, words, sizeof(words));
-        /* statfs() computes the same number for a mounted ext4 file system. */
-        number = le32toh(words[0] ^ words[1] ^ words[2] ^ words[3]);
-    }
-    return number;
-}
 
 static struct disk_id read_wanted_disk_id(const struct property_table *properties)
 {
@@ -66,8 +34,7 @@ static struct disk_id read_wanted_disk_id(const struct property_table *propertie
     return id;
 }
 
-/* Prints an id as programs read it, and as `blkid` prints it. */
-static void print_disk_id(const struct disk_id *id, char out[40])
+void print_disk_id(const struct disk_id *id, char out[40])
 {
     const uint8_t *b = id->bytes;
     if (id->table == TABLE_MBR)
@@ -78,93 +45,146 @@ static void print_disk_id(const struct disk_id *id, char out[40])
                  b[13], b[14], b[15]);
 }
 
-/* Returns a name of the device that stays valid when the kernel renumbers its disks. */
-static char *lasting_name(sd_device *d, const struct disk_id *id, const char *id_text)
+/* Without a partition table the number of the file system stands for the signature. */
+static struct disk_id read_shown_disk_id(struct block_device *b)
 {
-    const char *path = "", *uuid = device_property(d, "ID_PART_ENTRY_UUID");
-    uint8_t u[16];
-    sd_device_get_devname(d, &path);
-    if (read_disk_id(whole_disk(d)).table == TABLE_UNKNOWN && file_system_number(d, u))
-        return text_format(
-            "UUID=%02x%02x%02x%02x-%02x%02x-%02x%02x-%02x%02x-%02x%02x%02x%02x%02x%02x", u[0], u[1],
-            u[2], u[3], u[4], u[5], u[6], u[7], u[8], u[9], u[10], u[11], u[12], u[13], u[14],
-            u[15]);
-    if (partition_number(d) == 0 || (id->table == TABLE_GPT && !*uuid))
-        return strdup(path);
-    return id->table == TABLE_MBR ? text_format("PARTUUID=%s-%02x", id_text, partition_number(d))
-                                  : text_format("PARTUUID=%s", uuid);
-}
-
-struct disk_search {
-    struct disk_id wanted;
-    sd_device *found;    /* a partition with a file system, else any partition, else the disk */
-    struct buffer there; /* all disks with their ids, for the error message */
-};
-
-static int rank_device(sd_device *d)
-{
-    return d ? 1 + (partition_number(d) > 0) + 2 * (*device_property(d, "ID_FS_TYPE") != '\0') : 0;
-}
-
-static void consider_disk(struct disk_search *s, sd_device *d)
-{
-    const char *path = "";
-    char text[40];
-    uint8_t uuid[16];
-    struct disk_id id = read_disk_id(whole_disk(d));
-    const uint32_t number = id.table == TABLE_UNKNOWN ? file_system_number(d, uuid) : 0;
+    struct disk_id id = read_disk_id(whole_disk(b->device));
+    const uint32_t number =
+        id.table == TABLE_UNKNOWN ? file_system_number(block_device_content(b)) : 0;
     if (number) {
         id = (struct disk_id){.table = TABLE_MBR, .size = sizeof(number)};
         memcpy(id.bytes, &(uint32_t){htole32(number)}, sizeof(number));
     }
-    if (id.table == TABLE_UNKNOWN)
-        return;
-    if (partition_number(d) == 0 && sd_device_get_devname(d, &path) >= 0) {
-        print_disk_id(&id, text);
-        buffer_printf(&s->there, "%s%s %s", s->there.size ? ", " : "", path, text);
-    }
-    if (id.table != s->wanted.table || memcmp(id.bytes, s->wanted.bytes, id.size) != 0 ||
-        rank_device(d) <= rank_device(s->found))
-        return;
-    sd_device_unref(s->found);
-    s->found = sd_device_ref(d);
+    return id;
 }
 
-static int describe_found_disk(const struct disk_search *s, struct property_table *ret)
+bool has_disk_id(struct block_device *b, const struct disk_id *wanted)
+{
+    const struct disk_id id = read_shown_disk_id(b);
+    return id.table == wanted->table && memcmp(id.bytes, wanted->bytes, id.size) == 0;
+}
+
+/* Returns a name of the device that stays valid when the kernel renumbers its disks. */
+static char *lasting_name(struct block_device *b)
+{
+    const struct disk_id id = read_disk_id(whole_disk(b->device));
+    const struct disk_content *content = block_device_content(b);
+    const uint32_t partition = partition_number(b->device);
+    const char *path = "";
+    char text[40];
+    sd_device_get_devname(b->device, &path);
+    print_disk_id(&id, text);
+    if (id.table == TABLE_UNKNOWN)
+        return text_format("UUID=%s", content->uuid);
+    if (partition > 0 && id.table == TABLE_MBR)
+        return text_format("PARTUUID=%s-%02x", text, partition);
+    if (partition > 0 && *content->partition_uuid)
+        return text_format("PARTUUID=%s", content->partition_uuid);
+    return strdup(path);
+}
+
+static bool has_file_system(struct block_device *b)
+{
+    const struct disk_content *content = block_device_content(b);
+    return *content->type && (!*content->usage || strcmp(content->usage, "filesystem") == 0);
+}
+
+/* A partition with a file system is best, then a disk with one, then any partition. */
+static int rank_device(struct block_device *b)
+{
+    return b ? 1 + (partition_number(b->device) > 0) + 2 * has_file_system(b) : 0;
+}
+
+/* Returns whether the program may mean another partition than the best one: one that is as good,
+ * or one that was offered as available while the best one was not. */
+static bool is_signature_ambiguous(const struct block_devices *all, struct block_device *best)
+{
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (b == best || partition_number(b->device) == 0 ||
+            !is_on_same_disk(b->device, best->device))
+            continue;
+        if (rank_device(b) == rank_device(best))
+            return true;
+        if (is_device_free(b->device) && !is_device_free(best->device))
+            return true;
+    }
+    return false;
+}
+
+static int set_listed_text(struct property_table *t, const char *name, struct buffer *list)
+{
+    buffer_append(list, "", 1);
+    return buffer_failed(list) ? -ENOMEM : property_set_text(t, name, (char *)list->data);
+}
+
+static int describe_all_disks(const struct block_devices *all, struct property_table *ret)
+{
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    BLOCK_DEVICE_FOREACH (b, all) {
+        const struct disk_id id = read_shown_disk_id(b);
+        const char *path = "";
+        char text[40];
+        if (id.table == TABLE_UNKNOWN || partition_number(b->device) > 0)
+            continue;
+        sd_device_get_devname(b->device, &path);
+        print_disk_id(&id, text);
+        buffer_printf(&list, "%s%s %s", list.size ? ", " : "", path, text);
+    }
+    return set_listed_text(ret, DISKS_THERE, &list);
+}
+
+static int describe_disk_partitions(const struct block_devices *all, sd_device *disk,
+                                    struct property_table *ret)
+{
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    BLOCK_DEVICE_FOREACH (b, all) {
+        const char *path = "";
+        if (partition_number(b->device) == 0 || !is_on_same_disk(b->device, disk))
+            continue;
+        _cleanup_free_ char *name = lasting_name(b);
+        if (!name)
+            return -ENOMEM;
+        sd_device_get_devname(b->device, &path);
+        buffer_printf(&list, "%s%s (%s)", list.size ? ", " : "", name, path);
+    }
+    const int r = set_listed_text(ret, DISKS_THERE, &list);
+    return r < 0 ? r : property_set_text(ret, DISK_IS_AMBIGUOUS, "true");
+}
+
+static int describe_found_disk(struct block_device *b, const struct disk_id *wanted,
+                               struct property_table *ret)
 {
     char id[40], folder[64];
-    print_disk_id(&s->wanted, id);
+    print_disk_id(wanted, id);
     snprintf(folder, sizeof(folder), "/mnt/disk-%.8s", id);
-    _cleanup_free_ char *name = lasting_name(s->found, &s->wanted, id);
-    const char *type = device_property(s->found, "ID_FS_TYPE");
+    _cleanup_free_ char *name = lasting_name(b);
     int r = name ? property_set_text(ret, "Device", name) : -ENOMEM;
     if (r == 0)
         r = property_set_text(ret, "Directory", folder);
-    return r == 0 && *type ? property_set_text(ret, "FSType", type) : r;
+    if (r == 0 && has_file_system(b))
+        r = property_set_text(ret, "FSType", block_device_content(b)->type);
+    return r;
 }
 
 uint32_t disk_by_signature(const struct node_question *q, struct buffer *answer)
 {
-    struct disk_search s = {.wanted = read_wanted_disk_id(&q->properties)};
+    const struct disk_id wanted = read_wanted_disk_id(&q->properties);
     _cleanup_(property_table_fini) struct property_table result = {0};
-    sd_device_enumerator *all = NULL;
-    int r = sd_device_enumerator_new(&all);
-    if (r >= 0)
-        r = sd_device_enumerator_add_match_subsystem(all, "block", true);
-    if (r >= 0)
-        r = sd_device_enumerator_allow_uninitialized(all);
-    for (sd_device *d = r < 0 ? NULL : sd_device_enumerator_get_device_first(all); d;
-         d = sd_device_enumerator_get_device_next(all))
-        consider_disk(&s, d);
-    sd_device_enumerator_unref(all);
-    buffer_append(&s.there, "", 1);
-    if (r >= 0)
-        r = s.found ? describe_found_disk(&s, &result)
-            : buffer_failed(&s.there)
-                ? -ENOMEM
-                : property_set_text(&result, DISKS_THERE, (char *)s.there.data);
-    sd_device_unref(s.found);
-    buffer_fini(&s.there);
+    _cleanup_(block_devices_fini) struct block_devices all = {0};
+    struct block_device *best = NULL;
+    int r = block_devices_list(&all);
+    if (r < 0)
+        return error_from_errno(r);
+    BLOCK_DEVICE_FOREACH (b, &all) {
+        if (has_disk_id(b, &wanted) && rank_device(b) > rank_device(best))
+            best = b;
+    }
+    if (!best)
+        r = describe_all_disks(&all, &result);
+    else if (is_signature_ambiguous(&all, best))
+        r = describe_disk_partitions(&all, best->device, &result);
+    else
+        r = describe_found_disk(best, &wanted, &result);
     if (r >= 0)
         r = property_list_encode(&result, answer);
     return r < 0 ? error_from_errno(r) : ERR_SUCCESS;

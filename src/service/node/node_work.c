@@ -67,6 +67,8 @@ static node_work find_node_work(uint32_t code)
         return describe_machine;
     case READ_SBD_DEVICE:
         return sbd_read_device;
+    case IDENTIFY_DISKS:
+        return identify_disks;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

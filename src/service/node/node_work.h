@@ -37,9 +37,14 @@ uint32_t sbd_list_devices(struct buffer *answer);
  * without a NUL. */
 #define READ_SBD_DEVICE 4
 uint32_t sbd_read_device(const struct node_question *q, struct buffer *answer);
+/* Asks which file systems some names of devices stand for. `input` is a JSON object with an empty
+ * array for each name, and in the answer the arrays have identities. An identity is the UUID, and
+ * " KIND:VALUE" if the storage behind the device is known. */
+#define IDENTIFY_DISKS 5
+uint32_t identify_disks(const struct node_question *q, struct buffer *answer);
 /* Asks whether a resource with the question's properties would be complete. `input` is the
  * definition of its type. The answer is empty, or its flaw. Neither has a NUL. */
-#define CHECK_NEW_RESOURCE 10
+#define CHECK_NEW_RESOURCE 6
 uint32_t check_new_resource(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */

@@ -6,7 +6,7 @@
 #include "service/request.h"
 
 /* A call with a control code. control.c has the table of all codes, and answers from the model. control_node.c has the
- * codes that only a certain node can answer. */
+ * codes that only a certain node can answer, and control_disk.c those that ask several nodes. */
 
 struct control {
     struct request *request;
@@ -40,6 +40,9 @@ uint32_t control_flags(const struct object *o); /* returns CLUS_FLAGS */
 uint32_t control_prepare_creation(struct request *r, const struct model_command *command);
 
 /* These choose a node and send it a question. They return REQUEST_PENDING or a Win32 code. */
+uint32_t ask_node(const struct control *c, const struct node *n,
+                  const struct property_table *properties);
+uint32_t ask_disk(struct control *c);
 uint32_t ask_disk_info(struct control *c);
 uint32_t ask_disk_for_partition(struct control *c);
 uint32_t ask_disk_for_path(struct control *c);

@@ -11,7 +11,6 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "service/node/disk.h"
-#include "service/ops/codes.h"
 
 struct control_call {
     struct replication_call call;
@@ -29,8 +28,8 @@ static void on_control_answered(struct replication_call *call, uint32_t code, co
     request_reply(c->request, code);
 }
 
-static uint32_t ask_node(const struct control *c, const struct node *n,
-                         const struct property_table *properties)
+uint32_t ask_node(const struct control *c, const struct node *n,
+                  const struct property_table *properties)
 {
     struct control_call *call = request_alloc(c->request, sizeof(*call));
     if (!call)
@@ -49,7 +48,7 @@ static uint32_t ask_node(const struct control *c, const struct node *n,
 
 /* Asks the node that has a disk. A disk is a resource with a device and a directory, as "Physical Disk" and
  * ocf:heartbeat:Filesystem. */
-static uint32_t ask_disk(struct control *c)
+uint32_t ask_disk(struct control *c)
 {
     const struct resource *r = container_of(c->object, struct resource, o);
     const struct node *n = c->host ? c->host : resource_node(r);
@@ -59,13 +58,6 @@ static uint32_t ask_disk(struct control *c)
     if (!property_find(&table, "Device") || !property_find(&table, "Directory"))
         return ERR_INVALID_FUNCTION;
     return r->o.state == RESOURCE_ONLINE && n ? ask_node(c, n, &table) : ERR_RESOURCE_NOT_ONLINE;
-}
-
-/* Leaves out the program's input, which the node does not need. */
-uint32_t ask_disk_info(struct control *c)
-{
-    c->input = &c->own_input;
-    return ask_disk(c);
 }
 
 uint32_t ask_disk_for_partition(struct control *c)
@@ -92,30 +84,6 @@ static uint32_t ask_host(struct control *c, const struct property_table *propert
     if (!may_see_secrets(c->request))
         return ERR_ACCESS_DENIED;
     return n ? ask_node(c, n, properties) : ERR_HOST_NODE_NOT_AVAILABLE;
-}
-
-/* Asks the host which of its disks are free for a new resource, or whether a certain disk is. The disks of existing
- * resources are not free. */
-uint32_t ask_for_disks(struct control *c)
-{
-    _cleanup_(property_table_fini) struct property_table question = {0};
-    _cleanup_(buffer_fini) struct buffer devices = {0};
-    const struct map *resources = model_objects(c->model, OBJECT_RESOURCE);
-    if (!control_is_storage(c))
-        return ERR_INVALID_FUNCTION;
-    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
-        const struct object *r = e->value;
-        const struct property *device = property_find(&r->private_, "Device");
-        if (device && device->format == PROPERTY_SZ && device->size > 1)
-            buffer_append(&devices, device->data, device->size);
-    }
-    if (buffer_failed(&devices) ||
-        property_set_multi(&question, DISKS_OF_RESOURCES, devices.data ? (char *)devices.data : "",
-                           devices.size) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    if (CODE_FUNCTION(c->code) != CONTROL_STORAGE_IS_CLUSTERABLE)
-        c->input = &c->own_input;
-    return ask_host(c, &question);
 }
 
 /* Asks the host about a path, for a type whose resources have paths. */
@@ -294,7 +262,12 @@ static void on_signature_answered(struct replication_call *call, uint32_t code, 
     if (!code && property_list_decode(answer, size, &found) < 0)
         code = ERR_INVALID_DATA;
     const struct property *there = property_find(&found, DISKS_THERE);
-    if (there) {
+    if (there && property_find(&found, DISK_IS_AMBIGUOUS)) {
+        request_explain(s->request,
+                        "the disk has several partitions; set Device to one of them: %s",
+                        (const char *)there->data);
+        code = ERR_INVALID_PARAMETER;
+    } else if (there) {
         request_explain(s->request, "no disk of the node has this signature; there are: %s",
                         *(const char *)there->data ? (const char *)there->data : "none");
         code = ERR_FILE_NOT_FOUND;

@@ -6,7 +6,7 @@
 #include "base/clock.h"
 #include "service/node/node_work.h"
 
-#define SURVEY_TIMEOUT_USEC 3000000
+#define FORECAST_TIMEOUT_USEC 3000000
 
 struct survey_call {
     struct replication_call call;
@@ -23,7 +23,7 @@ void survey_note_result(struct survey *s, int result)
 
 void survey_warn(struct survey *s, const char *kind, const char *node, const char *text)
 {
-    json_t *warning = json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind", kind, "node", node, "text",
+    json_t *warning = json_pack("{s:s, s:s?, s:s, s:n, s:n}", "kind", kind, "node", node, "text",
                                 text, "time", "remedy");
     survey_note_result(s, json_array_append_new(json_object_get(s->forecast, "warnings"), warning));
 }
@@ -41,22 +41,28 @@ const char *survey_explain_silence(uint32_t code)
                                                  : "clusportd gave no answer";
 }
 
-static void survey_report(struct survey *s)
+uint32_t survey_error(const struct survey *s)
 {
-    survey_report_files(s);
-    survey_report_machines(s);
-    s->timeout = sd_event_source_disable_unref(s->timeout);
-    s->done(TAKE_PTR(s->request), s->lacks_memory ? NULL : s->forecast);
+    if (!s->request->service->rpc)
+        return ERR_CLUSTER_NODE_SHUTTING_DOWN;
+    return s->lacks_memory ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
-static void survey_unref(struct survey *s)
+static void survey_report(struct survey *s)
+{
+    s->timeout = sd_event_source_disable_unref(s->timeout);
+    s->report(s);
+    s->request = NULL;
+}
+
+void survey_unref(struct survey *s)
 {
     if (--s->references > 0)
         return;
     if (s->request)
         survey_report(s);
-    json_t *const owned[] = {s->forecast, s->needs,   s->nodes,  s->codes,        s->provided,
-                             s->clocks,   s->devices, s->silent, s->fence_devices};
+    json_t *const owned[] = {s->forecast, s->needs,   s->nodes,  s->codes,         s->provided,
+                             s->clocks,   s->devices, s->silent, s->fence_devices, s->disks};
     for (size_t i = 0; i < ARRAY_SIZE(owned); i++)
         json_decref(owned[i]);
     free(s);
@@ -107,17 +113,36 @@ void survey_ask(struct survey *s, const char *node, uint32_t question, const cha
     }
 }
 
-void survey_run(struct request *r, json_t *forecast, survey_done *done)
+struct survey *survey_begin(struct request *r, uint64_t timeout_usec,
+                            void (*report)(struct survey *s), void *context)
 {
     struct survey *s = malloc(sizeof(*s));
+    if (!s)
+        return NULL;
+    *s = (struct survey){.request = r, .report = report, .context = context, .references = 1};
+    survey_note_result(s, sd_event_add_time_relative(r->service->loop, &s->timeout, CLOCK_MONOTONIC,
+                                                     timeout_usec, 0, on_survey_timeout, s));
+    return s;
+}
+
+static void on_forecast_surveyed(struct survey *s)
+{
+    survey_report_disks(s);
+    survey_report_files(s);
+    survey_report_machines(s);
+    s->done(s->request, s->lacks_memory ? NULL : s->forecast);
+}
+
+void survey_run(struct request *r, json_t *forecast, survey_done *done)
+{
+    struct survey *s = survey_begin(r, FORECAST_TIMEOUT_USEC, on_forecast_surveyed, NULL);
     if (!s) {
         done(r, NULL);
         return;
     }
-    *s = (struct survey){
-        .request = r, .done = done, .forecast = json_incref(forecast), .references = 1};
-    survey_note_result(s, sd_event_add_time_relative(r->service->loop, &s->timeout, CLOCK_MONOTONIC,
-                                                     SURVEY_TIMEOUT_USEC, 0, on_survey_timeout, s));
+    s->done = done;
+    s->forecast = json_incref(forecast);
+    survey_ask_for_disks(s);
     survey_ask_for_files(s);
     survey_ask_machines(s);
     survey_unref(s);

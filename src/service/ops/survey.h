@@ -17,9 +17,12 @@ void survey_run(struct request *r, json_t *forecast, survey_done *done);
 
 /* It outlives the request if a node answers late, and has no pointers into the model, which changes meanwhile. */
 struct survey {
-    struct request *request; /* NULL after done() */
+    struct request *request; /* NULL after report() */
+    void (*report)(struct survey *s);
+    void *context; /* belongs to report() */
     survey_done *done;
     json_t *forecast;
+    json_t *disks; /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
     /* These belong to survey_files.c. */
     json_t *needs;    /* [{"name", "active", "standby", "text"}] */
     json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
@@ -35,6 +38,14 @@ struct survey {
     size_t references;
     bool lacks_memory;
 };
+
+/* Begins a survey without a forecast, or returns NULL. The caller asks its questions and calls
+ * survey_unref(). report() is called once, when all have been answered or the time is up. */
+struct survey *survey_begin(struct request *r, uint64_t timeout_usec,
+                            void (*report)(struct survey *s), void *context);
+void survey_unref(struct survey *s);
+/* Returns a Win32 code if report() can use neither the answers nor the model. */
+uint32_t survey_error(const struct survey *s);
 
 struct survey_answer {
     const char *node, *input; /* as they were asked */
@@ -61,5 +72,8 @@ void survey_report_files(struct survey *s);
 /* Warns of clocks that differ, and of SBD devices that a node cannot read. */
 void survey_ask_machines(struct survey *s);
 void survey_report_machines(struct survey *s);
+/* Warns of file systems that have two owners. */
+void survey_ask_for_disks(struct survey *s);
+void survey_report_disks(struct survey *s);
 
 #endif

@@ -527,9 +527,12 @@ static void test_physical_disk(void **state)
     set_private(disk, text_property(L"Directory", wide(mount)));
     set_private(disk, text_property(L"FSType", L"ext4"));
     assert_false(is_available(device)); /* it is the resource's */
-    assert_int_equal(disk_info(disk, NULL, 0, NULL), ERROR_RESOURCE_NOT_ONLINE);
+    DWORD offline[2048], online[2048];
+    assert_ok(disk_info(disk, offline, sizeof offline, NULL));
     goes_online(disk, L"disk");
     shell("mountpoint -q %s", mount);
+    assert_ok(disk_info(disk, online, sizeof online, NULL));
+    assert_memory_equal(offline, online, sizeof(CLUSPROP_DISK_SIGNATURE));
     check_disk(disk, mount);
     assert_int_equal(OfflineClusterResource(disk), ERROR_IO_PENDING);
     expect_stop(port, L"disk");

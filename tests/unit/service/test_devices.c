@@ -36,12 +36,12 @@ static sd_device devices[] = {
      devices,
      {"size=20", "partition=18", "ID_FS_TYPE=xfs", "ID_FS_LABEL=data", "ID_FS_UUID=" FS_UUID,
       "PARTNAME=second", "ID_PART_ENTRY_UUID=" PART_UUID, "dm/uuid=CRYPT-1"}},
-    {"mbr3", devices, {"size=30", "partition=3", "ro=1", "ID_FS_TYPE=ext4"}},
+    {"mbr3", devices, {"size=30", "partition=3", "ro=1", "ID_FS_TYPE=swap", "ID_FS_USAGE=other"}},
     {"gpt", NULL, {"size=200", "dm/uuid=LVM-1"}},
     {"gpt1", devices + 4, {"partition=1", "ID_PART_ENTRY_UUID=" PART_UUID}},
-    {"xfs", NULL, {"size=300"}},
-    {"btrfs", NULL, {NULL}},
-    {"boot", NULL, {NULL}},
+    {"xfs", NULL, {"size=300", "ID_FS_UUID=01000050-0211-0000-0400-220008000003"}},
+    {"btrfs", NULL, {"ID_FS_UUID=07000000-0000-0000-0000-000000000000"}},
+    {"boot", NULL, {"size=500", "ID_FS_TYPE=LVM2_member", "ID_FS_USAGE=raid"}},
     {"missing", NULL, {"size=400"}},
 };
 
@@ -178,10 +178,6 @@ static int make_disks(void **state)
     WRITE("mbr", 510, "\x55\xaa");
     WRITE("gpt", 512, "EFI PART");
     WRITE("gpt", 512 + 56, ID_BYTES);
-    WRITE("xfs", 0, "XFSB");
-    WRITE("xfs", 0x20, "\x01\0\0\x50\x02\x11\0\0\x04\0\x22\0\x08\0\0\x03");
-    WRITE("btrfs", 0x10040, "_BHRfS_M");
-    WRITE("btrfs", 0x10020, "\x07");
     assert_int_equal(mknod("node", S_IFBLK, makedev(MAJOR, 0x10002)) |
                          mknod("gpt-node", S_IFBLK, makedev(MAJOR, 0x10004)) |
                          mknod("terminal", S_IFCHR, makedev(MAJOR, 0x10000)),
@@ -246,7 +242,10 @@ static void describe_value_list(struct reader *r, struct buffer *out)
         const uint32_t size = reader_u32(r);
         struct reader value = reader_over(reader_bytes(r, size), size);
         buffer_printf(out, " %x:", syntax);
-        if (size > 16)
+        reader_align(r, 4);
+        if (syntax == 0xb0003)
+            describe_name(&value, size / 2, out);
+        else if (size > 16)
             describe_partition(&value, out);
         else
             describe_bytes(&value, size, out);
@@ -331,17 +330,18 @@ static uint32_t serial_of(const char *path)
 }
 
 #define MBR_DISK " 50002: 01020304 70002: 0000010f c0006: 00c8000000000000 60002: 01020304"
-#define GPT_DISK " b0001: a0a1a2a3a4a5a6a7a8a9aaabacadaeaf 70002: 0400010f c0006: 0090010000000000"
+#define GPT_DISK                                                                                   \
+    " b0003: 'a3a2a1a0-a5a4-a7a6-a8a9-aaabacadaeaf' 70002: 0400010f c0006: 0090010000000000"
 #define NO_GUID " 00000000000000000000000000000000"
 #define FS_GUID " 1413121116151817191a1b1c1d1e1f20"
 
 static void a_mounted_disk_is_described(void **state)
 {
-    const uint32_t serial = serial_of("my disk"), other = serial_of("my disk/other");
+    const uint32_t serial = 0x30000000 /* from FS_UUID */, other = serial_of("my disk/other");
     char common[200], extended[300], text[500];
     (void)state;
     set_property("Directory", "/tmp/my disk");
-    sprintf(common, "7 '/tmp/my disk' '' %x ff 7 'tmpfs'", serial);
+    sprintf(common, "7 '/tmp/my disk' 'data' %x ff 7 'tmpfs'", serial);
     sprintf(extended, "%s 1048576 %d f010000 12" FS_GUID, common, 1048576 - getpagesize());
     sprintf(text, "0" MBR_DISK " 80001: %s", common);
     expect(disk_info, text);
@@ -369,6 +369,47 @@ static void a_mounted_disk_is_described(void **state)
         expect_with(disk_mount_points, "\0\0\0", 4, "5004");
         expect_for_path(disk_has_path, "/tmp", "5004");
     }
+}
+
+static void a_disk_is_the_same_without_its_mount(void **state)
+{
+    static const char *const names[] = {"/tmp/node", "LABEL='data'", "--uuid " FS_UUID,
+                                        "PARTUUID=" PART_UUID};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+        set_property("Device", names[i]);
+        expect(disk_info, "0" MBR_DISK " 80001: 7 'mbr2' 'data' 30000000 0 0 'xfs'");
+        expect(disk_number, "0 70002: 0000010f");
+        expect(disk_id, "0 0100000001020304");
+    }
+    set_property("Device", "/tmp/gpt-node");
+    expect(disk_info, "0" GPT_DISK " 80001: 5 'gpt1' '' 0 0 0 ''");
+    set_property("Device", "LABEL=");
+    expect(disk_info, "5004");
+}
+
+static void a_copy_is_another_file_system(void **state)
+{
+    static const struct {
+        const char *a, *b, *type;
+        bool is_same;
+    } cases[] = {{"device/wwid=naa.1", "device/wwid=naa.1", NULL, true},
+                 {"device/wwid=naa.1", "device/wwid=naa.2", NULL, false},
+                 {"device/wwid=naa.1", "device/wwid=naa.2", "ID_FS_TYPE=btrfs", true},
+                 {"device/wwid=naa.1", "dm/uuid=mpath-31", NULL, true},
+                 {"device/wwid=t10.1", "device/wwid=t10.2", NULL, true},
+                 {"wwid=eui.1", "wwid=eui.2", NULL, false},
+                 {"dm/uuid=LVM-1", "dm/uuid=LVM-2", NULL, false}};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct disk_content a, b;
+        disk_read_content(&(sd_device){"a", NULL, {"ID_FS_UUID=1", cases[i].a, cases[i].type}}, &a);
+        disk_read_content(&(sd_device){"b", NULL, {"ID_FS_UUID=1", cases[i].b, cases[i].type}}, &b);
+        assert_int_equal(is_same_file_system(a.identity, b.identity), cases[i].is_same);
+        assert_int_equal(is_same_file_system(b.identity, a.identity), cases[i].is_same);
+    }
+    assert_false(is_same_file_system("", ""));
+    assert_false(is_same_file_system("1", "12"));
 }
 
 /* A name has at most 259 characters. */
@@ -411,25 +452,27 @@ static void paths_are_checked(void **state)
 
 static void free_disks_are_listed(void **state)
 {
-    static const char used[] = "/tmp/terminal\0LABEL=first\0/tmp/gpt-node\0UUID=" FS_UUID;
+    static const char used[] = "/tmp/terminal\0LABEL=none\0/tmp/gpt-node\0UUID=" FS_UUID;
     (void)state;
-    expect(disks_free_ex,
-           "0" MBR_DISK " d0001: 7 'mbr' '' 0 0 0 '' 51200 0 f010000 0" NO_GUID MBR_DISK
-           " d0001: 7 'mbr1' 'first' 0 0 0 '' 5120 0 f010000 1" NO_GUID MBR_DISK
-           " d0001: 7 'mbr2' 'data' 0 0 0 'xfs' 10240 0 f010000 12" FS_GUID GPT_DISK
-           " d0001: 5 'gpt' '' 0 0 0 '' 102400 0 f010004 0" NO_GUID
-           " 50002: 0f112253 70002: 0600010f c0006: 0058020000000000"
-           " d0001: 5 'xfs' '' 0 0 0 '' 153600 0 f010006 0" NO_GUID);
+    expect(
+        disks_free_ex,
+        "0" MBR_DISK " d0001: 7 'mbr' '' 0 0 0 '' 51200 0 f010000 0" NO_GUID MBR_DISK
+        " d0001: 7 'mbr1' 'first' 0 0 0 '' 5120 0 f010000 1" NO_GUID MBR_DISK
+        " d0001: 7 'mbr2' 'data' 30000000 0 0 'xfs' 10240 0 f010000 12" FS_GUID GPT_DISK
+        " d0001: 5 'gpt' '' 0 0 0 '' 102400 0 f010004 0" NO_GUID
+        " 50002: 0f112253 70002: 0600010f c0006: 0058020000000000"
+        " d0001: 5 'xfs' '' 5322110f 0 0 '' 153600 0 f010006 0 50000001110200000400220008000003");
     expect_with(disk_is_free, "\2\0\0\0" ID_BYTES, 20, "0");
     expect_with(disk_is_free, "\2\0\0\0" ID_BYTES, 19, "87");
     expect_with(disk_is_free, "\1\0\0\0" ID_BYTES, 8, "2");
     expect_with(disk_is_free, "\3\0\0\0\1\2\3\4", 8, "87");
-    property_set_multi(&question.properties, DISKS_OF_RESOURCES, used, sizeof(used));
-    expect(disks_free, "0" MBR_DISK " 80001: 7 'mbr' '' 0 0 0 ''"
-                       " 50002: 0f112253 70002: 0600010f c0006: 0058020000000000"
-                       " 80001: 5 'xfs' '' 0 0 0 ''");
-    expect_with(disk_is_free, "\2\0\0\0" ID_BYTES, 20, "2");
     expect_with(disk_is_free, "\1\0\0\0\1\2\3\4", 8, "0");
+    property_set_multi(&question.properties, DISKS_OF_RESOURCES, used, sizeof(used));
+    expect(disks_free, "0 50002: 0f112253 70002: 0600010f c0006: 0058020000000000"
+                       " 80001: 5 'xfs' '' 5322110f 0 0 ''");
+    expect_with(disk_is_free, "\2\0\0\0" ID_BYTES, 20, "2");
+    expect_with(disk_is_free, "\1\0\0\0\1\2\3\4", 8, "2");
+    expect_with(disk_is_free, "\1\0\0\0\x0f\x11\x22\x53", 8, "0");
     expect_with(disk_is_free, "\1\0\0\0\1\2\3\5", 8, "2");
     all.error = -ENOMEM;
     expect(disks_free, "8");
@@ -455,25 +498,33 @@ static void a_disk_is_found_by_its_id(void **state)
                               "xfs 5322110f, btrfs 00000007");
 }
 
-/* A file system counts more than a partition, and the first of equal devices is taken. */
+#define AMBIGUOUS                                                                                  \
+    "Disks=PARTUUID=04030201-01 (mbr1), PARTUUID=04030201-12 (mbr2), "                             \
+    "PARTUUID=04030201-03 (mbr3) Ambiguous=true"
+
+/* A file system counts more than a partition, and none of several equal partitions is taken. */
 static void the_best_device_of_a_disk_is_taken(void **state)
 {
     static const char *const cases[][2] = {
-        {"----", "PARTUUID=04030201-01 Directory=/mnt/disk-04030201"},
-        {"--x-", "PARTUUID=04030201-12 Directory=/mnt/disk-04030201 FSType=x"},
-        {"---x", "PARTUUID=04030201-03 Directory=/mnt/disk-04030201 FSType=x"},
-        {"xx-x", "PARTUUID=04030201-01 Directory=/mnt/disk-04030201 FSType=x"},
-        {"x---", "mbr Directory=/mnt/disk-04030201 FSType=x"}};
+        {"----", AMBIGUOUS},
+        {"--x-", "Device=PARTUUID=04030201-12 Directory=/mnt/disk-04030201 FSType=x"},
+        {"---x", "Device=PARTUUID=04030201-03 Directory=/mnt/disk-04030201 FSType=x"},
+        {"xx--", "Device=PARTUUID=04030201-01 Directory=/mnt/disk-04030201 FSType=x"},
+        {"xx-x", AMBIGUOUS},
+        {"x---", "Device=mbr Directory=/mnt/disk-04030201 FSType=x"}};
     sd_device usual[4];
     char text[100];
     (void)state;
     memcpy(usual, devices, sizeof(usual));
     property_set_dword(&question.properties, "Signature", 0x04030201);
     set_property("DiskSignature", "is no number");
+    devices[2].values[0] = "ro=1"; /* only the partition without a file system is available */
+    expect(disk_by_signature, "0 " AMBIGUOUS);
+    devices[3].values[4] = NULL;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         for (size_t k = 0; k < ARRAY_SIZE(usual); k++)
             devices[k].values[0] = cases[i][0][k] == 'x' ? "ID_FS_TYPE=x" : "ID_FS_TYPE=";
-        sprintf(text, "0 Device=%s", cases[i][1]);
+        sprintf(text, "0 %s", cases[i][1]);
         expect(disk_by_signature, text);
     }
     memcpy(devices, usual, sizeof(usual));
@@ -482,7 +533,6 @@ static void the_best_device_of_a_disk_is_taken(void **state)
 static void other_kinds_of_disks_have_ids_too(void **state)
 {
     sd_device d = {"other"};
-    uint8_t uuid[16];
     (void)state;
     WRITE("other", 4096, "EFI PART");
     WRITE("other", 4096 + 56, ID_BYTES);
@@ -491,12 +541,8 @@ static void other_kinds_of_disks_have_ids_too(void **state)
     const struct disk_id id = read_disk_id(&d);
     assert_true(id.table == TABLE_GPT && id.size == 16);
     assert_memory_equal(id.bytes, ID_BYTES, 16);
-    WRITE("other", 0x468, "\x01\0\0\0\0\x02\0\0\0\0\x03\0\0\0\0\x04");
-    WRITE("other", 0x438, "\x53");
-    assert_int_equal(file_system_number(&d, uuid), 0);
-    WRITE("other", 0x439, "\xef");
-    assert_int_equal(file_system_number(&d, uuid), 0x04030201);
-    assert_int_equal(uuid[15], 4);
+    assert_int_equal(file_system_number(&(struct disk_content){.uuid = ""}), 0);
+    assert_int_equal(file_system_number(&(struct disk_content){.uuid = "01A2-0304"}), 0x0403a201);
 }
 
 /* An answer is complete, or the lack of memory shows in its code or its buffer. */
@@ -590,6 +636,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(a_mounted_disk_is_described),
+        CASE(a_disk_is_the_same_without_its_mount),
+        CASE(a_copy_is_another_file_system),
         CASE(a_long_name_is_not_cut),
         CASE(paths_are_checked),
         CASE(free_disks_are_listed),

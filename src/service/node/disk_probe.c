@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/node/disk_probe.h"
+
+#include <blkid.h>
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/loop.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/stat.h>
+
+#include "base/text.h"
+#include "service/node/disk.h"
+#include "service/node/disk_internal.h"
+
+/* ---- the content of a device ---- */
+
+static const char *device_attribute(sd_device *d, const char *name)
+{
+    const char *value = "";
+    sd_device_get_sysattr_value(d, name, &value);
+    return value;
+}
+
+/* Writes " KIND:VALUE" for the storage behind a device, if all nodes must agree on that. It tells
+ * a file system from its copies. A hypervisor makes up other kinds of WWID for each guest. */
+static void describe_storage(sd_device *d, int fd, char *out, size_t size)
+{
+    sd_device *disk = whole_disk(d);
+    struct loop_info64 loop = {0};
+    const char *mapping = device_attribute(disk, "dm/uuid");
+    const char *wwid = device_attribute(disk, "device/wwid");
+    if (!*wwid)
+        wwid = device_attribute(disk, "wwid");
+    if (strncmp(mapping, "LVM-", 4) == 0)
+        snprintf(out, size, " lvm:%.64s", mapping + 4);
+    else if (strncmp(wwid, "naa.", 4) == 0 || strncmp(wwid, "eui.", 4) == 0)
+        snprintf(out, size, " %.3s:%.64s", wwid, wwid + 4);
+    else if (*device_attribute(disk, "loop/offset") && ioctl(fd, LOOP_GET_STATUS64, &loop) == 0)
+        snprintf(out, size, " inode:%llu", (unsigned long long)loop.lo_inode);
+}
+
+bool is_same_file_system(const char *a, const char *b)
+{
+    const size_t uuid = strcspn(a, " ");
+    if (uuid == 0 || uuid != strcspn(b, " ") || strncasecmp(a, b, uuid) != 0)
+        return false;
+    a += uuid;
+    b += uuid;
+    const bool has_same_kind = strncmp(a, b, strcspn(a, ":") + 1) == 0;
+    return !has_same_kind || strcmp(a, b) == 0;
+}
+
+/* Returns NULL if the device has nothing that libblkid knows. */
+static blkid_probe probe_block_device(int fd, bool is_partition)
+{
+    blkid_probe probe = fd >= 0 ? blkid_new_probe() : NULL;
+    if (!probe)
+        return NULL;
+    blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_DEFAULT | BLKID_SUBLKS_USAGE);
+    blkid_probe_enable_partitions(probe, is_partition);
+    blkid_probe_set_partitions_flags(probe, BLKID_PARTS_ENTRY_DETAILS);
+    if (blkid_probe_set_device(probe, fd, 0, 0) == 0 && blkid_do_fullprobe(probe) == 0)
+        return probe;
+    blkid_free_probe(probe);
+    return NULL;
+}
+
+/* The device itself counts more than udev, which does not notice what other nodes write. */
+void disk_read_content(sd_device *d, struct disk_content *ret)
+{
+    const struct {
+        const char *of_blkid, *of_udev;
+        char *value;
+        size_t size;
+    } fields[] = {
+        {"TYPE", "ID_FS_TYPE", ret->type, sizeof(ret->type)},
+        {"USAGE", "ID_FS_USAGE", ret->usage, sizeof(ret->usage)},
+        {"UUID", "ID_FS_UUID", ret->uuid, sizeof(ret->uuid)},
+        {"LABEL", "ID_FS_LABEL", ret->label, sizeof(ret->label)},
+        {"PART_ENTRY_UUID", "ID_PART_ENTRY_UUID", ret->partition_uuid, sizeof(ret->partition_uuid)},
+        {"PART_ENTRY_NAME", "ID_PART_ENTRY_NAME", ret->partition_label,
+         sizeof(ret->partition_label)},
+    };
+    const char *path = "";
+    char storage[80] = "";
+    *ret = (struct disk_content){0};
+    if (!d || strcmp(device_attribute(d, "size"), "0") == 0)
+        return;
+    sd_device_get_devname(d, &path);
+    _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    ret->is_readable = fd >= 0;
+    const bool is_mapped_partition = strncmp(device_attribute(d, "dm/uuid"), "part", 4) == 0;
+    blkid_probe probe = probe_block_device(fd, partition_number(d) > 0 || is_mapped_partition);
+    for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
+        const char *value = "";
+        if (probe)
+            blkid_probe_lookup_value(probe, fields[i].of_blkid, &value, NULL);
+        else
+            value = device_property(d, fields[i].of_udev);
+        snprintf(fields[i].value, fields[i].size, "%s", value);
+    }
+    blkid_free_probe(probe);
+    if (strcmp(ret->type, "btrfs") != 0) /* one btrfs can span several disks */
+        describe_storage(d, fd, storage, sizeof(storage));
+    if (*ret->uuid)
+        snprintf(ret->identity, sizeof(ret->identity), "%s%s", ret->uuid, storage);
+    text_make_utf8(ret->identity);
+}
+
+/* Combines the words of the UUID by exclusive or, as statfs() does for ext4. */
+uint32_t file_system_number(const struct disk_content *content)
+{
+    uint32_t number = 0;
+    unsigned digits = 0;
+    for (const char *c = content->uuid; *c; c++) {
+        if (!isxdigit((unsigned char)*c))
+            continue;
+        const uint32_t digit = (uint32_t)strtoul((const char[]){*c, '\0'}, NULL, 16);
+        const unsigned byte = digits / 2 % 4;
+        number ^= digit << (8 * byte + (digits % 2 ? 0 : 4));
+        digits++;
+    }
+    return number;
+}
+
+/* ---- all devices ---- */
+
+static int block_devices_append(struct block_devices *all, sd_device *d)
+{
+    if (all->count == all->capacity) {
+        const size_t capacity = 2 * all->capacity + 8;
+        struct block_device *items = reallocarray(all->items, capacity, sizeof(*items));
+        if (!items)
+            return -ENOMEM;
+        all->items = items;
+        all->capacity = capacity;
+    }
+    all->items[all->count++] = (struct block_device){.device = sd_device_ref(d)};
+    return 0;
+}
+
+int block_devices_list(struct block_devices *ret)
+{
+    sd_device_enumerator *all = NULL;
+    int r = sd_device_enumerator_new(&all);
+    if (r >= 0)
+        r = sd_device_enumerator_add_match_subsystem(all, "block", true);
+    if (r >= 0)
+        r = sd_device_enumerator_allow_uninitialized(all); /* udev may not be running */
+    for (sd_device *d = r < 0 ? NULL : sd_device_enumerator_get_device_first(all); d && r >= 0;
+         d = sd_device_enumerator_get_device_next(all))
+        r = block_devices_append(ret, d);
+    sd_device_enumerator_unref(all);
+    return r < 0 ? r : 0;
+}
+
+void block_devices_fini(struct block_devices *all)
+{
+    BLOCK_DEVICE_FOREACH (b, all)
+        sd_device_unref(b->device);
+    free(all->items);
+}
+
+const struct disk_content *block_device_content(struct block_device *b)
+{
+    if (!b->has_content)
+        disk_read_content(b->device, &b->content);
+    b->has_content = true;
+    return &b->content;
+}
+
+/* ---- names ---- */
+
+/* Returns whether the name has this tag, and then its value without quotes. */
+static bool read_device_tag(const char *name, const char *tag, char ret[DISK_TAG_SIZE])
+{
+    if (strncmp(name, tag, strlen(tag)) != 0)
+        return false;
+    const char *value = name + strlen(tag);
+    if (*tag == '-')
+        value += strspn(value, "= \t");
+    size_t length = strlen(value);
+    if (length >= 2 && strchr("\"'", *value) && value[length - 1] == *value) {
+        value++;
+        length -= 2;
+    }
+    if (length == 0 || length >= DISK_TAG_SIZE)
+        return false;
+    *(char *)mempcpy(ret, value, length) = '\0';
+    return true;
+}
+
+static bool has_device_tag(struct block_device *b, const char *name)
+{
+    char value[DISK_TAG_SIZE];
+    if (read_device_tag(name, "UUID=", value) || read_device_tag(name, "-U", value) ||
+        read_device_tag(name, "--uuid", value))
+        return strcasecmp(block_device_content(b)->uuid, value) == 0;
+    if (read_device_tag(name, "LABEL=", value) || read_device_tag(name, "-L", value) ||
+        read_device_tag(name, "--label", value))
+        return strcmp(block_device_content(b)->label, value) == 0;
+    if (read_device_tag(name, "PARTUUID=", value))
+        return strcasecmp(block_device_content(b)->partition_uuid, value) == 0;
+    if (read_device_tag(name, "PARTLABEL=", value))
+        return strcmp(block_device_content(b)->partition_label, value) == 0;
+    if (read_device_tag(name, DISK_IDENTITY, value))
+        return is_same_file_system(block_device_content(b)->identity, value);
+    return false;
+}
+
+bool is_device_tag(const char *name)
+{
+    return *name != '/' && strncmp(name, "ID=", 3) != 0 &&
+           strncmp(name, DISK_MOUNTED_AT, strlen(DISK_MOUNTED_AT)) != 0;
+}
+
+dev_t device_number_of_name(const char *name)
+{
+    char id[DISK_TAG_SIZE], path[PATH_MAX];
+    struct stat st;
+    if (strncmp(name, DISK_MOUNTED_AT, strlen(DISK_MOUNTED_AT)) == 0)
+        return device_mounted_at(name + strlen(DISK_MOUNTED_AT));
+    if (read_device_tag(name, "ID=", id)) {
+        snprintf(path, sizeof(path), "/dev/disk/by-id/%s", id);
+        name = path;
+    }
+    return stat(name, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+}
+
+void block_devices_mark(struct block_devices *all, const char *name)
+{
+    const dev_t wanted = device_number_of_name(name);
+    BLOCK_DEVICE_FOREACH (b, all) {
+        dev_t number = 0;
+        sd_device_get_devnum(b->device, &number);
+        if (wanted ? number == wanted : has_device_tag(b, name))
+            b->is_named = true;
+    }
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_NODE_DISK_PROBE_H
+#define SERVICE_NODE_DISK_PROBE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <systemd/sd-device.h>
+
+/* Finds the block devices of this machine by any of their names, and reads what is on them. */
+
+#define DISK_TAG_SIZE 257
+
+/* A string is empty if the device has no such value. */
+struct disk_content {
+    bool is_readable;
+    char type[32];  /* such as "ext4" or "LVM2_member" */
+    char usage[16]; /* "filesystem", "raid", "crypto" or "other" */
+    char uuid[64], label[DISK_TAG_SIZE];
+    char partition_uuid[64], partition_label[DISK_TAG_SIZE];
+    char identity[256]; /* see IDENTIFY_DISKS */
+};
+
+void disk_read_content(sd_device *d, struct disk_content *ret); /* accepts NULL */
+/* Returns a number for the file system, or 0 if it has no UUID. */
+uint32_t file_system_number(const struct disk_content *content);
+
+struct block_device {
+    sd_device *device;
+    struct disk_content content; /* block_device_content() fills it */
+    bool has_content;
+    bool is_named; /* block_devices_mark() has found it */
+};
+
+struct block_devices {
+    struct block_device *items;
+    size_t count, capacity;
+};
+
+#define BLOCK_DEVICE_FOREACH(b, all)                                                               \
+    for (struct block_device *b = (all)->items; b && b < (all)->items + (all)->count; b++)
+
+/* Opens no device. Returns 0 or -errno; the caller calls block_devices_fini() in both cases. */
+int block_devices_list(struct block_devices *ret);
+void block_devices_fini(struct block_devices *all);
+const struct disk_content *block_device_content(struct block_device *b);
+/* Returns whether only a search of all devices can resolve the name. */
+bool is_device_tag(const char *name);
+/* Returns the number of the one device that any other name stands for, or 0. */
+dev_t device_number_of_name(const char *name);
+/* Marks the devices that have this name: a path, a tag as mount(8) takes it, or one of the two
+ * forms in disk.h. Earlier marks stay. */
+void block_devices_mark(struct block_devices *all, const char *name);
+
+#endif

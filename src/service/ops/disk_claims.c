@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/disk_claims.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/text.h"
+#include "model/disk.h"
+#include "model/json_text.h"
+#include "service/node/disk.h"
+
+/* ---- what the model says ---- */
+
+int disk_read_parameters(const struct model *m, const struct resource *r,
+                         const struct property_table *changes, struct definition *ret)
+{
+    _cleanup_(property_table_fini) struct property_table properties = {0};
+    int e = model_properties(m, &r->o, PROPERTIES_PRIVATE, &properties);
+    for (size_t i = 0; changes && i < changes->count && e == 0; i++) {
+        const struct property *p = &changes->items[i];
+        property_remove(&properties, p->name);
+        if (property_asks_for_default(p))
+            p = property_find(&r->resource_type->schema, p->name);
+        if (p)
+            e = property_set(&properties, p);
+    }
+    if (e == 0)
+        e = definition_resolve(r->resource_type->definition, &properties, ret);
+    return e == -ENOMEM ? e : 0;
+}
+
+static const char *disk_parameter(const struct definition *d, const char *name)
+{
+    const char *value = parameters_find(&d->parameters, name);
+    return value ? value : "";
+}
+
+static int list_claim_nodes(const struct model *m, struct disk_claim *c)
+{
+    const struct map *nodes = model_objects(m, OBJECT_NODE);
+    const struct resource *r = c->resource;
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const bool runs_there = r->o.state != RESOURCE_OFFLINE && resource_node(r) == e->value;
+        const bool may_go_there = !c->is_of_directory && resource_may_run_on(r, e->value);
+        if ((runs_there || may_go_there) && list_append(&c->nodes, e->value) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+static int add_disk_claim(const struct model *m, const struct resource *r,
+                          const struct property_table *changes, bool is_of_directory,
+                          struct disk_claims *all)
+{
+    _cleanup_(definition_fini) struct definition d = {0};
+    if (disk_read_parameters(m, r, changes, &d) < 0)
+        return -ENOMEM;
+    const char *device = disk_parameter(&d, "device");
+    const char *fstype = disk_parameter(&d, "fstype");
+    const char *options = disk_parameter(&d, "options");
+    if (!may_mount_block_device(device, fstype, options))
+        return 0;
+    struct disk_claim *items = reallocarray(all->items, all->count + 1, sizeof(*items));
+    if (!items)
+        return -ENOMEM;
+    all->items = items;
+    struct disk_claim *c = &items[all->count++];
+    *c = (struct disk_claim){.resource = r,
+                             .group = r->group,
+                             .is_of_directory = is_of_directory,
+                             .writes = mounts_writable(options),
+                             .is_shareable = is_cluster_file_system(fstype, options)};
+    c->name = is_of_directory ? text_format(DISK_MOUNTED_AT "%s", disk_parameter(&d, "directory"))
+                              : strdup(device);
+    return c->name ? list_claim_nodes(m, c) : -ENOMEM;
+}
+
+int disk_claims_add_device(const struct model *m, const struct resource *r,
+                           const struct property_table *changes, struct disk_claims *all)
+{
+    return add_disk_claim(m, r, changes, false, all);
+}
+
+int disk_claims_list(const struct model *m, struct disk_claims *ret)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    int result = 0;
+    for (struct map_entry *e = map_first(resources); e && !result; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (!resource_is_mount(r))
+            continue;
+        result = disk_claims_add_device(m, r, NULL, ret);
+        if (result == 0 && r->o.state != RESOURCE_OFFLINE)
+            result = add_disk_claim(m, r, r->may_run ? &r->started_with : NULL, true, ret);
+    }
+    return result;
+}
+
+void disk_claims_fini(struct disk_claims *all)
+{
+    DISK_CLAIM_FOREACH (c, all) {
+        free(c->name);
+        list_fini(&c->nodes);
+    }
+    free(all->items);
+}
+
+bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim *b)
+{
+    if (a->group == b->group)
+        return false;
+    if (a->is_shareable && b->is_shareable)
+        return false;
+    if (!a->writes && !b->writes)
+        return false;
+    if (a->nodes.count == 1 && b->nodes.count == 1)
+        return a->nodes.items[0] != b->nodes.items[0];
+    return a->nodes.count > 0 && b->nodes.count > 0;
+}
+
+/* ---- what the nodes say ---- */
+
+static void on_disks_identified(struct survey *s, const struct survey_answer *a)
+{
+    json_t *answer = NULL;
+    if (a->code)
+        answer = json_integer(a->code);
+    else if (json_text_parse(a->data, a->size, NULL, &answer) == -EBADMSG)
+        answer = json_integer(ERR_INVALID_DATA);
+    survey_note_result(s, json_object_set_new(s->disks, a->node, answer));
+}
+
+static void identify_claims_on(struct survey *s, const struct disk_claims *all,
+                               const struct node *n)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    json_auto_t *names = json_object();
+    DISK_CLAIM_FOREACH (c, all) {
+        if (list_contains(&c->nodes, n))
+            survey_note_result(s, json_object_set_new(names, c->name, json_array()));
+    }
+    if (json_object_size(names) == 0)
+        return;
+    survey_note_result(s, json_object_set_new(s->disks, n->o.name, json_integer(ERR_TIMEOUT)));
+    if (json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
+        s->lacks_memory = true;
+    else
+        survey_ask(s, n->o.name, IDENTIFY_DISKS, (const char *)text.data, on_disks_identified);
+}
+
+void disk_claims_identify(struct survey *s, const struct disk_claims *all)
+{
+    const struct map *nodes = model_objects(request_model(s->request), OBJECT_NODE);
+    s->disks = json_object();
+    s->lacks_memory = s->lacks_memory || !s->disks;
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (survey_can_ask(n) && n->o.state != NODE_DOWN)
+            identify_claims_on(s, all, n);
+    }
+}
+
+const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
+                                    const struct node *n)
+{
+    const json_t *identities = json_object_get(json_object_get(s->disks, n->o.name), c->name);
+    return json_array_size(identities) > 0 ? identities : NULL;
+}
+
+static bool have_common_identity(const json_t *a, const json_t *b)
+{
+    for (size_t i = 0; i < json_array_size(a); i++) {
+        for (size_t k = 0; k < json_array_size(b); k++) {
+            const char *one = json_string_value(json_array_get(a, i));
+            const char *other = json_string_value(json_array_get(b, k));
+            if (one && other && is_same_file_system(one, other))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Returns what the claim would mount on a node, or NULL if that is unknown. A node that is down,
+ * or where a volume is not active yet, is expected to see what all others see. */
+static const json_t *expect_claim_identities(const struct survey *s, const struct disk_claim *c,
+                                             const struct node *n)
+{
+    const json_t *expected = disk_claim_identities(s, c, n);
+    if (expected)
+        return expected;
+    for (size_t i = 0; i < c->nodes.count; i++) {
+        const json_t *seen = disk_claim_identities(s, c, c->nodes.items[i]);
+        if (!expected)
+            expected = seen;
+        else if (seen && !have_common_identity(expected, seen))
+            return NULL; /* each node has its own disk of that name */
+    }
+    return expected;
+}
+
+static bool is_claim_unanswered(const struct survey *s, const struct disk_claim *c)
+{
+    for (size_t i = 0; i < c->nodes.count; i++) {
+        const struct node *n = c->nodes.items[i];
+        if (json_is_object(json_object_get(s->disks, n->o.name)))
+            return false;
+    }
+    return true;
+}
+
+bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c)
+{
+    bool is_overdue = false;
+    for (size_t i = 0; i < c->nodes.count; i++) {
+        const struct node *n = c->nodes.items[i];
+        const json_int_t code = json_integer_value(json_object_get(s->disks, n->o.name));
+        if (disk_claim_identities(s, c, n))
+            return false;
+        if (code == ERR_TIMEOUT || code == ERR_NOT_ENOUGH_QUOTA || code == ERR_NOT_ENOUGH_MEMORY)
+            is_overdue = true;
+    }
+    return is_overdue;
+}
+
+/* Returns whether the names alone show that the claims are for one file system. */
+static bool have_same_device_name(const struct disk_claim *a, const struct disk_claim *b)
+{
+    if (strcmp(a->name, b->name) != 0)
+        return false;
+    for (size_t i = 0; i < a->nodes.count; i++)
+        if (list_contains(&b->nodes, a->nodes.items[i]))
+            return true;
+    return strcasestr(a->name, "uuid");
+}
+
+bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
+                       const struct disk_claim *b)
+{
+    if (!disk_claims_could_clash(a, b))
+        return false;
+    if (is_claim_unanswered(s, a) || is_claim_unanswered(s, b))
+        return have_same_device_name(a, b);
+    for (size_t i = 0; i < a->nodes.count; i++) {
+        const json_t *here = expect_claim_identities(s, a, a->nodes.items[i]);
+        for (size_t k = 0; here && k < b->nodes.count; k++) {
+            const struct node *other = b->nodes.items[k];
+            if (other != a->nodes.items[i] &&
+                have_common_identity(here, expect_claim_identities(s, b, other)))
+                return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_OPS_DISK_CLAIMS_H
+#define SERVICE_OPS_DISK_CLAIMS_H
+
+#include "agent/definition.h"
+#include "service/ops/survey.h"
+
+/* Finds out which resources own which file systems. The model has the names of the devices, and
+ * each node knows what a name stands for there. Nothing is stored, so nothing can be outdated. */
+
+#define DISK_TIMEOUT_USEC 10000000 /* how long a request waits for the nodes */
+
+/* A resource claims its device. While it runs it also claims what is mounted at its directory,
+ * which differs after its device was changed. A claim points into the model. */
+struct disk_claim {
+    const struct resource *resource;
+    const struct group *group;
+    char *name;                /* a name for IDENTIFY_DISKS */
+    struct pointer_list nodes; /* where the resource could mount it */
+    bool is_of_directory;
+    bool writes;
+    bool is_shareable; /* the file system is made for several nodes */
+    bool is_requested; /* a request is about to put the claim into effect, or to widen it */
+};
+
+struct disk_claims {
+    struct disk_claim *items;
+    size_t count;
+};
+
+#define DISK_CLAIM_FOREACH(c, all)                                                                 \
+    for (struct disk_claim *c = (all)->items; c && c < (all)->items + (all)->count; c++)
+
+/* Resolves the agent's parameters of a resource, after the changes unless they are NULL. This and
+ * the next two functions return 0 or -ENOMEM. */
+int disk_read_parameters(const struct model *m, const struct resource *r,
+                         const struct property_table *changes, struct definition *ret);
+int disk_claims_list(const struct model *m, struct disk_claims *ret);
+/* Appends the claim to the device that the resource would have after the changes, if any. */
+int disk_claims_add_device(const struct model *m, const struct resource *r,
+                           const struct property_table *changes, struct disk_claims *all);
+void disk_claims_fini(struct disk_claims *all);
+
+/* Returns whether the two could be mounted on different nodes while one of them writes. */
+bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim *b);
+/* Asks the nodes what the names stand for. The functions below use their answers. */
+void disk_claims_identify(struct survey *s, const struct disk_claims *all);
+/* Returns the array of identities that a node has given for the claim, or NULL. */
+const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
+                                    const struct node *n);
+/* Returns whether no node has identified the claim, and one was too slow or too busy for that. */
+bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c);
+/* Returns whether they could clash, and are for one file system. */
+bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
+                       const struct disk_claim *b);
+
+#endif
