@@ -1,0 +1,250 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/disk_guard.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "model/disk.h"
+#include "service/ops/disk_claims.h"
+
+/* ---- the disks that a command concerns ---- */
+
+static int list_group_members(const struct group *g, struct pointer_list *ret)
+{
+    int e = 0;
+    for (size_t i = 0; i < g->resources.count && e == 0; i++)
+        e = list_append_once(ret, g->resources.items[i]);
+    return e;
+}
+
+/* Lists what comes online with the resource, or with the whole group if `r` is NULL. */
+static int list_started_resources(const struct model *m, const struct group *g,
+                                  const struct resource *r, struct pointer_list *ret)
+{
+    _cleanup_(start_order_fini) struct start_order before = {0};
+    int e = r ? dependency_closure(r, PROVIDERS, ret) : list_group_members(g, ret);
+    if (e == 0)
+        e = start_order_closure(m, g, &before);
+    for (size_t i = 0; i < before.groups.count && e == 0; i++)
+        e = list_group_members(before.groups.items[i], ret);
+    return e;
+}
+
+static int list_concerned_resources(const struct model *m, const struct model_command *in,
+                                    struct pointer_list *ret)
+{
+    if (!command_can_claim_disk(in))
+        return 0;
+    if (in->kind == COMMAND_ONLINE_GROUP) {
+        const struct group *g = model_group(m, in->object_id);
+        return g ? list_started_resources(m, g, NULL, ret) : 0;
+    }
+    const struct resource *r = model_resource(m, in->object_id);
+    if (!r)
+        return 0;
+    if (in->kind == COMMAND_ONLINE_RESOURCE)
+        return list_started_resources(m, r->group, r, ret);
+    if (in->kind == COMMAND_CHANGE_RESOURCE_GROUP)
+        return dependency_closure(r, BOTH, ret);
+    return resource_holds_disk(r) ? list_append(ret, (void *)r) : 0;
+}
+
+static bool has_mount_resource(const struct pointer_list *resources)
+{
+    for (size_t i = 0; i < resources->count; i++)
+        if (resource_is_mount(resources->items[i]))
+            return true;
+    return false;
+}
+
+/* ---- the claims after a command ---- */
+
+static bool does_claim_cover(const struct disk_claim *old, const struct disk_claim *new)
+{
+    return old->resource == new->resource &&strcmp(old->name, new->name) == 0 &&
+           old->writes >= new->writes && old->is_shareable <= new->is_shareable;
+}
+
+static int claim_changed_device(const struct model *m, const struct resource *r,
+                                const struct model_command *in, struct disk_claims *all)
+{
+    _cleanup_(property_table_fini) struct property_table changes = {0};
+    const size_t old_count = all->count;
+    int e = property_list_decode(in->data, in->size, &changes);
+    if (e < 0)
+        return e == -ENOMEM ? e : 0; /* the leader refuses the list */
+    e = disk_claims_add_device(m, r, &changes, all);
+    if (e < 0 || all->count == old_count)
+        return e;
+    struct disk_claim *added = &all->items[old_count];
+    added->is_requested = true;
+    for (size_t i = 0; i < old_count; i++)
+        if (does_claim_cover(&all->items[i], added))
+            added->is_requested = false;
+    return 0;
+}
+
+static int apply_to_claim(const struct model *m, const struct model_command *in,
+                          struct disk_claim *c)
+{
+    if (in->kind == COMMAND_CHANGE_RESOURCE_GROUP) {
+        c->group = model_group(m, in->parent_id);
+        c->is_requested = c->group && resource_holds_disk(c->resource);
+        return 0;
+    }
+    if (c->is_of_directory)
+        return 0;
+    if (in->kind == COMMAND_ADD_POSSIBLE_OWNER) {
+        const struct node *n = model_node(m, in->parent_id);
+        if (!n || list_contains(&c->nodes, n))
+            return 0;
+        c->is_requested = true;
+        return list_append(&c->nodes, (void *)n);
+    }
+    if (in->kind != COMMAND_CLEAN_UP_RESOURCE || c->resource->want_online)
+        c->is_requested = c->resource->o.state != RESOURCE_ONLINE;
+    return 0;
+}
+
+/* Lists the claims only when a command needs them, because most requests concern no disk. */
+static int apply_to_claims(const struct model *m, const struct model_command *in,
+                           struct disk_claims *all)
+{
+    _cleanup_(list_fini) struct pointer_list concerned = {0};
+    int e = list_concerned_resources(m, in, &concerned);
+    if (e < 0 || !has_mount_resource(&concerned))
+        return e;
+    if (all->count == 0 && disk_claims_list(m, all) < 0)
+        return -ENOMEM;
+    if (in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
+        return claim_changed_device(m, model_resource(m, in->object_id), in, all);
+    DISK_CLAIM_FOREACH (c, all) {
+        if (e == 0 && list_contains(&concerned, c->resource))
+            e = apply_to_claim(m, in, c);
+    }
+    return e;
+}
+
+static int list_claims_after(const struct model *m, const struct model_command *commands,
+                             size_t count, struct disk_claims *ret)
+{
+    int e = 0;
+    for (size_t i = 0; i < count && e == 0; i++)
+        e = apply_to_claims(m, &commands[i], ret);
+    return e;
+}
+
+/* ---- the verdict ---- */
+
+struct disk_guard {
+    disk_guard_passed *passed;
+    void *context;
+    size_t count;
+    struct model_command commands[];
+};
+
+static bool could_request_clash(const struct disk_claims *all)
+{
+    DISK_CLAIM_FOREACH (a, all) {
+        DISK_CLAIM_FOREACH (b, all) {
+            if (a->is_requested && disk_claims_could_clash(a, b))
+                return true;
+        }
+    }
+    return false;
+}
+
+/* Appends the ids of the claim's rivals that are offline, and refuses the request for any other. */
+static uint32_t judge_requested_claim(const struct survey *s, const struct disk_claims *all,
+                                      const struct disk_claim *requested, struct buffer *rivals)
+{
+    if (disk_claim_is_overdue(s, requested)) {
+        request_explain(s->request,
+                        "cannot tell whether the disk of '%s' has another owner: the nodes have "
+                        "not read their disks in time; try again",
+                        requested->resource->o.name);
+        return ERR_NOT_READY;
+    }
+    DISK_CLAIM_FOREACH (c, all) {
+        if (!disk_claims_clash(s, requested, c))
+            continue;
+        if (c->is_requested || resource_holds_disk(c->resource)) {
+            _cleanup_free_ char *reason = explain_owned_disk(c->resource);
+            if (reason)
+                request_explain(s->request, "'%s' cannot use its disk: %s",
+                                requested->resource->o.name, reason);
+            return ERR_SHARING_VIOLATION;
+        }
+        buffer_printf(rivals, "[%s]", c->resource->o.id);
+    }
+    return ERR_SUCCESS;
+}
+
+/* Lists the claims again, because the model may have changed while the nodes answered. */
+static uint32_t judge_guarded_commands(const struct survey *s, struct disk_guard *g)
+{
+    _cleanup_(disk_claims_fini) struct disk_claims all = {0};
+    _cleanup_(buffer_fini) struct buffer rivals = {0};
+    if (list_claims_after(request_model(s->request), g->commands, g->count, &all) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    DISK_CLAIM_FOREACH (c, &all) {
+        const uint32_t code = c->is_requested ? judge_requested_claim(s, &all, c, &rivals) : 0;
+        if (code)
+            return code;
+    }
+    if (buffer_append(&rivals, "", 1) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    g->commands[0].name = request_text(s->request, (const char *)rivals.data);
+    return g->commands[0].name ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+}
+
+static void on_guard_surveyed(struct survey *s)
+{
+    struct disk_guard *g = s->context;
+    uint32_t code = survey_error(s);
+    if (!code)
+        code = judge_guarded_commands(s, g);
+    if (code)
+        request_reply(s->request, code);
+    else
+        g->passed(s->request, g->commands, g->count, g->context);
+}
+
+/* Copies the ids too, which may point into the model or into a handle. */
+static bool copy_guarded_command(const struct request *r, const struct model_command *in,
+                                 struct model_command *ret)
+{
+    *ret = *in;
+    ret->object_id = request_text(r, in->object_id);
+    ret->parent_id = request_text(r, in->parent_id);
+    return ret->object_id && (ret->parent_id || !in->parent_id);
+}
+
+uint32_t disk_guard_check(struct request *r, const struct model_command *commands, size_t count,
+                          disk_guard_passed *passed, void *context)
+{
+    _cleanup_(disk_claims_fini) struct disk_claims all = {0};
+    if (!r->service->options->use_pacemaker)
+        return ERR_SUCCESS;
+    if (!r->service->rpc)
+        return ERR_CLUSTER_NODE_SHUTTING_DOWN;
+    if (list_claims_after(request_model(r), commands, count, &all) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (!could_request_clash(&all))
+        return ERR_SUCCESS;
+    if (!rpc_call_take_question(r->call))
+        return ERR_NOT_ENOUGH_QUOTA;
+    struct disk_guard *g = request_alloc(r, sizeof(*g) + count * sizeof(*commands));
+    if (!g)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *g = (struct disk_guard){.passed = passed, .context = context, .count = count};
+    for (size_t i = 0; i < count; i++)
+        if (!copy_guarded_command(r, &commands[i], &g->commands[i]))
+            return ERR_NOT_ENOUGH_MEMORY;
+    struct survey *s = survey_begin(r, DISK_TIMEOUT_USEC, on_guard_surveyed, g);
+    if (!s)
+        return ERR_NOT_ENOUGH_MEMORY;
+    disk_claims_identify(s, &all);
+    survey_unref(s);
+    return REQUEST_PENDING;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_OPS_DISK_GUARD_H
+#define SERVICE_OPS_DISK_GUARD_H
+
+#include "service/request.h"
+
+/* Refuses requests that would give a file system a second owner on another node. */
+
+typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
+                               void *context);
+
+/* Returns ERROR_SUCCESS if the commands need no check, or another Win32 code. After
+ * REQUEST_PENDING it has either answered the request or called passed() with copies of the
+ * commands, or will do so when the nodes have answered. Their data must be in the call's arena. */
+uint32_t disk_guard_check(struct request *r, const struct model_command *commands, size_t count,
+                          disk_guard_passed *passed, void *context);
+
+#endif
