@@ -11,6 +11,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "model/creation.h"
+#include "model/disk.h"
 #include "model/schema.h"
 #include "service/state_folder.h"
 
@@ -262,6 +263,9 @@ static const struct model_command *find_refused_list(const struct model *m,
 
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code)
 {
+    const struct resource *rival = code == ERR_SHARING_VIOLATION ? command_find_rival(m, in) : NULL;
+    if (rival)
+        return explain_owned_disk(rival);
     _cleanup_(buffer_fini) struct buffer b = {0};
     if (!model_cluster(m))
         return NULL;

@@ -8,6 +8,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "service/ops/codes.h"
+#include "service/ops/disk_guard.h"
 
 static void service_client_close(void *data)
 {
@@ -258,26 +259,34 @@ static void on_request_durable(struct pipeline_wait *w, uint32_t error)
     request_reply(r, result);
 }
 
-void request_end(struct request *r, struct model_command *command, uint32_t code)
+static void request_submit(struct request *r, struct model_command *command, _unused_ size_t count,
+                           _unused_ void *context)
 {
-    if (code == REQUEST_PENDING)
-        return;
-    if (code || command->kind == COMMAND_NONE) {
-        request_answer(r, code);
-        return;
-    }
     const struct principal *client = rpc_call_principal(r->call);
     command->actor.program = client->program;
     command->actor.uid = client->uid;
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
     r->flight.wait.done = on_request_durable;
-    code = pipeline_request(r->service->pipeline, command, &r->flight);
+    const uint32_t code = pipeline_request(r->service->pipeline, command, &r->flight);
     if (!code)
         return;
     rpc_call_explain(r->call, r->flight.reason);
     free(r->flight.reason);
     request_answer(r, code);
+}
+
+void request_end(struct request *r, struct model_command *command, uint32_t code)
+{
+    if (!code && command->kind != COMMAND_NONE)
+        code = disk_guard_check(r, command, 1, request_submit, NULL);
+    if (code == REQUEST_PENDING)
+        return;
+    if (code || command->kind == COMMAND_NONE) {
+        request_answer(r, code);
+        return;
+    }
+    request_submit(r, command, 1, NULL);
 }
 
 /* Without the leader's answer, the last known state decides. */

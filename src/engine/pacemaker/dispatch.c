@@ -5,6 +5,7 @@
 #include "engine/pacemaker/properties.h"
 #include "engine/pacemaker/request.h"
 #include "engine/types.h"
+#include "model/disk.h"
 #include "model/json_text.h"
 
 /* Decides where a command goes: to the model, to the adapter, or into the queue of pending.c. */
@@ -110,7 +111,7 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
     }
     if (p->is_pacemaker_down)
         return ERR_CLUSTER_NODE_NOT_READY;
-    if (pending_must_queue(p, in->kind))
+    if (pending_must_queue(p, in))
         return pending_queue(p, number, in);
     _cleanup_free_ char *mismatch = NULL;
     if (mismatch_describe(p->options->model, in, &mismatch) < 0)
@@ -119,6 +120,8 @@ uint32_t pacemaker_request(struct engine *e, uint64_t number, const struct model
         p->options->host.explain(p->options->host.context, mismatch);
         return ERR_INVALID_STATE;
     }
+    if (command_find_rival(p->options->model, in))
+        return ERR_SHARING_VIOLATION;
     if (is_for_order(in->kind))
         return pending_change_order(p, number, in);
     if (in->kind == COMMAND_AWAIT_FORECAST)

@@ -82,7 +82,7 @@ void pending_fini(struct pacemaker *p);
 bool pending_moves_group(const struct pacemaker *p, const struct group *g);
 /* Returns whether the adapter has a request that may start a resource of the group. */
 bool pending_starts_group(const struct pacemaker *p, const struct group *g);
-bool pending_must_queue(const struct pacemaker *p, enum command_kind kind);
+bool pending_must_queue(const struct pacemaker *p, const struct model_command *in);
 /* These three return ENGINE_ANSWERS_LATER, or a Win32 code if nothing has changed. */
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in);
 uint32_t pending_change_order(struct pacemaker *p, uint64_t number, const struct model_command *in);

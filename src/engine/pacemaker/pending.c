@@ -9,6 +9,7 @@
 #include "engine/pacemaker/request.h"
 #include "engine/pacemaker/request_note.h"
 #include "engine/transaction.h"
+#include "model/disk.h"
 
 /* Follows requests until their answers, across the end of an adapter and the change of the leader. The adapter announces each step
  * with an intent, and takes it only when the journal has that. So a request without an intent has changed nothing, and any adapter
@@ -212,9 +213,9 @@ static void reset_failover_count(struct pacemaker *p, const struct model_command
 
 /* The model checks these commands against the configuration: whether a name is free, or a dependency circular. So each waits until
  * the model shows the one before. */
-static bool edits_configuration(enum command_kind kind)
+static bool edits_configuration(const struct model_command *in)
 {
-    switch (kind) {
+    switch (in->kind) {
     case COMMAND_CREATE_GROUP:
     case COMMAND_DELETE_GROUP:
     case COMMAND_RENAME_GROUP:
@@ -232,7 +233,7 @@ static bool edits_configuration(enum command_kind kind)
     case COMMAND_RESUME_NODE:
         return true;
     default:
-        return false;
+        return command_has_rivals(in);
     }
 }
 
@@ -240,22 +241,22 @@ static bool is_edit_under_way(const struct pacemaker *p)
 {
     const struct pending_request *q;
     PENDING_FOREACH (q, p) {
-        if (q->state == PENDING_SENT && edits_configuration(q->in.kind))
+        if (q->state == PENDING_SENT && edits_configuration(&q->in))
             return true;
     }
     return false;
 }
 
 /* A start waits too, because parking.c must see the parameters that it will have. */
-static bool waits_for_edits(enum command_kind kind)
+static bool waits_for_edits(const struct model_command *in)
 {
-    return edits_configuration(kind) || kind == COMMAND_ONLINE_RESOURCE ||
-           kind == COMMAND_ONLINE_GROUP;
+    return edits_configuration(in) || in->kind == COMMAND_ONLINE_RESOURCE ||
+           in->kind == COMMAND_ONLINE_GROUP;
 }
 
-bool pending_must_queue(const struct pacemaker *p, enum command_kind kind)
+bool pending_must_queue(const struct pacemaker *p, const struct model_command *in)
 {
-    return p->handover != HANDOVER_DONE || (waits_for_edits(kind) && is_edit_under_way(p));
+    return p->handover != HANDOVER_DONE || (waits_for_edits(in) && is_edit_under_way(p));
 }
 
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in)
@@ -272,7 +273,7 @@ static struct pending_request *find_request_to_dequeue(const struct pacemaker *p
     const bool may_edit = !is_edit_under_way(p);
     struct pending_request *q;
     PENDING_FOREACH (q, p) {
-        if (q->state == PENDING_QUEUED && (may_edit || !waits_for_edits(q->in.kind)))
+        if (q->state == PENDING_QUEUED && (may_edit || !waits_for_edits(&q->in)))
             return q;
     }
     return NULL;
