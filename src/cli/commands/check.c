@@ -333,6 +333,7 @@ static void print_forecast(const struct cli *cli, const json_t *forecast, const 
     if (json_array_size(groups) > 0)
         print_forecast_table(cli, forecast);
     print_risk_reasons(json_object_get(forecast, "warnings"), 0, "warning: ");
+    print_risk_reasons(json_object_get(forecast, "notes"), 0, "note: ");
     print_other_stops(json_object_get(forecast, "other_stops"));
     if (json_array_size(groups) + json_object_size(failed) > 0) {
         print_verdict(groups, failed);
@@ -391,6 +392,8 @@ static int check_groups_once(struct cli *cli, const char *only, const struct che
                           json_array_size(json_object_get(forecast, "warnings")) +
                           json_object_size(json_object_get(forecast, "other_stops"));
     int exit_code = failures > 0 || (o->is_strict && doubts > 0) ? EXIT_FALSE : EXIT_DONE;
+    if (json_find(json_object_get(forecast, "warnings"), "kind", "mounted-twice"))
+        exit_code = EXIT_FALSE;
     const bool is_awaited =
         o->waits && (exit_code != EXIT_DONE || !is_current ||
                      json_find(json_object_get(forecast, "warnings"), "kind", "replication"));

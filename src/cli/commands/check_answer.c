@@ -28,11 +28,11 @@ static json_t *list_other_stops(const json_t *groups, const char *only)
     return by_node;
 }
 
-static void keep_entry_of(json_t *groups, const char *group)
+static void keep_entry_of(json_t *entries, const char *field, const char *group)
 {
-    for (size_t i = json_array_size(groups); i > 0; i--)
-        if (strcmp(json_text_field(json_array_get(groups, i - 1), "name"), group) != 0)
-            json_array_remove(groups, i - 1);
+    for (size_t i = json_array_size(entries); i > 0; i--)
+        if (strcmp(json_text_field(json_array_get(entries, i - 1), field), group) != 0)
+            json_array_remove(entries, i - 1);
 }
 
 json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
@@ -42,8 +42,9 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
     json_object_set_new(forecast, "other_stops",
                         list_other_stops(json_object_get(forecast, "groups"), only));
     if (only) {
-        keep_entry_of(json_object_get(forecast, "groups"), only);
-        keep_entry_of(json_object_get(forecast, "health"), only);
+        keep_entry_of(json_object_get(forecast, "groups"), "name", only);
+        keep_entry_of(json_object_get(forecast, "health"), "name", only);
+        keep_entry_of(json_object_get(forecast, "notes"), "group", only);
     }
     DWORD ignored;
     json_t *status = cluster_status(cluster, &ignored);

@@ -8,6 +8,7 @@
 #include "model/forecast.h"
 #include "model/json_text.h"
 #include "service/forgotten_engine.h"
+#include "service/ops/disk_paths.h"
 #include "service/ops/survey.h"
 #include "service/request.h"
 
@@ -100,6 +101,11 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
     if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
         forecast_add_health(request_model(r), pipeline_knows_states(p), forecast) < 0)
+        return NULL;
+    /* Each status reads the stored forecast, and has no use for notes. */
+    const struct private_GetForecast *a = r->args;
+    if (a->max_wait > 0 &&
+        disk_paths_add_notes(request_model(r), !r->service->options->is_replayed, forecast) < 0)
         return NULL;
     return json_incref(forecast);
 }

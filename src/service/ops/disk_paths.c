@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/disk_paths.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/quote.h"
+#include "base/text.h"
+#include "model/disk.h"
+#include "model/json_text.h"
+#include "service/node/disk.h"
+#include "service/ops/disk_claims.h"
+
+/* Adds the directory of a mount to an object, by the resource's id. */
+static int add_mount_directory(const struct model *m, const struct resource *r, json_t *directories)
+{
+    _cleanup_(definition_fini) struct definition d = {0};
+    if (!resource_is_mount(r))
+        return 0;
+    if (disk_read_parameters(m, r, r->may_run ? &r->started_with : NULL, &d) < 0)
+        return -ENOMEM;
+    const char *directory = parameters_find(&d.parameters, "directory");
+    if (!directory || !directory[strspn(directory, "/")])
+        return 0;
+    return json_object_set_new(directories, r->o.id, json_string(directory)) < 0 ? -ENOMEM : 0;
+}
+
+static bool is_property_on_disk(const struct resource *user, const struct property *p,
+                                const char *directory)
+{
+    if ((p->format != PROPERTY_SZ && p->format != PROPERTY_EXPAND_SZ) || p->size == 0)
+        return false;
+    const char *rest = path_within(p->data, directory);
+    if (!rest || model_is_secret(&user->o, p->name))
+        return false;
+    /* Two mounts with one directory are alternatives, and neither is on the other. */
+    const bool is_mount_point = resource_is_mount(user) && text_equal(p->name, "Directory");
+    return !is_mount_point || strcmp(rest, ".") != 0;
+}
+
+/* ---- notes ---- */
+
+struct path_notes {
+    const struct model *model;
+    json_t *directories, *notes;
+    bool with_remedies;
+};
+
+static bool have_common_owner(const struct model *m, const struct resource *a,
+                              const struct resource *b)
+{
+    const struct map *nodes = model_objects(m, OBJECT_NODE);
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
+        if (resource_may_run_on(a, e->value) && resource_may_run_on(b, e->value))
+            return true;
+    return false;
+}
+
+/* Returns the innermost disk with the property's path, or NULL. The user's group wins a tie. */
+static const struct resource *find_disk_of_property(const struct path_notes *n,
+                                                    const struct resource *user,
+                                                    const struct property *p)
+{
+    const struct resource *found = NULL;
+    const char *id, *innermost = "/";
+    const json_t *value;
+    json_object_foreach(n->directories, id, value)
+    {
+        const char *directory = json_string_value(value);
+        if (!is_property_on_disk(user, p, directory))
+            continue;
+        const struct resource *disk = model_resource(n->model, id);
+        if (disk == user || !have_common_owner(n->model, user, disk))
+            continue;
+        const bool is_deeper = !path_within(innermost, directory);
+        if (is_deeper || (disk->group == user->group && path_within(directory, innermost))) {
+            found = disk;
+            innermost = directory;
+        }
+    }
+    return found;
+}
+
+static bool has_clusport_agent(const struct resource *r)
+{
+    return strncmp(r->resource_type->agent, "ocf:clusport:", strlen("ocf:clusport:")) == 0;
+}
+
+/* The nested disks of a group start in order anyway. Other tools join their groups and clones by
+ * constraints, which the model does not show. */
+static bool needs_disk_dependency(const struct model *m, const struct resource *user,
+                                  const struct property *p, const struct resource *disk)
+{
+    if (user->is_instance || disk->is_instance)
+        return false;
+    if (user->group == disk->group)
+        return !resource_is_mount(user) || !text_equal(p->name, "Directory");
+    return !model_cluster(m)->is_mirror || has_clusport_agent(user) || has_clusport_agent(disk);
+}
+
+/* Returns the id in place of a name that would be taken for an option or an expression. */
+static const char *name_for_remedy(const struct object *o)
+{
+    return *o->name == '-' || strpbrk(o->name, "[(") ? o->id : o->name;
+}
+
+static char *format_dependency_remedy(const struct resource *user, const struct resource *disk)
+{
+    const char *name = shell_escaped(name_for_remedy(&user->o));
+    const char *provider = shell_escaped(name_for_remedy(&disk->o));
+    if (user->group == disk->group)
+        return text_format("clusport resource depend %s %s", name, provider);
+    return text_format("clusport resource move %s --group %s && clusport resource depend %s %s",
+                       name, shell_escaped(name_for_remedy(&disk->group->o)), name, provider);
+}
+
+static int note_missing_dependency(const struct path_notes *n, const struct resource *user,
+                                   const struct property *p, const struct resource *disk)
+{
+    _cleanup_(list_fini) struct pointer_list before_user = {0}, before_disk = {0};
+    if (dependency_closure(user, PROVIDERS, &before_user) < 0 ||
+        dependency_closure(disk, PROVIDERS, &before_disk) < 0)
+        return -ENOMEM;
+    if (list_contains(&before_user, disk))
+        return 0;
+    const bool has_remedy = n->with_remedies && !list_contains(&before_disk, user);
+    _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
+    _cleanup_free_ char *text =
+        text_format("%s has its %s on the disk %s, but does not depend on it", user->o.name,
+                    p->name, disk->o.name);
+    if (!remedy || !text)
+        return -ENOMEM;
+    json_t *note =
+        json_pack("{s:s, s:n, s:s, s:n, s:s?, s:s}", "kind", "disk-dependency", "node", "text",
+                  text, "time", "remedy", has_remedy ? remedy : NULL, "group", user->group->o.name);
+    return json_array_append_new(n->notes, note) < 0 ? -ENOMEM : 0;
+}
+
+static int note_resource_paths(const struct path_notes *n, const struct resource *user)
+{
+    _cleanup_(list_fini) struct pointer_list seen = {0};
+    for (size_t i = 0; i < user->o.private_.count; i++) {
+        const struct property *p = &user->o.private_.items[i];
+        const struct resource *disk = find_disk_of_property(n, user, p);
+        if (!disk || list_contains(&seen, disk) || !needs_disk_dependency(n->model, user, p, disk))
+            continue;
+        if (list_append(&seen, (void *)disk) < 0 || note_missing_dependency(n, user, p, disk) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+int disk_paths_add_notes(const struct model *m, bool with_remedies, json_t *forecast)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    json_auto_t *directories = json_object(), *notes = json_array();
+    const struct path_notes n = {
+        .model = m, .directories = directories, .notes = notes, .with_remedies = with_remedies};
+    int r = json_object_set(forecast, "notes", notes) < 0 ? -ENOMEM : 0;
+    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
+        r = add_mount_directory(m, e->value, directories);
+    for (struct map_entry *e = map_first(resources); e && r == 0; e = map_next(resources, e))
+        r = note_resource_paths(&n, e->value);
+    return r;
+}
+
+/* ---- previews ---- */
+
+/* Returns the resource that an action stops on its node, at least for a moment, or NULL. */
+static const struct resource *resource_stopped_by(const struct model *m, const json_t *action)
+{
+    const char *verb = json_string_value(json_object_get(action, "action"));
+    const char *name = json_string_value(json_object_get(action, "resource"));
+    const bool stops =
+        text_equal(verb, "stop") || text_equal(verb, "move") || text_equal(verb, "restart");
+    return stops && name ? model_resource(m, name) : NULL;
+}
+
+static bool runs_on_foreign_disk(const struct resource *user, const struct resource *disk,
+                                 const char *directory)
+{
+    const struct property_table *properties =
+        user->may_run ? &user->started_with : &user->o.private_;
+    if (user->o.state != RESOURCE_ONLINE && user->o.state != RESOURCE_ONLINE_PENDING)
+        return false;
+    if (user->group == disk->group || !resource_node(user) ||
+        resource_node(user) != resource_node(disk))
+        return false;
+    for (size_t i = 0; i < properties->count; i++)
+        if (is_property_on_disk(user, &properties->items[i], directory))
+            return true;
+    return false;
+}
+
+static int add_disk_losses(const struct model *m, const struct resource *disk,
+                           const char *directory, struct pointer_list *stopped, json_t *actions)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *user = e->value;
+        if (list_contains(stopped, user) || !runs_on_foreign_disk(user, disk, directory))
+            continue;
+        json_t *action =
+            json_pack("{s:s, s:s, s:s, s:s, s:n, s:b, s:s}", "action", "stop", "resource",
+                      user->o.name, "group", user->group->o.name, "from",
+                      resource_node(user)->o.name, "to", "unasked", true, "disk", disk->o.name);
+        if (json_array_append_new(actions, action) < 0 || list_append_once(stopped, e->value) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+int disk_paths_complete_preview(const struct model *m, const char *preview, struct buffer *out)
+{
+    _cleanup_(list_fini) struct pointer_list stopped = {0};
+    json_auto_t *parsed = NULL, *directories = json_object();
+    const char *id;
+    const json_t *directory;
+    if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
+        return -ENOMEM;
+    json_t *actions = json_object_get(parsed, "actions");
+    for (size_t i = 0; i < json_array_size(actions); i++) {
+        const struct resource *r = resource_stopped_by(m, json_array_get(actions, i));
+        if (r && (list_append_once(&stopped, (void *)r) < 0 ||
+                  add_mount_directory(m, r, directories) < 0))
+            return -ENOMEM;
+    }
+    if (json_object_size(directories) == 0)
+        return buffer_append(out, preview, strlen(preview));
+    json_object_foreach(directories, id, directory)
+    {
+        if (add_disk_losses(m, model_resource(m, id), json_string_value(directory), &stopped,
+                            actions) < 0)
+            return -ENOMEM;
+    }
+    return json_text_append(parsed, out);
+}
