@@ -103,6 +103,18 @@ static bool is_action_unasked(const json_t *action)
     return json_is_true(json_object_get(action, "unasked"));
 }
 
+static char *describe_unasked_action(const json_t *action)
+{
+    const char *resource = json_text_field(action, "resource");
+    const char *group = json_text_field(action, "group");
+    const char *disk = json_text_field(action, "disk");
+    if (*disk)
+        return formatted_text("take the disk '%s' from under '%s' of group '%s'", disk, resource,
+                              group);
+    return formatted_text("%s '%s' of group '%s'%s", json_text_field(action, "action"), resource,
+                          group, *json_text_field(action, "old_data") ? " with old data" : "");
+}
+
 /* Returns a malloc'ed "stop 'app' of group 'web', demote 'db'", or "" if the request does only what it was asked to. */
 static char *describe_unasked_actions(const json_t *actions)
 {
@@ -113,11 +125,7 @@ static char *describe_unasked_actions(const json_t *actions)
     {
         if (!is_action_unasked(action) || ++count > MAX_NAMED)
             continue;
-        char *one =
-            formatted_text("%s '%s' of group '%s'", json_text_field(action, "action"),
-                           json_text_field(action, "resource"), json_text_field(action, "group"));
-        if (*json_text_field(action, "old_data"))
-            append_piece(&one, " ", "with old data");
+        char *one = describe_unasked_action(action);
         append_piece(&all, ", ", one);
         free(one);
     }
@@ -141,6 +149,7 @@ static int print_actions(struct cli *cli, json_t *actions)
     {
         json_object_set_new(action, "note",
                             json_string(*json_text_field(action, "old_data") ? "OLD DATA"
+                                        : *json_text_field(action, "disk")   ? "LOSES ITS DISK"
                                         : is_action_unasked(action)          ? "NOT ASKED FOR"
                                                                              : ""));
     }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/clock.h"
+#include "service/ops/disk_guard.h"
+#include "service/ops/disk_paths.h"
 #include "service/request.h"
 
 /* The operations that say what a call would do. They give the engine the commands that the call
@@ -12,6 +14,14 @@ struct preview_call {
     struct rpc_bytes *answer;
 };
 
+static uint32_t set_preview(const struct request *r, const char *text, struct rpc_bytes *answer)
+{
+    _cleanup_(buffer_fini) struct buffer whole = {0};
+    if (disk_paths_complete_preview(request_model(r), text, &whole) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_bytes(r, whole.data, whole.size, answer);
+}
+
 static void on_previewed(struct engine_preview *preview, uint32_t code, const char *text)
 {
     const struct preview_call *c = container_of(preview, struct preview_call, preview);
@@ -19,22 +29,31 @@ static void on_previewed(struct engine_preview *preview, uint32_t code, const ch
     r->client->preview_token = preview->token;
     r->client->preview_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (!code)
-        code = request_set_bytes(r, text, strlen(text), c->answer);
+        code = set_preview(r, text, c->answer);
     else if (text && *text)
         request_explain(r, "%s", text);
     request_reply(r, code);
 }
 
+static void on_preview_guarded(struct request *r, struct model_command *in, size_t count,
+                               void *preview)
+{
+    pipeline_preview(r->service->pipeline, in, count, preview);
+}
+
 static uint32_t preview_commands(struct request *r, const struct model_command *in, size_t count,
                                  struct rpc_bytes *answer)
 {
-    const uint32_t code = request_check_states(r);
+    uint32_t code = request_check_states(r);
     if (code)
         return code;
     struct preview_call *c = request_alloc(r, sizeof(*c));
     if (!c)
         return ERR_NOT_ENOUGH_MEMORY;
     *c = (struct preview_call){.preview.done = on_previewed, .request = r, .answer = answer};
+    code = disk_guard_check(r, in, count, on_preview_guarded, &c->preview);
+    if (code)
+        return code;
     pipeline_preview(r->service->pipeline, in, count, &c->preview);
     return REQUEST_PENDING;
 }
