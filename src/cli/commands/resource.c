@@ -546,10 +546,12 @@ static int verb_resource_owners(struct cli *cli, int argc, char **argv)
         r = allow_node(cli, o.resource, argv[k], true);
     json_array_foreach(others, i, name)
     {
+        if (r != ERROR_SUCCESS)
+            break; /* another call would clear the reason */
         bool is_listed = false;
         for (int k = 2; k < argc; k++)
             is_listed = is_listed || is_node_named(cli, argv[k], name);
-        if (!is_listed && r == ERROR_SUCCESS)
+        if (!is_listed)
             r = allow_node(cli, o.resource, json_string_value(name), false);
     }
     json_decref(others);
