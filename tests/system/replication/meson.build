@@ -24,3 +24,5 @@ test('replication-incidents', files('test_incidents.py'), args: meson.project_bu
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-survey', files('test_survey.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, net_group, stepped_clock], suite: 'plain', timeout: 120)
+test('replication-disk-owners', files('test_disk_owners.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, lone_group, net_group], suite: 'plain', timeout: 300)

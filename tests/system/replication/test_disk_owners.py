@@ -1,0 +1,220 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""One file system has one owner. Each node has its own names for loop devices, and Pacemaker's
+stand-in grants every request and changes nothing. test_disk_owners.py BUILD"""
+
+import ctypes
+import json
+import os
+import shlex
+import shutil
+import subprocess
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+
+from harness import BUILD, SOURCE, main, until
+from namespaces import enter_namespaces
+from replicated import ClusterTest
+from scripted_adapter import PacemakerTest, group, guid, resource
+
+GET_DISK_INFO, GET_AVAILABLE_DISKS = 0x01000191, 0x02000195
+SHARING_VIOLATION, RESOURCE_NOT_ONLINE = 32, 5004
+
+os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
+os.environ["PATH"] += ":/usr/sbin:/sbin"
+enter_namespaces("--mount")
+
+
+def library():
+    import clusport  # it loads the library
+    return clusport._api.lib
+
+
+def disk(name, device, on=None, of=None, owners="123", **parameters):
+    """Returns a Filesystem that is online on a node, or offline, by default in its own group."""
+    return resource(name, of or f"G{name}", "Online" if on else "Offline", on, wanted=bool(on),
+                    agent="ocf:heartbeat:Filesystem", group_name=of or f"G{name}",
+                    excluded=sorted(set("123") - set(owners)),
+                    parameters={"device": device, "directory": f"/no/{name}", "fstype": "ext4",
+                                **parameters})
+
+
+def with_groups(*resources):
+    groups = {r["group"]: group(r["group_name"], r["state"], r["node"] or "1", wanted=r["wanted"])
+              for r in reversed(resources)}
+    return {"groups": list(groups.values()), "resources": resources}
+
+
+class Owners(ClusterTest):
+    def setUp(self):
+        self.own = f"{self.folder}/dev"  # each node sees another directory here
+        for folder in self.folder, *(node.folder for node in self.nodes):
+            os.mkdir(f"{folder}/dev")
+
+    def attach(self, image):
+        """The kernel detaches the device when the test no longer has it open."""
+        result = subprocess.run(["losetup", "--find", "--show", image], capture_output=True,
+                                text=True, check=False)
+        if result.returncode != 0:
+            self.skipTest("there are no loop devices")
+        device = result.stdout.strip()
+        self.addCleanup(os.close, os.open(device, os.O_RDONLY))
+        subprocess.run(["losetup", "--detach", device], check=True)
+        return device
+
+    def create(self):
+        """Returns the device of a new file system, and sets self.uuid and self.image."""
+        self.uuid = str(uuid.uuid4())
+        self.image = f"{self.folder}/{self.uuid}"
+        subprocess.run(["mkfs.ext4", "-q", "-U", self.uuid, "-L", self.uuid[:8], self.image, "1M"],
+                       check=True, capture_output=True)
+        return self.attach(self.image)
+
+    def name(self, name, *devices):
+        """Returns a path that stands for one of the devices on each node."""
+        for node, device in zip(self.nodes, devices):
+            if device:
+                os.symlink(device, f"{node.folder}/dev/{name}")
+        return f"{self.own}/{name}"
+
+    def mount(self, device):
+        folder = f"{self.folder}/mounted"
+        os.mkdir(folder)
+        subprocess.run(["mount", device, folder], check=True)
+        self.addCleanup(subprocess.run, ["umount", folder], check=True)
+        return folder
+
+    def start(self, *resources):
+        for node in self.nodes:
+            node.prefix = ["unshare", "--mount", "sh", "-c",
+                           f'mount --bind {node.folder}/dev "$0" && exec "$@"', self.own]
+            node.variables.update(TEST_STATE=", " + json.dumps(with_groups(*resources))[1:-1],
+                                  TEST_GRANTS="1")
+            node.types = f"{SOURCE}/agents/types"
+        self.start_all()
+        self.granted(f"wait --for exists resource {resources[-1]['name']}")
+
+    def granted(self, *lines):
+        for line in lines:
+            result = self.nodes[1].run(*shlex.split(line))
+            self.assertEqual(result.returncode, 0, f"{line}: {result.stderr}")
+
+    def refused(self, *lines):
+        for line in lines:
+            result = self.nodes[1].run(*shlex.split(line))
+            self.assertEqual(result.returncode, 1, line)
+            self.assertIn("the file system belongs to 'a' of group 'Ga'", result.stderr, line)
+
+    def check(self):
+        """Returns the exit code, and the beginnings of the warnings."""
+        result = self.nodes[1].run("check", "--format", "json")
+        if result.returncode == 1:
+            return None
+        warnings = json.loads(result.stdout)["warnings"]
+        return result.returncode, [each["text"].split(", which")[0] for each in warnings]
+
+    def expect_check(self, *expected):
+        until(lambda: self.check() == expected, lambda: f"{expected}, and not {self.check()}")
+
+    def test_any_name_and_any_request(self):
+        other, shared = self.create(), self.create()
+        names = [shared, f"UUID={self.uuid}", f'LABEL="{self.uuid[:8]}"', f"-U {self.uuid}",
+                 self.attach(self.image), self.name("inactive", shared)]
+        self.start(disk("a", shared, "1"), disk("run", other, "2"), disk("sub", shared, "1", "Ga"),
+                   disk("ro", shared, options="ro"),
+                   {**disk("app", "none", of="Gb0"), "depends": [guid("b0")]},
+                   *(disk(f"b{i}", name) for i, name in enumerate(names)))
+        self.refused(*(f"resource online b{i}" for i in range(len(names))), "resource online ro",
+                     "group online Gb0", "group online Gb0 --dry-run", "resource online app",
+                     f"resource set run device={shared}", "resource move sub --group Grun")
+        self.granted("group online Ga", "resource set run options=noatime",
+                     f"resource set b1 device={other}", "group depend Grun Gb0")
+        self.refused("group online Grun")
+        self.expect_check(0, [])
+
+    def test_what_may_share_a_device(self):
+        read, gfs, pinned = self.create(), self.create(), self.create()
+        self.start(disk("a", read, "1", options="ro"), disk("ro", read, options="noatime,ro"),
+                   disk("on", read, "2", options="ro"), disk("bnd", read, options="bind"),
+                   disk("g1", gfs, "1", fstype="gfs2"), disk("g2", gfs, fstype="gfs2"),
+                   disk("p1", pinned, "1", owners="1"), disk("p2", pinned, owners="1"))
+        self.granted(*(f"resource online {name}" for name in ("ro", "bnd", "g2", "p2")))
+        self.refused("resource set on options=ro,rw", "resource unset on options")
+        self.expect_check(0, [])
+
+    def test_local_disks_with_one_name(self):
+        local = self.name("local", self.create(), self.create())
+        shared = self.create()
+        cloned = self.name("cloned", self.create(),
+                           self.attach(shutil.copy(self.image, f"{self.folder}/copy")))
+        self.start(disk("l1", local, "1"), disk("l2", local),
+                   disk("c1", cloned, "1", owners="1"), disk("c2", cloned, owners="2"),
+                   disk("a", self.name("sdb", shared), "1", owners="1"),
+                   disk("b", self.name("sdc", None, shared), owners="2"),
+                   disk("c", shared, "1", owners="1"))
+        self.granted("resource online l2", "resource online c2")
+        self.refused("resource online b", "resource owners c node1 node2")
+
+    def test_changed_device_is_still_mounted(self):
+        old, new = self.create(), self.create()
+        self.start(disk("a", new, "1", directory=self.mount(old)), disk("b", old), disk("c", new))
+        self.refused("resource online b", "resource online c")
+
+    def test_check_warns_of_a_pair(self):
+        shared = self.create()
+        self.start(disk("a", shared, "1"), disk("b", f"UUID={self.uuid}", "1"))
+        warning = "a and b could mount one file system on two nodes"
+        self.expect_check(0, [warning])
+        self.granted("resource set b directory=/no/other", "resource offline b")
+        self.nodes[2].kill()
+        doubt = "its disks were not checked: it does not run clusportd"
+        self.expect_check(0, [warning, doubt])
+
+    def test_check_fails_for_a_mounted_pair(self):
+        shared = self.create()
+        folder = self.mount(shared)
+        self.start(disk("a", shared, "1", directory=folder),
+                   disk("b", shared, "2", directory=folder))
+        warning = "one file system is MOUNTED TWICE, by a on node1 and by b on node2"
+        self.expect_check(3, [warning])
+
+    def test_device_that_only_another_node_has_by_that_name(self):
+        free, owned = self.create(), self.create()
+        self.start(disk("a", self.name("far", None, None, owned)), disk("b", "/dev/no-such-disk"))
+        os.environ["CLUSPORT_SOCKET"] = self.nodes[1].socket
+        lib, out = library(), ctypes.create_string_buffer(1 << 20)
+        cluster = lib.OpenCluster(None)
+        self.addCleanup(lib.CloseCluster, cluster)
+        for name, error in ("b", RESOURCE_NOT_ONLINE), ("a", 0):
+            handle = lib.OpenClusterResource(cluster, name)
+            self.assertEqual(lib.ClusterResourceControl(handle, None, GET_DISK_INFO, None, 0, out,
+                                                        len(out), None), error)
+        self.assertTrue(self.uuid[:8].encode("utf-32-le") in out.raw)
+        self.assertEqual(lib.ClusterResourceTypeControl(
+            ctypes.c_void_p(cluster), "Physical Disk", None, GET_AVAILABLE_DISKS, None, 0, out,
+            len(out), None), 0)
+        self.assertEqual([f"{each}\0".encode("utf-32-le") in out.raw for each in (free, owned)],
+                         [True, False])
+
+
+class Leader(PacemakerTest):
+    def test_two_requests_at_once(self):
+        """No owner of these disks runs a service, so their names decide."""
+        def bring_online(request):
+            name = "a" if guid("a") in json.dumps(request) else "b"
+            self.done("status")  # the other request passes its own check meanwhile
+            self.report(**with_groups(disk(name, "UUID=1", "2", owners="23")))
+        self.effects["online"] = bring_online
+        self.start(**with_groups(*(disk(name, "UUID=1", owners="23") for name in "ab")))
+        lib = library()
+        clusters = [lib.OpenCluster(None) for _ in "ab"]
+        handles = list(map(lib.OpenClusterResource, clusters, "ab"))
+        with ThreadPoolExecutor() as threads:
+            results = sorted(threads.map(lib.OnlineClusterResource, handles))
+        for cluster in clusters:
+            lib.CloseCluster(cluster)
+        self.assertEqual(results, [0, SHARING_VIOLATION])
+
+
+if __name__ == "__main__":
+    main()
