@@ -108,6 +108,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_check.py $(abspath $(BUILD))
 	@tests/cluster/test_preview.py $(abspath $(BUILD))
 	@tests/cluster/test_replicas.py $(abspath $(BUILD))
+	@tests/cluster/test_disk_owners.py $(abspath $(BUILD))
 	@tests/cluster/test_why.py $(abspath $(BUILD))
 	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
 	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute TwoNodes

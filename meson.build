@@ -79,7 +79,6 @@ endif
 
 # The library needs only libc. Any other part is left out if it lacks a library, but the tests need all parts.
 sqlite_dep = dependency('sqlite3', version: '>=3.34', required: has_tests)
-blkid_dep = dependency('blkid', required: has_tests)
 jansson_dep = dependency('jansson', version: '>=2.11', required: has_tests)
 zstd_dep = dependency('libzstd', required: has_tests)
 xxhash_dep = dependency('libxxhash', version: '>=0.8', required: has_tests)
@@ -98,7 +97,6 @@ nettle_dep = dependency('nettle', version: '>=3.3', required: has_tests)
 service_libraries = {
   'libsystemd 247': not is_disabler(systemd_dep),
   'sqlite3 3.34': sqlite_dep.found(),
-  'blkid': blkid_dep.found(),
   'jansson 2.11': jansson_dep.found(),
   'libzstd': zstd_dep.found(),
   'libxxhash 0.8': xxhash_dep.found(),

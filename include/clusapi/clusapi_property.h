@@ -289,13 +289,15 @@ typedef CLUSPROP_DWORD CLUSPROP_DISK_NUMBER, *PCLUSPROP_DISK_NUMBER;
 typedef CLUSPROP_DWORD CLUSPROP_DISK_SIGNATURE, *PCLUSPROP_DISK_SIGNATURE;
 CLUSPROP_STRUCT(CLUSPROP_FTSET_INFO, DWORD dwRootSignature; DWORD dwFtType);
 
-/* CLUSCTL_RESOURCE_STORAGE_GET_DISK_INFO gives a value list of a disk that is online. It begins with the disk's GUID, or
+/* CLUSCTL_RESOURCE_STORAGE_GET_DISK_INFO gives a value list of a disk, also offline if a node sees
+ * its device. It begins with CLUSPROP_SYNTAX_DISK_GUID, a string without braces, or
  * a CLUSPROP_DISK_SIGNATURE if the disk has no GPT: without any partition table it is a number of the file system. Then
  * come CLUSPROP_DISK_NUMBER (the kernel's: the driver's number in the upper 12 bits), DISK_SIZE (of the whole disk, in
  * bytes), CLUSPROP_SCSI_ADDRESS if it has one, and CLUSPROP_PARTITION_INFO. A file system without a disk of this machine,
  * such as NFS, has neither number nor size. STORAGE_GET_DISK_INFO_EX has CLUSPROP_PARTITION_INFO_EX instead, _EX2
  * CLUSPROP_PARTITION_INFO_EX2, STORAGE_GET_DISK_NUMBER_INFO only the number, and
- * CLUSCTL_RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS has all of this for each disk that nothing uses. */
+ * CLUSCTL_RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS has all of this for each disk that nothing uses,
+ * and of which no resource owns a part. */
 __extension__ typedef enum CLUSPROP_PIFLAGS {
     CLUSPROP_PIFLAG_STICKY = 1, /* always, as is USABLE */
     CLUSPROP_PIFLAG_REMOVABLE = 2,

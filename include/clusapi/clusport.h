@@ -284,6 +284,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
  *                   Otherwise the nodes get 3 more seconds to check files, SBD devices and clocks, which may add warnings of the
  *                   kinds "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock"
+ *                   After 1.2 they check disks too: "disk-owners", "mounted-twice" and
+ *                   "disks-unchecked". The answer then also has "notes", in the form of reasons
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);
@@ -303,6 +305,8 @@ typedef enum CLUSPORT_REQUEST {
  * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
  * it leaves something stopped, or without a promoted instance, that the request did not ask to stop. So is the promotion of a
  * standby that is behind, or its start without the last primary; "old_data" then says why.
+ * An unasked stop with the name of a "disk" means that the resource would lose its files on that
+ * disk of another group.
  * A promotion has the text "unchecked" if that is unknown.
  * With Pacemaker, a service newer than 1.1 may add "cleanups": [{"resource": "app", "node": "node2"}], the failures that the
  * request would clear, and a "warning" about those that it would keep because a replica may have old data.

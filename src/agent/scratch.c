@@ -189,8 +189,9 @@ static const char *next_earlier_boot(struct removal *r)
     return NULL;
 }
 
-/* Moves the notes of the addresses and mounts that the cluster has made (agents/clusport/.owned) into this boot's
- * directory. Those can outlive a container that was killed, and would count as foreign without their notes. */
+/* Moves the notes of the addresses and mounts that the cluster has made (agents/clusport/.owned and
+ * agents/disk/note.c) into this boot's directory.
+ * Those can outlive a container that was killed, and would count as foreign without their notes. */
 static void keep_ownership_notes(struct removal *r, const char *earlier)
 {
     const int boots = dirfd(r->folder);

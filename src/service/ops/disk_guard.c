@@ -59,10 +59,10 @@ static bool has_mount_resource(const struct pointer_list *resources)
 
 /* ---- the claims after a command ---- */
 
-static bool does_claim_cover(const struct disk_claim *old, const struct disk_claim *new)
+static bool does_claim_cover(const struct disk_claim *old, const struct disk_claim *added)
 {
-    return old->resource == new->resource &&strcmp(old->name, new->name) == 0 &&
-           old->writes >= new->writes && old->is_shareable <= new->is_shareable;
+    return old->resource == added->resource && strcmp(old->name, added->name) == 0 &&
+           old->writes >= added->writes && old->is_shareable <= added->is_shareable;
 }
 
 static int claim_changed_device(const struct model *m, const struct resource *r,
