@@ -58,6 +58,12 @@ class Owners(Nodes):
         self.clusport("node1", "resource", "set", first, f"Device={device}")
         self.settle()
 
+        self.refused("node1", "resource", "online", second, "--dry-run")
+        self.configure("constraints", f'<rsc_colocation id="together" rsc="g{second}" '
+                                      f'with-rsc="{first}" score="INFINITY"/>')
+        self.settle()
+        self.clusport("node1", "resource", "online", second, "--dry-run")
+
 
 if __name__ == "__main__":
     nodes.main()

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/properties.h"
+#include "model/colocation.h"
 #include "model/disk.h"
 
 /* Events come in the order in which a person would tell them: nodes, then what belongs where, then the states of resources,
@@ -492,6 +493,7 @@ static void mirror_group_state(struct mirror *c, const json_t *o)
     properties_show(c->m, &g->o, o);
     mirror_wanted(c, &g->o, o);
     const struct node *owner = reported_node(c, o, "owner");
+    colocation_record(c->m, g->o.id, reported_text(o, "follows"));
     if (has_failed_over(g, owner, o))
         model_record_failover(c->m, g);
     model_record_owner(c->m, g, owner);
@@ -508,6 +510,8 @@ static void mirror_remove_object(const struct mirror *c, const struct object *o)
                                                   COMMAND_NETINTERFACE_GONE,
                                               [OBJECT_NETWORK] = COMMAND_NETWORK_GONE,
                                               [OBJECT_NODE] = COMMAND_NODE_GONE};
+    if (o->type == OBJECT_GROUP)
+        colocation_record(c->m, o->id, "");
     if (o->type == OBJECT_RESOURCE)
         mirror_remove_resource(c, (const struct resource *)o);
     else

@@ -187,6 +187,27 @@ static bool is_preference(const xmlNode *constraint, const struct cib_subject *n
            cib_has(constraint, "node", node->node_name);
 }
 
+/* Returns the group on whose node a mandatory colocation keeps this one, or NULL. */
+static const struct cib_group *find_followed_group(const struct report_builder *b,
+                                                   const struct cib_group *g)
+{
+    const struct cluster_state *s = b->state;
+    const xmlNode *constraints = cib_first(cib_first(b->cib, "configuration"), "constraints");
+    if (!cib_is(g->xml, "primitive") && !cib_is(g->xml, "group"))
+        return NULL;
+    CIB_FOREACH (c, constraints, "rsc_colocation") {
+        if (!cib_has(c, "rsc", g->id) || cib_attribute(c, "node-attribute"))
+            continue;
+        if (cib_number(cib_attribute(c, "score"), 0) < CIB_INFINITY)
+            continue;
+        for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+            if (!r->is_instance &&
+                (cib_has(c, "with-rsc", r->id) || cib_has(c, "with-rsc", r->group)))
+                return r->in;
+    }
+    return NULL;
+}
+
 static void report_group(struct report_builder *b, const struct cib_group *g)
 {
     const char *id = b->all->group_ids[g - b->state->groups];
@@ -217,6 +238,9 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     report_put_other(j, "id", g->id, name);
     report_put_other(j, "kind", group_kind(g), "clusport");
     report_put_nodes(b, j, "preferred", g->id, is_preference);
+    const struct cib_group *followed = find_followed_group(b, g);
+    if (followed)
+        json_set_text(j, "follows", b->all->group_ids[followed - b->state->groups]);
     report_show(b, "groups", o, j);
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/colocation.h"
 #include "model/disk.h"
 #include "model/json_text.h"
 #include "service/node/disk.h"
@@ -66,7 +67,7 @@ static int add_disk_claim(const struct model *m, const struct resource *r,
     all->items = items;
     struct disk_claim *c = &items[all->count++];
     *c = (struct disk_claim){.resource = r,
-                             .group = r->group,
+                             .group = colocation_find_root(m, r->group),
                              .is_of_directory = is_of_directory,
                              .writes = mounts_writable(options),
                              .is_shareable = is_cluster_file_system(fstype, options)};

@@ -14,7 +14,7 @@
  * which differs after its device was changed. A claim points into the model. */
 struct disk_claim {
     const struct resource *resource;
-    const struct group *group;
+    const struct group *group; /* the group that decides on its node */
     char *name;                /* a name for IDENTIFY_DISKS */
     struct pointer_list nodes; /* where the resource could mount it */
     bool is_of_directory;

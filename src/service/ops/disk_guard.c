@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "model/colocation.h"
 #include "model/disk.h"
 #include "service/ops/disk_claims.h"
 
@@ -88,7 +89,7 @@ static int apply_to_claim(const struct model *m, const struct model_command *in,
                           struct disk_claim *c)
 {
     if (in->kind == COMMAND_CHANGE_RESOURCE_GROUP) {
-        c->group = model_group(m, in->parent_id);
+        c->group = colocation_find_root(m, model_group(m, in->parent_id));
         c->is_requested = c->group && resource_holds_disk(c->resource);
         return 0;
     }
