@@ -14,16 +14,22 @@ const struct resource *property_guard_subject(const struct model *m, const struc
     return model_resource(m, in->object_id);
 }
 
+uint32_t property_guard_foresee(struct validator *v, const struct resource *r,
+                                const struct model_command *in, struct completeness *ret)
+{
+    _cleanup_(property_table_fini) struct property_table changes = {0};
+    /* The model refuses a malformed list, which then changes nothing. */
+    if (property_list_decode(in->data, in->size, &changes) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return validator_check(v, r, &changes, ret);
+}
+
 uint32_t property_guard_check(struct validator *v, const struct resource *r,
                               const struct model_command *in, char **ret_reason)
 {
-    _cleanup_(property_table_fini) struct property_table changes = {0};
     _cleanup_(completeness_fini) struct completeness before = {0};
     _cleanup_(completeness_fini) struct completeness after = {0};
-    const int error = property_list_decode(in->data, in->size, &changes);
-    if (error < 0) /* the model refuses a malformed list */
-        return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
-    uint32_t code = validator_check(v, r, &changes, &after);
+    uint32_t code = property_guard_foresee(v, r, in, &after);
     if (code || !after.flaw)
         return code;
     /* A resource may run although it seems incomplete here, with a value that only its node has. */

@@ -157,7 +157,7 @@ class Installer:
 
     def remove_value(self, resource):
         name = self.dice.choice([*resource.needed, *resource.optional])
-        is_loss = name in resource.needed and name in resource.given
+        is_loss = name in resource.needed and not resource.missing()
         if is_loss and resource.may_run and not resource.is_wanted:
             self.pause()  # during the stop, either answer would be right
         self.story.append(f"unset {name} of {resource.id}")

@@ -67,8 +67,7 @@ uint32_t pacemaker_preview(struct engine *e, const struct model_command *in, siz
 /* ---- parking.c ---- */
 
 int parking_read_report(struct pacemaker *p, const json_t *report); /* 0 or -ENOMEM */
-/* Lets the parked resources start that are wanted and complete: an administrator has enabled them
- * with another tool, or they got their values after the start of their group. */
+/* Lets the parked resources start that another tool has enabled or completed. */
 void parking_release_wanted(struct engine *e);
 /* Amends the adapter's request for a command. Returns a Win32 code or VALIDATOR_ASKS. A refusal has
  * a malloc'ed reason. */

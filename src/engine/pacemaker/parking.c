@@ -186,6 +186,25 @@ static bool stays_offline(const struct pacemaker *p, const struct resource *r)
     return !r->is_instance && !pending_starts_group(p, r->group);
 }
 
+static uint32_t set_request_flag(json_t *request, const char *name)
+{
+    return json_object_set_new(request, name, json_true()) < 0 ? ERR_NOT_ENOUGH_MEMORY
+                                                               : ERR_SUCCESS;
+}
+
+/* A wanted resource starts with the request that completes it, so that a preview shows the start. */
+static uint32_t guard_set_of_parked(struct pacemaker *p, const struct resource *r,
+                                    const struct model_command *in, json_t *request)
+{
+    _cleanup_(completeness_fini) struct completeness after = {0};
+    if (!r->want_online)
+        return ERR_SUCCESS;
+    const uint32_t code = property_guard_foresee(p->validator, r, in, &after);
+    if (code)
+        return code;
+    return set_request_flag(request, after.flaw ? "park" : "unpark");
+}
+
 static uint32_t guard_set_request(struct pacemaker *p, const struct model_command *in,
                                   json_t *request, char **ret_reason)
 {
@@ -193,15 +212,12 @@ static uint32_t guard_set_request(struct pacemaker *p, const struct model_comman
     _cleanup_free_ char *reason = NULL;
     if (!r || !changes_read_parameter(request))
         return ERR_SUCCESS;
+    if (is_parked(p, r) && !pending_starts_group(p, r->group))
+        return guard_set_of_parked(p, r, in, request);
     if (!stays_offline(p, r))
         return property_guard_check(p->validator, r, in, ret_reason);
-    if (is_parked(p, r))
-        return ERR_SUCCESS;
     const uint32_t code = property_guard_check(p->validator, r, in, &reason);
-    if (!reason)
-        return code;
-    return json_object_set_new(request, "park", json_true()) < 0 ? ERR_NOT_ENOUGH_MEMORY
-                                                                 : ERR_SUCCESS;
+    return reason ? set_request_flag(request, "park") : code;
 }
 
 uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *in, json_t *request,

@@ -503,6 +503,8 @@ void plan_set(struct plan *p)
     xmlNode *u = cib_edit_existing(&p->edit, n);
     if (json_is_true(json_object_get(p->in, "park")))
         plan_park(p, cib_attribute(n, "id"));
+    if (json_is_true(json_object_get(p->in, "unpark")))
+        plan_unpark_object(p);
     plan_put_parameters(p, u);
     plan_put_meta(p, u);
     plan_put_operations(p, u);

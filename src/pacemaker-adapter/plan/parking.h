@@ -16,7 +16,7 @@ void plan_park(struct plan *p, const char *id);
 void plan_unpark(struct plan *p, const struct cib_resource *r);
 /* Adds the request's "warning", which says what those resources lack, to that of the plan. */
 void plan_warn_of_incomplete(struct plan *p);
-/* Plans the command "unpark". */
+/* Unparks the request's "object" if it is wanted. */
 void plan_unpark_object(struct plan *p);
 
 #endif

@@ -61,6 +61,12 @@ class Pacemaker(PacemakerTest):
         request, = until(lambda: self.requests)
         self.assertEqual((request["command"], request["object"]), ("unpark", guid("link")))
 
+    def test_preview_includes_the_start_that_a_last_value_causes(self):
+        self.report(resources=[resource("page", "web"), self.link(wanted=True)])
+        self.await_state("online", "page")
+        self.do("resource unset link link --dry-run", "resource set link target=/b --dry-run")
+        self.assertEqual([each.get("unpark") for each in self.previews], [None, True])
+
     def test_existing_resource_starts_whatever_it_seems_to_lack(self):
         """A rule may give it the value on its node."""
         self.report(resources=[resource("page", "web"), self.link(parked=False)])
