@@ -217,12 +217,14 @@ static int send_new_resource(struct cli *cli, HGROUP group, const char *name, co
 }
 
 /* Returns 0, or an exit code if the new resource could not start. */
-static int require_complete_resource(struct cli *cli, const char *type,
-                                     const struct property_arguments *own)
+static int require_complete_resource(struct cli *cli, const char *type, const struct setting *s)
 {
-    _cleanup_free_ char *missing = ask_what_is_missing(cli, type, own);
+    struct property_arguments own = {.items = s->given.items, .count = s->given.private_count};
+    const int exit_code = encode_first_properties(cli, type, &own);
+    _cleanup_free_ char *missing = exit_code == 0 ? ask_what_is_missing(cli, type, &own) : NULL;
+    property_arguments_finish(cli, &own, EXIT_ERROR); /* nothing has been set */
     if (!missing)
-        return 0;
+        return exit_code;
     return cli_usage(cli, "%s; `clusport type show %s` says more", missing, shell_name(type, ""));
 }
 
@@ -233,8 +235,6 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
     struct property_arguments common = {
         .items = own.items + own.count, .count = s->given.count - own.count, .are_common = true};
     int exit_code = encode_first_properties(cli, type, &own);
-    if (exit_code == 0 && !s->unchecked)
-        exit_code = require_complete_resource(cli, type, &own);
     if (exit_code == 0)
         exit_code = encode_first_properties(cli, type, &common);
     if (exit_code == 0)
@@ -342,6 +342,9 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     if (existing.handle)
         return update_resource(cli, &existing, group.group, type, &s);
     exit_code = check_setting(cli, &s, type, NULL);
+    if (exit_code != 0)
+        return exit_code;
+    exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s);
     if (exit_code != 0)
         return exit_code;
     const int verdict = preview_creation(cli, &group);

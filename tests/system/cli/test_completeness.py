@@ -14,6 +14,7 @@ class Embedded(CommandTest):
         self.done("group", "create", "files")
         create = "resource create --group files --type ocf:heartbeat:Filesystem".split()
         self.assertIn("directory=VALUE", self.refused(2, *create, "logs", "device=/dev/none"))
+        self.refused(2, *create, "logs", "device=/dev/none", "--dry-run")
         self.done(*create, "logs", "device=/dev/none", "--unchecked")
         self.done(*create, "data", "device=/dev/none", "directory=/none")  # fstype is "required"
 
