@@ -34,6 +34,11 @@ APPLICATIONS = f"""<configuration><resources>
 </resources><constraints>
   <rsc_colocation id="web-with-app" rsc="web" with-rsc="app" score="INFINITY"/>
   <rsc_order id="web-after-app" first="app" then="web"/>
+  <rsc_location id="witness" rsc="app" resource-discovery="never">
+    <rule id="witness-rule" score="-INFINITY">
+      <expression id="witness-node" attribute="#uname" operation="eq" value="node3"/>
+    </rule>
+  </rsc_location>
 </constraints></configuration>"""
 
 
@@ -130,6 +135,8 @@ class Installers(Nodes):
         until(lambda: self.members_of("app") == ["data", "server", "archive"], "the new member")
         self.expect_no_harm()
         self.inside(self.owner("node1", "app"), "mountpoint", "/run/archive")
+        witness_log = read(f"{FOLDER}/node3/log/pacemaker/pacemaker.log")
+        self.assertFalse("probe operation for archive on node3" in witness_log)
         self.assertNotIn(b"clusapi-join", ET.tostring(self.configuration()))
         self.assertEqual(self.events("node2", "group/app", "group.resource-lost"), [])
 

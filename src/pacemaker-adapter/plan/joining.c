@@ -53,6 +53,36 @@ static void copy_group_parameters(struct plan *p, xmlNode *member, const xmlNode
     }
 }
 
+/* A node on which the group is not probed may lack the software that a probe needs. */
+static void copy_discovery_limit(struct plan *p, const xmlNode *original, const char *id)
+{
+    static const char *const attributes[] = {"node", "score", "resource-discovery"};
+    xmlNode *section = cib_edit_section(&p->edit, "constraints");
+    xmlNode *copy = cib_edit_new(&p->edit, section, "rsc_location", CIB_JOINING "%s-%s", id,
+                                 cib_attribute(original, "id"));
+    cib_edit_attribute(&p->edit, copy, "rsc", id);
+    for (size_t i = 0; i < ARRAY_SIZE(attributes); i++) {
+        const char *value = cib_attribute(original, attributes[i]);
+        if (value)
+            cib_edit_attribute(&p->edit, copy, attributes[i], value);
+    }
+    CIB_FOREACH (rule, original, "rule") {
+        xmlNode *reference = cib_edit_add(&p->edit, copy, "rule", NULL);
+        cib_edit_attribute(&p->edit, reference, "id-ref",
+                           cib_attribute(cib_resolve(rule, NULL), "id"));
+    }
+}
+
+/* With symmetric-cluster=false, a primitive runs only where it has a score of its own. */
+static void place_like_group(struct plan *p, const char *id, const char *group)
+{
+    plan_add_score_everywhere(p, CIB_JOINING, id, "0");
+    CIB_FOREACH (n, plan_constraints(p), "rsc_location") {
+        if (cib_has(n, "rsc", group) && cib_attribute(n, "resource-discovery"))
+            copy_discovery_limit(p, n, id);
+    }
+}
+
 void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g)
 {
     const char *id = cib_attribute(member, "id");
@@ -70,8 +100,7 @@ void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_grou
         if (r->is_joining && r->in == g)
             order_joining_member(p, r->id, id);
     }
-    /* With symmetric-cluster=false, a primitive runs only where it has a score of its own. */
-    plan_add_score_everywhere(p, CIB_JOINING, id, "0");
+    place_like_group(p, id, g->id);
     plan_keep_on(p, g->owner, id);
 }
 
