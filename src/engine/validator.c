@@ -164,8 +164,7 @@ static void on_verdict_given(struct worker_job *job)
         repeat_deferred_call(v, d);
         deferred_call_free(d);
     }
-    if (v->answered)
-        v->answered(v->engine);
+    v->answered(v->engine);
     v->is_repeating = false;
 }
 

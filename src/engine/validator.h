@@ -10,8 +10,7 @@
  * the answers are there. So it always decides on the current model. */
 struct validator;
 
-/* `answered` is called whenever all agents have answered, and may be NULL. Returns NULL if out of
- * memory. */
+/* `answered` is called whenever all agents have answered. Returns NULL if out of memory. */
 struct validator *validator_create(struct engine *e, const struct engine_options *options,
                                    enum completeness_rules rules,
                                    void (*answered)(struct engine *e));

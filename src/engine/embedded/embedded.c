@@ -328,20 +328,33 @@ static const char *missing_property(const struct resource_type *type,
     return NULL;
 }
 
+/* Returns as validator_check(). An incomplete resource gets a malloc'ed reason. Its agent must not
+ * be called, because the stop after the failed start would fail too. */
+static uint32_t check_start_operation(const struct embedded *m, const struct agent_task *start,
+                                      char **ret_reason)
+{
+    const struct resource *r = model_resource(m->options->model, start->resource_id);
+    _cleanup_(completeness_fini) struct completeness c = {0};
+    if (!r)
+        return ERR_SUCCESS;
+    const char *missing = missing_property(r->resource_type, &start->properties);
+    if (missing) {
+        *ret_reason =
+            text_format("%s is not set; to set it: clusport resource set %s %s=VALUE", missing,
+                        shell_name(start->resource_name, ""), shell_escaped(missing));
+        return *ret_reason ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+    }
+    const uint32_t code = validator_check(m->validator, r, &start->properties, &c);
+    if (!c.flaw)
+        return code;
+    *ret_reason = text_format("it %s", c.flaw);
+    return *ret_reason ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+}
+
 /* An operation that cannot begin ends at once with AGENT_NOT_RUN. */
 static void perform_operation(struct embedded *m, const struct action *a)
 {
     const struct resource_type *type = model_resource_type(m->options->model, a->type_name);
-    const char *missing = type && a->operation.kind == OPERATION_START
-                              ? missing_property(type, &a->operation.properties)
-                              : NULL;
-    if (missing) {
-        _cleanup_free_ char *why =
-            text_format("%s is not set; to set it: clusport resource set %s %s=VALUE", missing,
-                        shell_name(a->operation.resource_name, ""), shell_escaped(missing));
-        on_agent_result(m, a->id, AGENT_NOT_RUN, why ? why : strerror(ENOMEM));
-        return;
-    }
     int r = type ? agent_start(m->runner, &a->operation, type) : -ENOENT;
 
     if (r >= 0)
@@ -353,6 +366,35 @@ static void perform_operation(struct embedded *m, const struct action *a)
         on_agent_result(m, a->id, AGENT_NOT_RUN, "its type's definition names no agent");
     else
         on_agent_result(m, a->id, AGENT_NOT_RUN, strerror(-r));
+}
+
+/* Takes the action. */
+static void perform_start(struct embedded *m, struct engine_action *base)
+{
+    const struct action *a = container_of(base, struct action, base);
+    _cleanup_free_ char *reason = NULL;
+    const uint32_t code = check_start_operation(m, &a->operation, &reason);
+
+    if (code == VALIDATOR_ASKS) {
+        base->next = m->unchecked_starts;
+        m->unchecked_starts = base;
+        return;
+    }
+    if (code || reason)
+        on_agent_result(m, a->id, AGENT_NOT_RUN, reason ? reason : strerror(ENOMEM));
+    else
+        perform_operation(m, a);
+    base->free(base);
+}
+
+static void on_starts_checked(struct engine *e)
+{
+    struct embedded *m = embedded_of(e);
+
+    for (struct engine_action *a = TAKE_PTR(m->unchecked_starts), *next; a; a = next) {
+        next = a->next;
+        perform_start(m, a);
+    }
 }
 
 static void perform_timer(struct embedded *m, const struct action *a)
@@ -371,6 +413,10 @@ static void embedded_perform(struct engine *e, struct engine_action *base)
     struct embedded *m = embedded_of(e);
     const struct action *a = container_of(base, struct action, base);
 
+    if (m->runner && a->kind == ACTION_OPERATION && a->operation.kind == OPERATION_START) {
+        perform_start(m, base);
+        return;
+    }
     if (m->runner) {
         switch (a->kind) {
         case ACTION_OPERATION:
@@ -411,7 +457,7 @@ static int embedded_open_parts(struct embedded *m)
     m->prerequisites =
         (struct prerequisites){.loop = options->loop, .back = on_prerequisite_back, .context = m};
     m->timers = map_create();
-    m->validator = validator_create(&m->e, options, COMPLETE_FOR_EMBEDDED, NULL);
+    m->validator = validator_create(&m->e, options, COMPLETE_FOR_EMBEDDED, on_starts_checked);
     int r = m->timers && m->validator ? failover_create(options->model, &m->failover) : -ENOMEM;
     m->recorder =
         (struct recorder){.ask = embedded_explain_incident, .due = on_incidents_due, .context = m};
@@ -551,6 +597,7 @@ static void embedded_reload(struct engine *e)
 static void embedded_close_parts(struct embedded *m)
 {
     validator_destroy(TAKE_PTR(m->validator));
+    engine_actions_free(TAKE_PTR(m->unchecked_starts));
     links_stop(m->links);
     m->links = NULL;
     recorder_close(&m->recorder);

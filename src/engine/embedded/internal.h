@@ -27,7 +27,8 @@ struct embedded {
     struct failover *failover;
     struct map *timers; /* id → struct failover_timer */
     struct prerequisites prerequisites;
-    struct validator *validator; /* NULL before the start and after the stop */
+    struct validator *validator;            /* NULL before the start and after the stop */
+    struct engine_action *unchecked_starts; /* these wait for the validator */
     struct links *links;
     struct destruction *destructions;
     struct recorder recorder;

@@ -18,6 +18,13 @@ class Embedded(CommandTest):
         self.done(*create, "logs", "device=/dev/none", "--unchecked")
         self.done(*create, "data", "device=/dev/none", "directory=/none")  # fstype is "required"
 
+    def test_start_fails_without_the_agent_and_can_be_repeated(self):
+        self.do("group create links",
+                f"resource create new --group links --type {LINK} target=/etc --unchecked",
+                "resource set new --common RestartAction=0")
+        self.assertIn("needs link=VALUE", self.refused(3, "resource", "online", "new", "--wait"))
+        self.do(f"resource set new link={self.service.folder}/new", "resource online new --wait")
+
     def test_running_resource_stays_complete(self):
         self.do("group create web",
                 "resource create name --group web --type 'Network Name' Name=web",
