@@ -222,7 +222,7 @@ static int require_complete_resource(struct cli *cli, const char *type, const st
     struct property_arguments own = {.items = s->given.items, .count = s->given.private_count};
     const int exit_code = encode_first_properties(cli, type, &own);
     _cleanup_free_ char *missing = exit_code == 0 ? ask_what_is_missing(cli, type, &own) : NULL;
-    property_arguments_finish(cli, &own, EXIT_ERROR); /* nothing has been set */
+    property_arguments_finish(cli, &own, exit_code);
     if (!missing)
         return exit_code;
     return cli_usage(cli, "%s; `clusport type show %s` says more", missing, shell_name(type, ""));
