@@ -157,6 +157,10 @@ class Installers(Nodes):
         log = read(f"{FOLDER}/{self.owner('node2', 'own')}/log/pacemaker/pacemaker.log")
         self.assertLess(log.index("Result of start operation for outer"),
                         log.index("Requesting local execution of start operation for inner"))
+        self.clusport("node2", "resource", "depend", "inner", "outer")
+        self.inside("node1", "crm_resource", "--resource=outer", "--meta",
+                    "--set-parameter=target-role", "--parameter-value=Stopped")
+        self.clusport("node2", "wait", "--for", "Offline", "resource", "inner")
         self.expect_no_harm()
 
     def test_value_that_fails_a_probe(self):

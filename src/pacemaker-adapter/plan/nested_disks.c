@@ -50,6 +50,15 @@ static bool starts_after_disk(const struct disk_nesting *n, const struct cib_res
     return g_ptr_array_find(awaited, disk, NULL);
 }
 
+/* Pacemaker 2.1 drops a mandatory order if the same pair has an optional one. */
+static bool depends_on_disk(const struct cib_resource *r, const struct cib_resource *disk)
+{
+    for (size_t i = 0; i < r->provider_count; i++)
+        if (r->providers[i] == disk)
+            return true;
+    return false;
+}
+
 /* The constraint has a set, because "first" and "then" would make it a dependency. */
 static void put_nesting_order(struct disk_nesting *n, const char *outer, const char *inner)
 {
@@ -88,6 +97,8 @@ static void order_inner_disk(struct disk_nesting *n, const struct cluster_state 
         if (!g_str_has_prefix(own, other) || strcmp(own, other) == 0)
             continue;
         if (starts_after_disk(n, outer, inner)) /* Pacemaker could not resolve the cycle */
+            continue;
+        if (depends_on_disk(inner, outer))
             continue;
         g_ptr_array_add(outer_disks, (void *)outer);
         put_nesting_order(n, outer->id, inner->id);
