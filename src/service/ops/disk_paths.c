@@ -86,15 +86,14 @@ static bool has_clusport_agent(const struct resource *r)
     return strncmp(r->resource_type->agent, "ocf:clusport:", strlen("ocf:clusport:")) == 0;
 }
 
-/* The nested disks of a group start in order anyway. Other tools join their groups and clones by
- * constraints, which the model does not show. */
+/* Other tools join their groups and clones by constraints, which the model does not show. */
 static bool needs_disk_dependency(const struct model *m, const struct resource *user,
-                                  const struct property *p, const struct resource *disk)
+                                  const struct resource *disk)
 {
     if (user->is_instance || disk->is_instance)
         return false;
     if (user->group == disk->group)
-        return !resource_is_mount(user) || !text_equal(p->name, "Directory");
+        return true;
     return !model_cluster(m)->is_mirror || has_clusport_agent(user) || has_clusport_agent(disk);
 }
 
@@ -142,7 +141,7 @@ static int note_resource_paths(const struct path_notes *n, const struct resource
     for (size_t i = 0; i < user->o.private_.count; i++) {
         const struct property *p = &user->o.private_.items[i];
         const struct resource *disk = find_disk_of_property(n, user, p);
-        if (!disk || list_contains(&seen, disk) || !needs_disk_dependency(n->model, user, p, disk))
+        if (!disk || list_contains(&seen, disk) || !needs_disk_dependency(n->model, user, disk))
             continue;
         if (list_append(&seen, (void *)disk) < 0 || note_missing_dependency(n, user, p, disk) < 0)
             return -ENOMEM;

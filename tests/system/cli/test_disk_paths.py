@@ -31,9 +31,10 @@ class SingleMachine(CliTest):
                 f"resource create beside --group db {DUMMY} fake=/srv/db2")
         notes = self.json("check", "--strict")["notes"]
         self.assertEqual([note["text"] for note in notes], [
+            "the log has its Directory on the disk data, but does not depend on it",
             "app has its CurrentDirectory on the disk data, but does not depend on it",
             "share has its Path on the disk the log, but does not depend on it"])
-        self.assertEqual(self.json("check", "web")["notes"], notes[1:])
+        self.assertEqual(self.json("check", "web")["notes"], notes[2:])
         self.assertRegex(self.done("check"), r"note: app .*\s+clusport resource depend app data")
         for note in notes:
             result = run_shell("-c", note["remedy"])
