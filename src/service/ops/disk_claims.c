@@ -199,14 +199,12 @@ static const json_t *expect_claim_identities(const struct survey *s, const struc
     return expected;
 }
 
-static bool is_claim_unanswered(const struct survey *s, const struct disk_claim *c)
+static bool is_claim_identified(const struct survey *s, const struct disk_claim *c)
 {
-    for (size_t i = 0; i < c->nodes.count; i++) {
-        const struct node *n = c->nodes.items[i];
-        if (json_is_object(json_object_get(s->disks, n->o.name)))
-            return false;
-    }
-    return true;
+    for (size_t i = 0; i < c->nodes.count; i++)
+        if (disk_claim_identities(s, c, c->nodes.items[i]))
+            return true;
+    return false;
 }
 
 bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c)
@@ -226,7 +224,8 @@ bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c)
 /* Returns whether the names alone show that the claims are for one file system. */
 static bool have_same_device_name(const struct disk_claim *a, const struct disk_claim *b)
 {
-    if (strcmp(a->name, b->name) != 0)
+    const bool may_be_image = *a->name == '/' && !path_within(a->name, "/dev");
+    if (may_be_image || strcmp(a->name, b->name) != 0)
         return false;
     for (size_t i = 0; i < a->nodes.count; i++)
         if (list_contains(&b->nodes, a->nodes.items[i]))
@@ -239,7 +238,7 @@ bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
 {
     if (!disk_claims_could_clash(a, b))
         return false;
-    if (is_claim_unanswered(s, a) || is_claim_unanswered(s, b))
+    if (!is_claim_identified(s, a) || !is_claim_identified(s, b))
         return have_same_device_name(a, b);
     for (size_t i = 0; i < a->nodes.count; i++) {
         const json_t *here = expect_claim_identities(s, a, a->nodes.items[i]);

@@ -155,6 +155,13 @@ class Owners(ClusterTest):
         self.granted("resource online l2", "resource online c2")
         self.refused("resource online b", "resource owners c node1 node2")
 
+    def test_device_that_no_node_sees(self):
+        self.start(disk("a", "/dev/inactive/data", "1"), disk("b", "/dev/inactive/data"),
+                   disk("c", "/dev/inactive/log"),
+                   disk("i1", "/no/image", "1"), disk("i2", "/no/image"))
+        self.granted("resource online c", "resource online i2")
+        self.refused("resource online b")
+
     def test_changed_device_is_still_mounted(self):
         old, new = self.create(), self.create()
         self.start(disk("a", new, "1", directory=self.mount(old)), disk("b", old), disk("c", new))
