@@ -112,6 +112,9 @@ static int run_mount_checks(const struct disk *d, const struct mounts *all,
     if (!is_mount_visible(all, ours))
         return because(OCF_ERR_GENERIC, "another mount hides %s; 'findmnt' lists the mounts",
                        d->directory);
+    if (strstr(ours->root, "//deleted"))
+        return because(OCF_ERR_GENERIC, "the directory that is bound to %s has been deleted",
+                       d->directory);
     if (d->check_level == WRITING_LEVEL && mount_is_writable(ours))
         return check_by_writing(d, ours);
     return OCF_SUCCESS;

@@ -345,6 +345,13 @@ class Offline(DiskTest):
                          spared=[self.program("cd other"), self.program("cd other", SLAVE)])
         self.assertTrue(is_mounted("other"))
 
+    def test_bind_mount_of_a_deleted_directory(self):
+        self.parameters.update(device=f"{self.folder}/other", fstype="none", options="bind")
+        self.expect("start")
+        shell("rmdir other; mkdir other")
+        self.expect("monitor", FAILED, "has been deleted")
+        self.expect_stop()
+
     def test_lazy_unmount(self):
         self.online()
         writer = self.program("exec 3>data/log; umount --lazy data")
