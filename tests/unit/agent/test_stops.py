@@ -237,6 +237,14 @@ class Share(AgentTest):
             self.expect(share, "stop", OK)
         self.assertEqual(self.exports(), [])
 
+    def test_link_leads_elsewhere_at_the_stop(self) -> None:
+        os.symlink("/run/data", "/run/current")
+        share = Resource("file-share", directory="/run/current", fsid="1")
+        self.expect(share, "start", OK)
+        shell("ln -sfn /run /run/current")
+        self.expect(share, "stop", OK)
+        self.assertEqual(self.exports(), [])
+
     def test_stop_finds_its_exports(self) -> None:
         """Release 1.2.0 wrote no notes."""
         shell("touch /run/hosts; mount -n --bind /run/hosts /etc/hosts")
