@@ -5,7 +5,6 @@
 import os
 import subprocess
 import tempfile
-import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import nodes
@@ -16,21 +15,25 @@ class Owners(Nodes):
     nodes = ("node1", "node2")
     may_throttle = False
 
-    def create_file_system(self, image):
-        """Returns its device and its UUID. The kernel detaches the device after its last use."""
-        name = str(uuid.uuid4())
-        subprocess.run(["mkfs.ext4", "-q", "-U", name, image, "4M"], check=True)
+    def attach(self, image):
+        """Returns a new device. The kernel detaches it after its last use."""
         device = subprocess.check_output(["losetup", "--find", "--show", image], text=True).strip()
         self.addCleanup(os.close, os.open(device, os.O_RDONLY))
         subprocess.run(["losetup", "--detach", device], check=True)
-        return device, name
+        return device
+
+    def create_file_system(self, image):
+        subprocess.run(["mkfs.ext4", "-q", image, "4M"], check=True)
+        return self.attach(image)
 
     def test_second_owner(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
-        device, name = self.create_file_system(f"{folder.name}/first")
-        spare, _ = self.create_file_system(f"{folder.name}/second")
-        for node, disk, given in zip(self.nodes, "ab", (device, f"UUID={name}")):
+        device = self.create_file_system(f"{folder.name}/first")
+        spare = self.create_file_system(f"{folder.name}/second")
+        # The nodes share a kernel. With one device, a stop would wait for the other node's mount.
+        other_path = self.attach(f"{folder.name}/first")
+        for node, disk, given in zip(self.nodes, "ab", (device, other_path)):
             self.own_group(f"g{disk}", disk, "Physical Disk", f"Device={given}",
                            f"Directory={folder.name}/{disk}")
             self.settle()

@@ -161,7 +161,7 @@ class Installers(Nodes):
         self.inside("node1", "crm_resource", "--resource=outer", "--meta",
                     "--set-parameter=target-role", "--parameter-value=Stopped")
         self.clusport("node2", "wait", "--for", "Offline", "resource", "inner")
-        self.expect_no_harm()
+        self.expect_no_harm(may_stop=["inner", "outer"])
 
     def test_value_that_fails_a_probe(self):
         address = self.add("plain", "address", "ocf:heartbeat:IPv6addr")
