@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fnmatch.h>
 #include <glob.h>
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -11,6 +12,7 @@
 #include "disk.h"
 
 #define READ_SIZE 4096
+#define ANSWER_TIMEOUT_MS 5000
 
 dev_t block_number(const char *path)
 {
@@ -76,6 +78,26 @@ int block_read_start(dev_t device)
     if (got < 0)
         return -errno;
     return got > 0 ? 0 : -ENOMEDIUM;
+}
+
+bool block_answers_soon(const char *name)
+{
+    char path[PATH_MAX];
+    int ends[2];
+
+    const dev_t device = block_number(path_format(path, "/dev/%s", name));
+    if (device == 0 || pipe2(ends, O_CLOEXEC) < 0)
+        return false;
+    const pid_t child = fork();
+    if (child == 0) {
+        close(STDOUT_FILENO); /* the engine waits for the end of the output */
+        close(STDERR_FILENO);
+        _exit(block_read_start(device) < 0);
+    }
+    close(ends[1]);
+    const int ended = poll(&(struct pollfd){.fd = ends[0]}, 1, ANSWER_TIMEOUT_MS);
+    close(ends[0]);
+    return child > 0 && ended > 0 && program_wait(child) == 0;
 }
 
 bool block_is_write_protected(dev_t device)

@@ -87,6 +87,8 @@ dev_t block_number(const char *path); /* returns 0 for anything but a block devi
 bool block_find_path(dev_t device, char ret[PATH_MAX]);
 int block_open(dev_t device, int flags); /* returns a descriptor or -errno */
 int block_read_start(dev_t device);      /* bypasses the cache; returns 0 or -errno */
+/* Reads in a child, which is left behind if the device hangs. */
+bool block_answers_soon(const char *name);
 bool block_is_write_protected(dev_t device);
 /* Asks sysfs whether the device is mounted. Only some types of file systems appear there. */
 enum superblock { SUPERBLOCK_UNKNOWN, SUPERBLOCK_ABSENT, SUPERBLOCK_PRESENT };
@@ -164,6 +166,7 @@ struct unmount {
     pid_t process; /* a process in its namespace; 0 for our namespace */
     char *target;
     bool must_be_private, needs_force;
+    bool has_bystander; /* a mount that stays has the same superblock */
 };
 
 /* A mount precedes the one that it is mounted on. */
@@ -177,7 +180,9 @@ struct unmounts {
 struct unmounts unmounts_list(const struct mounts *own, const struct mount *ours, dev_t block,
                               bool in_all_namespaces);
 bool unmounts_have_id(const struct unmounts *list, int id);
-void unmounts_run(const struct unmounts *list); /* busy mounts stay */
+/* Leaves busy mounts. Forcing a network mount aborts the requests of all mounts of its superblock,
+ * so with a bystander that is done only as the last resort. */
+void unmounts_run(const struct unmounts *list, bool is_last_resort);
 void unmounts_fini(struct unmounts *list);
 /* Replaces a directory by an equal one. The kernel then detaches what other namespaces have mounted
  * on it, even where umount(2) cannot. */

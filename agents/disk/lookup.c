@@ -162,21 +162,23 @@ static void consider_device(struct candidates *all, const char *name, const stru
     c->contents = contents;
 }
 
-/* udev knows the tags without reading all disks, one of which may hang. */
+/* udev knows the tags without reading all disks, one of which may hang. But it does not notice
+ * when another node creates a file system, so the devices that it takes for empty are read too. */
 static void consider_devices_of_udev(struct candidates *all, const struct tag *tag)
 {
     _cleanup_free_ char *lines = NULL;
     char columns[PATH_MAX];
 
-    path_format(columns, "KNAME,%s", tag->name);
+    path_format(columns, "KNAME,FSTYPE,%s", tag->name);
     program_run((const char *[]){"lsblk", "--noheadings", "--raw", "--output", columns, NULL},
                 &lines);
     for (char *rest = lines, *value; (value = strsep(&rest, "\n"));) {
         const char *name = strsep(&value, " ");
+        const char *type = strsep(&value, " ");
         if (!value)
             continue;
         decode_hex_escapes(value);
-        if (strcmp(value, tag->value) == 0)
+        if (strcmp(value, tag->value) == 0 || (!*type && block_answers_soon(name)))
             consider_device(all, name, tag);
     }
 }

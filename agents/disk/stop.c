@@ -56,13 +56,14 @@ static void thaw_filesystem(const struct mount *ours)
         ioctl(fd, FITHAW, 0);
 }
 
-/* Spares the usual stop the search of all processes. */
+/* Spares the usual stop the search of all processes. Force would give users errors before they have
+ * had their signal. */
 static void unmount_if_alone(const struct disk_stop *s)
 {
     _cleanup_(unmounts_fini) struct unmounts mounts = list_remaining_mounts(s, false);
 
-    if (mounts.count == 1)
-        unmounts_run(&mounts);
+    if (mounts.count == 1 && !mounts.items[0].needs_force)
+        unmounts_run(&mounts, false);
 }
 
 static struct users find_remaining_users(const struct disk_stop *s)
@@ -153,7 +154,7 @@ static int unmount_until_offline(struct disk_stop *s)
         signal_disk_users(s, &users, must_kill);
         if (users.count == 0 || must_kill) {
             _cleanup_(unmounts_fini) struct unmounts mounts = list_remaining_mounts(s, true);
-            unmounts_run(&mounts);
+            unmounts_run(&mounts, must_kill);
         }
         if (is_disk_offline(s))
             break;

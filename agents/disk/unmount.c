@@ -136,12 +136,24 @@ static void search_other_namespaces(struct unmount_search *s)
     map_destroy(seen);
 }
 
+static void mark_bystanders(struct unmount_search *s)
+{
+    for (size_t i = 0; i < s->found.count; i++) {
+        struct unmount *u = &s->found.items[i];
+        const struct mount *leaving = mounts_find_id(s->own, u->id);
+        for (const struct mount *m = s->own->items; leaving && m != s->own->end; m++)
+            if (m->filesystem == leaving->filesystem && !unmounts_have_id(&s->found, m->id))
+                u->has_bystander = true;
+    }
+}
+
 struct unmounts unmounts_list(const struct mounts *own, const struct mount *ours, dev_t block,
                               bool in_all_namespaces)
 {
     struct unmount_search s = {.own = own, .ours = ours, .block = block};
 
     search_namespace(&s, own, 0);
+    mark_bystanders(&s);
     if (in_all_namespaces)
         search_other_namespaces(&s);
     return s.found;
@@ -178,7 +190,7 @@ static void remove_mount(const struct unmount *u)
         umount2(u->target, UMOUNT_NOFOLLOW);
         return;
     }
-    const char *force = u->needs_force ? "--force" : "--";
+    const char *force = u->needs_force && !u->has_bystander ? "--force" : "--";
     program_run((const char *[]){"umount", "--no-canonicalize", force, u->target, NULL}, &output);
 }
 
@@ -201,13 +213,17 @@ static void act_on_mount(const struct unmount *u, void (*act)(const struct unmou
     _exit(0);
 }
 
-void unmounts_run(const struct unmounts *list)
+void unmounts_run(const struct unmounts *list, bool is_last_resort)
 {
     for (size_t i = 0; i < list->count; i++)
         if (list->items[i].must_be_private)
             act_on_mount(&list->items[i], stop_propagation);
-    for (size_t i = 0; i < list->count; i++)
-        act_on_mount(&list->items[i], remove_mount);
+    for (size_t i = 0; i < list->count; i++) {
+        struct unmount u = list->items[i];
+        if (is_last_resort)
+            u.has_bystander = false;
+        act_on_mount(&u, remove_mount);
+    }
 }
 
 static void move_directory_entries(const char *from, int to)

@@ -417,6 +417,14 @@ class Start(DiskTest):
             said = self.expect("start", INSTALLED, "several disks have", device=name)
             self.assertLessEqual(set(devices), set(said.replace(";", " ").split()))
 
+    def test_udev_knows_only_the_copy(self):
+        origin, copy = map(os.path.basename, [self.new_disk(), *self.copies(1)])
+        os.makedirs("/run/udev/data")
+        self.addCleanup(shutil.rmtree, "/run/udev")
+        write_script("bin/lsblk", f"""case $* in *FSTYPE*) none=' ' type='ext4 ' ;; esac
+                                      echo "{origin} $none"; echo {copy} "$type"{self.label}""")
+        self.expect("start", INSTALLED, f"/dev/{origin} /dev/{copy}", device=f"LABEL={self.label}")
+
     def test_copy_appears_later(self):
         device = self.new_disk()
         self.expect("start", device=f"LABEL={self.label}")
