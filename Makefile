@@ -123,9 +123,10 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
 	@tests/compat/release/check $(abspath $(BUILD))
 
-check-machines: deb ## faults on two virtual machines with DRBD, PostgreSQL and SBD; FAULTS="panic sbd" for some only (root)
+check-machines: deb ## disks, and faults of DRBD, PostgreSQL and SBD, on virtual machines; FAULTS="panic sbd" for some only (root)
 	@tools/setup machines
-	@$(BUILD_COMMAND) src/cli/clusport examples/watch
+	@$(BUILD_COMMAND) src/cli/clusport examples/watch examples/physical_disk
+	@tests/machines/test_physical_disk.py $(abspath $(BUILD)) $(addprefix -k ,$(FAULTS))
 	@tests/machines/test_faults.py $(abspath $(BUILD)) $(addprefix -k ,$(FAULTS))
 
 check-kernel: build-tests ## the quick tests in a virtual machine, on Debian's kernel (root)

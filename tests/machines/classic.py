@@ -26,7 +26,7 @@ WITHOUT_PCS = {"pcs cluster start": "systemctl start corosync pacemaker"}
 def install(guest, version):
     """The version is "today" or "released"."""
     guest.mount(version, f"/mnt/{version}")
-    guest.run(f"dpkg -i /mnt/{version}/{{clusport,clusport-cli,clusport-pacemaker,clusport-replay,libclusapi0}}_*.deb")
+    guest.run(f"dpkg -i /mnt/{version}/{disks.NODE_PACKAGES}")
 
 
 class Site(contextlib.ExitStack):

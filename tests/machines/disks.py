@@ -15,6 +15,7 @@ RELEASE = next(line for line in read(f"{SOURCE}/tests/compat/release/released").
 OLD_PACKAGES = f"{CACHE}/{RELEASE}"
 PACKAGES = os.path.abspath(os.environ.get("CLUSPORT_PACKAGES", f"{SOURCE}/build-deb"))
 KEEP = os.path.abspath(os.environ.get("CLUSPORT_KEEP", f"{BUILD}/machines"))
+NODE_PACKAGES = "{clusport,clusport-cli,clusport-pacemaker,clusport-replay,libclusapi0}_*.deb"
 IMAGE = ["unshare", "--mount", f"{SOURCE}/tests/machines/image"]
 
 
@@ -36,10 +37,13 @@ def fill_cache():
             os.rename(f"{clone}/build-deb", OLD_PACKAGES)
 
 
-def make_disks(folder, nodes):
+def make_disks(folder, nodes, site="classic", packages=()):
     run("truncate", "--size", "4M", f"{folder}/sbd")
+    first = f"{folder}/{nodes[0]}.root"
+    run(*IMAGE, "node", BASE, first, site, *packages)
+    for node in nodes[1:]:
+        run("cp", first, f"{folder}/{node}.root")
     for node in nodes:
-        run(*IMAGE, "node", BASE, f"{folder}/{node}.root")
         run("cp", f"{BASE}/data", f"{folder}/{node}.data")
 
 

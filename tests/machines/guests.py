@@ -109,8 +109,9 @@ class Guest:
     def switch_on(self, *options):
         if not self.is_on():
             self.log("the machine is on")
+            # The kernel shares the CPUs between sessions, so each guest gets its own.
             self.process = subprocess.Popen([*self.command, *options], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                            errors="replace")
+                                            errors="replace", start_new_session=True)
             self.reader = threading.Thread(target=self.copy_console, daemon=True)
             self.reader.start()
 
@@ -138,6 +139,19 @@ class Guest:
 
     def set_cable(self, network, is_plugged):
         self.control("set_link", name=network, up=is_plugged)
+
+    def plug_disk(self, name, image, wwn):
+        """Attaches a SCSI disk, also for later boots."""
+        drive = {"driver": "file", "node-name": name, "filename": image, "locking": "off",
+                 "cache": {"no-flush": True}}
+        device = {"driver": "scsi-hd", "id": name, "drive": name, "wwn": wwn}
+        self.control("blockdev-add", **drive)
+        self.control("device_add", **device)
+        self.command += ["-blockdev", json.dumps(drive), "-device", json.dumps(device)]
+
+    def pull_disk(self, name):
+        """Detaches a disk without warning, until the next boot."""
+        self.control("device_del", id=name)
 
     def attempt(self, script, limit=PATIENCE):
         """Returns the exit status and the output. The status is None if the guest does not answer."""

@@ -19,6 +19,10 @@ POSTMASTER = "$(head -n 1 /srv/data/pg/postmaster.pid)"
 
 
 class Faults(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        snapshot.prepare()
+
     @contextlib.contextmanager
     def cluster(self, version="today"):
         """Yields the site, its primary and its standby. Afterwards it must recover, and the run is judged."""
@@ -215,5 +219,4 @@ class Faults(unittest.TestCase):
 
 if __name__ == "__main__":
     enter_network()
-    snapshot.prepare()
     harness.main()
