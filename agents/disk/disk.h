@@ -163,6 +163,7 @@ dev_t note_find_block_device(const struct disk *d, const struct note *n, const s
 
 struct unmount {
     int id;
+    dev_t filesystem;
     pid_t process; /* a process in its namespace; 0 for our namespace */
     char *target;
     bool must_be_private, needs_force;

@@ -72,6 +72,7 @@ static void add_mount_tree(struct unmount_search *s, const struct mounts *all,
     const bool is_of_device = s->block != 0 && mount_block_device(top) == s->block;
     *APPEND(s->found.items, s->found.count) =
         (struct unmount){.id = top->id,
+                         .filesystem = top->filesystem,
                          .process = process,
                          .target = allocated(strdup(top->target)),
                          .must_be_private = has_children && !is_of_device,

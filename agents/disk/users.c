@@ -51,7 +51,7 @@ static int open_process_link(pid_t pid, const char *link)
     return open(link, O_PATH | O_CLOEXEC);
 }
 
-/* Returns the `mount_id` of struct user, or NO_USE, like the next two functions. */
+/* Returns the `mount_id` of struct user, or NO_USE, like each find_use function. */
 static int find_use_by_link(pid_t pid, const char *link, const struct unmounts *mounts, dev_t block)
 {
     _cleanup_close_ int file = open_process_link(pid, link);
@@ -81,11 +81,48 @@ static int find_use_by_thread(pid_t pid, const char *thread, const char *links,
     return use;
 }
 
+/* Only the numbers of block devices rule a mapping out: overlay and btrfs may show another one. */
+static bool may_be_mapping_of(dev_t filesystem, const struct unmounts *mounts, dev_t block)
+{
+    if (major(filesystem) == 0 || filesystem == block)
+        return true;
+    for (size_t i = 0; i < mounts->count; i++)
+        if (major(mounts->items[i].filesystem) == 0 || mounts->items[i].filesystem == filesystem)
+            return true;
+    return false;
+}
+
+/* A process has hundreds of mappings, and opening them all would take most of a stop's time. */
+static int find_use_by_mapping(pid_t pid, const char *thread, const struct unmounts *mounts,
+                               dev_t block)
+{
+    _cleanup_free_ char *line = NULL;
+    char path[PATH_MAX];
+    int use = NO_USE;
+
+    FILE *maps = fopen(path_format(path, "/proc/%s/maps", thread), "re");
+    if (!maps)
+        return NO_USE;
+    for (size_t size = 0; use == NO_USE && getline(&line, &size, maps) > 0;) {
+        unsigned long start, end;
+        unsigned high, low;
+        if (sscanf(line, "%lx-%lx %*s %*s %x:%x", &start, &end, &high, &low) != 4)
+            continue;
+        const dev_t filesystem = makedev(high, low);
+        if (filesystem == 0 || !may_be_mapping_of(filesystem, mounts, block))
+            continue;
+        path_format(path, "/proc/%s/map_files/%lx-%lx", thread, start, end);
+        use = find_use_by_link(pid, path, mounts, block);
+    }
+    fclose(maps);
+    return use;
+}
+
 /* A thread can have directories of its own, and can outlive the main thread. */
 static int find_use_by_process(pid_t pid, const struct unmounts *mounts, dev_t block)
 {
     _cleanup_(globfree) glob_t threads = {0};
-    const char *links = "cwd,root,exe,fd/*,map_files/*";
+    bool is_first = true;
     char path[PATH_MAX], first;
     int use = NO_USE;
 
@@ -94,8 +131,12 @@ static int find_use_by_process(pid_t pid, const struct unmounts *mounts, dev_t b
         path_format(path, "%s/exe", threads.gl_pathv[i]);
         if (readlink(path, &first, 1) < 0) /* it has exited, or is the kernel's */
             continue;
-        use = find_use_by_thread(pid, basename(threads.gl_pathv[i]), links, mounts, block);
-        links = "cwd,root";
+        const char *thread = basename(threads.gl_pathv[i]);
+        const char *links = is_first ? "cwd,root,exe,fd/*" : "cwd,root";
+        use = find_use_by_thread(pid, thread, links, mounts, block);
+        if (use == NO_USE && is_first)
+            use = find_use_by_mapping(pid, thread, mounts, block);
+        is_first = false;
     }
     return use;
 }
