@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <sched.h>
 #include <stdio.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 
 #include "base/map.h"
 #include "disk.h"
 
 #define FORCED_TYPES "nfs nfs4 cifs smb3" /* their unmount would wait for a dead server */
+#define SERVER_TIMEOUT_MS 10000
+#define UNMOUNT_PAUSE_MS 50
 
 /* Says which mounts belong to the resource. */
 struct unmount_search {
@@ -195,16 +199,46 @@ static void remove_mount(const struct unmount *u)
     program_run((const char *[]){"umount", "--no-canonicalize", force, u->target, NULL}, &output);
 }
 
+static bool is_still_mounted(const struct unmount *u)
+{
+    _cleanup_(mounts_fini) struct mounts all = {0};
+
+    if (u->process == 0)
+        all = mounts_read();
+    else if (!mounts_parse(open_mountinfo_of(u->process), &all))
+        return false;
+    const struct mount *m = mounts_find_id(&all, u->id);
+    return m && m->filesystem == u->filesystem;
+}
+
+/* After the mount is gone, NFS 4 waits minutes for a dead server to end the session. The child is
+ * then left behind. */
+static void await_network_unmount(const struct unmount *u, pid_t child)
+{
+    for (int waited_ms = 0; waitpid(child, NULL, WNOHANG) == 0; waited_ms += UNMOUNT_PAUSE_MS) {
+        if (waited_ms >= SERVER_TIMEOUT_MS && !is_still_mounted(u))
+            return;
+        poll(NULL, 0, UNMOUNT_PAUSE_MS);
+    }
+}
+
 /* Acts in the mount's namespace, unless its path leads to another mount. A child does that, so the
  * agent stays killable when the disk hangs. */
 static void act_on_mount(const struct unmount *u, void (*act)(const struct unmount *u))
 {
     const pid_t child = fork();
 
-    if (child > 0)
+    if (child > 0 && u->needs_force)
+        await_network_unmount(u, child);
+    else if (child > 0)
         program_wait(child);
     if (child != 0)
         return;
+    const int null = open("/dev/null", O_WRONLY | O_CLOEXEC);
+    if (null >= 0) { /* the engine waits for the end of the output */
+        dup2(null, STDOUT_FILENO);
+        dup2(null, STDERR_FILENO);
+    }
     if (u->process != 0 && !enter_namespace_of(u->process))
         _exit(1);
     const int id = mount_id_of_path(u->target);
