@@ -47,7 +47,9 @@ def boot(guest):
 
 
 def await_health(guest):
-    guest.run("clusport wait --for service --timeout 5m; clusport check --wait --timeout 5m")
+    """Repeats the check, which gives up if the service restarts during a slow boot."""
+    script = "clusport wait --for service --timeout 5m; clusport check --wait --timeout 5m"
+    wait(lambda: guest.attempt(script)[0] == 0, f"a good check on {guest.name}")
 
 
 class StorageSite(contextlib.ExitStack):

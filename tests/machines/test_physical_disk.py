@@ -99,6 +99,8 @@ class SharedDisk(unittest.TestCase):
     def upgrade_while_mounted(self, name, nodes):
         site = self.start_site(name, nodes, "released")
         create(site.guests[0], "shared", "Device=LABEL=shared")
+        if len(nodes) == 1:
+            site.guests[0].run("clusport group set shared SingleNode=1")
         site.guests[0].run("clusport group online shared")
         owner = self.await_owner(site)
         start_writer(owner, "shared", "writer")
@@ -109,7 +111,7 @@ class SharedDisk(unittest.TestCase):
             self.assertNotEqual(guest.run("clusportd --version"), old)
             await_health(guest)
         if len(nodes) > 1:  # The embedded engine has probed the disk at its start.
-            owner.run("crm_resource --refresh --resource shared; crm_resource --wait")
+            owner.run("crm_resource --refresh; crm_resource --wait")
         self.assertIs(self.await_owner(site), owner)
         await_write(owner, "writer")  # It would not have survived a restart of the disk.
         self.assertEqual(ask(owner, "resource show shared")["fail_counts"], [])
@@ -247,10 +249,11 @@ class Devices(unittest.TestCase):
 
     def test_disk_on_nfs_without_its_server(self):
         self.export("orphan")
-        self.guest.run("""clusport resource set orphan DeadlockTimeout=20000
+        self.guest.run("""clusport resource set orphan DeadlockTimeout=20000 PendingTimeout=90000
                           systemctl stop nfs-server""")
         self.await_failure("orphan")
         self.offline("orphan")
+        self.assertFalse(self.guest.has_logged('agent_failed resource="orphan" operation=stop', 0))
 
     def test_disk_of_which_udev_knows_only_a_copy(self):
         """The host creates the file system, as another node would."""

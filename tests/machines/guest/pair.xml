@@ -5,6 +5,8 @@
         <nvpair id="cib-bootstrap-stonith-action" name="stonith-action" value="off"/>
         <nvpair id="cib-bootstrap-startup-fencing" name="startup-fencing" value="false"/>
         <nvpair id="cib-bootstrap-load-threshold" name="load-threshold" value="10000%"/>
+        <!-- After a slow boot the fencer may lack its device at first, and must try again. -->
+        <nvpair id="cib-bootstrap-recheck" name="cluster-recheck-interval" value="60s"/>
       </cluster_property_set>
     </crm_config>
     <nodes>
