@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
@@ -36,6 +37,23 @@ static struct unmounts list_remaining_mounts(const struct disk_stop *s, bool in_
     return unmounts_list(&all, ours, s->block, in_all_namespaces);
 }
 
+/* The last user of a detached mount unmounts it while it exits. By then sysfs no longer shows the
+ * file system, so its claim would pass for that of any program that has the device open. */
+static bool may_user_be_unmounting(const struct disk_stop *s)
+{
+    for (size_t i = 0; i < s->signalled.count; i++) {
+        const struct user *u = &s->signalled.items[i];
+        struct proc_stat now;
+        if (!proc_read_stat(u->pid, &now) || now.start_ticks != u->stat.start_ticks)
+            continue;
+        if (now.is_zombie && !proc_has_active_thread(u->pid))
+            continue;
+        _cleanup_close_ int claim = block_open(s->block, O_EXCL);
+        return claim == -EBUSY;
+    }
+    return false;
+}
+
 static bool is_disk_offline(const struct disk_stop *s)
 {
     const bool needs_all_tables = s->block != 0 && !s->can_probe_device;
@@ -43,7 +61,9 @@ static bool is_disk_offline(const struct disk_stop *s)
 
     if (left.count > 0)
         return false;
-    return s->block == 0 || !device_is_mounted(s->block, s->note.type);
+    if (s->block == 0)
+        return true;
+    return !may_user_be_unmounting(s) && !device_is_mounted(s->block, s->note.type);
 }
 
 /* A frozen file system outlives its last mount, and its writers cannot be killed. */
