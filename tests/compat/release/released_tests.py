@@ -33,7 +33,7 @@ SETS = {
 # Lines of released tests that would wait forever, and are left out. The 101st reader was refused, and now gets its stream.
 ENDLESS_LINES = {"tests/cli/test_serve.py": '        self.assertEqual(gateway.get("/events")[0], 503)\n'}
 
-FAILED_CASE = re.compile(r"^(?:\[  FAILED  \] (\w+)$|(?:FAIL|ERROR): (\w+) \()", re.M)
+FAILED_CASE = re.compile(r"^(?:\[  (?:FAILED|ERROR )  \] (\w+)$|(?:FAIL|ERROR): (\w+) \()", re.M)
 NOISE = re.compile(r"\[ RUN |\[ +OK |\[=+\]|\[  PASSED|^\s*$")
 
 
