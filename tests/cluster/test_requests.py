@@ -41,7 +41,8 @@ class Requests(Nodes):
 
     def test_values_come_back_or_are_refused(self):
         self.dummy("texts")
-        self.assertFalse(self.is_set("texts", "--unchecked", "Admin User=x"))
+        self.assertTrue(self.is_set("texts", "--unchecked", "Admin User=x"))
+        self.assertEqual(self.show("texts")["properties"]["Admin User"], "x")
         for i, text in enumerate(TEXTS):
             with self.subTest(text):
                 self.assertTrue(self.is_set("texts", "--common", f"{'dD'[i % 2]}escription={text}"))
