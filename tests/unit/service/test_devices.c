@@ -513,7 +513,7 @@ static void the_best_device_of_a_disk_is_taken(void **state)
         {"xx-x", AMBIGUOUS},
         {"x---", "Device=mbr Directory=/mnt/disk-04030201 FSType=x"}};
     sd_device usual[4];
-    char text[100];
+    char text[256];
     (void)state;
     memcpy(usual, devices, sizeof(usual));
     property_set_dword(&question.properties, "Signature", 0x04030201);
@@ -524,7 +524,7 @@ static void the_best_device_of_a_disk_is_taken(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         for (size_t k = 0; k < ARRAY_SIZE(usual); k++)
             devices[k].values[0] = cases[i][0][k] == 'x' ? "ID_FS_TYPE=x" : "ID_FS_TYPE=";
-        sprintf(text, "0 %s", cases[i][1]);
+        snprintf(text, sizeof(text), "0 %s", cases[i][1]);
         expect(disk_by_signature, text);
     }
     memcpy(devices, usual, sizeof(usual));
