@@ -28,6 +28,11 @@ def describe_record(record: Json) -> str:
     return str(record["cause"] != "unknown" and record["summary"] or "the cause is unknown")
 
 
+def shows_outage(incident: Json) -> bool:
+    """An incident that is open has no outcome yet, so only its downtime counts."""
+    return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
+
+
 def item_of_record(kind: str, record: Json) -> Item:
     name, summary = record.get("group") or record["node"], describe_record(record)
     lost = name if kind == "node" else record.get("from") if record["cause"] in ("node-lost", "fenced") else None
@@ -127,7 +132,7 @@ class Survey:
         ending = self.find_ending(item.name, mine)
         if not ending:
             return item._replace(ending="", downtime=[], wait_s=None)
-        if ending == "over" and mine and all(each.get("outcome") == "recovered" and not each["downtime_ms"] for each in mine):
+        if ending == "over" and mine and not any(map(shows_outage, mine)):
             ending = "unproven"
         return end_with_records(item.end(ending)._replace(node=self.groups.get(item.name, {}).get("owner") or ""), mine)
 

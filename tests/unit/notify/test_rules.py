@@ -219,6 +219,13 @@ class Failures(Cluster):
         self.end(incident)
         self.assert_sent("info: web kept running: a replica failed")
 
+    def test_an_open_incident_without_downtime_proves_no_outage(self):
+        self.record("incidents", group="web", cause="resource-failed", summary="a replica failed", downtime_ms=0)
+        self.set("web", "unknown")
+        self.wait(0.5)
+        self.set("web", "degraded")
+        self.assert_sent("info: web runs on node1, and may have been down: a replica failed")
+
     def test_the_history_is_ahead_of_the_status(self):
         incident = self.record("incidents", group="web", cause="resource-failed", summary="app failed", downtime_ms=0)
         self.wait(0.5)
