@@ -16,7 +16,7 @@
 
 /* Returns whether these parameters of the agent mount a block device. A missing one is "". */
 bool mounts_block_device(const char *device, const char *fstype, const char *options);
-/* Also accepts a path outside /dev, which may be a link to a device. */
+/* Returns true for a path outside /dev too, because it may be a link to a device. */
 bool may_mount_block_device(const char *device, const char *fstype, const char *options);
 bool mounts_writable(const char *options);
 bool is_cluster_file_system(const char *fstype, const char *options);
