@@ -21,4 +21,6 @@ receivers:
       - api_url: https://chat.example.org/hooks/KEY
         send_resolved: true
         title: '[{{ .Status }}] {{ .GroupLabels.cluster }}: {{ (index .Alerts 0).Annotations.summary }}'
-        text: '{{ (index .Alerts 0).Annotations.description }}'
+        text: |-
+          {{ range .Alerts }}{{ if .Labels.symptom }}{{ .Status }}: {{ .Annotations.summary }}
+          {{ end }}{{ end }}{{ (index .Alerts 0).Annotations.description }}

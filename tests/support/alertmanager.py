@@ -45,11 +45,11 @@ class Alertmanager:
         self.start()
         self.url = f"http://{self.address}"
 
-    def start(self):
+    def start(self, *options):
         with open(f"{self.folder}/alertmanager.log", "w", encoding="utf-8") as log:
             self.process = subprocess.Popen(["prometheus-alertmanager", f"--config.file={self.folder}/alertmanager.yml",
                                              f"--storage.path={self.folder}/alertmanager", f"--web.listen-address={self.address}",
-                                             "--cluster.listen-address="], stderr=log)
+                                             "--cluster.listen-address=", *options], stderr=log)
         self.address = until(lambda: re.search(r'"Listening on" address=(\S+)\n', read(log.name)), lambda: read(log.name))[1]
 
     def stop(self):

@@ -1,56 +1,123 @@
 # SPDX-License-Identifier: MIT
-"""Keeps Prometheus's Alertmanager up to date with the problems.
+"""Keeps Prometheus's Alertmanager up to date with the alarms.
 
-Alertmanager knows an alert by its labels, so these never change. It resolves an alert at its end, so that is distant until the
-problem is over. It forgets all alerts when it restarts, so they are repeated, and stored here until it has their ends."""
+Alertmanager knows an alert by its labels, and notifies only of a new one. It resolves an alert at
+its end, so that is distant while an alarm stands. It forgets all alerts when it restarts, so they
+are repeated, and so are their ends."""
 
 import json
 import os
 import time
 import zlib
-from typing import Dict, List, Optional
+from typing import Dict, List, Optional, Set
 
 from . import node_state
+from .alarms import Alarm
 from .courier import Attempt
 from .item import Json
 from .library import CallFailed, Library
 from .log import complain_once
 from .outbox import Result
+from .symptoms import is_condition
 
-Alerts = Dict[str, Json]  # by severity and key; only those that are over have "endsAt"
+# An alert is named by its severity, its key and perhaps a mark. It has "endsAt" once it is over.
+# "covers" lists the groups and symptoms that it stands for; release 1.2 has not stored that.
+Alerts = Dict[str, Json]
 
 NAME = "alerts"
+SIGHT = "critical sight"
 DISTANT_S = 365 * 86400
 REPEAT_S, RETRY_S = 60, 4
+REPEAT_END_S, KEEP_END_S = 15, 300
 
 
 def timestamp(ahead_s: int = 0) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + ahead_s))
 
 
-def follow_problems(old: Alerts, problems: List[Json], labels: Json, is_complete: bool) -> Alerts:
-    """A problem keeps its alert until it is over. A warning that becomes critical gets a second one, because only labels route."""
-    alerts = {name: {"endsAt": max(timestamp(), each["startsAt"]), **each} if is_complete else each for name, each in old.items()}
-    for problem in problems:
-        key = problem["key"]
-        firing = {each for each in ("warning", "critical") if f"{each} {key}" in old and "endsAt" not in old[f"{each} {key}"]}
-        words = {"summary": problem["summary"], "current_severity": problem["severity"],
-                 "description": "\n".join(filter(None, [problem.get("why"), problem.get("advice")]))}
-        for severity in firing | {"critical"} if problem["severity"] == "critical" else firing or {"warning"}:
-            new = {"labels": {"alertname": "ClusPort", **labels, "problem": key, "severity": severity}, "startsAt": timestamp()}
-            alerts[f"{severity} {key}"] = {**(old[f"{severity} {key}"] if severity in firing else new), "annotations": words}
+def has_long_ended(alert: Json) -> bool:
+    return "endsAt" in alert and alert["endsAt"] < timestamp(-KEEP_END_S)
+
+
+def select_firing(alerts: Alerts) -> Alerts:
+    return {name: each for name, each in alerts.items() if "endsAt" not in each}
+
+
+def name_alert(alarm: Alarm) -> str:
+    return f"{alarm.problem.severity} {alarm.problem.key}"
+
+
+def name_subject(alarm: Alarm) -> str:
+    """Returns the alarm's element of "covers", or an empty string if it needs none."""
+    if is_condition(alarm.mark):
+        return alarm.mark
+    if alarm.mark:
+        return f"{alarm.problem.key} {alarm.mark}"
+    return alarm.group
+
+
+def find_homes(firing: Alerts, alarms: List[Alarm]) -> Dict[str, str]:
+    """Returns the names of the alerts that keep their subjects, by subject. A group keeps its page
+    even if its root changes, unless that page would swallow a new outage."""
+    homes = {subject: name for name, each in firing.items() for subject in each.get("covers", [])}
+    down = [each for each in alarms if each.group and each.may_fire]
+    needed = {name_alert(each) for each in down if each.group not in homes}
+    for alarm in down:
+        home = homes.get(alarm.group, "")
+        if home in needed or home.startswith("warning"):
+            homes.pop(alarm.group)
+    return homes
+
+
+def annotate(alarm: Alarm) -> Json:
+    problem = alarm.problem
+    return {"summary": problem.summary, "current_severity": problem.severity,
+            "description": "\n".join(filter(None, [problem.why, problem.advice]))}
+
+
+def follow_alarms(old: Alerts, alarms: List[Alarm], common_labels: Json) -> Alerts:
+    """Fires an alert for each alarm that has none, and ends those without an alarm."""
+    firing = select_firing(old)
+    homes = find_homes(firing, alarms)
+    alerts: Alerts = {}
+    for alarm in alarms:
+        name, subject = name_alert(alarm), name_subject(alarm)
+        labels = {"alertname": "ClusPort", **common_labels, "problem": alarm.problem.key,
+                  "severity": alarm.problem.severity}
+        if subject in homes:
+            name = homes[subject]
+        elif alarm.mark and "covers" in firing.get(name, {}):
+            name += f" {alarm.mark}"
+            labels["symptom"] = alarm.mark
+        if name not in firing and not alarm.may_fire:
+            continue
+        if name not in alerts:
+            before = firing.get(name, {"labels": labels, "startsAt": timestamp()})
+            alerts[name] = {**before, "covers": []}
+            if alarm.may_fire:
+                alerts[name]["annotations"] = annotate(alarm)
+        if subject and (alarm.may_fire or subject in homes):
+            alerts[name]["covers"] = sorted({*alerts[name]["covers"], subject})
+    for name, alert in old.items():
+        alerts.setdefault(name, {"endsAt": max(timestamp(), alert["startsAt"]), **alert})
     return alerts
 
 
 def outline(alerts: Alerts) -> Json:
     """Leaves out the words, because their changes are not worth a write."""
-    return {name: each.get("endsAt") for name, each in alerts.items()}
+    return {name: (each.get("endsAt"), each.get("covers")) for name, each in alerts.items()}
 
 
 def encode(alerts: List[Json]) -> bytes:
-    """If our clock is ahead, Alertmanager prefers the distant end to the real one. An alert without a duration erases the former."""
-    return json.dumps([{**each, "endsAt": end} for each in alerts
-                       for end in ([each["startsAt"], each["endsAt"]] if "endsAt" in each else [timestamp(DISTANT_S)])]).encode()
+    """If our clock is ahead, Alertmanager prefers the distant end to the real one. An alert without
+    a duration erases the former."""
+    posted = []
+    for each in alerts:
+        alert = {field: value for field, value in each.items() if field != "covers"}
+        if "endsAt" in alert:
+            posted.append({**alert, "endsAt": alert["startsAt"]})
+        posted.append({"endsAt": timestamp(DISTANT_S), **alert})
+    return json.dumps(posted).encode()
 
 
 class Feed:
@@ -58,16 +125,32 @@ class Feed:
         self.library, self.cluster, self.is_sender = library, "", False
         self.own: Alerts = node_state.load(NAME)
         self.shared: Alerts = {}
-        self.serial = 0  # it counts the changes of `shared`, so that neither a restore nor a failed write undoes any
+        self.serial = 0  # it counts the changes of `shared`, so that no restore undoes any
         self.accepted: Dict[str, List[Json]] = {}  # these three are by recipient
         self.due_at: Dict[str, float] = {}
         self.failing_since: Dict[str, float] = {}
 
-    def without_delivered_ends(self, alerts: Alerts) -> Alerts:
-        return {name: each for name, each in alerts.items()
-                if not ("endsAt" in each and self.accepted and all(each in accepted for accepted in self.accepted.values()))}
+    def is_delivered(self, alert: Json) -> bool:
+        return bool(self.accepted) and all(alert in each for each in self.accepted.values())
 
-    def update_shared(self, problems: List[Json], is_complete: bool) -> None:
+    def without_old_ends(self, alerts: Alerts) -> Alerts:
+        return {name: each for name, each in alerts.items()
+                if not (has_long_ended(each) and self.is_delivered(each))}
+
+    def find_own_subjects(self) -> Set[str]:
+        return {subject for each in select_firing(self.own).values()
+                for subject in each.get("covers", [])}
+
+    def update_own(self, alarms: List[Alarm], is_clear: bool) -> None:
+        old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
+        self.own = follow_alarms(self.without_old_ends(old), alarms, labels)
+        has_lost_alarm = SIGHT in select_firing(old) and "endsAt" in self.own[SIGHT]
+        if has_lost_alarm and not is_clear:  # a crash has come before the lookout's state was saved
+            self.own[SIGHT] = old[SIGHT]
+        if outline(self.own) != outline(old):
+            node_state.save(NAME, self.own)
+
+    def update_shared(self, alarms: List[Alarm], is_silenced: bool) -> None:
         try:
             serial, stored = json.loads(zlib.decompress(self.library.read(NAME)).decode())
         except CallFailed:
@@ -76,42 +159,63 @@ class Feed:
             serial, stored = 0, {}
         if serial and serial > self.serial:
             self.serial, self.shared = serial, stored
-        self.shared = follow_problems(self.without_delivered_ends(self.shared), problems, {"cluster": self.cluster}, is_complete)
+        self.shared = self.without_old_ends(self.shared)
+        if not is_silenced:
+            paged = self.find_own_subjects()  # this node has paged for them while it had no leader
+            alarms = [each._replace(may_fire=False) if each.group in paged else each
+                      for each in alarms]
+            self.shared = follow_alarms(self.shared, alarms, {"cluster": self.cluster})
         if serial is not None and outline(self.shared) != outline(stored):
+            data = zlib.compress(json.dumps([self.serial + 1, self.shared]).encode())
             try:
-                self.library.write(NAME, zlib.compress(json.dumps([self.serial + 1, self.shared]).encode()))
+                self.library.write(NAME, data)
                 self.serial += 1
             except CallFailed as error:
-                complain_once(NAME, f"cannot record the alerts in the cluster, so another node cannot resolve them: {error}")
+                complain_once(NAME, "cannot record the alerts in the cluster, so another node "
+                                    f"cannot resolve them: {error}")
 
-    def update(self, status: Optional[Json], shared: Optional[List[Json]], own: List[Json], is_clear: bool, is_silenced: bool) -> None:
-        """`shared` is None unless this node sends for the cluster. During a silence the alerts stay as they are."""
-        self.cluster, self.is_sender = status["cluster"] if status else self.cluster, shared is not None
+    def update(self, status: Optional[Json], shared: Optional[List[Alarm]], own: List[Alarm],
+               is_clear: bool, is_silenced: bool) -> None:
+        """`shared` is None unless this node sends for the cluster. During a silence the alerts stay
+        as they are."""
+        self.cluster = status["cluster"] if status else self.cluster
+        self.is_sender = shared is not None
+        if not is_silenced:
+            self.update_own(own, is_clear)
         if shared is not None:
-            self.update_shared([] if is_silenced else shared, not is_silenced)
-        old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
-        self.own = follow_problems(self.without_delivered_ends(old), [] if is_silenced else own, labels, is_clear and not is_silenced)
-        if outline(self.own) != outline(old):
-            node_state.save(NAME, self.own)
+            self.update_shared(shared, is_silenced)
 
     def due(self, recipients: List[str]) -> List[Attempt]:
-        """The sender posts even an empty list, because its heartbeat says that alerts would arrive."""
-        alerts = [*self.own.values(), *(self.shared.values() if self.is_sender else [])]
-        self.accepted = {recipient: [each for each in self.accepted.get(recipient, []) if each in alerts] for recipient in recipients}
-        return [Attempt("alertmanager", recipient, alerts=[each for each in alerts if "endsAt" not in each or each not in accepted])
-                for recipient, accepted in self.accepted.items() if (alerts or self.is_sender) and
-                (time.monotonic() >= self.due_at.get(recipient, 0) or
-                 (recipient not in self.failing_since and any(each not in accepted for each in alerts)))]
+        """The sender posts even an empty list: its heartbeat says that alerts would arrive."""
+        alerts = list(self.own.values())
+        if self.is_sender:
+            alerts += self.shared.values()
+        self.accepted = {name: [each for each in self.accepted.get(name, []) if each in alerts]
+                         for name in recipients}
+        attempts = []
+        for recipient, accepted in self.accepted.items():
+            is_due = time.monotonic() >= self.due_at.get(recipient, 0)
+            if recipient not in self.failing_since:
+                is_due |= any(each not in accepted for each in alerts)
+            wanted = [each for each in alerts if not (has_long_ended(each) and each in accepted)]
+            if is_due and (wanted or self.is_sender):
+                attempts.append(Attempt("alertmanager", recipient, alerts=wanted))
+        return attempts
 
     def note_result(self, attempt: Attempt, result: Result) -> None:
-        self.due_at[attempt.recipient] = time.monotonic() + (RETRY_S if result.error else REPEAT_S)
+        recipient, clock = attempt.recipient, time.monotonic()
         if result.error:
-            self.failing_since.setdefault(attempt.recipient, time.monotonic())
-        else:
-            self.failing_since.pop(attempt.recipient, None)
-            self.accepted[attempt.recipient] = attempt.alerts + [each for each in self.accepted.get(attempt.recipient, []) if "endsAt" in each]
+            self.due_at[recipient] = clock + RETRY_S
+            self.failing_since.setdefault(recipient, clock)
+            return
+        has_end = any("endsAt" in each for each in attempt.alerts)
+        self.due_at[recipient] = clock + (REPEAT_END_S if has_end else REPEAT_S)
+        self.failing_since.pop(recipient, None)
+        old_ends = [each for each in self.accepted.get(recipient, []) if has_long_ended(each)]
+        self.accepted[recipient] = attempt.alerts + old_ends
 
     def failing_s(self) -> float:
         """Returns for how long no Alertmanager has accepted the alerts."""
         clock = time.monotonic()
-        return min((clock - self.failing_since.get(each, clock) for each in self.accepted), default=0)
+        return min((clock - self.failing_since.get(each, clock) for each in self.accepted),
+                   default=0)

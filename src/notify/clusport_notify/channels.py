@@ -5,7 +5,7 @@ import json
 import re
 import subprocess
 import time
-from typing import Any, Callable, List, Optional
+from typing import Any, Callable, Dict, List, Optional, Tuple
 
 from .alertmanager import encode
 from .commands import find_program
@@ -58,6 +58,18 @@ def parse_retry_after(value: str, now: float) -> float:
         return 0
 
 
+def split_login(url: str) -> Tuple[str, Dict[str, str]]:
+    """Returns the URL without its user and password, and the header that has them."""
+    import base64
+    import urllib.parse
+
+    match = re.fullmatch(r"(\w+://)([^/@]*)@(.*)", url)
+    if not match:
+        return url, {}
+    login = base64.b64encode(urllib.parse.unquote_to_bytes(match[2])).decode()
+    return match[1] + match[3], {"Authorization": f"Basic {login}"}
+
+
 def request(name: str, url: str, body: Optional[bytes]) -> Result:
     import http.client
     import urllib.error
@@ -69,9 +81,13 @@ def request(name: str, url: str, body: Optional[bytes]) -> Result:
         def redirect_request(self, *_: Any, **__: Any) -> None:
             return None
 
-    headers = {"User-Agent": "clusport-notify", **({"Content-Type": "application/json"} if body else {})}
+    address, headers = split_login(url)
+    headers["User-Agent"] = "clusport-notify"
+    if body:
+        headers["Content-Type"] = "application/json"
     try:
-        urllib.request.build_opener(NoRedirection).open(urllib.request.Request(url, body, headers), timeout=ANSWER_S).close()
+        opener = urllib.request.build_opener(NoRedirection)
+        opener.open(urllib.request.Request(address, body, headers), timeout=ANSWER_S).close()
     except urllib.error.HTTPError as error:
         try:
             reason = describe_reason(error.read(2000).decode(errors="replace"), url)

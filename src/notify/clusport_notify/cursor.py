@@ -1,18 +1,26 @@
 # SPDX-License-Identifier: MIT
 """Remembers how far the history has been read. Only ids and the order count, because a clock can be set. It does no I/O."""
 
-from typing import Dict, List, NamedTuple, Optional
+from typing import Dict, List, NamedTuple
 
 from .item import Json
 from .text import seconds_of
 
 KINDS = ("incidents", "outages")
 RECENT_S = 300  # a record is read for this long after its end, because a crash loop can continue it
+EXCUSED = -1  # replaces the faults of an outage that is no news unless its node admits a fault
+
+
+def proves_fault(outage: Json) -> bool:
+    """Returns whether the node's own record shows a fault. That arrives when the node is back."""
+    return outage.get("account") not in (None, "awaited", "none", "missing")
 
 
 def count_faults(record: Json) -> int:
-    """An outage with an unknown cause proves nothing: the record may only have missed a shutdown."""
-    is_excused = record["planned"] or (record["cause"] == "unknown" and "group" not in record)
+    """An outage whose beginning was not seen proves nothing: it may have been a shutdown."""
+    is_excused = record["planned"]
+    if "group" not in record and record["cause"] == "unknown" and not proves_fault(record):
+        is_excused |= record["has_gap"]
     return 0 if is_excused and not record["was_fenced"] else int(record["count"])
 
 
@@ -31,6 +39,8 @@ class Cursor(NamedTuple):
         return bool(record["id"] > self.newest.get("incidents" if "group" in record else "outages", 0))
 
     def has_news(self, record: Json) -> bool:
+        if self.faults.get(name_record(record)) == EXCUSED:
+            return proves_fault(record)
         return count_faults(record) > self.faults.get(name_record(record), 0 if self.is_new(record) else count_faults(record))
 
     def new_gaps(self, gaps: List[Json]) -> List[Json]:
@@ -41,16 +51,21 @@ class Cursor(NamedTuple):
             new.insert(0, gap)
         return new
 
-    def advance(self, history: Optional[Json], now: float) -> "Cursor":
-        if history is None:
-            return self
+    def count_seen_faults(self, record: Json, excused: List[Json]) -> int:
+        if self.has_news(record):
+            is_excused = record in excused
+        else:
+            is_excused = self.faults.get(name_record(record)) == EXCUSED
+        return EXCUSED if is_excused else count_faults(record)
+
+    def advance(self, history: Json, now: float, excused: List[Json]) -> "Cursor":
         faults, ended_at, gaps = {}, {}, self.new_gaps(history["gaps"])
         for record in history["incidents"] + history["outages"]:
             name = name_record(record)
             since = now if self.has_news(record) else min(self.ended_at.get(name, now), now)
             if not record["ended"]:
-                faults[name] = count_faults(record)
+                faults[name] = self.count_seen_faults(record, excused)
             elif (name in self.faults or self.is_new(record)) and now - since < RECENT_S:
-                faults[name], ended_at[name] = count_faults(record), since
+                faults[name], ended_at[name] = self.count_seen_faults(record, excused), since
         return Cursor({kind: max([self.newest.get(kind, 0)] + [each["id"] for each in history[kind]]) for kind in KINDS},
                       seconds_of(gaps[-1]["ended"]) if gaps else self.gap, faults, ended_at)

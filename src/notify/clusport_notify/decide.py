@@ -11,11 +11,13 @@ from typing import Dict, List, NamedTuple, Optional, Set, Tuple
 
 from . import wording
 from .cursor import Cursor
-from .item import STEADY_S, STUCK, Item, Json
+from .item import STEADY_S, STUCK, Item
 from .outbox import Message
+from .symptoms import URGENT, WAITING, is_condition
 
 LONGEST_GATHER_S = 3  # further news delays a message by at most this time
 FLAPPING_AT = 3
+PAGES = "pages of "
 LONGER_S = 30  # a flapping item has got worse when it lasts this much longer than before
 
 
@@ -26,10 +28,36 @@ class Entry(NamedTuple):
     topic: str = ""  # the items of one alarm have the same: the key of one of their problems
     is_flapping: bool = False
 
+    def new_marks(self) -> List[str]:
+        """That nothing starts a group is news only after the loss of its node, when a takeover is
+        expected."""
+        known = set(self.told or [])
+        if not self.item.problem.key.startswith("node:"):
+            known.add(STUCK)
+        return [mark for mark in self.item.marks if mark not in known]
+
     def is_worse(self) -> bool:
-        """That nothing starts a group is news only after the loss of its node, when a takeover is expected."""
-        known = {*(self.told or []), *[STUCK] * (not self.item.problem.key.startswith("node:"))}
-        return not self.item.ending and (self.told is None or not set(self.item.marks) <= known)
+        return not self.item.ending and (self.told is None or bool(self.new_marks()))
+
+    def has_urgent_condition(self) -> bool:
+        return self.is_worse() and any(mark.startswith(URGENT) for mark in self.new_marks())
+
+    def wait_s(self) -> Optional[float]:
+        """A new condition waits according to its own urgency, not to that of its problem."""
+        if self.item.wait_s is None and self.has_urgent_condition():
+            return STEADY_S
+        if self.told is not None and self.is_worse():
+            if all(mark.startswith(WAITING) for mark in self.new_marks()):
+                return None
+        return self.item.wait_s
+
+    def waits_for_groups(self) -> bool:
+        """Returns whether its news can wait until the groups of its cause are recovered."""
+        if self.item.ending:
+            return True
+        if self.item.kind in ("group", "sight"):
+            return False
+        return not self.has_urgent_condition()
 
     def topics(self) -> Set[str]:
         return {self.topic or self.item.problem.key, self.item.problem.key}
@@ -37,12 +65,22 @@ class Entry(NamedTuple):
     def series(self) -> str:
         return f"{self.item.key()} {self.item.cause}"
 
+    def series_of_pages(self) -> str:
+        """Pages are counted apart from messages, because neither implies the other. The last line
+        is the name of what flaps: the root, unless that is unknown."""
+        item = self.item
+        root, _, name = item.problem.key.partition(":")
+        return f"{PAGES}{item.key()}\n{name if root in ('group', 'node') else item.name}"
+
 
 class Series(NamedTuple):
-    """Counts how often an item was told for one kind of cause."""
+    """Counts how often an item was told for one kind of cause or one condition, or has paged."""
     number: int = 0
     changed_at: float = 0
     longest_s: float = 0
+
+    def is_flapping(self) -> bool:
+        return self.number >= FLAPPING_AT
 
 
 class Told(NamedTuple):
@@ -53,11 +91,6 @@ class Told(NamedTuple):
 
     def items(self) -> Dict[str, Item]:
         return {key: each.item for key, each in self.entries.items()}
-
-    def alarms(self) -> List[Json]:
-        """Returns the problems whose alarms stand."""
-        items = sorted((each.item for each in self.entries.values() if each.told is not None), key=lambda each: not each.ending)
-        return list({each.problem.key: each.problem._asdict() for each in items}.values())
 
     def is_settled(self) -> bool:
         """Returns whether all faults of the history are told."""
@@ -79,13 +112,14 @@ class Told(NamedTuple):
                       if each.item.is_down() and each.told is not None and STUCK not in each.item.marks and not each.is_flapping}
         due = {}
         for key, entry in self.entries.items():
-            item = entry.item
-            wait_s = quiet_s if item.wait_s is None else item.wait_s
+            item, wait_s = entry.item, entry.wait_s()
+            if wait_s is None:
+                wait_s = quiet_s
             if item.is_hidden or item.kind == "failback" or not (item.ending or entry.is_worse() or entry.is_flapping):
                 continue
             if entry.is_flapping and not entry.is_worse():
                 wait_s = quiet_s if item.ending else min(self.series.get(entry.series(), Series()).longest_s + LONGER_S, quiet_s)
-            elif entry.topics() & recovering and (item.ending or item.kind not in ("group", "sight")):
+            elif entry.topics() & recovering and entry.waits_for_groups():
                 wait_s = quiet_s
             elif item.ending and entry.told is None:
                 wait_s = min(wait_s, STEADY_S)
@@ -108,14 +142,27 @@ def update_entry(old: Entry, item: Item, now: float) -> Entry:
     return new._replace(changed_at=now if has_changed and not is_waiting else min(old.changed_at, now))
 
 
+def forget_ended_conditions(entry: Entry, series: Dict[str, Series]) -> Entry:
+    """A condition that comes back is news again, unless it is flapping."""
+    if entry.told is None or entry.item.ending or entry.item.is_hidden:
+        return entry
+    ended = [mark for mark in entry.told if is_condition(mark) and mark not in entry.item.marks]
+    forgotten = [mark for mark in ended if not series.get(mark, Series()).is_flapping()]
+    return entry._replace(told=[mark for mark in entry.told if mark not in forgotten])
+
+
 def update_told(told: Told, items: List[Item], now: float, quiet_s: int) -> Told:
     entries, series = {}, {name: each for name, each in told.series.items() if abs(now - each.changed_at) < quiet_s}
     for item in items:
         old = told.entries.get(item.key(), Entry(item, now))
         if item.ending and old.told is None and (told.is_silenced or not item.cause):
             continue
-        entries[item.key()] = update_entry(old, item, now)
-        if item.ending and not old.item.ending and old.series() in series:
+        entries[item.key()] = forget_ended_conditions(update_entry(old, item, now), series)
+        has_ended = item.ending and not old.item.ending
+        if has_ended and old.told is not None and old.item.can_page():
+            pages = series.get(old.series_of_pages(), Series())
+            series[old.series_of_pages()] = Series(pages.number + 1, now)
+        if has_ended and old.series() in series:
             number, _, longest_s = series[old.series()]
             series[old.series()] = Series(number, now, max(longest_s, now - old.changed_at))
     return told._replace(entries=entries, series=series)
@@ -126,12 +173,12 @@ def select_news(told: Told, now: float, quiet_s: int) -> Set[str]:
     schedule, entries = told.schedule(quiet_s), told.entries
     due = {key for key, at in schedule.items() if at <= now + STEADY_S}
     topics = {topic for key in due for topic in entries[key].topics()}
-    has_waited = any(entries[key].item.wait_s is None for key in due)
+    has_waited = any(entries[key].wait_s() is None for key in due)
     for key, at in schedule.items():
-        item = entries[key].item
-        if entries[key].topics() & topics and (item.ending or item.wait_s is not None):
+        item, wait_s = entries[key].item, entries[key].wait_s()
+        if entries[key].topics() & topics and (item.ending or wait_s is not None):
             due |= set() if item.ending and entries[key].is_flapping else {key}
-        elif has_waited and item.wait_s is None and not item.ending and at <= now + quiet_s / 2:
+        elif has_waited and wait_s is None and not item.ending and at <= now + quiet_s / 2:
             due.add(key)
     has_return = any(entries[key].item.kind == "node" and entries[key].item.ending for key in due)
     return due | {key for key, each in entries.items() if has_return and each.item.kind == "failback" and each.item.ending}
@@ -145,7 +192,9 @@ def mark_as_told(told: Told, news: Set[str], now: float) -> Told:
         if entry.told is None and entry.item.kind != "failback":
             before = series.get(entry.series(), Series())
             series[entry.series()] = Series(before.number + 1, now, before.longest_s)
-            is_flapping = before.number + 1 >= FLAPPING_AT
+            is_flapping = series[entry.series()].is_flapping()
+        for mark in filter(is_condition, entry.new_marks()):
+            series[mark] = Series(told.series.get(mark, Series()).number + 1, now)
         if is_flapping or not entry.item.ending:
             entries[key] = entry._replace(told=sorted({*(entry.told or []), *entry.item.marks}), topic=topic, is_flapping=is_flapping)
     return told._replace(entries=entries, series=series)
@@ -161,6 +210,12 @@ def decide(before: Told, items: List[Item], now: float, context: wording.Context
     if follows_silence:
         news |= {key for key, each in entries.items() if each.told is not None or each.item.wait_s is not None}
     after, topics = mark_as_told(told, news, now), {topic for key in news for topic in entries[key].topics()}
-    parts = [wording.Part(each.item, key in news, each.told is not None, key in news and key in after.entries and after.entries[key].is_flapping)
-             for key, each in entries.items() if key in news or (each.told is not None and not each.item.ending and each.topics() & topics)]
+    parts = []
+    for key, entry in entries.items():
+        was_told = entry.told is not None
+        if key in news:
+            is_flapping = key in after.entries and after.entries[key].is_flapping
+            parts.append(wording.Part(entry.item, True, was_told, is_flapping, entry.new_marks()))
+        elif was_told and not entry.item.ending and entry.topics() & topics:
+            parts.append(wording.Part(entry.item, False, True, False, []))
     return after, [wording.compose(parts, follows_silence, context)]

@@ -42,6 +42,10 @@ class Item(NamedTuple):
     def is_down(self) -> bool:
         return self.kind == "group" and not self.ending
 
+    def can_page(self) -> bool:
+        """A lost node pages only through its groups, or its failed fencing."""
+        return self.kind == "group" or (self.kind != "node" and self.problem.severity == "critical")
+
     def end(self, ending: str = "over") -> "Item":
         return self._replace(ending=ending, wait_s=GATHER_S, is_hidden=False)
 

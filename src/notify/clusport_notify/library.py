@@ -4,10 +4,11 @@ incidents by their ids."""
 
 import ctypes
 import glob
+import json
 import os
 import queue
 import threading
-from typing import Any, Callable, Optional, Tuple
+from typing import Any, Callable, List, Optional, Tuple
 
 SONAME = "libclusapi.so.0"
 KEY = "ClusPort\\Notify"
@@ -15,7 +16,7 @@ LIMIT_S = 3
 ERROR_FILE_NOT_FOUND, ERROR_SHARING_VIOLATION, RPC_S_SERVER_UNAVAILABLE = 2, 32, 1722
 KEY_READ, KEY_ALL_ACCESS, REG_BINARY = 0x20019, 0xF003F, 3
 LONGEST_VALUE = 1 << 20
-SERVICE_INFO_SIZE = 600
+LONGEST_STATUS = 1 << 16
 
 
 class CallFailed(Exception):
@@ -28,6 +29,14 @@ class IncidentFilter(ctypes.Structure):
     """This is CLUSPORT_INCIDENT_FILTER."""
     _fields_ = [("size", ctypes.c_uint32), ("flags", ctypes.c_uint32), ("name", ctypes.c_void_p), ("id", ctypes.c_uint64),
                 ("since", ctypes.c_int64), ("until", ctypes.c_int64), ("newest", ctypes.c_uint32)]
+
+
+class ServiceInfo(ctypes.Structure):
+    """This is CLUSPORT_SERVICE_INFO."""
+    _fields_ = [("size", ctypes.c_uint32), ("pid", ctypes.c_uint32),
+                ("version", ctypes.c_char * 32), ("cluster", ctypes.c_wchar * 64),
+                ("node", ctypes.c_wchar * 64), ("revisions", ctypes.c_uint64 * 2),
+                ("history", ctypes.c_char * 32)]
 
 
 def load_library(clusport: str) -> ctypes.CDLL:
@@ -78,11 +87,30 @@ class Library:
             raise answer
         return answer
 
+    def read_node_name(self) -> str:
+        def run() -> str:
+            info = ServiceInfo(ctypes.sizeof(ServiceInfo))
+            code = self.api.ClusportGetServiceInfo(self.cluster, ctypes.byref(info))
+            check("ClusportGetServiceInfo", code)
+            return str(info.node)
+        return str(self.call(run))
+
+    def read_conditions(self) -> List[Tuple[str, str]]:
+        """Returns the kinds and subjects of the service's own conditions. They have no event,
+        because the journal may be what has failed."""
+        def run() -> bytes:
+            text = ctypes.create_string_buffer(LONGEST_STATUS)
+            size = ctypes.c_uint32(LONGEST_STATUS)
+            code = self.api.ClusportGetJournalStatus(self.cluster, text, ctypes.byref(size))
+            check("ClusportGetJournalStatus", code)
+            return text.value
+        conditions = json.loads(self.call(run).decode(errors="replace")).get("conditions", [])
+        return [(each["kind"], each.get("subject")) for each in conditions]
+
     def has_quorum(self) -> bool:
-        """The first call shows that the service answers, because the second only reads its memory."""
+        """This only reads the service's memory, so it does not show that the service answers."""
         def run() -> bool:
-            info, is_quorate = (ctypes.c_uint32 * (SERVICE_INFO_SIZE // 4))(SERVICE_INFO_SIZE), ctypes.c_int()
-            check("ClusportGetServiceInfo", self.api.ClusportGetServiceInfo(self.cluster, info))
+            is_quorate = ctypes.c_int()
             check("ClusportGetQuorum", self.api.ClusportGetQuorum(self.cluster, ctypes.byref(is_quorate)))
             return bool(is_quorate)
         return bool(self.call(run))

@@ -3,13 +3,14 @@
 `now` as a parameter is the time of day, and all other times are monotonic."""
 
 import math
-from typing import Dict, List, NamedTuple, Optional, Set
+from typing import Dict, Iterator, List, NamedTuple, Optional, Set
 
 from .decide import Entry, Told, decide
 from .item import STEADY_S, Item, Json, Problem, is_up
 from .outbox import Message
 from .pacemaker import NO_DC, View
 from .survey import Check, Survey
+from .symptoms import to_problem
 from .text import plain
 from .wording import Context
 
@@ -29,6 +30,15 @@ class Sight(NamedTuple):
 
     def is_clear(self) -> bool:
         return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
+
+    def is_supervised(self) -> bool:
+        return bool((self.status or {}).get("supervised", True))
+
+    def explain(self) -> Json:
+        """Returns the problem that says why the status is stale, if there is one."""
+        if not self.status or not self.status["stale"]:
+            return {}
+        return next(iter(self.status["problems"]), {})
 
     def is_corosync_waiting(self) -> bool:
         return not (self.status or {}).get("corosync_wait", {"overdue": True})["overdue"]
@@ -51,8 +61,7 @@ class Blindness:
 
 
 class Lookout:
-    def __init__(self, host: str, has_booted: bool, names_groups: bool = True) -> None:
-        self.names_groups = names_groups  # in Alertmanager they would prolong the alert about the blindness
+    def __init__(self, host: str, has_booted: bool) -> None:
         self.host, self.cluster, self.has_pacemaker = plain(host), f"of {plain(host)}", False
         self.is_starting = has_booted  # until the first current status after a boot or an orderly stop
         self.started_at = self.stop_seen_at = -math.inf
@@ -63,6 +72,7 @@ class Lookout:
         self.blindness: Optional[Blindness] = None
         self.groups: Set[str] = set()
         self.idle_groups: Set[str] = set()  # those that did not serve in the last current status
+        self.kept_stopped: Set[str] = set()  # those of them that were not meant to
         self.told = Told()
 
     def follow_nodes(self, sight: Sight, nodes: List[Json]) -> None:
@@ -91,9 +101,13 @@ class Lookout:
         if sight.view:
             why.append("Its Pacemaker shows: " + "; ".join(facts + view.notes) if facts else
                        "Resources may be down: its Pacemaker may not have noticed a loss yet.")
-        advice = journals.get("away") or f"on {self.host}, check clusportd" + " and run crm_mon -1" * self.has_pacemaker
+        listed = sight.explain()
+        lines = [" ".join(why), *listed.get("why", "").splitlines()]
+        tools = "check clusportd and run crm_mon -1" if self.has_pacemaker else "check clusportd"
+        advice = listed.get("advice") or f"on {self.host}, {tools}"
         cause = "; ".join(facts[:3]) or lack
-        return Problem("sight", "critical", f"{self.host} cannot see the cluster: {cause}", cause, " ".join(why), advice)
+        summary = f"{self.host} cannot see the cluster: {cause}"
+        return Problem("sight", "critical", summary, cause, "\n".join(lines), advice)
 
     def is_due(self, sight: Sight, b: Blindness, quiet_s: int) -> bool:
         if sight.now - b.began - b.waited_s < GRACE_S:  # a peer's stop does not explain why this node's service is gone
@@ -112,26 +126,47 @@ class Lookout:
         return (sight.now - b.began - b.waited_s >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))
 
+    def find_groups(self, view: View, sight_item: Item) -> Iterator[Item]:
+        """Yields the groups as Pacemaker shows them, which it does only while it has quorum."""
+        problem = sight_item.problem._replace(cause="; ".join(view.losses[:3]))
+        if view.serves:  # a disabled group is missing there, and counts once it is enabled
+            self.kept_stopped.intersection_update(view.serves)
+        for name, serves in view.serves.items():
+            if self.groups and name not in self.groups:
+                continue
+            group = Item("group", name, problem, sight_item.wait_s)
+            if serves:
+                self.kept_stopped.discard(name)
+                yield group.end()
+            elif name not in self.kept_stopped:
+                yield group
+
     def survey_blind(self, sight: Sight, quiet_s: int) -> List[Item]:
         b = self.blindness = self.blindness or Blindness(sight.began, self.is_starting)
         b.waited_s += (sight.now - b.seen_at) * sight.is_corosync_waiting()
         b.clear_since, b.seen_at, was_due = None, sight.now, b.is_due
         items = {key: each._replace(is_hidden=True) for key, each in self.told.items().items()}
         b.is_due = b.is_due or (not sight.is_corosync_waiting() and self.is_due(sight, b, quiet_s))
-        if b.is_due:
-            view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
-            item = Item("sight", self.host, self.describe(sight, view, b), STEADY_S * was_due,
-                        [] if sight.view in (None, NO_DC) else view.losses + view.troubles)
+        if not sight.is_supervised():  # no election or boot explains that, so it does not wait
+            problem = to_problem(sight.explain())
+            item = Item("problem", problem.key, problem, 0)
             items[item.key()] = item
-            for name in self.groups & view.serves.keys() if self.names_groups else ():
-                group = Item("group", name, item.problem._replace(cause="; ".join(view.losses[:3])), item.wait_s)
-                if view.serves[name] or view.losses:
-                    items[group.key()] = group.end() if view.serves[name] else group
+        elif b.is_due:
+            view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
+            marks = [each["id"] for each in sight.explain().get("conditions", [])]
+            if sight.view not in (None, NO_DC):
+                marks += view.losses + view.troubles
+            wait_s = STEADY_S if was_due else 0
+            item = Item("sight", self.host, self.describe(sight, view, b), wait_s, marks)
+            items[item.key()] = item
+            items.update({each.key(): each for each in self.find_groups(view, item)})
         return list(items.values())
 
     def survey_clear(self, sight: Sight, status: Json) -> List[Item]:
         self.follow_nodes(sight, status["nodes"])
         self.idle_groups = {each["name"] for each in status["groups"] if each["health"] in ("down", "offline")}
+        self.kept_stopped = {each["name"] for each in status["groups"]
+                             if each["health"] == "offline"}
         b, length_ms = self.blindness, 0
         if b:
             b.clear_since = sight.now if b.clear_since is None else b.clear_since

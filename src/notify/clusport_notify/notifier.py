@@ -2,16 +2,16 @@
 """The loop: it checks the cluster, lets the lookout and the sender decide, and delivers their messages."""
 
 import contextlib
-import math
 import os
 import threading
 import time
 import traceback
-from typing import Optional
+from typing import List, Optional, Tuple
 
 from . import alertmanager, commands, machine, node_state, silence, stored
+from .alarms import find_alarms
 from .courier import Attempt, Courier
-from .item import is_up
+from .item import STEADY_S, is_up
 from .library import CallFailed
 from .log import complain, complain_once
 from .lookout import Lookout, Sight
@@ -24,6 +24,7 @@ PULSE_S = 3  # time between two questions whether the service answers
 BUSY_S = 1
 SHORTEST_PAUSE_S = 0.2
 HEARTBEAT_S = 60
+CONDITIONS_S = 60  # the sender checks at least so often, because conditions have no event
 HOOK_S = 30
 SMALLEST_STEP_S = 1
 
@@ -38,12 +39,13 @@ class Notifier:
         self.settings_stamp = 0.0
         self.outbox = Outbox()
         self.events, self.courier = commands.Events(clusport, self.wake), Courier(program, self.wake)
-        self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s, channel != "alertmanager")
+        self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s)
         self.sender = Sender(clusport, channel, self.outbox, hook_position)
         self.feed = alertmanager.Feed(self.sender.library) if channel == "alertmanager" else None
         self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()
         self.lookout.told, self.outbox.letters = self.kept.told, list(self.kept.letters)
         self.is_clear = self.is_silenced = False
+        self.conditions: List[Tuple[str, str]] = []  # the service's, at the last pulse
         self.failed_at: Optional[float] = None
         self.check_began = self.check_ended = self.check_at = self.pulse_at = self.heartbeat_at = 0.0
         self.clock_offset = time.time() - time.monotonic()
@@ -82,6 +84,13 @@ class Notifier:
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
         return Sight(began, time.monotonic(), status, view, is_orderly)
 
+    def find_own_node(self) -> str:
+        """Returns this node's name in the cluster. It matters only while nodes are awaited."""
+        if self.lookout.awaited:
+            with contextlib.suppress(CallFailed):
+                return self.sender.library.read_node_name()
+        return self.lookout.host
+
     def check(self, began: float) -> None:
         self.check_began, last_event = began, self.events.last_incident
         self.reread_settings()
@@ -93,7 +102,7 @@ class Notifier:
         self.outbox.post([] if self.feed else messages, False, self.now())
         if sight.status and self.is_clear:
             check = Check(self.now(), sight.status, None, settings.reports_risks, frozenset(lookout.stopped), frozenset(lookout.awaited),
-                          sight.now - lookout.started_at < settings.quiet_s)
+                          sight.now - lookout.started_at < settings.quiet_s, self.find_own_node())
             alarms = {} if self.feed else lookout.select_for_sender()
             try:
                 is_sender = self.sender.check(check, context, last_event, alarms)
@@ -105,8 +114,9 @@ class Notifier:
         else:
             self.sender.failing_since = None  # no claim can succeed now
         if self.feed:
-            self.feed.update(sight.status, self.sender.told.alarms() if is_sender else None, lookout.told.alarms(), self.is_clear,
-                             self.is_silenced)
+            shared = find_alarms(self.sender.told, self.now(), context) if is_sender else None
+            own = find_alarms(lookout.told, self.now(), context)
+            self.feed.update(sight.status, shared, own, self.is_clear, self.is_silenced)
         self.check_ended = time.monotonic()
         self.check_at = self.check_ended + self.choose_pause(is_sender)
 
@@ -117,9 +127,15 @@ class Notifier:
         if lookout.blindness or lookout.stop_seen_at >= self.check_began or self.sender.failing_since or self.failed_at:
             return BUSY_S
         told = [lookout.told] + [self.sender.told] * is_sender
-        is_down = any(item.is_down() for each in told for item in each.items().values())
-        return min(*(each.due_at(quiet_s) - self.now() for each in told), PULSE_S if is_down else quiet_s / 2,
-                   max(2 * (self.check_ended - self.events.last_at), BUSY_S) if is_sender else math.inf)
+        pauses = [each.due_at(quiet_s) - self.now() for each in told] + [quiet_s / 2]
+        for entry in (entry for each in told for entry in each.entries.values()):
+            has_just_changed = self.now() - entry.changed_at < 2 * STEADY_S  # its page may end
+            if entry.item.is_down() or has_just_changed:
+                pauses.append(PULSE_S)
+        if is_sender:
+            pauses.append(max(2 * (self.check_ended - self.events.last_at), BUSY_S))
+            pauses.append(CONDITIONS_S)
+        return min(pauses)
 
     def next_check(self) -> float:
         """Returns its monotonic time. A large cluster leaves at least half of the time between two checks."""
@@ -130,6 +146,9 @@ class Notifier:
         """Checks what sends no event, without starting a process."""
         self.pulse_at = time.monotonic() + PULSE_S
         with contextlib.suppress(CallFailed):
+            before, self.conditions = self.conditions, self.sender.library.read_conditions()
+            if self.conditions != before:
+                return False
             return (self.sender.library.has_quorum() and not self.sender.can_take_over() and
                     (not self.is_silenced or silence.is_on(None, False)) and self.stamp_settings() == self.settings_stamp)
         return False
@@ -155,6 +174,14 @@ class Notifier:
             self.sender.store()
         self.keep_own_state()
 
+    def can_alert(self) -> bool:
+        """Returns whether a failure would be noticed and told now, as the heartbeat claims."""
+        if not self.sender.held_since or self.failed_at is not None:
+            return False
+        if self.feed and self.feed.failing_s():
+            return False
+        return self.is_silenced or self.outbox.can_deliver(self.settings.recipients, self.now())
+
     def start_attempts(self) -> None:
         recipients, now, clock = self.settings.recipients, self.now(), time.monotonic()
         proxies = {**self.proxies, **self.settings.proxies}
@@ -173,8 +200,8 @@ class Notifier:
                 self.courier.start(letter.id, Attempt(self.channel, recipient, recipients, self.outbox.lines_of(letter, recipient, now),
                                                       letter.message.severity, letter.message.title), proxies)
         url = self.settings.heartbeat
-        if (url and held_since is not None and self.sender.held_since and clock >= self.heartbeat_at and url not in self.courier.running and
-                self.failed_at is None and not failing_s and (self.is_silenced or self.outbox.can_deliver(recipients, now))):
+        is_due = url and clock >= self.heartbeat_at and url not in self.courier.running
+        if is_due and held_since is not None and self.can_alert():
             self.heartbeat_at = clock + HEARTBEAT_S
             self.courier.start("", Attempt("heartbeat", url), proxies)
 

@@ -122,8 +122,10 @@ class Sender:
 
     def consider(self, check: Check, context: Context) -> Tuple[Told, List[Message]]:
         self.records = self.read_history()
-        items = Survey(check._replace(history=self.records), self.told.cursor, self.told.items()).find_items()
-        return decide(self.told._replace(cursor=self.told.cursor.advance(self.records, check.now)), items, check.now, context)
+        check = check._replace(history=self.records)
+        items = Survey(check, self.told.cursor, self.told.items()).find_items()
+        told = self.told._replace(cursor=check.advance(self.told.cursor))
+        return decide(told, items, check.now, context)
 
     def is_idle(self, check: Check, context: Context) -> bool:
         """Returns whether there is nothing to send or store. That needs no claim, which would cost each node a sync."""

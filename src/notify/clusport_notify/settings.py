@@ -9,6 +9,7 @@ CONFIGURATION = "/etc/default/clusport-notify"
 QUIET_S = 600
 PROXY_VARIABLES = ("http_proxy", "https_proxy", "no_proxy")
 URL = r"https?://[^\s/@]+(/[!-~]*)?"
+URL_WITH_LOGIN = r"https?://([^\s/@:]+:[^\s/@]*@)?[^\s/@]+(/[!-~]*)?"
 
 
 class BadSettings(Exception):
@@ -44,7 +45,9 @@ def parse_recipients(path: str, channel: str, value: str) -> List[str]:
     elif channel == "apprise":
         words, form, example = value.split(), r"\w+://\S*", "APPRISE=discord://ID/TOKEN, with spaces between the URLs"
     elif channel == "alertmanager":
-        words, form, example = value.replace(",", " ").split(), URL, "ALERTMANAGER=http://alerts.example.org:9093, with spaces between the URLs"
+        words, form = value.replace(",", " ").split(), URL_WITH_LOGIN
+        example = ("ALERTMANAGER=http://alerts.example.org:9093, with spaces between the URLs, "
+                   "and any USER:PASSWORD@ percent-encoded")
     else:
         words, form, example = [value], URL, "WEBHOOK=https://chat.example.org/hooks/KEY"
     if not words or not all(re.fullmatch(form, word) for word in words):

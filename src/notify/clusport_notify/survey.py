@@ -4,8 +4,10 @@ check. It does no I/O."""
 
 from typing import Dict, FrozenSet, Iterator, List, NamedTuple, Optional
 
-from .cursor import Cursor, count_faults
+from .cursor import Cursor, count_faults, proves_fault
 from .item import GATHER_S, STEADY_S, STUCK, Item, Json, Problem, is_up
+from .symptoms import (FAILED, RESOURCE, find_listed, is_condition, mark_conditions, mark_effect,
+                       to_problem)
 from .text import name_some, seconds_of
 
 PAUSE_S = 6  # a shorter pause of a node is worth no message
@@ -22,6 +24,22 @@ class Check(NamedTuple):
     stopped: FrozenSet[str] = frozenset()  # nodes that went down during an orderly stop
     awaited: FrozenSet[str] = frozenset()  # nodes that have not been up since a boot or an orderly stop of this node
     is_starting: bool = False  # the cluster came back from that less than QUIET ago
+    own_node: str = ""
+
+    def excuses(self, outage: Json) -> bool:
+        """Returns whether the node may only be late for a start, for which Pacemaker fences it."""
+        if outage["node"] not in self.awaited or proves_fault(outage):
+            return False
+        if outage["planned"] or (outage["cause"] == "unknown" and outage["has_gap"]):
+            return True
+        return outage["node"] != self.own_node and not outage.get("affected")
+
+    def advance(self, cursor: Cursor) -> Cursor:
+        """Returns the cursor for the next check."""
+        if self.history is None:
+            return cursor
+        excused = [each for each in self.history["outages"] if self.excuses(each)]
+        return cursor.advance(self.history, self.now, excused)
 
 
 def describe_record(record: Json) -> str:
@@ -65,36 +83,70 @@ class Survey:
         self.failbacks = {each["cause_id"] for each in self.history["incidents"] if each["cause"] in ("rebalance", "time")}
         self.failed = [each for each in self.status["resources"] if each["state"] == "Failed" and each.get("owner") not in self.down_nodes]
 
+    def read_down_group(self, name: str, listed: Json, problem: Problem) -> Item:
+        marks = [RESOURCE + each["name"] for each in self.failed if each["group"] == name]
+        has_fault = marks or listed["incidents"]
+        is_excused = not has_fault and (self.check.is_starting or self.check.stopped)
+        has_node = any(map(is_up, self.status["nodes"]))
+        if "down" in self.groups[name] and self.has_forecast and has_node:
+            marks.append(STUCK)
+        marks += mark_conditions(listed, self.check.reports_risks)
+        wait_s = STEADY_S if listed["urgent"] and not is_excused else None
+        return Item("group", name, problem, wait_s, marks)
+
+    def read_down_node(self, listed: Json, problem: Problem) -> Item:
+        is_excused = listed["name"] in self.check.stopped | self.check.awaited
+        wait_s = STEADY_S if listed["urgent"] and not is_excused else None
+        marks = mark_conditions(listed, self.check.reports_risks)
+        return Item("node", listed["name"], problem, wait_s, marks)
+
+    def find_failed_resources(self, listed: Json) -> List[str]:
+        """The incidents also know the resources that have recovered between two checks."""
+        if not listed["key"].startswith("group:"):
+            return []
+        incidents = [each for each in self.history["incidents"]
+                     if each["id"] in listed["incidents"]]
+        return sorted({name for each in incidents for name in each["failed"]})
+
+    def read_other_problem(self, listed: Json, problem: Problem) -> Item:
+        affects = [each for each in listed["affects"]
+                   if self.check.reports_risks or each["effect"] != "at-risk"]
+        marks = mark_conditions(listed, self.check.reports_risks)
+        marks += [mark_effect(each) for each in affects if each["effect"] in ("failed", "at-risk")]
+        marks += [name + FAILED for name in self.find_failed_resources(listed)]
+        if problem.severity == "critical":
+            marks.append("critical")
+        # A node that is back gets time to start its instances.
+        wait_s = STEADY_S if listed["urgent"] and listed["kind"] != "node" else None
+        groups = {each["name"]: each["effect"] for each in affects if each["type"] == "group"}
+        return Item("problem", listed["key"], problem, wait_s, sorted(set(marks)), groups)
+
     def read_problem(self, listed: Json) -> Iterator[Item]:
-        severity = listed["severity"] if listed["urgent"] else listed["lasting"]
-        if severity == "info" or (listed["key"] == "cluster:fencing" and listed["risk_only"] and "failed" in self.fencings.values()):
+        problem = to_problem(listed)
+        if problem.severity == "info":
             return
-        notes = [each["text"] for each in listed["affects"] if each["type"] == "resource" and listed["kind"] in ("failure", "degraded")]
-        why = "\n".join(listed["why"].splitlines() or notes[:1])
-        problem = Problem(*(listed.get(field, "") for field in Problem._fields))._replace(severity=severity, why=why)
-        wait_s = STEADY_S if listed["urgent"] else None
-        affects = [each for each in listed["affects"] if self.check.reports_risks or each["effect"] != "at-risk"]
-        down = [each["name"] for each in affects if each["type"] == "group" and each["down"]]
-        for name in down:
-            marks = [f"resource {each['name']}" for each in self.failed if each["group"] == name]
-            is_stuck = "down" in self.groups[name] and self.has_forecast and any(map(is_up, self.status["nodes"]))
-            is_excused = not (marks or listed["incidents"]) and (self.check.is_starting or self.check.stopped)
-            yield Item("group", name, problem, None if is_excused else wait_s, marks + [STUCK] * is_stuck)
+        is_fencing_risk = problem.key == "cluster:fencing" and listed["risk_only"]
+        if is_fencing_risk and "failed" in self.fencings.values():  # that has its own alarm
+            return
+        notes = [each["text"] for each in listed["affects"] if each["type"] == "resource"]
+        if notes and not problem.why and listed["kind"] in ("failure", "degraded"):
+            problem = problem._replace(why=notes[0])
+        down = [each for each in listed["affects"] if each["type"] == "group" and each["down"]]
+        for group in down:
+            yield self.read_down_group(group["name"], listed, problem)
         if problem.fencing == "failed":  # this alarm ends before that of its node
             key = f"fencing:{listed['name']}"
-            yield Item("problem", key, problem._replace(key=key, summary=f"the fencing of {listed['name']} has FAILED"), STEADY_S)
-        if listed["key"].startswith("node:") and listed["name"] in self.down_nodes:
-            yield Item("node", listed["name"], problem, None if listed["name"] in self.check.stopped | self.check.awaited else wait_s)
-        elif not down:  # a node that is back gets time to start its instances
-            marks = ["critical"] * (severity == "critical") + [f"{each['name']} {each['effect']}" for each in affects
-                                                               if each["effect"] in ("failed", "at-risk")]
-            yield Item("problem", listed["key"], problem, None if listed["kind"] == "node" else wait_s, marks,
-                       {each["name"]: each["effect"] for each in affects if each["type"] == "group"})
+            summary = f"the fencing of {listed['name']} has FAILED"
+            yield Item("problem", key, problem._replace(key=key, summary=summary), STEADY_S)
+        if problem.key.startswith("node:") and listed["name"] in self.down_nodes:
+            yield self.read_down_node(listed, problem)
+        elif not down:
+            yield self.read_other_problem(listed, problem)
 
     def read_news(self, lasting: Dict[str, Item]) -> Iterator[Item]:
         """Yields an item for each record with a fault that no earlier check has seen."""
         for outage in filter(self.cursor.has_news, self.history["outages"]):
-            if outage["node"] not in self.check.awaited:  # Pacemaker fences a node that is late for a start
+            if not self.check.excuses(outage):
                 yield item_of_record("node", outage)._replace(cause=outage["cause"])
         of_nodes = {number for each in self.history["outages"] for number in each.get("affected", [])}
         roots = {number: each["key"] for each in self.problems for number in each["incidents"]}
@@ -124,7 +176,8 @@ class Survey:
         mine = [each for each in self.history["incidents"] if str(each["id"]) in item.records or
                 (each["group"] == item.name and (is_listed and not each["ended"] or str(each.get("supersedes")) in item.records))]
         item = item._replace(records={str(each["id"]): each["count"] for each in mine[-MOST_RECORDS:]} or item.records)
-        item = item._replace(marks=sorted({*item.marks, *(f"resource {name}" for each in mine for name in each["failed"])}))
+        failed = {RESOURCE + name for each in mine for name in each["failed"]}
+        item = item._replace(marks=sorted(failed.union(item.marks)))
         if item.kind == "group" and mine and all(each["cause_id"] in self.failbacks for each in mine):  # a dependent is explained first
             item = item._replace(cause="")
         if is_listed:
@@ -136,6 +189,11 @@ class Survey:
             ending = "unproven"
         return end_with_records(item.end(ending)._replace(node=self.groups.get(item.name, {}).get("owner") or ""), mine)
 
+    def is_changing(self, resource: Json) -> bool:
+        """After a request a resource is shown as pending even while nothing happens to it."""
+        group_state = self.groups.get(resource["group"], {}).get("actual_state", "Pending")
+        return "Pending" in resource["state"] and group_state == "Pending"
+
     def follow_node(self, item: Item) -> Item:
         mine = [each for each in self.history["outages"] if each["node"] == item.name and (str(each["id"]) in item.records or not each["ended"])]
         item = item._replace(records={str(each["id"]): 1 for each in mine[-MOST_RECORDS:]} or item.records)
@@ -143,15 +201,25 @@ class Survey:
             return item._replace(ending="", downtime=[], wait_s=STEADY_S if item.cause else item.wait_s)
         if all(each["name"] != item.name for each in self.status["nodes"]):
             return item.end("offline")
-        is_busy = any("Pending" in each["state"] for each in self.status["resources"]) or any(
+        is_busy = any(map(self.is_changing, self.status["resources"])) or any(
             each["cause"] == "rebalance" and not each["ended"] for each in self.history["incidents"])
         wait_s = None if is_busy else RETURN_S
         return end_with_records(item._replace(ending="over", downtime=[], wait_s=wait_s), [each for each in mine if each["ended"]])
+
+    def may_have_conditions(self, item: Item) -> bool:
+        """A node that is down reports none, and groups that are down replace their root's item."""
+        marks = set(filter(is_condition, item.marks))
+        if item.name in (f"node:{name}" for name in self.down_nodes):
+            return bool(marks)
+        listed = find_listed(item, self.problems)
+        return not marks.isdisjoint(mark_conditions(listed, self.check.reports_risks))
 
     def is_hidden(self, item: Item) -> bool:
         """Returns whether a problem may have left the list only because a worse one hides it, or the forecast is not current."""
         if item.problem.key.startswith("link:"):
             return bool(self.down_nodes)
+        if self.may_have_conditions(item):
+            return True
         if self.fencings and item.name in ("cluster:fencing", *self.fencings):  # a new leader may not have heard of the failure
             return True
         doubts = (None, True) if item.problem.key.startswith("group:") else (None,)  # other roots are listed even without groups

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Puts items into words. The first line of a message says what is true now, and the cause and the next step follow."""
 
+import re
 from typing import List, NamedTuple
 
 from .item import STUCK, Item, Json
 from .outbox import Message
+from .symptoms import Symptom, find_forecast, find_symptoms, is_condition
 from .text import duration, moment, name_some, plain, seconds_of
 
 LISTED = 20
@@ -38,6 +40,7 @@ class Part(NamedTuple):
     is_news: bool
     was_told: bool
     is_flapping: bool
+    new_marks: List[str]
 
     def rank(self) -> int:
         """Returns its place in PHRASES."""
@@ -84,6 +87,43 @@ def name_command(item: Item) -> str:
     return "clusport history" if item.ending else "clusport status"
 
 
+def find_new_symptoms(part: Part, context: Context) -> List[Symptom]:
+    """The first message about a lost node or a risk already covers its resources and groups."""
+    new = []
+    for mark, symptom in find_symptoms(part.item, context.problems).items():
+        if mark not in part.new_marks:
+            continue
+        if symptom.resource:
+            is_wanted = part.item.problem.key.startswith("group:")
+        else:
+            is_wanted = is_condition(mark) and not part.item.ending
+        if is_wanted or (part.was_told and not part.item.ending):
+            new.append(symptom)
+    return new
+
+
+def is_named(symptom: Symptom, text: str) -> bool:
+    name = re.escape(plain(symptom.resource or symptom.text))
+    return bool(re.search(rf"(?<![\w-]){name}(?![\w-])", text))
+
+
+def name_new_symptoms(lines: List[str], parts: List[Part], context: Context) -> List[str]:
+    """Adds the symptoms that the words of their root leave out. The first line is a mail's subject,
+    so it says what is new about a problem that was told before."""
+    first, *rest = lines
+    if parts[0].was_told and not parts[0].item.ending:
+        for symptom in find_new_symptoms(parts[0], context)[:1]:
+            if not is_named(symptom, parts[0].item.problem.cause):
+                first += f"; now also: {plain(symptom.text)}"
+    added: List[str] = []
+    for part in parts:
+        for symptom in find_new_symptoms(part, context):
+            said = "\n".join([first, part.item.problem.cause, *rest, *added])
+            if len(added) < LISTED and not is_named(symptom, said):
+                added.append(f"Also: {plain(symptom.text)}")
+    return [first, *rest, *added]
+
+
 def compose(parts: List[Part], follows_silence: bool, context: Context) -> Message:
     keys = {each.item.problem.key for each in parts if not each.item.ending}
     # Good news must not pass for more than it is. But the change that it tells has always just outdated the forecast.
@@ -100,6 +140,9 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     lines = [f"Cluster {context.cluster}: {title}{cause}"]
     lines += ([f"Still wrong: {plain(each.problem.summary)}" for each in lasting[:1]] if first.ending else
               [f"Why: {plain(line)}" for line in first.problem.why.splitlines()])
+    lines = name_new_symptoms(lines, parts, context)
+    if not first.ending:
+        lines += find_forecast(first, context.problems)
     stuck = [each.name for each in lasting if STUCK in each.marks]
     lines += [f"Nothing is starting {name_some(stuck)}."] * bool(stuck)
     lines += [f"Next: {plain(line)}" for each in lasting[:1] for line in each.problem.advice.splitlines()]

@@ -16,11 +16,12 @@ import urllib.parse
 from alertmanager import Alertmanager, Receiver
 from files import read, write, write_script
 from harness import LIMIT, SOURCE, main, need, until
-from scripted_adapter import NODES, PacemakerTest, group, guid, resource
+from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
 from webhook import NOTIFY, Webhook, notify_environment
 
 SUBJECT = "Cluster prod: 200 groups are DOWN: node2 was lost"
 BIG = [SUBJECT, *(f"- <größe&{number}> is DOWN: @{'語' * 80}" for number in range(200)), "Details: clusport why 7"]
+PASSWORD_HASH = "$2b$04$NVtwYoLXhTxjWRuPf8Wj4.usC7soLzP.jaTKBmNnsCysC2I7FqFli"  # of "p@ss word"
 # This runs a program whose requests all go to one URL, because Apprise knows the addresses of its services.
 REDIRECTED = """import os, requests, runpy, sys
 real, mock, sys.argv = requests.Session.request, sys.argv[1], sys.argv[2:]
@@ -127,11 +128,11 @@ class Alerts(Notified):
         self.causes = dict.fromkeys([guid("web"), "2"], {"cause": "node-lost", "planned": False, "summary": "node2 was lost", "node": "node2",
                                                          "key": "loss"})
 
-    def replace_sender(self):
+    def replace_sender(self, setting=""):
         self.sender.kill()
-        self.sender = self.notify("alertmanager", self.manager.url)
+        self.sender = self.notify("alertmanager", f"{self.manager.url}\n{setting}")
 
-    def test_a_problem_fires_once_and_resolves_once(self):
+    def test_the_page_for_a_lost_node_ends_with_the_failover(self):
         self.change("db", "Online", "1")
         self.change("web", "Offline", nodes=[{**NODES[1], "state": "Down"}])
         self.assertEqual(self.manager.await_notifications(1), ["firing critical node:node2"])
@@ -142,14 +143,56 @@ class Alerts(Notified):
         self.replace_sender()
         self.change("web", "Online", "3")
         self.manager.start()
-        until(lambda: [each["annotations"]["current_severity"] for each in self.manager.firing()] == ["warning"], self.manager.firing)
+        self.assertCountEqual(self.manager.await_notifications(3)[1:],
+                              ["resolved critical node:node2", "firing warning node:node2"])
+        alert, = self.manager.firing()
+        self.assertNotIn("DOWN", alert["annotations"]["summary"])
         self.manager.stop()
         self.report(nodes=NODES)
         self.replace_sender()
         self.manager.start()
-        self.manager.await_notifications(2)
-        self.change("db", "Failed", "1")
-        self.assertEqual(self.manager.await_notifications(3)[1:], ["resolved critical node:node2", "firing critical group:db"])
+        self.assertEqual(self.manager.await_notifications(4)[3:], ["resolved warning node:node2"])
+
+    def test_three_outages_page_three_times_also_beside_a_warning(self):
+        def about(key):
+            return [each.removesuffix(f" {key}") for each in self.manager.notifications()
+                    if each.endswith(key)]
+        self.causes = {}
+        self.replace_sender("QUIET=1")
+        self.forecast(groups=[fate("db", "node2", None, summary="db is banned")])
+        self.assertEqual(self.manager.await_notifications(1), ["firing warning group:db"])
+        self.replace_sender()
+        pages = []
+        for state, page in [("Failed", "firing critical"), ("Online", "resolved critical")] * 3:
+            for name in "web", "db":
+                self.change(name, state)
+            pages.append(page)
+            until(lambda: about("group:web") == about("group:db")[1:] == pages,
+                  self.manager.notifications)
+        until(lambda: about("flapping:web") == ["firing warning"], self.manager.notifications)
+
+    def test_a_password_and_a_private_ca(self):
+        need("openssl")
+        key, certificate = f"{self.folder}/key.pem", f"{self.folder}/ca.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=a",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key,
+                        "-out", certificate], check=True, capture_output=True)
+        web = write(f"{self.folder}/web.yml", json.dumps({
+            "tls_server_config": {"cert_file": certificate, "key_file": key},
+            "basic_auth_users": {"ops": PASSWORD_HASH}}))
+        self.manager.stop()
+        self.manager.start(f"--web.config.file={web}")
+
+        def attempt(password):
+            url = f"https://ops:{password}@{self.manager.address}"
+            os.chmod(config := write(f"{self.folder}/tls.conf", f"ALERTMANAGER={url}"), 0o600)
+            code, output = self.command("alertmanager", "--config", config, "--test")
+            self.assertNotIn(password, output)
+            return f"{code} {output}"
+        self.assertRegex(attempt("p%40ss%20word"), "^1 .*certificate verify failed")
+        self.environment["SSL_CERT_FILE"] = certificate
+        self.assertRegex(attempt("mistyped"), "^1 .*status 401")
+        self.assertEqual(attempt("p%40ss%20word"), "0 ")
 
     def test_a_silenced_or_dead_cluster_does_not_look_healed(self):
         self.change("db", "Failed")

@@ -5,6 +5,7 @@
 import os
 import sys
 import tempfile
+import time
 import unittest
 from unittest import mock
 
@@ -12,6 +13,8 @@ from harness import SOURCE, main
 
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import alertmanager, silence
+from clusport_notify.alarms import Alarm
+from clusport_notify.item import Problem
 from clusport_notify.library import CallFailed
 from clusport_notify.outbox import Result
 
@@ -31,12 +34,14 @@ class Registry(dict):
 class Node(unittest.TestCase):
     def setUp(self):
         os.environ["CLUSPORT_SOCKET"] = self.enterContext(tempfile.TemporaryDirectory()) + "/socket"
+        self.clock = self.enterContext(mock.patch("time.time", return_value=time.time()))
         self.registry = Registry()
         self.feed = alertmanager.Feed(self.registry)
 
-    def post(self, is_sender=True, is_silenced=False, failing="", **severities):
-        """Returns what the first of two Alertmanagers gets, a minute after the last time."""
-        problems = [{"key": key, "severity": severity, "summary": severity} for key, severity in severities.items()]
+    def post(self, is_sender=True, is_silenced=False, failing="", after_s=400, **severities):
+        """Returns what the first of two Alertmanagers gets."""
+        self.clock.return_value += after_s
+        problems = [Alarm(Problem(key, severity, "", "")) for key, severity in severities.items()]
         self.feed.update({"cluster": "prod"}, problems if is_sender else None, [] if is_sender else problems, is_sender, is_silenced)
         self.feed.due_at.clear()
         attempts = self.feed.due(["first", "second"])
@@ -46,13 +51,24 @@ class Node(unittest.TestCase):
         return sorted("{problem} {severity}".format(**each["labels"]) + " ended" * ("endsAt" in each)
                       for attempt in attempts[:1] for each in attempt.alerts)
 
-    def test_only_a_higher_severity_fires_again(self):
-        self.assertEqual(self.post(a="warning", b="critical"), ["a warning", "b critical"])
-        self.assertEqual(self.post(a="critical", b="warning"), ["a critical", "a warning", "b critical"])
-        self.assertEqual(self.post(b="critical"), ["a critical ended", "a warning ended", "b critical"])
-        self.assertEqual(self.post(a="warning"), ["a warning", "b critical ended"])
+    def test_an_end_is_repeated_for_five_minutes(self):
+        self.post(a="critical")
+        self.assertEqual([self.post(after_s=70) for _ in range(6)],
+                         [["a critical ended"]] * 5 + [[]])
 
-    def test_each_recipient_gets_an_end_once(self):
+    def test_the_alerts_of_release_1_2_do_not_fire_again(self):
+        old = {"warning a": {"labels": {}, "startsAt": "then"}}
+        problem = Problem("a", "warning", "", "")
+        new = alertmanager.follow_alarms(old, [Alarm(problem), Alarm(problem, mark="b failed")], {})
+        self.assertEqual([each["startsAt"] for each in new.values()], ["then"])
+
+    def test_the_sender_does_not_repeat_the_page_of_its_lookout(self):
+        own, shared = ([Alarm(Problem(key, "critical", "", ""), group="db")]
+                       for key in ("group:db", "node:node1"))
+        self.feed.update({"cluster": "prod"}, shared, own, True, False)
+        self.assertEqual([*self.feed.own, *self.feed.shared], ["critical group:db"])
+
+    def test_each_recipient_gets_an_end_however_late(self):
         self.post(a="warning")
         self.assertEqual([self.post(failing=each) for each in ("first", "first", "", "")], [["a warning ended"]] * 3 + [[]])
         self.post(a="warning")

@@ -6,6 +6,7 @@ import ast
 import datetime
 import glob
 import json
+import os
 import sys
 import tempfile
 import unittest
@@ -16,7 +17,8 @@ from harness import SOURCE, main
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, f"{SOURCE}/src/notify")
-from clusport_notify import channels, settings, stored, text
+from clusport_notify import alertmanager, channels, settings, stored, text
+from clusport_notify.alarms import find_alarms
 from clusport_notify.decide import Told, decide
 from clusport_notify.lookout import Lookout, Sight
 from clusport_notify.outbox import Letter, Message, Outbox, Result
@@ -36,6 +38,26 @@ def through_storage(told):
     return stored.decode(stored.encode(stored.Stored(told))).told
 
 
+class Pager:
+    """Notes when alerts begin and end."""
+
+    def __init__(self):
+        self.alerts, self.changes = {}, []
+
+    def firing(self):
+        return set(alertmanager.select_firing(self.alerts))
+
+    def follow(self, told, now, context):
+        before = self.firing()
+        self.alerts = alertmanager.follow_alarms(self.alerts, find_alarms(told, now, context), {})
+        self.changes += [f"-{name}" for name in sorted(before - self.firing())]
+        self.changes += [f"+{name}" for name in sorted(self.firing() - before)]
+
+    def take(self):
+        changes, self.changes = self.changes, []
+        return changes
+
+
 class Cluster(unittest.TestCase):
     """What was told goes through its stored form at each check, as if another node took over each time."""
 
@@ -44,6 +66,7 @@ class Cluster(unittest.TestCase):
         self.nodes = {name: {"name": name, "state": "Up"} for name in ("node1", "node2", "node3")}
         self.groups, self.failed, self.problems, self.history = {}, {}, {}, {"incidents": [], "outages": [], "gaps": []}
         self.has_history, self.is_silenced, self.forecast = True, False, "current"
+        self.pager = Pager()
         self.set("web", "whole")
 
     def set(self, name, health, **more):
@@ -56,7 +79,9 @@ class Cluster(unittest.TestCase):
         severity = "critical" if groups and effect == "down" else "warning"
         self.problems[key] = {"key": key, "name": key.split(":")[1], "kind": "", "severity": severity, "lasting": severity, "urgent": True,
                               "risk_only": False, "since": None, "summary": cause, "cause": cause, "why": "", "advice": "", "incidents": [],
-                              "affects": [{"type": "group", "name": each, "down": effect == "down", "effect": effect} for each in groups], **fields}
+                              "affects": [{"type": "group", "name": each, "down": effect == "down",
+                                           "effect": effect, "text": f"{each} is {effect}"}
+                                          for each in groups], **fields}
 
     def unlist(self, groups):
         for key, problem in list(self.problems.items()):
@@ -104,8 +129,10 @@ class Cluster(unittest.TestCase):
                       "resources": [{"name": name, "group": group, "state": "Failed"} for name, group in self.failed.items()]}
             check = Check(self.now, status, self.history if self.has_history else None, **self.context)
             items = Survey(check, self.told.cursor, self.told.items()).find_items()
-            told, messages = decide(self.told._replace(cursor=self.told.cursor.advance(check.history, self.now)), items, self.now,
-                                    Context("prod", QUIET, self.is_silenced, status["problems"]))
+            context = Context("prod", QUIET, self.is_silenced, status["problems"])
+            told = self.told._replace(cursor=check.advance(self.told.cursor))
+            told, messages = decide(told, items, self.now, context)
+            self.pager.follow(told, self.now, context)
             self.told = through_storage(told)
             self.texts += ["\n".join(each.lines) for each in messages]
             sent += [each.lines[0].replace("Cluster prod", each.severity) for each in messages]
@@ -114,6 +141,12 @@ class Cluster(unittest.TestCase):
 
     def assert_sent(self, *expected, within=9):
         self.assertEqual(self.wait(within), list(expected))
+
+    def assert_alerts(self, *expected, within=9):
+        """Checks each second, because a page can begin or end without a message."""
+        for _ in range(within):
+            self.wait(1)
+        self.assertCountEqual(self.pager.take(), expected)
 
     def assert_silent(self, seconds=3 * QUIET):
         self.assert_sent(within=seconds)
@@ -129,7 +162,7 @@ class Failures(Cluster):
         self.end(incidents[1], downtime_ms=41000)
         self.assert_sent("ok: db, web run on node1 again after up to 41 s: node3 was lost", within=3 * QUIET)
         self.assertIn("- node3 is still down", self.texts[1])
-        self.assertEqual([each["key"] for each in self.told.alarms()], ["node:node3"])
+        self.assertEqual(self.pager.firing(), {"warning node:node3"})
         self.end(outage, summary="node3 was cut off")
         self.assert_silent(5)
         failback = self.begin("db", cause="rebalance", summary="node3 came back")
@@ -434,6 +467,174 @@ class Failures(Cluster):
         self.assertRegex("".join(self.texts), "(?s)(?=.*web runs)(?=.*node2 is back)(?=.*resolved: web is at risk)")
 
 
+class Pages(Cluster):
+    PAGE, END = "+critical group:web", "-critical group:web"
+
+    def test_a_standing_warning_outlasts_the_pages(self):
+        def warn():
+            self.set("web", "whole", at_risk=True)
+            self.problem("group:web", "web is banned", "web", effect="at-risk", urgent=False)
+        warn()
+        self.assert_alerts("+warning group:web", within=QUIET + 9)
+        for _ in range(2):
+            incident = self.begin("web")
+            self.assert_alerts(self.PAGE)
+            self.end(incident)
+            warn()
+            self.assert_alerts(self.END)
+
+    def test_a_lost_node_remains_as_a_warning(self):
+        outage, incidents = self.lose("node2", "web", "db")
+        self.assert_alerts("+critical node:node2")
+        self.end(incidents[0])
+        self.assert_alerts()
+        self.end(incidents[1])
+        self.assert_alerts("-critical node:node2", "+warning node:node2")
+        self.end(outage)
+        self.assert_alerts("-warning node:node2", within=20)
+
+    def test_a_page_does_not_wait_for_the_message(self):
+        web, _ = self.begin("web"), self.begin("db")
+        self.assert_alerts(self.PAGE, "+critical group:db")
+        self.end(web)
+        self.assert_alerts(self.END)
+        for more in [], ["+warning flapping:web"]:
+            web = self.begin("web")
+            self.assert_alerts(self.PAGE)
+            self.end(web)
+            self.assert_alerts(self.END, *more)
+
+    def test_an_outage_keeps_its_page_until_another_needs_that(self):
+        db, _ = self.begin("db"), self.begin("web")
+        self.problem("group:db", "its disk failed", "db", "web")
+        self.assert_alerts("+critical group:db")
+        self.end(db)
+        self.problem("group:web", "app did not start", "web")
+        self.assert_alerts()
+        self.begin("db")
+        self.assert_alerts(self.PAGE)
+
+    def flap(self, length_s):
+        for more in [], [], ["+warning flapping:web"]:
+            incident = self.begin("web")
+            self.assert_alerts(self.PAGE, *more, within=length_s)
+            self.end(incident)
+            self.assert_alerts(self.END)
+        for _ in range(5):
+            incident = self.begin("web")
+            self.assert_alerts()
+            self.end(incident)
+            self.assert_alerts()
+
+    def test_flapping_replaces_the_fourth_page(self):
+        self.flap(9)
+        self.assert_alerts("-warning flapping:web", within=QUIET)
+        self.begin("web")
+        self.assert_alerts(self.PAGE)
+
+    def test_an_outage_that_lasts_pages_despite_flapping(self):
+        for length_s in 9, 200:
+            self.setUp()
+            self.flap(length_s)
+            self.begin("web")
+            self.assert_alerts(self.PAGE, within=32)
+
+
+def condition(name, severity="warning", urgent=False, risk_only=False):
+    return {"id": name, "kind": "any", "text": f"{name} is bad", "severity": severity,
+            "lasting": severity, "urgent": urgent, "risk_only": risk_only}
+
+
+class Symptoms(Cluster):
+    def test_a_new_condition_is_news_under_any_problem(self):
+        for begin in (lambda: self.problem("node:node2", "it is ill", urgent=False),
+                      lambda: self.problem("node:node2", "it is ill"),
+                      lambda: self.lose("node2"), lambda: self.lose("node2", "web")):
+            self.setUp()
+            begin()
+            problem = self.problems["node:node2"]
+            for _ in range(2):
+                problem["conditions"] = [condition("cpu")]
+                self.wait(2 * QUIET)
+                self.assertIn("cpu is bad", self.texts[0])
+                self.pager.take()
+                problem["conditions"].append(condition("disk"))
+                self.assert_silent(QUIET - 9)
+                self.assertRegex(*self.wait(20), "now also: disk is bad$")
+                self.assert_alerts("+warning node:node2 condition disk")
+                problem["conditions"][1]["text"] = "other words"
+                self.assert_silent()
+
+    def test_a_condition_that_comes_and_goes_is_no_flood(self):
+        self.problem("node:node2", "it is ill")
+        for conditions in [[], [condition("disk", urgent=True)]] * 10:
+            self.problems["node:node2"]["conditions"] = conditions
+            self.wait(10)
+        self.assertEqual(len(self.texts), 1 + 3)
+
+    def test_muted_conditions(self):
+        self.context = {"reports_risks": False}
+        self.problem("node:node2", "it is ill")
+        self.wait(9)
+        self.problems["node:node2"]["conditions"] = [condition("risk", risk_only=True),
+                                                     condition("hint", "info")]
+        self.assert_silent()
+
+    def test_old_data_pages_after_the_failover(self):
+        _, incidents = self.lose("node2", "db")
+        self.assert_alerts("+critical node:node2")
+        self.end(*incidents)
+        self.problem("group:db", "db has old data", severity="critical",
+                     conditions=[condition("data", "critical", urgent=True)])
+        self.assert_alerts("-critical node:node2", "+warning node:node2", "+critical fault:db")
+        self.assertIn("db has old data", self.texts[-1])
+        standing, incident = self.problems["group:db"].copy(), self.begin("db")
+        self.problems["group:db"]["conditions"] = standing["conditions"]
+        self.assert_alerts("+critical group:db")
+        self.end(incident)
+        self.problems["group:db"] = standing
+        self.assert_alerts("-critical group:db")
+        self.assertNotIn("resolved", "".join(self.texts))
+
+    def test_a_second_failure_is_named(self):
+        for effect in "down", "degraded":
+            self.setUp()
+            incident = self.begin("db", summary="exporter failed", failed=["exporter"],
+                                  downtime_ms=0)
+            self.set("db", effect)
+            self.problem("group:db", "exporter failed", "db", effect=effect, incidents=[1])
+            self.wait(60)
+            self.assertNotIn("has failed", self.texts[0])
+            incident.update(count=2, failed=["exporter", "database"])
+            self.assertRegex(*self.wait(9), "exporter failed; now also: database has failed$")
+
+
+class Crashes(Cluster):
+    """The sender has just booted, and node1 was down when it first saw the cluster."""
+
+    def reboot(self, own_node, **facts):
+        self.context = {"awaited": frozenset(["node1"]), "own_node": own_node}
+        outage, _ = self.lose("node1", **facts)
+        self.assert_silent(2)
+        self.end(outage)
+        self.context = {}
+        return outage
+
+    def test_a_sender_does_not_excuse_itself(self):
+        for cause in "node-lost", "fenced", "unknown":
+            self.setUp()
+            self.reboot("node1", cause=cause, has_gap=False)
+            self.assertRegex(*self.wait(3 * QUIET), "^info: node1 is back")
+
+    def test_a_late_node_turns_out_to_have_crashed(self):
+        for cause in "node-lost", "unknown":
+            self.setUp()
+            outage = self.reboot("node2", cause=cause, has_gap=True, account="awaited")
+            self.assert_silent(20)
+            outage["account"] = "stopped"
+            self.assertRegex(*self.wait(3 * QUIET), "^info: node1 is back")
+
+
 class PlannedWork(Cluster):
     def test_it_ends_well(self):
         outage, incidents = self.lose("node2", "web", planned=True, cause="standby")
@@ -526,8 +727,11 @@ def view(node1='online="false" unclean="true"', fencing="true", quorum="true", r
 
 
 class OwnView(unittest.TestCase):
+    PAGE = f"critical group:db@{os.uname().nodename}"
+
     def setUp(self):
         self.now, self.lookout = 0, Lookout("node2", False)
+        self.pager = Pager()
         self.wait(5)
 
     def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, problems=(), **more):
@@ -538,7 +742,9 @@ class OwnView(unittest.TestCase):
         sent = []
         for self.now in range(self.now + 1, self.now + 1 + seconds):
             sight = Sight(self.now, self.now, status if answers else None, **more)
-            sent += self.lookout.decide(sight, self.now, self.lookout.make_context(sight, QUIET, False))
+            context = self.lookout.make_context(sight, QUIET, False)
+            sent += self.lookout.decide(sight, self.now, context)
+            self.pager.follow(self.lookout.told, self.now, context)
         self.text = "\n".join(line for each in sent for line in each.lines)
         return [each.lines[0].removeprefix("Cluster prod: ").removeprefix("node2 ") for each in sent]
 
@@ -550,13 +756,33 @@ class OwnView(unittest.TestCase):
         self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
 
     def test_a_group_that_stays_down_is_no_blindness(self):
-        for seconds, names_groups in (1, True), (1, False), (9, False):
-            self.lookout = Lookout("node2", False, names_groups)
+        for seconds, pages in (1, set()), (9, {self.PAGE}):
+            self.setUp()
             self.wait(25, True, view=view(quorum="false"))
             self.wait(seconds, True, view=view())
-            self.assertEqual([each["key"] for each in self.lookout.told.alarms()], ["sight"])
-            self.assertRegex(*self.wait(9, health="down"), "^sees the cluster again")
-            self.assertEqual((self.wait(QUIET, health="down"), self.lookout.told.alarms()), ([], []))
+            self.assertEqual(self.pager.firing(), {"critical sight", *pages})
+            self.wait(9, health="down")
+            self.assertEqual(self.pager.firing(), pages)
+
+    def test_each_outage_pages_without_a_leader(self):
+        down, up = view('online="false"'), view('online="false"', role="Promoted")
+        self.wait(25, True, view=up)
+        self.assertEqual(self.pager.take(), ["+critical sight"])
+        for _ in range(2):
+            self.assertEqual(self.wait(9, True, view=down), ["db is DOWN"])
+            self.assertEqual(self.wait(9, True, view=up), ["db runs again"])
+            self.assertEqual(self.pager.take(), ["+" + self.PAGE, "-" + self.PAGE])
+
+    def test_the_survivor_repeats_the_advice_of_the_status(self):
+        problem = {"outage": None, "why": "node1 was fenced", "advice": "confirm it",
+                   "conditions": [condition("fenced-peer")]}
+        self.assertEqual(len(self.wait(25, True) + self.wait(9, True, problems=[problem])), 2)
+        self.assertIn("\nWhy: node1 was fenced\nNext: confirm it\n", self.text)
+
+    def test_what_was_kept_stopped_does_not_page(self):
+        self.wait(1, health="offline")
+        self.wait(60, True, view=view('online="false"'))
+        self.assertEqual(self.pager.take(), ["+critical sight"])
 
     def test_the_headline_names_what_is_newly_down(self):
         self.wait(1, health="down")

@@ -1,0 +1,111 @@
+# SPDX-License-Identifier: MIT
+"""Derives from what was told which alarms stand in Alertmanager.
+
+A message about a recovery may wait for other news. A page may not, because the next outage pages
+only if the previous page has ended."""
+
+import os
+from typing import Iterator, List, NamedTuple
+
+from .decide import PAGES, Entry, Series, Told
+from .item import GATHER_S, STEADY_S, Problem
+from .symptoms import find_forecast, find_symptoms, is_condition
+from .text import duration
+from .wording import Context
+
+LASTING_S = 30  # an outage of this length pages even if its group is flapping
+
+
+class Alarm(NamedTuple):
+    problem: Problem  # its key and its severity select the alert
+    may_fire: bool = True  # otherwise the alarm only keeps an alert that is already firing
+    group: str = ""  # the group that is down
+    mark: str = ""  # set if the alarm is about one symptom of the problem
+
+
+def may_page(entry: Entry, series: Series, now: float, quiet_s: int) -> bool:
+    """An entry that was told can outlast its outage, and then stands for the next one too."""
+    item, lasted_s = entry.item, now - entry.changed_at
+    if entry.told is None or item.ending or item.is_hidden:
+        return False
+    if "critical" in item.marks and "critical" not in entry.told:
+        return False
+    if item.kind == "group" and item.wait_s is None:
+        return lasted_s >= quiet_s / 2  # no message about planned work comes sooner
+    if series.is_flapping():
+        return lasted_s >= LASTING_S
+    return not entry.is_flapping or lasted_s >= GATHER_S
+
+
+def find_flapping_alarms(told: Told, quiet_s: int) -> Iterator[Alarm]:
+    why = (f"A further outage pages only if it lasts {LASTING_S} s. This alert ends after "
+           f"{duration(quiet_s * 1000)} without one.")
+    names = {key.rpartition("\n")[2] for key, series in told.series.items()
+             if key.startswith(PAGES) and series.is_flapping()}
+    # A crash loop can be too quick for any page.
+    names.update(each.series_of_pages().rpartition("\n")[2] for each in told.entries.values()
+                 if each.is_flapping and each.item.can_page())
+    for name in sorted(names):
+        summary = f"{name} is flapping"
+        yield Alarm(Problem(f"flapping:{name}", "warning", summary, "", why, "clusport history"))
+
+
+def set_apart(problem: Problem) -> Problem:
+    """Gives a critical condition a key of its own. A pager has one incident for each key, so one
+    that stays open would swallow the next outage of that group or node."""
+    root, _, name = problem.key.partition(":")
+    if problem.severity == "critical" and root in ("group", "node"):
+        return problem._replace(key=f"fault:{name}")
+    return problem
+
+
+def find_outage_alarms(entry: Entry, series: Series, now: float, quiet_s: int) -> Iterator[Alarm]:
+    item, problem = entry.item, entry.item.problem
+    group = item.name if item.kind == "group" else ""
+    if not group:
+        problem = set_apart(problem)
+    elif problem.key == "sight":  # only this node can end that page, and it may be fenced before
+        summary = f"{group} is DOWN: {problem.cause or 'Pacemaker does not run it'}"
+        problem = problem._replace(key=f"group:{group}@{os.uname().nodename}", summary=summary)
+    steady_s = STEADY_S if item.kind == "sight" else GATHER_S
+    has_ended = bool(item.ending) and now - entry.changed_at >= steady_s
+    if not has_ended:
+        yield Alarm(problem, may_page(entry, series, now, quiet_s), group)
+        yield Alarm(item.problem._replace(severity="warning"), may_fire=False)
+
+
+def find_symptom_alarms(entry: Entry, context: Context) -> Iterator[Alarm]:
+    """The failed resources of a group that is down belong to its page."""
+    item = entry.item
+    symptoms = find_symptoms(item, context.problems)
+    for mark in item.marks:
+        if item.kind != "problem" and not is_condition(mark):
+            continue
+        if mark in symptoms:
+            symptom = symptoms[mark]
+            problem = item.problem._replace(severity=symptom.severity, summary=symptom.text)
+            may_fire = mark in (entry.told or []) and not entry.is_flapping
+            yield Alarm(set_apart(problem), may_fire, mark=mark)
+        elif item.is_hidden:
+            yield Alarm(set_apart(item.problem), may_fire=False, mark=mark)
+
+
+def find_alarms(told: Told, now: float, context: Context) -> List[Alarm]:
+    """The alarms come in the order in which their words should be preferred."""
+    lasting = [each for each in told.entries.values() if not each.item.ending]
+    ended = [each for each in told.entries.values() if each.item.ending and each.told is not None]
+    outages: List[Alarm] = []
+    warnings: List[Alarm] = []
+    for entry in lasting + ended:
+        item = entry.item
+        if item.can_page():
+            series = told.series.get(entry.series_of_pages(), Series())
+            outages += find_outage_alarms(entry, series, now, context.quiet_s)
+        else:
+            # A lost node is a warning once the page for its groups has ended.
+            may_fire = entry.told is not None and item.problem.severity != "critical"
+            why = item.problem.why.splitlines() + find_forecast(item, context.problems)
+            problem = item.problem._replace(severity="warning", why="\n".join(why))
+            warnings.append(Alarm(problem, may_fire))
+    symptoms = [alarm for each in lasting for alarm in find_symptom_alarms(each, context)]
+    return warnings + outages + symptoms + list(find_flapping_alarms(told, context.quiet_s))
