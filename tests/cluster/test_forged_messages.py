@@ -107,6 +107,18 @@ class Forgeries(unittest.TestCase):
         self.assert_noticed("untold", lambda case: [[]] * bool(matching(case, f"DOWN|{RECOVERY}")))
         self.assert_noticed("untold", lambda case: [[{**each, "time": each["time"] + 30} for each in case.record["messages"]]], "^three.*: power|crash")
 
+    def test_each_unplanned_record_needs_a_message(self):
+        """In two of the kept runs, a notifier of release 1.2 has hidden the crash of a node."""
+        with tarfile.open(f"{SOURCE}/tests/cluster/judged_runs.tar.xz", "r|xz") as archive:
+            cases = {each.name.split("/")[0]: Case(json.load(archive.extractfile(each)))
+                     for each in archive if each.name.endswith("/record.json")}
+        self.assertEqual({name for name in cases if any(alerts.records_are_named(cases[name]))},
+                         {"seed-840024-pacemaker3", "seed-840030"})
+        for name, case in cases.items():
+            has_fault = not all(each["planned"] for each in case.incidents + case.outages)
+            silent = Case({**case.record, "messages": []}, case.truth)
+            self.assertEqual(any(alerts.records_are_named(silent)), has_fault, name)
+
     def test_cannot_see_is_no_excuse(self):
         def replace(case):
             return [[message(each["time"], f"{each['node']} cannot see the cluster", each["node"]) for each in case.record["messages"]]]

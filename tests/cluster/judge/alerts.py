@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MIT
-"""Compares the messages that the person on call got, and the lists of problems, with the truth. It reads no history. No condition of a
-run lasts as long as QUIET."""
+"""Compares the messages that the person on call got, and the lists of problems, with the truth.
+The history only adds to what must be said. No condition of a run lasts as long as QUIET."""
 
 import math
 import re
 
 from judge.claims import about, is_alarm, mentions, read_messages, short_names, standing_alarm
+from judge.presence import CLEAN_STOPS
 from judge.spans import length, touches, unite, widen, within, without
 from judge.truth import WORK
 from judge.voices import (FRESH, PROMISED, PROMISED_WITHOUT_MAJORITY, deadline, delay_of_delivery, times_away, times_blind, times_of,
@@ -235,6 +236,52 @@ def outages_are_heard(case):
             yield f"{text}, but no message said so from {case.show((earliest, due))}"
 
 
+def may_be_clean_stop(truth, outage):
+    """The cluster may have missed a shutdown, and it fences a node that is late after one."""
+    if outage.get("account") not in (None, "awaited", "none", "missing"):
+        return False
+    if outage["cause"] == "unknown" and outage["has_gap"]:
+        return True
+    stops = [step for step in truth.named(*CLEAN_STOPS) if outage["host"] in step["nodes"]]
+    spans = [(step["began"], truth.back(outage["host"], step["undoing"])) for step in stops]
+    return touches(outage["span"], spans)
+
+
+def unplanned_records(case):
+    """Yields each incident and outage that needs a message, with the names that stand for it. A
+    clone that has only lost an instance with a node is covered by that node's outage."""
+    for outage in case.outages:
+        if not outage["planned"] and not may_be_clean_stop(case.truth, outage):
+            yield outage, [outage["host"]]
+    failbacks = {each["cause_id"] for each in case.incidents
+                 if each["cause"] in ("rebalance", "time")}
+    of_nodes = {number for each in case.outages for number in each.get("affected", [])}
+    for incident in case.incidents:
+        if incident["planned"] or incident["cause_id"] in failbacks:
+            continue
+        if incident["most"] > 0 or incident["id"] not in of_nodes:
+            resources = case.truth.groups.get(incident["group"], {}).get("resources", [])
+            yield incident, [incident["group"], *resources]
+
+
+def records_are_named(case):
+    """Each unplanned incident and outage is named in a message, unless its alarm is standing. This
+    has no deadline, so it also holds for what is short, or happens while no node can speak."""
+    if "messages" not in case.record:
+        return
+    messages = read_messages(case.record)
+    for record, names in unplanned_records(case):
+        began = case.with_gaps(record["span"])[0]
+        naming = [each for each in messages if mentions(each, *names)]
+        subjects = [("group", names[0]), ("problem", "")]
+        if "host" in record:
+            subjects = [("node", names[0])]
+        if any(standing_alarm(naming, *subject, began) for subject in subjects):
+            continue
+        if not any(each.time >= began for each in naming):
+            yield f"no message names {names[0]} for {record['name']}, {case.show(record['span'])}"
+
+
 def alarms_are_ended(case):
     """An ending may wait for the other groups, that of a node for the failback, and that of a flapping subject for QUIET."""
     truth, messages = case.truth, read_messages(case.record)
@@ -255,7 +302,8 @@ def alarms_are_ended(case):
 
 
 def are_complete(case):
-    return not any(outages_are_heard(case)) and not any(alarms_are_ended(case))
+    assertions = outages_are_heard, records_are_named, alarms_are_ended
+    return not any(any(assertion(case)) for assertion in assertions)
 
 
 def patience(truth):
@@ -298,6 +346,7 @@ def problems_agree_with_clients(case):
         yield from (f"at {each['time'] - case.record['began']:.1f}, {node} {text}" for text in found)
 
 
-ASSERTIONS = {"untold": [outages_are_heard], "false message": [claims_are_true, causes_name_the_right_node],
+ASSERTIONS = {"untold": [outages_are_heard, records_are_named],
+              "false message": [claims_are_true, causes_name_the_right_node],
               "false alarm": [news_follows_a_fault], "no all-clear": [alarms_are_ended], "flood": [messages_are_few],
               "problem list": [problems_agree_with_clients]}
