@@ -75,18 +75,21 @@ def find_outage_alarms(entry: Entry, series: Series, now: float, quiet_s: int) -
 
 
 def find_symptom_alarms(entry: Entry, context: Context) -> Iterator[Alarm]:
-    """The failed resources of a group that is down belong to its page."""
+    """A symptom keeps its alert for as long as it counts as told, so that it fires only when it is
+    news. The failed resources of a group that is down belong to its page."""
     item = entry.item
-    symptoms = find_symptoms(item, context.problems)
-    for mark in item.marks:
+    if item.ending and item.can_page():
+        return
+    symptoms = {} if item.ending else find_symptoms(item, context.problems)
+    told = entry.told or []
+    for mark in sorted({*told, *symptoms}):
         if item.kind != "problem" and not is_condition(mark):
             continue
         if mark in symptoms:
             symptom = symptoms[mark]
             problem = item.problem._replace(severity=symptom.severity, summary=symptom.text)
-            may_fire = mark in (entry.told or []) and not entry.is_flapping
-            yield Alarm(set_apart(problem), may_fire, mark=mark)
-        elif item.is_hidden:
+            yield Alarm(set_apart(problem), mark in told and not entry.is_flapping, mark=mark)
+        else:
             yield Alarm(set_apart(item.problem), may_fire=False, mark=mark)
 
 
@@ -107,5 +110,5 @@ def find_alarms(told: Told, now: float, context: Context) -> List[Alarm]:
             why = item.problem.why.splitlines() + find_forecast(item, context.problems)
             problem = item.problem._replace(severity="warning", why="\n".join(why))
             warnings.append(Alarm(problem, may_fire))
-    symptoms = [alarm for each in lasting for alarm in find_symptom_alarms(each, context)]
+    symptoms = [alarm for each in lasting + ended for alarm in find_symptom_alarms(each, context)]
     return warnings + outages + symptoms + list(find_flapping_alarms(told, context.quiet_s))

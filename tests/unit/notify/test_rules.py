@@ -480,6 +480,7 @@ class Pages(Cluster):
             incident = self.begin("web")
             self.assert_alerts(self.PAGE)
             self.end(incident)
+            self.wait(1)  # the forecast lags behind
             warn()
             self.assert_alerts(self.END)
 
