@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
@@ -461,6 +462,7 @@ static void service_close(struct service *s)
     journal_reader_destroy(s->reader);
     pipeline_destroy(s->pipeline);
     own_requests_fini(s);
+    json_decref(s->survey_cache.conditions);
     if (s->listen_fd >= 0)
         close(s->listen_fd);
     for (size_t i = 0; i < ARRAY_SIZE(handled_signals); i++)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/log.h"
 #include "base/macro.h"
@@ -56,13 +57,21 @@ void pipeline_end_engine(struct pipeline *p)
 
 /* ---- failures ---- */
 
+static void set_refusal(struct pipeline *p, uint32_t error)
+{
+    if (!p->refusal)
+        p->refusal_ns = clock_now_ns(CLOCK_REALTIME);
+    p->refusal = error;
+}
+
 /* Marks the model as wrong. It may be called at any time. On a single node on_load() follows when neither the engine
  * nor the journal is in use. In a cluster the service restarts. */
 static void pipeline_fail(struct pipeline *p, uint32_t error)
 {
     if (p->phase == PHASE_RUNNING || p->phase == PHASE_REFUSING)
         p->phase = PHASE_FAILED;
-    p->error = p->refusal = error;
+    p->error = error;
+    set_refusal(p, error);
     p->replication->methods->reload(p->replication, error);
 }
 
@@ -166,7 +175,7 @@ static void refuse_changes(struct pipeline *p)
                   log_quote(p->refusal_reason ? p->refusal_reason : ""),
                   log_quote("changes by programs are refused until then; applications are "
                             "monitored and restarted as always"));
-    p->refusal = ERR_DISK_FULL;
+    set_refusal(p, ERR_DISK_FULL);
     schedule_disk_retry(p);
 }
 
@@ -591,6 +600,20 @@ static void on_replication_ended(void *context, int error, enum replication_end 
 const struct model *pipeline_model(const struct pipeline *p)
 {
     return p->durable_copy ? p->durable_copy : p->model;
+}
+
+enum storage_state pipeline_storage_state(const struct pipeline *p)
+{
+    if (!p->refusal)
+        return STORAGE_WORKS;
+    if (p->error || p->refusal != ERR_DISK_FULL)
+        return STORAGE_FAILS;
+    return p->room == JOURNAL_LOG_IS_HELD ? STORAGE_HELD : STORAGE_FULL;
+}
+
+int64_t pipeline_refuses_since_ns(const struct pipeline *p)
+{
+    return p->refusal_ns;
 }
 
 bool pipeline_shows_copy(const struct pipeline *p)

@@ -132,4 +132,16 @@ void pipeline_when_durable(struct pipeline *p, struct pipeline_wait *w);
  * Win32 code, which r->reason may explain. */
 uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct pipeline_request *r);
 
+enum storage_state {
+    STORAGE_WORKS,
+    STORAGE_FULL,      /* the engine continues on the journal's reserve */
+    STORAGE_HELD,      /* the same, because another process reads the journal */
+    STORAGE_READ_ONLY, /* the next commit will fail */
+    STORAGE_FAILS,     /* a commit has failed, and no engine has caught up since */
+};
+
+/* Returns what the commits have shown, which is never STORAGE_READ_ONLY. */
+enum storage_state pipeline_storage_state(const struct pipeline *p);
+int64_t pipeline_refuses_since_ns(const struct pipeline *p);
+
 #endif

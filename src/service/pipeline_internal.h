@@ -52,6 +52,7 @@ struct pipeline {
     uint32_t error;         /* Win32 code of the failure that made the model wrong, or 0 */
     uint32_t refusal;       /* Win32 code with which changes of programs are refused, or 0 */
     char *refusal_reason;   /* the reason of `refusal` for the user, or NULL */
+    int64_t refusal_ns;     /* when `refusal` began */
     enum journal_room room; /* room in the journal after the last commit */
     struct batch open;      /* the batch that is being filled */
     struct batch in_flight; /* the batch that is being committed, while is_committing */

@@ -14,6 +14,12 @@
 
 #define FIRST_NODE_ID "1" /* the id of a cluster's first node */
 
+/* See ops/survey_cache.c. */
+struct survey_cache {
+    struct json_t *conditions; /* an array, or NULL */
+    int64_t expires_ms;        /* CLOCK_MONOTONIC */
+};
+
 /* The state of clusportd. The loop's thread owns all of it. */
 struct service {
     struct options *options;
@@ -30,6 +36,7 @@ struct service {
     unsigned node_job_count;       /* number of jobs of `worker` */
     struct rpc_port *ports;        /* the ports of clients that know only MS-CMRP */
     struct follower *followers;
+    struct survey_cache survey_cache;
     struct forecast_wait *forecast_waits;
     bool asks_for_forecast;           /* a question for these waits is under way */
     struct own_request *own_requests; /* failed requests, which own_again repeats */

@@ -6,7 +6,9 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "model/json_text.h"
 #include "model/model.h"
+#include "service/conditions.h"
 
 #define MAX_WORKS 256 /* questions at a time; each may wait for a disk that does not answer */
 
@@ -17,7 +19,7 @@ struct node_job {
     uint64_t number;              /* number of another node's question */
     struct buffer question, answer;
     uint32_t code;
-    bool is_answered; /* answer_from_engine() has answered, and the thread has nothing to do */
+    bool is_answered; /* answer_on_loop() has answered, and the thread has nothing to do */
 };
 
 /* ---- a question as bytes: u32 code, u32 size of the property list, the list, the input ---- */
@@ -79,12 +81,12 @@ static node_work find_node_work(uint32_t code)
 static void run_node_work(struct worker_job *job)
 {
     struct node_job *w = container_of(job, struct node_job, job);
+    if (w->is_answered)
+        return;
     struct node_question q = {.options = w->service->options};
     int r = node_question_decode(&w->question, &q);
     const node_work work = find_node_work(q.code);
-    if (w->is_answered)
-        w->code = ERR_SUCCESS;
-    else if (r < 0)
+    if (r < 0)
         w->code = error_from_errno(r);
     else
         w->code = work ? work(&q, &w->answer) : ERR_INVALID_FUNCTION; /* from a later release */
@@ -108,20 +110,36 @@ static void finish_node_work(struct worker_job *job)
     free(w);
 }
 
-/* Answers a question for the engine, which must happen on the loop's thread. Returns whether it was such a question. */
-static bool answer_from_engine(const struct service *s, const struct buffer *question,
-                               struct buffer *answer)
+static uint32_t answer_with_watch(const struct service *s, const struct node_question *q,
+                                  struct buffer *answer)
+{
+    _cleanup_free_ char *id = strndup(q->input, q->input_size);
+    _cleanup_free_ char *watched = id ? pipeline_describe_watch(s->pipeline, id) : NULL;
+    const char *text = watched ? watched : "";
+    return buffer_append(answer, text, strlen(text) + 1) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+}
+
+static uint32_t answer_with_conditions(const struct service *s, struct buffer *answer)
+{
+    json_auto_t *list = json_array();
+    if (!list || conditions_append_own(list, s) < 0 || json_text_append(list, answer) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return ERR_SUCCESS;
+}
+
+/* Answers a question about the state of the service, which belongs to the loop's thread. */
+static void answer_on_loop(struct node_job *w)
 {
     struct node_question q = {0};
-    const bool is_for_engine = node_question_decode(question, &q) == 0 && q.code == DESCRIBE_WATCH;
-    if (is_for_engine) {
-        _cleanup_free_ char *id = strndup(q.input, q.input_size);
-        _cleanup_free_ char *watched = id ? pipeline_describe_watch(s->pipeline, id) : NULL;
-        const char *text = watched ? watched : "";
-        buffer_append(answer, text, strlen(text) + 1);
+    const bool is_valid = node_question_decode(&w->question, &q) == 0;
+    if (is_valid && q.code == DESCRIBE_WATCH) {
+        w->code = answer_with_watch(w->service, &q, &w->answer);
+        w->is_answered = true;
+    } else if (is_valid && q.code == LIST_CONDITIONS) {
+        w->code = answer_with_conditions(w->service, &w->answer);
+        w->is_answered = true;
     }
     property_table_fini(&q.properties);
-    return is_for_engine;
 }
 
 /* Takes the question, and gives it to a thread. */
@@ -142,7 +160,7 @@ static uint32_t submit_node_work(struct service *s, struct buffer *question,
                            .question = *question,
                            .code = ERR_CLUSTER_NODE_SHUTTING_DOWN};
     *question = (struct buffer){0};
-    w->is_answered = answer_from_engine(s, &w->question, &w->answer);
+    answer_on_loop(w);
     s->node_job_count++;
     worker_submit(s->worker, &w->job);
     return ERR_SUCCESS;
@@ -151,12 +169,17 @@ static uint32_t submit_node_work(struct service *s, struct buffer *question,
 uint32_t node_ask(const struct request *request, const struct node *n,
                   const struct node_question *q, struct replication_call *call)
 {
-    struct service *s = request->service;
+    if (request->service->rpc && !rpc_call_take_question(request->call))
+        return ERR_NOT_ENOUGH_QUOTA;
+    return node_ask_as_service(request->service, n, q, call);
+}
+
+uint32_t node_ask_as_service(struct service *s, const struct node *n, const struct node_question *q,
+                             struct replication_call *call)
+{
     _cleanup_(buffer_fini) struct buffer question = {0};
     if (!s->rpc) /* an answer can lead to another question while the service closes */
         return ERR_CLUSTER_NODE_SHUTTING_DOWN;
-    if (!rpc_call_take_question(request->call))
-        return ERR_NOT_ENOUGH_QUOTA;
     int r = node_question_encode(q, &question);
     if (r < 0)
         return error_from_errno(r);

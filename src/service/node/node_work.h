@@ -46,6 +46,8 @@ uint32_t identify_disks(const struct node_question *q, struct buffer *answer);
  * definition of its type. The answer is empty, or its flaw. Neither has a NUL. */
 #define CHECK_NEW_RESOURCE 6
 uint32_t check_new_resource(const struct node_question *q, struct buffer *answer);
+/* Asks what is wrong with the node's service. The answer is a JSON array of conditions. */
+#define LIST_CONDITIONS 7
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);
@@ -53,6 +55,9 @@ node_work control_work(uint32_t code);
 /* Asks a node. Returns 0 if call->answered() will be called, or a Win32 code. */
 uint32_t node_ask(const struct request *request, const struct node *n,
                   const struct node_question *q, struct replication_call *call);
+/* Does the same in the service's own name, which has no quota. */
+uint32_t node_ask_as_service(struct service *s, const struct node *n, const struct node_question *q,
+                             struct replication_call *call);
 /* Serves the question of another node, as pipeline_options.serve. */
 void node_serve(void *context, uint64_t number, const void *question, size_t size);
 

@@ -151,7 +151,7 @@ static void identify_claims_on(struct survey *s, const struct disk_claims *all,
 
 void disk_claims_identify(struct survey *s, const struct disk_claims *all)
 {
-    const struct map *nodes = model_objects(request_model(s->request), OBJECT_NODE);
+    const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
     s->disks = json_object();
     s->lacks_memory = s->lacks_memory || !s->disks;
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {

@@ -77,6 +77,21 @@ static int add_engine_warning(const struct request *r, json_t *forecast)
     return json_object_update(forecast, unknown);
 }
 
+/* Without an engine nothing keeps the states or the forecast up to date. */
+static int add_conditions_and_health(const struct request *r, json_t *forecast)
+{
+    const struct pipeline *p = r->service->pipeline;
+    if (conditions_append_own(json_object_get(forecast, "warnings"), r->service) < 0)
+        return -1;
+    if (pipeline_storage_state(p) != STORAGE_FAILS)
+        return forecast_add_health(request_model(r), pipeline_knows_states(p), forecast);
+    json_auto_t *outdated =
+        json_pack("{s:s, s:s}", "state", "outdated", "detail", "the journal cannot be written");
+    if (json_object_update(forecast, outdated) < 0)
+        return -1;
+    return forecast_add_health(request_model(r), false, forecast);
+}
+
 /* Returns NULL if out of memory. */
 static json_t *build_forecast(const struct request *r, const char *doubt)
 {
@@ -100,7 +115,7 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
     if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
-        forecast_add_health(request_model(r), pipeline_knows_states(p), forecast) < 0)
+        add_conditions_and_health(r, forecast) < 0)
         return NULL;
     /* Each status reads the stored forecast, and has no use for notes. */
     const struct private_GetForecast *a = r->args;
@@ -221,14 +236,29 @@ static void ask_for_forecast(struct service *s)
         on_forecast_answered(&q->flight.wait, code);
 }
 
+/* Adds the conditions of the nodes, which are asked again if their answers are old. */
+static uint32_t read_stored_forecast(struct request *r)
+{
+    json_auto_t *stored = build_forecast(r, NULL);
+    if (stored && survey_cache_is_old(r->service)) {
+        survey_cache_refresh(r, stored, reply_with_forecast);
+        return REQUEST_PENDING;
+    }
+    if (survey_cache_add(r->service, stored) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return set_forecast(r, stored);
+}
+
 PRIVATE_OPERATION(GetForecast)
 {
     struct service *s = r->service;
-    if (a->max_wait == 0 || s->options->is_replayed ||
-        !model_cluster(request_model(r))->is_mirror || !pipeline_knows_states(s->pipeline)) {
+    if (s->options->is_replayed || !model_cluster(request_model(r))->is_mirror ||
+        !pipeline_knows_states(s->pipeline)) {
         json_auto_t *stored = build_forecast(r, NULL);
         return set_forecast(r, stored);
     }
+    if (a->max_wait == 0)
+        return read_stored_forecast(r);
     struct forecast_wait *w = request_alloc(r, sizeof(*w));
     if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
                                          (uint64_t)MIN(a->max_wait, LONGEST_WAIT_MS) * 1000, 1000,

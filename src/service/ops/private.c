@@ -17,6 +17,7 @@
 #include "model/json_text.h"
 #include "model/type_format.h"
 #include "port/port_table.h"
+#include "service/conditions.h"
 #include "service/forgotten_engine.h"
 #include "service/node/node_work.h"
 #include "service/ops/rpc_port.h"
@@ -243,6 +244,22 @@ static json_t *corosync_wait_to_json(const struct corosync_wait *w)
                      *w->node ? w->node : NULL, "overdue", w->is_overdue, "text", text);
 }
 
+/* The replication may have listed conditions of its own. */
+static int add_service_conditions(const struct service *s, json_t *status)
+{
+    json_auto_t *all = json_array();
+    json_t *listed = json_object_get(status, "conditions");
+    if (conditions_append_own(all, s) < 0)
+        return -1;
+    if (listed && json_array_extend(all, listed) < 0)
+        return -1;
+    if (json_array_size(all) > 0 && json_object_set(status, "conditions", all) < 0)
+        return -1;
+    if (pipeline_storage_state(s->pipeline) == STORAGE_FAILS)
+        return json_object_set_new(status, "supervised", json_false());
+    return 0;
+}
+
 /* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
 {
@@ -253,7 +270,7 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
     const bool lacks_only_leader = pipeline_lacks_only_leader(r->service->pipeline);
     const bool follows_crash = pipeline_waits_after_crash(r->service->pipeline);
     const struct corosync_wait *wait = pipeline_corosync_wait(r->service->pipeline);
-    if (result < 0 || (!wait && !warning && !lacks_only_leader && !follows_crash))
+    if (result < 0)
         return result;
     result = json_text_parse((const char *)json->data, json->size, NULL, &status);
     if (result < 0)
@@ -262,6 +279,8 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
         (wait && json_object_set_new(status, "corosync_wait", corosync_wait_to_json(wait)) < 0) ||
         (follows_crash && json_object_set_new(status, "follows_crash", json_true()) < 0) ||
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
+        return -1;
+    if (add_service_conditions(r->service, status) < 0)
         return -1;
     buffer_clear(json);
     return json_text_append(status, json);

@@ -6,8 +6,6 @@
 #include "base/clock.h"
 #include "service/node/node_work.h"
 
-#define FORECAST_TIMEOUT_USEC 3000000
-
 struct survey_call {
     struct replication_call call;
     struct survey *survey;
@@ -21,11 +19,14 @@ void survey_note_result(struct survey *s, int result)
     s->lacks_memory = s->lacks_memory || result < 0;
 }
 
-void survey_warn(struct survey *s, const char *kind, const char *node, const char *text)
+void survey_warn(struct survey *s, struct service_condition c)
 {
-    json_t *warning = json_pack("{s:s, s:s?, s:s, s:n, s:n}", "kind", kind, "node", node, "text",
-                                text, "time", "remedy");
-    survey_note_result(s, json_array_append_new(json_object_get(s->forecast, "warnings"), warning));
+    survey_note_result(s, conditions_append(s->conditions, c));
+}
+
+const struct model *survey_model(const struct survey *s)
+{
+    return pipeline_model(s->service->pipeline);
 }
 
 /* Remote and guest nodes have no number. They never run a service, so a warning about them could not be resolved. */
@@ -43,7 +44,7 @@ const char *survey_explain_silence(uint32_t code)
 
 uint32_t survey_error(const struct survey *s)
 {
-    if (!s->request->service->rpc)
+    if (!s->service->rpc)
         return ERR_CLUSTER_NODE_SHUTTING_DOWN;
     return s->lacks_memory ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
@@ -53,16 +54,18 @@ static void survey_report(struct survey *s)
     s->timeout = sd_event_source_disable_unref(s->timeout);
     s->report(s);
     s->request = NULL;
+    s->is_reported = true;
 }
 
 void survey_unref(struct survey *s)
 {
     if (--s->references > 0)
         return;
-    if (s->request)
+    if (!s->is_reported)
         survey_report(s);
-    json_t *const owned[] = {s->forecast, s->needs,   s->nodes,  s->codes,         s->provided,
-                             s->clocks,   s->devices, s->silent, s->fence_devices, s->disks};
+    json_t *const owned[] = {s->forecast,      s->needs,  s->nodes,     s->codes,
+                             s->provided,      s->clocks, s->devices,   s->silent,
+                             s->fence_devices, s->disks,  s->conditions};
     for (size_t i = 0; i < ARRAY_SIZE(owned); i++)
         json_decref(owned[i]);
     free(s);
@@ -81,9 +84,20 @@ static void on_survey_answered(struct replication_call *call, uint32_t code, con
     c->answer.code = code;
     c->answer.data = answer;
     c->answer.size = size;
-    if (c->survey->request)
+    if (!c->survey->is_reported)
         c->answered(c->survey, &c->answer);
     survey_unref(c->survey);
+}
+
+static uint32_t survey_send(const struct survey *s, const char *node, const struct node_question *q,
+                            struct replication_call *call)
+{
+    const struct node *n = model_node(survey_model(s), node);
+    if (!n)
+        return ERR_HOST_NODE_NOT_AVAILABLE;
+    if (s->request)
+        return node_ask(s->request, n, q, call);
+    return node_ask_as_service(s->service, n, q, call);
 }
 
 void survey_ask(struct survey *s, const char *node, uint32_t question, const char *input,
@@ -102,9 +116,8 @@ void survey_ask(struct survey *s, const char *node, uint32_t question, const cha
     c->answer.node = memcpy(c->texts, node, node_size);
     c->answer.input = memcpy(c->texts + node_size, input, q.input_size + 1);
     c->answer.asked_ms = clock_now_ms(CLOCK_MONOTONIC);
-    const struct node *n = model_node(request_model(s->request), node);
     s->references++;
-    const uint32_t code = n ? node_ask(s->request, n, &q, &c->call) : ERR_HOST_NODE_NOT_AVAILABLE;
+    const uint32_t code = survey_send(s, node, &q, &c->call);
     if (code) {
         s->references--;
         c->answer.code = code;
@@ -119,31 +132,46 @@ struct survey *survey_begin(struct request *r, uint64_t timeout_usec,
     struct survey *s = malloc(sizeof(*s));
     if (!s)
         return NULL;
-    *s = (struct survey){.request = r, .report = report, .context = context, .references = 1};
+    *s = (struct survey){
+        .service = r->service, .request = r, .report = report, .context = context, .references = 1};
     survey_note_result(s, sd_event_add_time_relative(r->service->loop, &s->timeout, CLOCK_MONOTONIC,
                                                      timeout_usec, 0, on_survey_timeout, s));
     return s;
 }
 
-static void on_forecast_surveyed(struct survey *s)
+void survey_ask_all(struct survey *s, json_t *forecast)
+{
+    s->forecast = json_incref(forecast);
+    s->conditions = json_array();
+    survey_ask_for_disks(s);
+    survey_ask_for_files(s);
+    survey_ask_machines(s);
+}
+
+void survey_report_all(struct survey *s)
 {
     survey_report_disks(s);
     survey_report_files(s);
     survey_report_machines(s);
+    survey_cache_store(s);
+}
+
+static void on_forecast_surveyed(struct survey *s)
+{
+    json_t *warnings = json_object_get(s->forecast, "warnings");
+    survey_report_all(s);
+    survey_note_result(s, json_array_extend(warnings, s->conditions));
     s->done(s->request, s->lacks_memory ? NULL : s->forecast);
 }
 
 void survey_run(struct request *r, json_t *forecast, survey_done *done)
 {
-    struct survey *s = survey_begin(r, FORECAST_TIMEOUT_USEC, on_forecast_surveyed, NULL);
+    struct survey *s = survey_begin(r, SURVEY_TIMEOUT_USEC, on_forecast_surveyed, NULL);
     if (!s) {
         done(r, NULL);
         return;
     }
     s->done = done;
-    s->forecast = json_incref(forecast);
-    survey_ask_for_disks(s);
-    survey_ask_for_files(s);
-    survey_ask_machines(s);
+    survey_ask_all(s, forecast);
     survey_unref(s);
 }

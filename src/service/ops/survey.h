@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "service/conditions.h"
 #include "service/request.h"
 
 /* A survey asks the nodes for what Pacemaker's configuration does not show, and adds warnings to a forecast. */
@@ -13,18 +14,28 @@ typedef void survey_done(struct request *r, const json_t *forecast);
 /* Calls done() once, now or within a few seconds. */
 void survey_run(struct request *r, json_t *forecast, survey_done *done);
 
+/* Adds what the last survey has found as "conditions". Returns -1 if out of memory. */
+int survey_cache_add(const struct service *s, json_t *forecast);
+bool survey_cache_is_old(const struct service *s);
+/* Begins a survey, and waits only briefly for it. done() gets the result of survey_cache_add(). */
+void survey_cache_refresh(struct request *r, json_t *forecast, survey_done *done);
+
 /* ---- for the topics of a survey ---- */
+
+#define SURVEY_TIMEOUT_USEC 3000000
 
 /* It outlives the request if a node answers late, and has no pointers into the model, which changes meanwhile. */
 struct survey {
-    struct request *request; /* NULL after report() */
+    struct service *service;
+    struct request *request; /* NULL after report(), and in a survey for the cache */
     void (*report)(struct survey *s);
     void *context; /* belongs to report() */
     survey_done *done;
     json_t *forecast;
-    json_t *disks; /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
+    json_t *conditions; /* what it has found */
+    json_t *disks;      /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
     /* These belong to survey_files.c. */
-    json_t *needs;    /* [{"name", "active", "standby", "text"}] */
+    json_t *needs;    /* [{"name", "active", "standby", "subject", "text"}] */
     json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
     json_t *codes;    /* {NODE: Win32 code}, for the nodes that have answered */
     json_t *provided; /* paths that appear where a resource starts */
@@ -36,7 +47,7 @@ struct survey {
         fence_devices; /* paths in the parameters of SBD's fence agents; NULL without such an agent */
     sd_event_source *timeout;
     size_t references;
-    bool lacks_memory;
+    bool is_reported, lacks_memory;
 };
 
 /* Begins a survey without a forecast, or returns NULL. The caller asks its questions and calls
@@ -46,6 +57,11 @@ struct survey *survey_begin(struct request *r, uint64_t timeout_usec,
 void survey_unref(struct survey *s);
 /* Returns a Win32 code if report() can use neither the answers nor the model. */
 uint32_t survey_error(const struct survey *s);
+const struct model *survey_model(const struct survey *s);
+/* These cover all topics. The second fills `conditions`, and stores them in the cache. */
+void survey_ask_all(struct survey *s, json_t *forecast);
+void survey_report_all(struct survey *s);
+void survey_cache_store(struct survey *s);
 
 struct survey_answer {
     const char *node, *input; /* as they were asked */
@@ -63,13 +79,13 @@ bool survey_can_ask(const struct node *n); /* accepts NULL */
 /* Returns why a node gave this code in place of an answer. */
 const char *survey_explain_silence(uint32_t code);
 /* A text of NULL means that memory ran out, as does a negative result. */
-void survey_warn(struct survey *s, const char *kind, const char *node, const char *text);
+void survey_warn(struct survey *s, struct service_condition c);
 void survey_note_result(struct survey *s, int result);
 
 /* Warns of each file of a resource that its node has and the node that would take over lacks. */
 void survey_ask_for_files(struct survey *s);
 void survey_report_files(struct survey *s);
-/* Warns of clocks that differ, and of SBD devices that a node cannot read. */
+/* Warns of clocks that differ, unreadable SBD devices, and the conditions of other services. */
 void survey_ask_machines(struct survey *s);
 void survey_report_machines(struct survey *s);
 /* Warns of file systems that have two owners. */

@@ -11,7 +11,7 @@ static bool is_held_pair(const struct disk_claim *a, const struct disk_claim *b)
 void survey_ask_for_disks(struct survey *s)
 {
     _cleanup_(disk_claims_fini) struct disk_claims all = {0};
-    survey_note_result(s, disk_claims_list(request_model(s->request), &all));
+    survey_note_result(s, disk_claims_list(survey_model(s), &all));
     DISK_CLAIM_FOREACH (a, &all) {
         DISK_CLAIM_FOREACH (b, &all) {
             if (!s->lacks_memory && is_held_pair(a, b) && disk_claims_could_clash(a, b)) {
@@ -35,7 +35,9 @@ static void survey_warn_of_owners(struct survey *s, const struct resource *a,
         text = text_format("%s and %s could mount one file system on two nodes, which would "
                            "corrupt it; take one offline, or put both into one group",
                            a->o.name, b->o.name);
-    survey_warn(s, is_mounted ? "mounted-twice" : "disk-owners", NULL, text);
+    survey_warn(s, (struct service_condition){.kind = is_mounted ? "mounted-twice" : "disk-owners",
+                                              .subject = b->o.name,
+                                              .text = text});
 }
 
 /* Warns of the pairs that are mounted now, or of the others. A resource is `reported` only once. */
@@ -62,7 +64,7 @@ void survey_report_disks(struct survey *s)
     const json_t *answer;
     if (!s->disks || survey_error(s))
         return;
-    survey_note_result(s, disk_claims_list(request_model(s->request), &all));
+    survey_note_result(s, disk_claims_list(survey_model(s), &all));
     if (s->lacks_memory)
         return;
     survey_report_owners(s, &all, true, &reported);
@@ -75,6 +77,7 @@ void survey_report_disks(struct survey *s)
             continue;
         _cleanup_free_ char *text =
             text_format("its disks were not checked: %s", survey_explain_silence(code));
-        survey_warn(s, "disks-unchecked", node, text);
+        survey_warn(
+            s, (struct service_condition){.kind = "disks-unchecked", .node = node, .text = text});
     }
 }

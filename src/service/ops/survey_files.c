@@ -34,10 +34,13 @@ static void survey_add_need(struct survey *s, const struct resource *r, const ch
     const char *active = resource_node(r)->o.name;
     _cleanup_free_ char *text =
         text_format("%s of resource %s is missing here, but exists on %s", name, r->o.name, active);
+    _cleanup_free_ char *subject = text_format("%s %s", r->o.name, name);
     hide_secrets(&r->o, text);
+    hide_secrets(&r->o, subject);
     survey_note_result(
-        s, json_array_append_new(s->needs, json_pack("{s:s, s:s, s:s, s:s}", "name", name, "active",
-                                                     active, "standby", standby, "text", text)));
+        s, json_array_append_new(s->needs, json_pack("{s:s, s:s, s:s, s:s, s:s}", "name", name,
+                                                     "active", active, "standby", standby,
+                                                     "subject", subject, "text", text)));
     survey_add_name(s, active, name);
     survey_add_name(s, standby, name);
 }
@@ -58,7 +61,7 @@ static void survey_add_resource(struct survey *s, const struct resource *r, cons
 {
     _cleanup_(property_table_fini) struct property_table properties = {0};
     _cleanup_(definition_fini) struct definition d = {0};
-    int e = model_properties(request_model(s->request), &r->o, PROPERTIES_PRIVATE, &properties);
+    int e = model_properties(survey_model(s), &r->o, PROPERTIES_PRIVATE, &properties);
     if (e == 0)
         e = definition_resolve(r->resource_type->definition, &properties, &d);
     if (e != 0) {
@@ -94,13 +97,13 @@ static void survey_add_resources(struct survey *s)
     {
         const char *standby = survey_text(entry, "would_run_on");
         /* Where an instance runs already, it has its files. */
-        if (*standby && survey_can_ask(model_node(request_model(s->request), standby)) &&
+        if (*standby && survey_can_ask(model_node(survey_model(s), standby)) &&
             !json_is_true(json_object_get(entry, "promoted")) &&
             strcmp(survey_text(entry, "outcome"), "continues") != 0)
             survey_note_result(s, json_object_set(standbys, survey_text(entry, "id"),
                                                   json_object_get(entry, "would_run_on")));
     }
-    const struct map *resources = model_objects(request_model(s->request), OBJECT_RESOURCE);
+    const struct map *resources = model_objects(survey_model(s), OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
         survey_add_resource(s, r, json_string_value(json_object_get(standbys, r->group->o.id)));
@@ -121,7 +124,8 @@ static void survey_doubt_files(struct survey *s, const char *node)
     _cleanup_free_ char *text =
         code ? text_format("its files were not checked: %s", survey_explain_silence(code))
              : strdup("some of its files were not checked: clusportd cannot access them");
-    survey_warn(s, "files-unchecked", node, text);
+    survey_warn(s,
+                (struct service_condition){.kind = "files-unchecked", .node = node, .text = text});
 }
 
 void survey_report_files(struct survey *s)
@@ -139,7 +143,10 @@ void survey_report_files(struct survey *s)
             there == PRESENCE_SKIPPED)
             continue;
         if (here == PRESENCE_FOUND && there == PRESENCE_MISSING) {
-            survey_warn(s, "missing-file", standby, survey_text(need, "text"));
+            survey_warn(s, (struct service_condition){.kind = "missing-file",
+                                                      .subject = survey_text(need, "subject"),
+                                                      .node = standby,
+                                                      .text = survey_text(need, "text")});
         } else if (!json_object_get(doubted, silent)) {
             survey_note_result(s, json_object_set_new(doubted, silent, json_true()));
             survey_doubt_files(s, silent);

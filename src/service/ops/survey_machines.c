@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <string.h>
@@ -6,6 +7,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"
+#include "model/json_text.h"
 #include "service/node/node_work.h"
 #include "service/ops/survey.h"
 
@@ -36,7 +38,7 @@ static void survey_add_fence_device(struct survey *s, const struct resource *r)
     if (!s->fence_devices)
         s->fence_devices = json_object();
     if (!s->fence_devices ||
-        model_properties(request_model(s->request), &r->o, PROPERTIES_PRIVATE, &properties) < 0)
+        model_properties(survey_model(s), &r->o, PROPERTIES_PRIVATE, &properties) < 0)
         s->lacks_memory = true;
     const struct property *devices = property_find(&properties, "devices"); /* fence_sbd */
     const struct property *list = devices ? devices : property_find(&properties, "sbd_device");
@@ -94,7 +96,10 @@ static void survey_report_devices(struct survey *s)
         {
             uses_sbd = true;
             if (json_is_string(value))
-                survey_warn(s, "sbd-device", node, json_string_value(value));
+                survey_warn(s, (struct service_condition){.kind = "sbd-device",
+                                                          .subject = path,
+                                                          .node = node,
+                                                          .text = json_string_value(value)});
         }
     }
     if (!uses_sbd)
@@ -107,7 +112,8 @@ static void survey_report_devices(struct survey *s)
         _cleanup_free_ char *text =
             text_format("its SBD devices were not checked: %s",
                         survey_explain_silence((uint32_t)json_integer_value(value)));
-        survey_warn(s, "sbd-unchecked", node, text);
+        survey_warn(
+            s, (struct service_condition){.kind = "sbd-unchecked", .node = node, .text = text});
     }
 }
 
@@ -138,10 +144,26 @@ static void survey_report_clocks(struct survey *s)
         text_format("its clock is %" PRId64 " s behind that of %s; Pacemaker can overlook failures "
                     "on a node whose clock was set back",
                     (difference_ms + 500) / 1000, ahead);
-    survey_warn(s, "clock", behind, text);
+    survey_warn(s, (struct service_condition){.kind = "clock", .node = behind, .text = text});
 }
 
-/* ---- both ---- */
+/* ---- the other services ---- */
+
+/* Releases up to 1.2 do not know the question. */
+static void on_conditions_listed(struct survey *s, const struct survey_answer *a)
+{
+    json_auto_t *list = NULL;
+    if (a->code)
+        return;
+    if (json_text_parse(a->data, a->size, NULL, &list) == -ENOMEM)
+        s->lacks_memory = true;
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (json_is_object(json_array_get(list, i)))
+            survey_note_result(s, json_array_append(s->conditions, json_array_get(list, i)));
+    }
+}
+
+/* ---- all of them ---- */
 
 static void on_machine_described(struct survey *s, const struct survey_answer *a)
 {
@@ -161,8 +183,8 @@ static void on_machine_described(struct survey *s, const struct survey_answer *a
 
 void survey_ask_machines(struct survey *s)
 {
-    const struct map *resources = model_objects(request_model(s->request), OBJECT_RESOURCE),
-                     *nodes = model_objects(request_model(s->request), OBJECT_NODE);
+    const struct map *resources = model_objects(survey_model(s), OBJECT_RESOURCE),
+                     *nodes = model_objects(survey_model(s), OBJECT_NODE);
     s->clocks = json_object();
     s->devices = json_object();
     s->silent = json_object();
@@ -175,6 +197,8 @@ void survey_ask_machines(struct survey *s)
         survey_note_result(s, json_object_set_new(s->silent, n->o.name, json_integer(ERR_TIMEOUT)));
         survey_note_result(s, json_object_set_new(s->devices, n->o.name, json_object()));
         survey_ask(s, n->o.name, DESCRIBE_MACHINE, "", on_machine_described);
+        if (!text_equal(n->o.name, s->service->options->node_name))
+            survey_ask(s, n->o.name, LIST_CONDITIONS, "", on_conditions_listed);
     }
 }
 
