@@ -340,6 +340,10 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     json_object_set(summary, "corosync_wait", json_object_get(journals, "corosync_wait"));
     if (json_object_get(journals, "corosync_wait"))
         json_put(summary, "stale", json_true());
+    if (json_is_false(json_object_get(journals, "supervised"))) {
+        json_put(summary, "supervised", json_false());
+        json_put(summary, "stale", json_true());
+    }
     add_service_warning(summary);
     json_t *settings = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
     json_object_set_new(summary, "watch_resources",
@@ -352,6 +356,29 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error)
     drop_live_advice(summary);
     add_problems(summary, cluster, forecast, read_ns);
     return summary;
+}
+
+static bool is_problem_of_record(const json_t *problem, const json_t *record)
+{
+    const json_t *id = json_object_get(record, "id");
+    if (!json_object_get(record, "group"))
+        return json_equal(json_object_get(problem, "outage"), id);
+    JSON_FOREACH (each, json_object_get(problem, "incidents")) {
+        if (json_equal(each, id))
+            return true;
+    }
+    return false;
+}
+
+char *read_current_advice(HCLUSTER cluster, const json_t *record)
+{
+    DWORD ignored;
+    json_auto_t *status = cluster_status(cluster, &ignored);
+    JSON_FOREACH (problem, json_object_get(status, "problems")) {
+        if (is_problem_of_record(problem, record))
+            return or_exit(strdup(json_text_field(problem, "advice")));
+    }
+    return or_exit(strdup(""));
 }
 
 bool status_is_fence_device(const json_t *resource)

@@ -14,6 +14,8 @@ json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
 json_t *stored_cluster_status(const char *state);
 /* Returns PersistentState, LastCheck and StatusInformation of all groups and resources by their ids, or those that can be read. */
 json_t *read_status_properties(HCLUSTER cluster);
+/* Returns the malloc'ed advice of the problem that has this open incident or outage, or "". */
+char *read_current_advice(HCLUSTER cluster, const json_t *record);
 /* Returns whether a row of "resources" is a fence device. */
 bool status_is_fence_device(const json_t *resource);
 /* Counts the fence devices of a group, or its other resources. */

@@ -9,7 +9,8 @@ cli_sources = command_sources + files(
   'commands/watch_stored_events.c', 'commands/why_logs.c', 'commands/why_lookup.c')
 cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_events.c', 'serve/metrics_format.c',
   'serve/metrics_incidents.c')
-cli_sources += files('problems/groups.c', 'problems/list.c', 'problems/problems.c')
+cli_sources += files('problems/conditions.c', 'problems/groups.c', 'problems/list.c',
+  'problems/parse.c', 'problems/problems.c', 'problems/roots.c', 'problems/sentences.c')
 cli_page = custom_target('page.h', input: 'serve/page.html', output: 'page.h', depfile: 'page.h.d',
   command: [files('serve/embed-page'), '@INPUT@', '@OUTPUT@', '@DEPFILE@'])
 cli_openapi = custom_target('openapi.h', input: '../change/kinds.def', output: 'openapi.h',

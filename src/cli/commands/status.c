@@ -23,10 +23,13 @@
 
 #define DEFAULT_STATE "/var/lib/clusport"
 
-/* Keeps the problems of the whole cluster, and those that concern one of the names. */
-static void filter_problems(json_t *problems, const json_t *names)
+/* Keeps the problems of the whole cluster, those that concern one of the names, and the first one
+ * if it says why the states are stale. */
+static void filter_problems(const json_t *status, const json_t *names)
 {
-    for (size_t i = json_array_size(problems); i > 0; i--) {
+    json_t *problems = json_object_get(status, "problems");
+    const size_t first = json_is_set(status, "stale") ? 1 : 0;
+    for (size_t i = json_array_size(problems); i > first; i--) {
         const json_t *p = json_array_get(problems, i - 1);
         bool is_wanted = strncmp(json_text_field(p, "key"), "cluster:", strlen("cluster:")) == 0 ||
                          json_object_get(names, json_text_field(p, "name"));
@@ -58,7 +61,7 @@ static size_t filter_status(json_t *summary, const char *name)
     }
     JSON_FOREACH (row, json_object_get(summary, "resources"))
         json_put(kept, json_text_field(row, "group"), json_true());
-    filter_problems(json_object_get(summary, "problems"), kept);
+    filter_problems(summary, kept);
     return json_object_size(kept);
 }
 

@@ -14,6 +14,7 @@
 
 #define MAX_PROBLEMS 10 /* the tables and JSON have the others */
 #define MAX_EFFECTS 3
+#define MAX_CONDITIONS 5
 
 char *status_counts(const json_t *status)
 {
@@ -55,16 +56,36 @@ char *describe_silence(const json_t *status)
                           json_text_field(silence, "by"), *reason ? ": " : "", reason);
 }
 
+static void print_problem_lines(const char *label, const char *text)
+{
+    _cleanup_free_ char *local = with_local_times(text);
+    for (char *rest = local, *line; (line = strsep(&rest, "\n")) && *line;)
+        print_sentence(line, printf("  %s", label), 4);
+}
+
+/* The cause and the reasons have only the first few. */
+static void print_further_conditions(const json_t *problem)
+{
+    size_t count = 0;
+    JSON_FOREACH (each, json_object_get(problem, "conditions")) {
+        const char *text = json_text_field(each, "text");
+        if (strstr(json_text_field(problem, "cause"), text) ||
+            strstr(json_text_field(problem, "why"), text))
+            continue;
+        if (count++ < MAX_CONDITIONS)
+            print_problem_lines("", text);
+    }
+    if (count > MAX_CONDITIONS)
+        printf("  and %zu more\n", count - MAX_CONDITIONS);
+}
+
 /* Advice is never wrapped, because people paste it. */
-static void print_problem_lines(const char *text, bool is_advice)
+static void print_problem_advice(const char *text)
 {
     _cleanup_free_ char *local = with_local_times(text);
     for (char *rest = local, *line; (line = strsep(&rest, "\n")) && *line;) {
         _cleanup_free_ char *safe = escape_controls(line, "");
-        if (is_advice)
-            printf("  to do: %s\n", safe);
-        else
-            print_sentence(line, printf("  "), 4);
+        printf("  to do: %s\n", safe);
     }
 }
 
@@ -81,7 +102,8 @@ static void print_problem(const json_t *problem)
         printf("  since %s\n", since);
     }
     if (!json_has_text(problem, "kind", "quorum")) /* the line "away" has it */
-        print_problem_lines(json_text_field(problem, "why"), false);
+        print_problem_lines("", json_text_field(problem, "why"));
+    print_further_conditions(problem);
     JSON_FOREACH (each, json_object_get(problem, "affects")) {
         _cleanup_free_ char *text = with_local_times(json_text_field(each, "text"));
         if (!json_has_text(each, "type", "group") && count++ < MAX_EFFECTS)
@@ -89,7 +111,8 @@ static void print_problem(const json_t *problem)
     }
     if (count > MAX_EFFECTS)
         printf("  and %zu more\n", count - MAX_EFFECTS);
-    print_problem_lines(json_text_field(problem, "advice"), true);
+    print_problem_lines("at the next failure: ", json_text_field(problem, "forecast"));
+    print_problem_advice(json_text_field(problem, "advice"));
 }
 
 void print_status_problems(const json_t *status)

@@ -42,7 +42,8 @@
 #define REST                                                                                       \
     5 /* the pause is this many times the drawing time, so a large cluster leaves the CPU idle */
 #define RETRY_MS 1000 /* pause after the cluster could not be read */
-#define IDLE_MS 2000  /* pause without events, on Pacemaker */
+#define SINGLE_IDLE_MS 30000
+#define IDLE_MS 2000 /* pause without events, on Pacemaker */
 #define MAX_PROBLEMS 4
 #define MAX_EVENTS 200
 #define OLD_EVENTS 50 /* number of changes before the start that are shown too */
@@ -588,8 +589,8 @@ static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
         }
         /* Events wait in the port until they can be drawn. */
         fds[1].fd = is_stale ? -1 : port_fd;
-        /* No event tells that the forecast has changed, or that Corosync is waiting. */
-        const int idle_ms = json_object_get(t->status, "forecast") ? IDLE_MS : -1;
+        /* No event tells that the forecast has changed, Corosync is waiting, or a disk fails. */
+        const int idle_ms = json_object_get(t->status, "forecast") ? IDLE_MS : SINGLE_IDLE_MS;
         const int ready =
             poll(fds, ARRAY_SIZE(fds), is_stale ? (int)deadline_left(&next) : idle_ms);
         is_stale = is_stale || ready == 0;

@@ -1,373 +1,286 @@
 /* SPDX-License-Identifier: MIT */
-#include <clusport.h>
+#include "cli/problems/roots.h"
 
-#include "cli/problems/internal.h"
+/* This file adds each group that is down, degraded or at risk to the problem of its root. */
 
-/* This file traces each group that is down, degraded or at risk to its root. */
-
-struct problem_root {
-    const char *type, *name; /* NULL if the root is unknown */
-};
-
-struct group_case {
-    const char *name;
-    const json_t *row, *members, *forecast;
-    const json_t *incident, *origin; /* its open incident, and the first one with that cause */
-    const json_t *failed;            /* a resource that has failed, and not just lost its node */
-    const char *down_node;           /* a node that is down, and had one of its resources */
-    bool is_device, is_down, is_degraded;
-};
-
-static json_int_t property_of_row(const struct problem_survey *s, const json_t *row,
-                                  const char *key)
+static void add_affected_group(struct problem *p, const struct view_group *g, enum effect effect,
+                               const char *state, const char *note)
 {
-    return json_number_field(json_object_get(s->facts->properties, json_text_field(row, "id")),
-                             key);
+    problem_add_affected(p, (struct affected){AFFECTED_GROUP, g->name, effect, state, note});
 }
 
-static bool has_status_bit(const struct problem_survey *s, const json_t *resource, uint64_t bit)
+static void add_affected_resource(struct problem *p, const struct view_resource *r)
 {
-    return json_has_text(resource, "state", "Online") &&
-           (uint64_t)property_of_row(s, resource, "StatusInformation") & bit;
+    struct affected a = {AFFECTED_RESOURCE, r->name, EFFECT_NOTE, r->state_name, r->note};
+    if (r->state == STATE_FAILED || r->has_crashed)
+        a.effect = EFFECT_FAILED;
+    if (r->has_crashed)
+        a.state = "not running";
+    problem_add_affected(p, a);
 }
 
-static bool is_member_missing(const struct problem_survey *s, const json_t *resource)
+/* Adds the reasons of the group's forecast to `lines`, and their remedies to the advice. */
+static void add_forecast_reasons(const struct cluster_view *v, struct problem *p,
+                                 const struct view_group *g, struct problem_lines *lines)
 {
-    return json_has_text(resource, "state", "Failed") ||
-           (!json_has_text(resource, "state", "Online") &&
-            property_of_row(s, resource, "PersistentState"));
-}
-
-static bool is_node_away(const struct problem_survey *s, const char *name)
-{
-    const json_t *node = json_object_get(s->nodes, name);
-    return json_has_text(node, "state", "Down") || json_has_text(node, "state", "Joining");
-}
-
-/* A stopped instance has its group's owner, but keeps its name, RESOURCE@NODE. */
-static const char *node_of_member(const struct problem_survey *s, const json_t *resource)
-{
-    const char *at = strrchr(json_text_field(resource, "name"), '@');
-    return at && json_object_get(s->nodes, at + 1) ? at + 1 : json_text_field(resource, "owner");
-}
-
-static struct group_case read_group_case(const struct problem_survey *s, const char *name)
-{
-    struct group_case g = {name,
-                           json_object_get(s->groups, name),
-                           json_object_get(s->members, name),
-                           json_object_get(s->forecasts, name),
-                           json_object_get(s->incidents, name),
-                           .origin = json_object_get(s->facts->causes, name)};
-    bool lacks_member = false;
-    /* Dependents stop first, so the incident that says whether this is a fault may be yet to come. */
-    JSON_FOREACH (other, json_has_text(g.origin, "cause", "dependency")
-                             ? json_object_get(s->facts->history, "incidents")
-                             : NULL) {
-        if (json_equal(json_object_get(other, "cause_id"), json_object_get(g.origin, "id")) &&
-            !json_has_text(other, "cause", "dependency"))
-            g.origin = other;
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (reason->kind != OBSTACLE_DEPENDENCY) /* the problem names the dependents */
+            problem_add_line(p, lines, text_with_node(v, reason->node, reason->text));
+        bool is_cure = !reason_closes_node(reason);
+        if (p->root.type == ROOT_NODE) /* any node helps a group that has none */
+            is_cure = g->is_blocked || is_same_string(reason->node, p->root.name);
+        if (is_cure)
+            problem_add_line(p, &p->advice, reason->remedy);
     }
-    if (json_has_text(g.origin, "cause", "dependency") && !json_object_get(g.row, "down"))
-        g.incident = g.origin = NULL;
-    g.is_device = g.members;
-    g.is_degraded = json_has_text(g.row, "health", "degraded");
-    JSON_FOREACH (r, g.members) {
-        g.is_device &= strncmp(json_text_field(r, "type"), "stonith:", strlen("stonith:")) == 0;
-        g.is_degraded |= has_status_bit(s, r, CLUSPORT_STATUS_DEGRADED);
-        lacks_member |= is_member_missing(s, r);
-        if (is_member_missing(s, r) && is_node_away(s, node_of_member(s, r)))
-            g.down_node = node_of_member(s, r);
-        else if (!g.failed && json_has_text(r, "state", "Failed"))
-            g.failed = r;
-    }
-    /* Maintenance does not end an outage. */
-    g.is_down = json_has_text(g.row, "health", "down") ||
-                (json_has_text(g.row, "health", "offline") && json_object_get(g.row, "down") &&
-                 g.incident && !json_is_set(g.incident, "planned"));
-    /* The states decide where the health is unknown, as with a service of release 1.0. */
-    if (json_has_text(g.row, "health", "unknown") && !json_has_text(g.row, "state", "Online"))
-        g.is_down = json_has_text(g.row, "state", "Failed") ||
-                    (!json_is_set(g.row, "stopped_by_design") &&
-                     (json_object_get(g.row, "down") ||
-                      (lacks_member && property_of_row(s, g.row, "PersistentState"))));
-    /* The forecast lags behind a request to stop. */
-    if (json_has_text(g.row, "state", "Offline") && !lacks_member &&
-        !property_of_row(s, g.row, "PersistentState") && json_object_size(s->facts->properties) > 0)
-        g.is_down = false;
-    g.is_degraded |= g.failed != NULL;
-    return g;
 }
 
-/* ---- roots ---- */
+/* ---- groups that are down or degraded ---- */
 
-static bool has_incident_id(const json_t *ids, const json_t *incident)
+enum intention { INTENTION_UNKNOWN, INTENTION_PLANNED, INTENTION_FAULT };
+
+static enum intention find_intention(const struct cluster_view *v, const struct diagnosis *d)
 {
-    JSON_FOREACH (id, ids) {
-        if (json_equal(id, json_object_get(incident, "id")))
-            return true;
-    }
-    return false;
+    if (d->failed)
+        return INTENTION_FAULT;
+    if (d->cause == CAUSE_TIME || d->cause == CAUSE_REBALANCE)
+        return INTENTION_PLANNED;
+    if (d->incident)
+        return d->incident->is_planned ? INTENTION_PLANNED : INTENTION_FAULT;
+    if (d->root.type != ROOT_NODE)
+        return INTENTION_UNKNOWN;
+    const struct view_record *outage = view_find_outage(v, d->root.name);
+    return outage && !outage->is_planned ? INTENTION_FAULT : INTENTION_PLANNED;
 }
 
-static struct problem_root trace_incident(const struct problem_survey *s,
-                                          const struct group_case *g)
+static unsigned weigh_degraded_group(const struct diagnosis *d, enum intention intention)
 {
-    const struct problem_root first = {"group", json_text_field(g->origin, "group")};
-    const char *from = json_text_field(g->origin, "from");
-    if (json_has_text(g->origin, "cause", "resource-failed"))
-        return first;
-    if (g->failed)
-        return (struct problem_root){"group", g->name};
-    JSON_FOREACH (outage, json_object_get(s->facts->history, "outages")) {
-        const json_t *affected = json_object_get(outage, "affected");
-        if (has_incident_id(affected, g->origin) || has_incident_id(affected, g->incident))
-            return (struct problem_root){"node", json_text_field(outage, "node")};
-    }
-    if (json_has_text(g->origin, "cause", "node-lost") ||
-        json_has_text(g->origin, "cause", "fenced") || json_has_text(g->origin, "cause", "standby"))
-        return (struct problem_root){*from ? "node" : NULL, from};
-    return g->origin && !json_has_text(g->origin, "cause", "unknown") ? first
-                                                                      : (struct problem_root){0};
+    if (intention == INTENTION_FAULT)
+        return WEIGHT_FAULT;
+    if (d->root.type == ROOT_NODE)
+        return WEIGHT_NOTE;
+    if (intention == INTENTION_PLANNED || d->is_down)
+        return WEIGHT_PASSING;
+    return WEIGHT_WEAKNESS;
 }
 
-/* Returns whether the node's return would end a risk that has no fault behind it. Constraints on other nodes are the cluster's
- * design. A node that is down has lost the attributes that rules and agents read, so only what has a remedy counts there. */
-static bool is_node_to_blame(const struct problem_survey *s, const json_t *reasons,
-                             const char *node)
+static unsigned weigh_group(const struct cluster_view *v, const struct diagnosis *d)
 {
-    JSON_FOREACH (reason, reasons) {
-        const char *own = json_text_field(reason, "node");
-        const bool is_design = json_has_text(reason, "kind", "constraint") ||
-                               json_has_text(reason, "kind", "capacity");
-        if (!problem_reason_closes_node(reason) && !json_has_text(reason, "kind", "dependency") &&
-            !(is_design && strcmp(own, node) != 0) &&
-            !(is_node_away(s, own) && !*json_text_field(reason, "remedy")))
-            return false;
-    }
-    return true;
-}
-
-static struct problem_root trace_forecast(const struct problem_survey *s,
-                                          const struct group_case *g)
-{
-    const json_t *reasons = json_object_get(g->forecast, "reasons");
-    struct problem_root root = {0};
-    if (json_is_set(s->facts->status, "maintenance"))
-        return (struct problem_root){"cluster", "maintenance"};
-    if (json_find(reasons, "kind", "ticket"))
-        return (struct problem_root){"cluster", "ticket"};
-    JSON_FOREACH (reason, reasons) {
-        const char *node = json_text_field(reason, "node");
-        if (problem_reason_closes_node(reason) && (!root.type || is_node_away(s, node)) &&
-            is_node_to_blame(s, reasons, node))
-            root = (struct problem_root){"node", node};
-    }
-    JSON_FOREACH (reason, reasons) {
-        if (!root.type && json_object_get(reason, "group") &&
-            !is_node_away(s, json_text_field(reason, "node")))
-            root = (struct problem_root){"group", json_text_field(reason, "group")};
-    }
-    const bool lacks_votes = json_find(reasons, "kind", "quorum");
-    if (root.type || (!lacks_votes && !json_find(reasons, "kind", "fencing")))
-        return root.type ? root : (struct problem_root){"group", g->name};
-    if (lacks_votes && json_object_get(s->found, "cluster:quorum-device"))
-        return (struct problem_root){"cluster", "quorum-device"};
-    const char *absent = json_text_field(json_find(reasons, "kind", "down"), "node");
-    if (*absent)
-        return (struct problem_root){"node", absent};
-    return (struct problem_root){"cluster", lacks_votes ? "votes" : "fencing"};
-}
-
-static struct problem_root trace_group(const struct problem_survey *s, const struct group_case *g,
-                                       bool is_stuck)
-{
-    const struct problem_root root = trace_incident(s, g);
-    if (root.type)
-        return root;
-    if (g->down_node || (g->is_device && s->down_node))
-        return (struct problem_root){"node", g->down_node ? g->down_node : s->down_node};
-    if (json_object_get(g->row, "down"))
-        return trace_forecast(s, g);
-    JSON_FOREACH (r, g->is_down ? NULL : g->members) {
-        const char *node = node_of_member(s, r);
-        if (is_member_missing(s, r) &&
-            json_has_text(json_object_get(s->nodes, node), "state", "Paused"))
-            return (struct problem_root){"node", node};
-    }
-    return g->is_down && !is_stuck && !g->incident ? (struct problem_root){"cluster", "pending"}
-                                                   : (struct problem_root){"group", g->name};
-}
-
-/* ---- symptoms ---- */
-
-/* Without a forecast, a group is stuck if nothing at all is starting or stopping. */
-static bool is_group_stuck(const struct problem_survey *s, const struct group_case *g)
-{
-    const json_t *forecast = json_object_get(s->facts->status, "forecast");
-    if (json_has_text(g->row, "state", "Pending"))
-        return s->is_forecast_current && json_object_get(g->row, "down");
-    return json_has_text(g->row, "state", "Failed") || json_object_get(g->row, "down") ||
-           (!s->is_busy && !forecast && !s->is_stale);
-}
-
-static enum symptom_weight weigh_group(const struct problem_survey *s, const struct group_case *g,
-                                       struct problem_root root, bool is_stuck)
-{
-    const bool is_of_node = strcmp(root.type, "node") == 0;
-    const json_t *record = g->incident  ? g->incident
-                           : is_of_node ? json_object_get(s->outages, root.name)
-                                        : NULL;
-    const bool is_planned = json_is_set(record, "planned") || (is_of_node && !record) ||
-                            json_has_text(g->origin, "cause", "time") ||
-                            json_has_text(g->origin, "cause", "rebalance");
-    const bool is_fault = g->failed || (record && !is_planned);
-    if (!g->is_down || g->is_device)
-        return is_fault                   ? SYMPTOM_FAULT
-               : is_of_node               ? SYMPTOM_NOTE
-               : is_planned || g->is_down ? SYMPTOM_PASSING
-                                          : SYMPTOM_WEAKNESS;
-    if (is_fault || (is_stuck && !is_planned))
-        return SYMPTOM_OUTAGE;
+    const enum intention intention = find_intention(v, d);
+    if (!d->is_down || d->is_fence_device)
+        return weigh_degraded_group(d, intention);
+    if (intention == INTENTION_FAULT)
+        return WEIGHT_OUTAGE;
+    if (d->is_stuck)
+        return intention == INTENTION_PLANNED ? WEIGHT_HELD : WEIGHT_OUTAGE;
     /* Nothing shows that a start will come, and the controller may hang. */
-    const bool is_idle = !s->is_busy && !g->incident;
-    return is_stuck ? SYMPTOM_HELD : SYMPTOM_UNDER_WAY | (is_idle ? SYMPTOM_WEAKNESS : 0);
+    if (!v->is_busy && !d->incident)
+        return WEIGHT_UNDER_WAY | WEIGHT_WEAKNESS;
+    return WEIGHT_UNDER_WAY;
 }
 
-static void name_group_cause(json_t *p, const struct group_case *g, enum symptom_weight weight,
-                             const char *kind)
+static enum effect find_group_effect(const struct diagnosis *d, unsigned weights)
 {
-    if (g->failed && !json_has_text(g->origin, "cause", "resource-failed"))
-        problem_set_cause(p, kind, "%s has failed", json_text_field(g->failed, "name"));
-    else if (*json_text_field(g->origin, "summary") &&
-             !json_has_text(g->origin, "cause", "unknown"))
-        problem_set_cause(p, kind, "%s", json_text_field(g->origin, "summary"));
-    else if (json_object_get(g->row, "down"))
-        problem_set_cause(p, kind, "%s", json_text_field(g->row, "down"));
-    else if (json_has_text(g->row, "state", "Failed") && *json_text_field(g->row, "detail"))
-        problem_set_cause(p, kind, "%s", json_text_field(g->row, "detail"));
-    else
-        problem_set_cause(p, kind, "%s",
-                          weight == SYMPTOM_UNDER_WAY
-                              ? "the cluster is starting or moving resources"
-                          : g->origin  ? "the cause is unknown"
-                          : g->is_down ? "nothing is starting it"
-                                       : "a resource is missing or reports a problem");
+    if (!d->is_down)
+        return EFFECT_DEGRADED;
+    if (d->is_fence_device)
+        return EFFECT_STOPPED;
+    return weights == WEIGHT_UNDER_WAY ? EFFECT_PENDING : EFFECT_DOWN;
 }
 
-static void add_group_trouble(const struct problem_survey *s, const struct group_case *g,
-                              struct problem_root root, bool is_stuck)
+static const char *name_trouble_kind(const struct diagnosis *d, enum effect effect)
 {
-    const enum symptom_weight weight = weigh_group(s, g, root, is_stuck);
-    const char *effect = !g->is_down                   ? "degraded"
-                         : g->is_device                ? "stopped"
-                         : weight == SYMPTOM_UNDER_WAY ? "pending"
-                                                       : "down";
-    const bool has_failed = g->failed || json_has_text(g->origin, "cause", "resource-failed");
-    json_t *p = problem_raise(s, root.type, root.name, weight);
-    name_group_cause(p, g, weight,
-                     strcmp(root.type, "node") == 0      ? "node"
-                     : strcmp(root.type, "cluster") == 0 ? root.name
-                     : has_failed                        ? "failure"
-                     : weight == SYMPTOM_UNDER_WAY       ? "planned"
-                                                         : effect);
-    problem_add_effect(p, "group", g->row, effect, effect, json_text_field(g->row, "down"));
-    if (g->failed) /* readers show only the first resources */
-        problem_add_effect(p, "resource", g->failed, "failed", "Failed",
-                           json_text_field(g->failed, "detail"));
-    JSON_FOREACH (r, g->members) {
-        if (r == g->failed)
+    if (d->root.type == ROOT_NODE)
+        return "node";
+    if (d->root.type == ROOT_CLUSTER)
+        return d->root.name;
+    if (d->failed || d->cause == CAUSE_RESOURCE_FAILED)
+        return "failure";
+    return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
+}
+
+static const char *name_trouble_cause(const struct cluster_view *v, const struct diagnosis *d,
+                                      enum effect effect)
+{
+    const struct view_group *g = d->group;
+    if (d->failed && d->cause != CAUSE_RESOURCE_FAILED)
+        return view_keep(v, join_two(d->failed->name, " ", "has failed"));
+    if (d->origin && d->cause != CAUSE_UNKNOWN && *d->origin->summary)
+        return d->origin->summary;
+    if (g->is_blocked)
+        return g->blocked_by;
+    if (g->state == STATE_FAILED && *g->note)
+        return g->note;
+    if (effect == EFFECT_PENDING)
+        return "the cluster is starting or moving resources";
+    if (d->origin)
+        return "the cause is unknown";
+    return d->is_down ? "nothing is starting it" : "a resource is missing or reports a problem";
+}
+
+static void add_troubled_members(struct problem *p, const struct diagnosis *d)
+{
+    if (d->failed) /* readers show only the first resources */
+        add_affected_resource(p, d->failed);
+    VECTOR_FOREACH (r, d->group->members) {
+        if (r == d->failed)
             continue;
-        const char *detail = json_text_field(r, "detail");
-        const bool is_failed = json_has_text(r, "state", "Failed");
-        if (is_failed || (*detail && is_member_missing(s, r)) ||
-            has_status_bit(s, r, CLUSPORT_STATUS_DEGRADED))
-            problem_add_effect(p, "resource", r, is_failed ? "failed" : "note",
-                               json_text_field(r, "state"), detail);
+        const bool is_explained = is_member_missing(r) && *r->note;
+        if (r->state == STATE_FAILED || r->is_degraded || is_explained)
+            add_affected_resource(p, r);
     }
-    /* An incident's advice begins with a state, which alone is no next step. */
-    const char *advice = json_text_field(g->incident, "advice"), *last = strrchr(advice, ':');
-    if (json_object_get(g->row, "down"))
-        problem_add_reasons(p, json_object_get(g->forecast, "reasons"));
-    else if (g->incident == g->origin && strcmp(root.type, "group") == 0)
-        problem_add_text(p, "advice", last && strcmp(last, ": not running") == 0 ? "" : advice);
-    else if (g->is_down && g->down_node && json_has_text(p, "kind", "node-lost") &&
-             !json_has_text(p, "fencing", "failed"))
-        problem_add_text(p, "advice",
+}
+
+static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
+                              const struct diagnosis *d)
+{
+    const bool is_first = d->incident && d->origin && d->incident->id == d->origin->id;
+    const bool awaits_takeover = d->is_down && d->down_node && p->is_node_lost;
+    if (d->group->is_blocked)
+        add_forecast_reasons(v, p, d->group, &p->why);
+    else if (is_first && d->root.type == ROOT_GROUP)
+        problem_add_line(p, &p->advice, action_in_advice(d->incident->advice, d->group));
+    else if (awaits_takeover && p->fencing != FENCING_FAILED)
+        problem_add_line(p, &p->advice,
                          "A takeover waits for the fencing. If that takes long, see "
                          "\"stonith_admin --history '*'\".");
-    problem_note_time(p, json_text_field(g->origin, "began"));
-    if (g->incident && !has_incident_id(json_object_get(p, "incidents"), g->incident))
-        json_push(json_object_get(p, "incidents"),
-                  json_integer(json_number_field(g->incident, "id")));
+}
+
+static void add_group_trouble(struct problem_list *list, const struct diagnosis *d)
+{
+    const unsigned weights = weigh_group(list->view, d);
+    const enum effect effect = find_group_effect(d, weights);
+    struct problem *p = problem_raise(list, d->root, weights);
+    problem_set_cause(p, name_trouble_kind(d, effect), name_trouble_cause(list->view, d, effect));
+    add_affected_group(p, d->group, effect, problem_effect_name(effect), d->group->blocked_by);
+    add_troubled_members(p, d);
+    advise_on_trouble(list->view, p, d);
+    if (d->origin)
+        problem_note_time(p, d->origin->began);
+    if (d->incident)
+        problem_add_incident(p, d->incident->id);
+}
+
+/* ---- the other groups ---- */
+
+static void date_by_reasons(struct problem *p, const struct view_group *g)
+{
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (!*p->since)
+            p->since = reason->time;
+    }
+}
+
+/* The reasons of a risk explain only a problem that is nothing else. */
+static void add_group_risk(struct problem_list *list, const struct view_group *g)
+{
+    struct problem *p = problem_raise(list, trace_forecast(list->view, g), WEIGHT_RISK);
+    if (problem_set_cause(p, "risk", g->forecast))
+        p->is_stale = !list->view->is_forecast_current;
+    add_affected_group(p, g, EFFECT_AT_RISK, "at risk if its node fails", g->forecast);
+    add_forecast_reasons(list->view, p, g,
+                         is_same_string(p->kind, "risk") ? &p->why : &p->forecast);
+    date_by_reasons(p, g);
 }
 
 /* The forecast also calls a group down that maintenance keeps stopped. That raises no alarm. */
-static void add_group_risk(const struct problem_survey *s, const struct group_case *g)
+static void add_group_kept_stopped(struct problem_list *list, const struct view_group *g)
 {
-    const bool is_stopped = json_object_get(g->row, "down");
-    if (g->is_down || s->is_stale ||
-        (is_stopped ? !s->is_forecast_current : !json_is_set(g->row, "at_risk")))
+    struct problem *p = problem_raise(list, trace_forecast(list->view, g), WEIGHT_NOTE);
+    problem_set_cause(p, "stopped", g->forecast);
+    add_affected_group(p, g, EFFECT_STOPPED, "kept stopped", g->forecast);
+    add_forecast_reasons(list->view, p, g, &p->why);
+    date_by_reasons(p, g);
+}
+
+static void add_group_forecast(struct problem_list *list, const struct diagnosis *d)
+{
+    const struct view_group *g = d->group;
+    if (d->is_down || list->view->staleness != STALE_NO)
         return;
-    const struct problem_root root = trace_forecast(s, g);
-    const json_t *reasons = json_object_get(g->forecast, "reasons");
-    const char *summary = json_text_field(g->forecast, "summary");
-    json_t *p = problem_raise(s, root.type, root.name, is_stopped ? SYMPTOM_NOTE : SYMPTOM_RISK);
-    if (problem_set_cause(p, is_stopped ? "stopped" : "risk", "%s", summary))
-        json_put(p, "stale", json_boolean(!s->is_forecast_current));
-    problem_add_effect(p, "group", g->row, is_stopped ? "stopped" : "at-risk",
-                       is_stopped ? "kept stopped" : "at risk if its node fails", summary);
-    problem_add_reasons(p, reasons);
-    JSON_FOREACH (reason, *json_text_field(p, "since") ? NULL : reasons)
-        problem_note_time(p, json_text_field(reason, "time"));
+    if (g->is_blocked && list->view->is_forecast_current)
+        add_group_kept_stopped(list, g);
+    else if (!g->is_blocked && g->is_at_risk)
+        add_group_risk(list, g);
 }
 
 /* Nobody has asked to stop such a group, so its incident goes on. */
-static void add_group_left_stopped(const struct problem_survey *s, const struct group_case *g)
+static void add_group_left_stopped(struct problem_list *list, const struct diagnosis *d)
 {
-    const json_t *incident = json_object_get(s->incidents, g->name);
-    if (!incident || g->is_down || !json_is_set(g->row, "stopped_by_design") ||
-        json_object_get(g->row, "down") || json_has_text(g->origin, "cause", "time"))
+    const struct view_group *g = d->group;
+    if (d->is_down || g->is_blocked || !g->is_stopped_by_design)
         return;
-    json_t *p = problem_raise(s, "cluster", "stopped", SYMPTOM_NOTE);
-    problem_set_cause(p, "stopped", "a dependency was taken offline, or a rule forbids the start");
-    problem_add_effect(p, "group", g->row, "stopped", "kept stopped",
-                       json_text_field(incident, "summary"));
-    problem_note_time(p, json_text_field(incident, "began"));
-}
-
-static void add_due_restarts(const struct problem_survey *s, const struct group_case *g)
-{
-    JSON_FOREACH (r, g->members) {
-        if (!has_status_bit(s, r, CLUSPORT_STATUS_NEEDS_RESTART))
-            continue;
-        json_t *p = problem_raise(s, "group", g->name, SYMPTOM_NOTE);
-        problem_set_cause(p, "restart", "a change of %s has not taken effect", g->name);
-        problem_add_effect(p, "resource", r, "note", "Online", json_text_field(r, "detail"));
+    if (*g->awaited_node) {
+        const char *text = view_keep(list->view, join_two("it runs only on", " ", g->awaited_node));
+        struct problem *p =
+            problem_raise(list, (struct root){ROOT_NODE, g->awaited_node}, WEIGHT_NOTE);
+        problem_set_cause(p, "stopped", text);
+        add_affected_group(p, g, EFFECT_STOPPED, "kept stopped", text);
+    } else if (g->incident && d->cause != CAUSE_TIME) {
+        struct problem *p =
+            problem_raise(list, (struct root){ROOT_CLUSTER, "stopped"}, WEIGHT_NOTE);
+        problem_set_cause(p, "stopped",
+                          "a dependency was taken offline, or a rule forbids the start");
+        add_affected_group(p, g, EFFECT_STOPPED, "kept stopped", g->incident->summary);
+        problem_note_time(p, g->incident->began);
     }
 }
 
-/* The first symptom names a problem's cause, so a root comes before its dependents, and a risk last. */
-void problems_examine_groups(const struct problem_survey *s)
+static void add_due_restarts(struct problem_list *list, const struct view_group *g)
 {
-    enum { ROOTS, DEPENDENTS, UNEXPLAINED, RISKS };
-    const json_t *rows = json_object_get(s->facts->status, "groups");
-    for (int pass = ROOTS; pass <= RISKS; pass++) {
-        JSON_FOREACH (row, rows) {
-            const struct group_case g = read_group_case(s, json_text_field(row, "name"));
-            if (pass == RISKS) {
-                add_group_risk(s, &g);
-                add_group_left_stopped(s, &g);
-                add_due_restarts(s, &g);
-            } else if (g.is_down || g.is_degraded) {
-                const bool is_stuck = is_group_stuck(s, &g);
-                const struct problem_root root = trace_group(s, &g, is_stuck);
-                const bool has_cause = g.failed || g.origin || json_object_get(row, "down");
-                if (pass == (!has_cause                       ? UNEXPLAINED
-                             : strcmp(root.name, g.name) == 0 ? ROOTS
-                                                              : DEPENDENTS))
-                    add_group_trouble(s, &g, root, is_stuck);
-            }
+    VECTOR_FOREACH (r, g->members) {
+        if (!r->needs_restart)
+            continue;
+        struct problem *p = problem_raise(list, (struct root){ROOT_GROUP, g->name}, WEIGHT_NOTE);
+        char *cause = formatted_text("a change of %s has not taken effect", g->name);
+        problem_set_cause(p, "restart", view_keep(list->view, cause));
+        add_affected_resource(p, r);
+    }
+}
+
+/* Unknown is not well. Stale states are a problem of their own. */
+static void add_unknown_health(struct problem_list *list, const struct diagnosis *d)
+{
+    const struct cluster_view *v = list->view;
+    if (d->group->health != HEALTH_UNKNOWN || d->root.type != ROOT_UNKNOWN)
+        return;
+    if (!v->has_health || v->staleness != STALE_NO)
+        return;
+    char *text = formatted_text("the health of %s is unknown", d->group->name);
+    struct condition c = condition_of("health-unknown", view_keep(v, text));
+    c.subject = d->group->name;
+    raise_condition(list, c);
+}
+
+/* ---- all groups ---- */
+
+/* The first symptom names a problem's cause, so a root comes before its dependents. */
+enum turn { TURN_ROOT, TURN_DEPENDENT, TURN_UNEXPLAINED, TURN_NONE };
+
+static enum turn find_group_turn(const struct diagnosis *d)
+{
+    if (d->root.type == ROOT_UNKNOWN)
+        return TURN_NONE;
+    if (!d->failed && !d->origin && !d->group->is_blocked)
+        return TURN_UNEXPLAINED;
+    return is_same_string(d->root.name, d->group->name) ? TURN_ROOT : TURN_DEPENDENT;
+}
+
+void raise_group_problems(struct problem_list *list)
+{
+    VECTOR(struct diagnosis) all = {0};
+    VECTOR_FOREACH (g, list->view->groups)
+        VECTOR_APPEND(all, diagnose_group(list->view, g));
+    for (enum turn turn = TURN_ROOT; turn < TURN_NONE; turn++) {
+        VECTOR_FOREACH (d, all) {
+            if (find_group_turn(d) == turn)
+                add_group_trouble(list, d);
         }
     }
+    VECTOR_FOREACH (d, all) {
+        add_group_forecast(list, d);
+        add_group_left_stopped(list, d);
+        add_due_restarts(list, d->group);
+        add_unknown_health(list, d);
+    }
+    free(all.items);
 }

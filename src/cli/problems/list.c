@@ -1,170 +1,273 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/problems/internal.h"
+#include "cli/problems/list.h"
+
+#include <assert.h>
 
 /* This file collects the symptoms of each problem, and then rates, words and sorts the problems. */
 
 #define MAX_NAMES 3
-#define MAX_TEXTS 4
-#define CRITICAL (SYMPTOM_HELD | SYMPTOM_OUTAGE)
-#define WARNING (SYMPTOM_RISK | SYMPTOM_WEAKNESS | SYMPTOM_FAULT)
 
-json_t *problem_raise(const struct problem_survey *s, const char *type, const char *name,
-                      enum symptom_weight weight)
+static const char *const root_names[] = {
+    [ROOT_CLUSTER] = "cluster",
+    [ROOT_NODE] = "node",
+    [ROOT_GROUP] = "group",
+    [ROOT_LINK] = "link",
+};
+
+static const char *const affected_names[] = {
+    [AFFECTED_GROUP] = "group",
+    [AFFECTED_RESOURCE] = "resource",
+    [AFFECTED_INTERFACE] = "interface",
+};
+
+static const char *const fencing_names[] = {
+    [FENCING_PENDING] = "pending",
+    [FENCING_ORDERED] = "ordered",
+    [FENCING_FAILED] = "failed",
+};
+
+const char *problem_effect_name(enum effect effect)
 {
-    _cleanup_free_ char *key = join_two(type, ":", name);
-    if (!json_object_get(s->found, key))
-        json_put(s->found, key,
-                 json_pack("{s:s, s:s, s:b, s:n, s:{}, s:{}, s:n, s:[], s:[]}", "key", key, "name",
-                           name, "stale", s->is_stale, "since", "why", "advice", "outage",
-                           "incidents", "affects"));
-    json_t *problem = json_object_get(s->found, key);
-    json_put(problem, "weights", json_integer(json_number_field(problem, "weights") | weight));
-    return problem;
+    static const char *const names[] = {
+        [EFFECT_NOTE] = "note",         [EFFECT_AT_RISK] = "at-risk", [EFFECT_STOPPED] = "stopped",
+        [EFFECT_DEGRADED] = "degraded", [EFFECT_PENDING] = "pending", [EFFECT_FAILED] = "failed",
+        [EFFECT_DOWN] = "down",
+    };
+    return names[effect];
 }
 
-bool problem_set_cause(json_t *problem, const char *kind, const char *format, ...)
+/* ---- collecting ---- */
+
+struct problem *problem_raise(struct problem_list *list, struct root root, unsigned weights)
 {
-    if (json_object_get(problem, "cause"))
+    assert(root.type != ROOT_UNKNOWN);
+    VECTOR_FOREACH (p, list->problems) {
+        if (p->root.type == root.type && is_same_string(p->root.name, root.name)) {
+            p->weights |= weights;
+            return p;
+        }
+    }
+    const struct problem created = {
+        .root = root,
+        .weights = weights,
+        .since = "",
+        .is_stale = list->view->staleness != STALE_NO,
+    };
+    VECTOR_APPEND(list->problems, created);
+    return &list->problems.items[list->problems.count - 1];
+}
+
+bool problem_set_cause(struct problem *p, const char *kind, const char *cause)
+{
+    if (p->cause)
         return false;
-    va_list args;
-    va_start(args, format);
-    json_put(problem, "kind", json_string(kind));
-    json_put(problem, "cause", json_take_text(vformatted_text(format, args)));
-    va_end(args);
+    p->kind = kind;
+    p->cause = cause;
     return true;
 }
 
-void problem_add_text(json_t *problem, const char *field, const char *text)
+void problem_add_line(const struct problem *p, struct problem_lines *lines, const char *text)
 {
-    if (*text)
-        json_put(json_object_get(problem, field), text, json_true());
-}
-
-void problem_note_time(json_t *problem, const char *time)
-{
-    const char *since = json_text_field(problem, "since");
-    if (*time && (!*since || strcmp(time, since) < 0))
-        json_put(problem, "since", json_string(time));
-}
-
-void problem_add_effect(json_t *problem, const char *type, const json_t *row, const char *effect,
-                        const char *state, const char *detail)
-{
-    const char *name = json_text_field(row, "name");
-    json_t *text =
-        json_sprintf("%s '%s' is %s%s%s", type, name, state, *detail ? ": " : "", detail);
-    const bool is_down = strcmp(effect, "down") == 0 || strcmp(effect, "pending") == 0;
-    json_push(json_object_get(problem, "affects"),
-              json_pack("{s:s, s:s, s:b, s:s, s:o}", "type", type, "name", name, "down", is_down,
-                        "effect", effect, "text", text));
-}
-
-bool problem_reason_closes_node(const json_t *reason)
-{
-    return *json_text_field(reason, "node") &&
-           (json_has_text(reason, "kind", "down") || json_has_text(reason, "kind", "standby") ||
-            json_has_text(reason, "kind", "health") ||
-            json_has_text(reason, "kind", "maintenance"));
-}
-
-void problem_add_reasons(json_t *problem, const json_t *reasons)
-{
-    const bool is_of_node = strncmp(json_text_field(problem, "key"), "node:", strlen("node:")) == 0;
-    JSON_FOREACH (reason, reasons) {
-        const char *node = json_text_field(reason, "node");
-        _cleanup_free_ char *text =
-            join_two(node, *node ? ": " : "", json_text_field(reason, "text"));
-        if (!json_has_text(reason, "kind", "dependency")) /* "affects" has the dependents */
-            problem_add_text(problem, "why", text);
-        if (is_of_node || !problem_reason_closes_node(reason)) /* it would not cure another root */
-            problem_add_text(problem, "advice", json_text_field(reason, "remedy"));
+    assert(p->cause);
+    if (!*text || lines->count == MAX_LINES || strstr(p->cause, text))
+        return;
+    for (size_t i = 0; i < lines->count; i++) {
+        if (is_same_string(lines->items[i], text))
+            return;
     }
+    lines->items[lines->count++] = text;
+}
+
+void problem_note_time(struct problem *p, const char *time)
+{
+    if (*time && (!*p->since || strcmp(time, p->since) < 0))
+        p->since = time;
+}
+
+void problem_add_incident(struct problem *p, int64_t id)
+{
+    VECTOR_FOREACH (known, p->incidents) {
+        if (*known == id)
+            return;
+    }
+    VECTOR_APPEND(p->incidents, id);
+}
+
+void problem_add_affected(struct problem *p, struct affected affected)
+{
+    VECTOR_APPEND(p->affects, affected);
+}
+
+/* ---- rating ---- */
+
+static const char *severity_now(unsigned weights)
+{
+    if (weights & (WEIGHT_HELD | WEIGHT_OUTAGE))
+        return "critical";
+    if (weights & (WEIGHT_RISK | WEIGHT_WEAKNESS | WEIGHT_FAULT))
+        return "warning";
+    return "info";
+}
+
+static const char *severity_if_lasting(unsigned weights)
+{
+    if (weights & (WEIGHT_UNDER_WAY | WEIGHT_HELD | WEIGHT_OUTAGE))
+        return "critical";
+    return weights == WEIGHT_NOTE ? "info" : "warning";
+}
+
+static void put_rating(json_t *object, unsigned weights)
+{
+    json_put(object, "severity", json_string(severity_now(weights)));
+    json_put(object, "lasting", json_string(severity_if_lasting(weights)));
+    json_put(object, "urgent", json_boolean(weights & (WEIGHT_FAULT | WEIGHT_OUTAGE)));
+    json_put(object, "risk_only", json_boolean(weights == WEIGHT_RISK));
+}
+
+/* ---- wording ---- */
+
+const char *text_with_node(const struct cluster_view *v, const char *node, const char *text)
+{
+    return *node ? view_keep(v, join_two(node, ": ", text)) : text;
 }
 
 /* Appends "db and web are DOWN", if there are groups with this effect. */
-static void append_affected(char **text, const json_t *problem, const char *effect,
+static void append_affected(char **text, const struct problem *p, enum effect effect,
                             const char *words)
 {
     json_auto_t *names = or_exit(json_array());
-    JSON_FOREACH (each, json_object_get(problem, "affects")) {
-        if (json_has_text(each, "type", "group") && json_has_text(each, "effect", effect))
-            json_push(names, json_incref(json_object_get(each, "name")));
+    VECTOR_FOREACH (each, p->affects) {
+        if (each->type == AFFECTED_GROUP && each->effect == effect)
+            json_push(names, json_string(each->name));
     }
+    if (json_array_size(names) == 0)
+        return;
     _cleanup_free_ char *some = join_some(names, MAX_NAMES);
-    _cleanup_free_ char *clause =
-        join_two(some, json_array_size(names) > 1 ? " are " : " is ", words);
-    if (*some)
-        append_piece(text, "; ", clause);
+    append_piece(text, "; ", some);
+    append_piece(text, json_array_size(names) > 1 ? " are " : " is ", words);
 }
 
-static char *summarize_problem(const json_t *problem)
+static char *summarize_problem(const struct problem *p)
 {
     char *text = or_exit(strdup(""));
-    append_affected(&text, problem, "down", "DOWN");
-    append_affected(&text, problem, "pending", "not online");
-    if (json_has_text(problem, "kind", "stopped"))
-        append_affected(&text, problem, "stopped", "kept stopped");
-    else if (!*text && json_has_text(problem, "kind", "pending")) /* only fencing devices */
-        append_affected(&text, problem, "stopped", "not online");
+    append_affected(&text, p, EFFECT_DOWN, "DOWN");
+    append_affected(&text, p, EFFECT_PENDING, "not online");
+    if (is_same_string(p->kind, "stopped"))
+        append_affected(&text, p, EFFECT_STOPPED, "kept stopped");
+    else if (!*text && is_same_string(p->kind, "pending")) /* only fencing devices */
+        append_affected(&text, p, EFFECT_STOPPED, "not online");
     const bool all_serve = !*text;
-    append_piece(&text, ": ", json_text_field(problem, "cause"));
+    append_piece(&text, ": ", p->cause);
     if (all_serve) {
-        append_affected(&text, problem, "degraded", "degraded");
-        append_affected(&text, problem, "at-risk", "at risk");
+        append_affected(&text, p, EFFECT_DEGRADED, "degraded");
+        append_affected(&text, p, EFFECT_AT_RISK, "at risk");
     }
-    if (json_is_set(problem, "stale"))
+    if (p->is_stale)
         append_piece(&text, " ", "(last known)");
     return text;
 }
 
-/* Replaces a set of strings by the first ones that add something to the cause. Each has a line, because some are commands. */
-static void join_problem_texts(json_t *problem, const char *field)
+static json_t *string_or_json_null(const char *text)
+{
+    return *text ? json_string(text) : json_null();
+}
+
+static json_t *problem_lines_to_json(const struct problem_lines *lines)
 {
     char *all = or_exit(strdup(""));
-    const char *text;
-    const json_t *unused;
-    size_t count = 0;
-    json_object_foreach(json_object_get(problem, field), text, unused)
-    {
-        if (!strstr(json_text_field(problem, "cause"), text) && count++ < MAX_TEXTS)
-            append_piece(&all, "\n", text);
-    }
-    json_put(problem, field, json_take_text(all));
+    for (size_t i = 0; i < lines->count; i++)
+        append_piece(&all, "\n", lines->items[i]);
+    return json_take_text(all);
 }
 
-static json_t *name_severity(bool is_critical, bool is_warning)
+static json_t *affected_to_json(const struct affected *a)
 {
-    return json_string(is_critical ? "critical" : is_warning ? "warning" : "info");
+    const char *type = affected_names[a->type];
+    _cleanup_free_ char *text = formatted_text("%s '%s' is %s", type, a->name, a->state);
+    if (*a->note)
+        append_piece(&text, ": ", a->note);
+    const bool is_down = a->effect == EFFECT_DOWN || a->effect == EFFECT_PENDING;
+    return json_pack("{s:s, s:s, s:b, s:s, s:s}", "type", type, "name", a->name, "down", is_down,
+                     "effect", problem_effect_name(a->effect), "text", text);
 }
 
-static json_t *finish_problem(json_t *p)
+static json_t *condition_to_json(const struct rated_condition *rated)
 {
-    const json_int_t w = json_number_field(p, "weights");
-    json_object_del(p, "weights");
-    json_put(p, "severity", name_severity(w & CRITICAL, w & WARNING));
-    json_put(p, "lasting", name_severity(w & (CRITICAL | SYMPTOM_UNDER_WAY), w));
-    json_put(p, "urgent", json_boolean(w & (SYMPTOM_FAULT | SYMPTOM_OUTAGE)));
-    json_put(p, "risk_only", json_boolean(w == SYMPTOM_RISK));
-    json_put(p, "summary", json_take_text(summarize_problem(p)));
-    join_problem_texts(p, "why");
-    join_problem_texts(p, "advice");
-    return json_incref(p);
+    const struct condition *c = &rated->condition;
+    json_t *o = or_exit(json_object());
+    json_put(o, "id", json_sprintf("%s:%s:%s", c->kind, c->node, c->subject));
+    json_put(o, "kind", json_string(c->kind));
+    json_put(o, "subject", json_string(c->subject));
+    json_put(o, "node", string_or_json_null(c->node));
+    json_put(o, "since", string_or_json_null(c->since));
+    json_put(o, "text", json_string(c->text));
+    json_put(o, "remedy", json_string(c->remedy));
+    put_rating(o, rated->weight);
+    return o;
 }
 
-json_t *problems_finish(const struct problem_survey *s)
+static json_t *problem_to_json(const struct problem *p)
 {
-    json_t *list = or_exit(json_array()), *p;
-    const char *key;
-    /* The reason why the others are only last known comes first. */
-    if (s->is_stale)
-        json_push(list, finish_problem(json_object_iter_value(json_object_iter(s->found))));
-    for (int least = 2 * SYMPTOM_OUTAGE; least > 0;) {
-        least /= 2;
-        json_object_foreach(s->found, key, p)
-        {
-            if (json_object_get(p, "weights") && json_number_field(p, "weights") >= least)
-                json_push(list, finish_problem(p));
+    assert(p->kind && p->cause);
+    json_t *o = or_exit(json_object());
+    json_put(o, "key", json_sprintf("%s:%s", root_names[p->root.type], p->root.name));
+    json_put(o, "name", json_string(p->root.name));
+    json_put(o, "kind", json_string(p->kind));
+    put_rating(o, p->weights);
+    json_put(o, "stale", json_boolean(p->is_stale));
+    json_put(o, "since", string_or_json_null(p->since));
+    json_put(o, "summary", json_take_text(summarize_problem(p)));
+    json_put(o, "cause", json_string(p->cause));
+    json_put(o, "why", problem_lines_to_json(&p->why));
+    json_put(o, "forecast", problem_lines_to_json(&p->forecast));
+    json_put(o, "advice", problem_lines_to_json(&p->advice));
+    json_put(o, "outage", p->outage ? json_integer(p->outage->id) : json_null());
+    if (p->fencing != FENCING_NONE)
+        json_put(o, "fencing", json_string(fencing_names[p->fencing]));
+
+    json_t *incidents = json_array(), *affects = json_array(), *conditions = json_array();
+    VECTOR_FOREACH (id, p->incidents)
+        json_push(incidents, json_integer(*id));
+    VECTOR_FOREACH (each, p->affects)
+        json_push(affects, affected_to_json(each));
+    VECTOR_FOREACH (each, p->conditions)
+        json_push(conditions, condition_to_json(each));
+    json_put(o, "incidents", incidents);
+    json_put(o, "affects", affects);
+    json_put(o, "conditions", conditions);
+    return o;
+}
+
+/* ---- sorting ---- */
+
+#define LAST_RANK 8
+
+/* The reason why the others are only last known comes first. Then the heaviest weight decides. */
+static int rank_problem(const struct problem_list *list, const struct problem *p)
+{
+    if (list->view->staleness != STALE_NO && p == list->problems.items)
+        return 0;
+    int rank = LAST_RANK;
+    for (unsigned rest = p->weights; rest; rest >>= 1)
+        rank--;
+    assert(rank > 0);
+    return rank;
+}
+
+json_t *problems_finish(struct problem_list *list)
+{
+    json_t *sorted = or_exit(json_array());
+    for (int rank = 0; rank <= LAST_RANK; rank++) {
+        VECTOR_FOREACH (p, list->problems) {
+            if (rank_problem(list, p) == rank)
+                json_push(sorted, problem_to_json(p));
         }
     }
-    return list;
+    VECTOR_FOREACH (p, list->problems) {
+        free(p->affects.items);
+        free(p->conditions.items);
+        free(p->incidents.items);
+    }
+    free(list->problems.items);
+    return sorted;
 }

@@ -1,233 +1,244 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/problems/internal.h"
+#include "cli/problems/list.h"
 #include "cli/times.h"
 
-/* This file finds the problems of the cluster, its nodes and its links. They come before the groups, which are traced to them. */
+/* This file raises the problems of the cluster, its nodes and its links. They come before the
+ * groups, which are traced to them. */
+
+static struct problem *raise_cluster_problem(struct problem_list *list, const char *name,
+                                             enum weight weight, const char *cause)
+{
+    struct problem *p = problem_raise(list, (struct root){ROOT_CLUSTER, name}, weight);
+    problem_set_cause(p, name, cause);
+    return p;
+}
+
+/* ---- stale states ---- */
 
 /* An election is no alarm until it has taken longer than a new membership. */
-static json_t *raise_lack_of_majority(const struct problem_survey *s)
+static enum weight weigh_election(const struct cluster_view *v)
 {
-    const struct problem_facts *f = s->facts;
-    const json_t *gaps = json_object_get(f->history, "gaps");
-    const char *since = json_text_field(json_array_get(gaps, json_array_size(gaps) - 1), "began");
-    const bool has_quorum =
-        json_is_set(f->status, "quorate") ||
-        json_is_set(json_object_get(f->status, "journals"), "lacks_only_leader");
-    const int64_t limit_ms =
-        json_number_field(json_object_get(f->status, "timing"), "membership_ms");
     int64_t since_ms;
-    const bool is_recent = parse_json_time(since, &since_ms) && since_ms <= f->now_ms &&
-                           f->now_ms - since_ms < limit_ms;
-    json_t *p = problem_raise(s, "cluster", "quorum",
-                              has_quorum && is_recent ? SYMPTOM_UNDER_WAY : SYMPTOM_OUTAGE);
-    problem_set_cause(p, "quorum", "this node has no %s, and cannot tell what runs",
-                      has_quorum ? "ClusPort leader" : "quorum");
-    problem_note_time(p, since);
+    if (!parse_json_time(v->stale_since, &since_ms) || since_ms > v->now_ms)
+        return WEIGHT_OUTAGE;
+    return v->now_ms - since_ms < v->membership_ms ? WEIGHT_UNDER_WAY : WEIGHT_OUTAGE;
+}
+
+static struct problem *raise_lost_supervision(struct problem_list *list)
+{
+    VECTOR_FOREACH (c, list->view->conditions) {
+        if (is_same_string(c->kind, "journal-write"))
+            return raise_condition(list, *c);
+    }
+    return raise_cluster_problem(list, "service", WEIGHT_OUTAGE, "clusportd monitors nothing");
+}
+
+static void raise_staleness(struct problem_list *list)
+{
+    const struct cluster_view *v = list->view;
+    struct problem *p = NULL;
+    switch (v->staleness) {
+    case STALE_NO:
+        return;
+    case STALE_UNSUPERVISED:
+        p = raise_lost_supervision(list);
+        break;
+    case STALE_COROSYNC_WAITS:
+        p = raise_cluster_problem(list, "corosync", WEIGHT_UNDER_WAY, v->corosync_wait);
+        break;
+    case STALE_COROSYNC_OVERDUE:
+        p = raise_cluster_problem(list, "corosync", WEIGHT_OUTAGE, v->corosync_wait);
+        break;
+    case STALE_NO_LEADER:
+        p = raise_cluster_problem(list, "quorum", weigh_election(v),
+                                  "this node has no ClusPort leader, and cannot tell what runs");
+        break;
+    case STALE_NO_QUORUM:
+        p = raise_cluster_problem(list, "quorum", WEIGHT_OUTAGE,
+                                  "this node has no quorum, and cannot tell what runs");
+        break;
+    case STALE_NO_SERVICE:
+        p = raise_cluster_problem(list, "service", WEIGHT_OUTAGE, "clusportd does not answer");
+        problem_add_line(p, &p->advice, "systemctl status clusportd");
+        break;
+    }
+    problem_note_time(p, v->stale_since);
+    problem_add_line(p, &p->why, v->away);
+    p->is_stale = false;
+}
+
+/* ---- nodes ---- */
+
+static bool is_node_running(const struct view_node *n)
+{
+    return n->state == STATE_UP || n->state == STATE_PAUSED;
+}
+
+/* While no node runs, Pacemaker is starting and has not seen them yet. */
+static bool was_node_lost(const struct cluster_view *v, const struct view_node *n)
+{
+    if (!n->outage || n->outage->is_planned)
+        return false;
+    VECTOR_FOREACH (other, v->nodes) {
+        if (is_node_running(other))
+            return true;
+    }
+    return false;
+}
+
+static struct problem *raise_node_problem(struct problem_list *list, const struct view_node *n,
+                                          enum weight weight, const char *kind, const char *words)
+{
+    struct problem *p = problem_raise(list, (struct root){ROOT_NODE, n->name}, weight);
+    problem_set_cause(p, kind, view_keep(list->view, join_two(n->name, " ", words)));
+    problem_add_line(p, &p->why, n->note);
     return p;
 }
 
-static void explain_stale_status(const struct problem_survey *s)
+static struct problem *raise_failed_fencing(struct problem_list *list, const struct view_node *n)
 {
-    const json_t *status = s->facts->status, *wait = json_object_get(status, "corosync_wait"),
-                 *journals = json_object_get(status, "journals");
-    json_t *p;
-    if (wait) {
-        p = problem_raise(s, "cluster", "corosync",
-                          json_is_set(wait, "overdue") ? SYMPTOM_OUTAGE : SYMPTOM_UNDER_WAY);
-        problem_set_cause(p, "corosync", "%s", json_text_field(wait, "text"));
-        problem_note_time(p, json_text_field(wait, "since"));
-    } else if (journals) {
-        p = raise_lack_of_majority(s);
-    } else {
-        p = problem_raise(s, "cluster", "service", SYMPTOM_OUTAGE);
-        problem_set_cause(p, "service", "clusportd does not answer");
-        problem_add_text(p, "advice", "systemctl status clusportd");
-    }
-    problem_add_text(p, "why", json_text_field(journals, "away"));
-    json_put(p, "stale", json_false());
-}
-
-/* Returns whether a lost node still needs its fencing. Only its note has the outcome, which may be older than the outage. */
-static bool examine_fencing(const struct problem_survey *s, const json_t *node,
-                            const json_t *outage)
-{
-    const char *name = json_text_field(node, "name"), *note = json_text_field(node, "detail");
-    if (!strstr(note, "not yet fenced") && !strstr(note, "fencing failed"))
-        return false;
-    const bool has_failed = strstr(note, "fencing failed") &&
-                            json_find(json_object_get(outage, "steps"), "kind", "fence");
-    const bool may_run = json_has_text(outage, "cause", "fenced");
-    json_t *p = problem_raise(s, "node", name, has_failed ? SYMPTOM_OUTAGE : SYMPTOM_FAULT);
-    json_put(p, "fencing", json_string(has_failed ? "failed" : may_run ? "ordered" : "pending"));
-    problem_set_cause(p, "node-lost", "%s %s%s", name, may_run ? "must be fenced" : "was lost",
-                      has_failed ? ", and its fencing has FAILED" : "");
-    _cleanup_free_ char *advice = formatted_text(
+    const char *words = n->outage->cause == CAUSE_FENCED
+                            ? "must be fenced, and its fencing has FAILED"
+                            : "was lost, and its fencing has FAILED";
+    struct problem *p = raise_node_problem(list, n, WEIGHT_OUTAGE, "node-lost", words);
+    char *advice = formatted_text(
         "Repair the fencing device and run 'stonith_admin --reboot %s'. Or switch %s off, and "
         "only then run 'stonith_admin --confirm %s'.",
-        name, name, name);
-    problem_add_text(p, "advice", has_failed ? advice : "");
-    return true;
-}
-
-static void examine_node(struct problem_survey *s, const json_t *node)
-{
-    const char *name = json_text_field(node, "name");
-    const json_t *outage = json_object_get(s->outages, name);
-    if (json_has_text(node, "state", "Up"))
-        return;
-    json_t *p = problem_raise(s, "node", name, SYMPTOM_NOTE);
-    problem_add_text(p, "why", json_text_field(node, "detail"));
-    if (json_has_text(node, "state", "Paused")) {
-        problem_set_cause(p, "node-paused", "%s is paused", name);
-        return;
-    }
-    /* While no node is up, Pacemaker is starting and has not seen them yet. */
-    const json_t *all = json_object_get(s->facts->status, "nodes");
-    const bool is_lost = outage && !json_is_set(outage, "planned") &&
-                         (json_find(all, "state", "Up") || json_find(all, "state", "Paused"));
-    const bool is_unfenced = is_lost && examine_fencing(s, node, outage);
-    s->down_node = name;
-    problem_raise(s, "node", name,
-                  is_lost  ? SYMPTOM_FAULT
-                  : outage ? SYMPTOM_PASSING
-                           : SYMPTOM_WEAKNESS);
-    problem_set_cause(p, is_lost ? "node-lost" : "node-down", "%s %s", name,
-                      json_has_text(node, "state", "Joining") ? "is joining"
-                      : is_lost                               ? "was lost"
-                                                              : "is down");
-    if (!outage)
-        return;
-    if (!is_unfenced || !json_has_text(outage, "cause", "fenced")) /* 1.1.0 says "was fenced" */
-        problem_add_text(p, "why", json_text_field(outage, "summary"));
-    problem_add_text(p, "advice", json_text_field(outage, "advice"));
-    problem_note_time(p, json_text_field(outage, "began"));
-    json_put(p, "outage", json_integer(json_number_field(outage, "id")));
-    json_array_extend(json_object_get(p, "incidents"), json_object_get(outage, "affected"));
-}
-
-/* While a node is down, one without any link is that node or the only one left. Corosync notices the loss of an only link itself.
- * A single machine needs none of its devices. */
-static void examine_links(const struct problem_survey *s)
-{
-    const json_t *interfaces = json_object_get(s->facts->status, "interfaces");
-    json_auto_t *by_node = json_group_by(interfaces, "node");
-    JSON_FOREACH (row, interfaces) {
-        const char *node = json_text_field(row, "node"), *link = json_text_field(row, "network");
-        const bool is_device = json_has_text(row, "state", "Failed");
-        const json_t *own = json_object_get(by_node, node);
-        const bool is_of_node =
-            json_array_size(own) == 1 || (s->down_node && !json_find(own, "state", "Up"));
-        if (json_has_text(row, "state", "Up") || (is_of_node && !is_device))
-            continue;
-        const size_t prefix = strncmp(link, "link ", strlen("link ")) == 0 ? strlen("link ") : 0;
-        json_t *p =
-            problem_raise(s, "link", link + prefix, is_device ? SYMPTOM_NOTE : SYMPTOM_WEAKNESS);
-        problem_set_cause(p, "link", "%s%s is down", is_device ? "" : "Corosync's ", link);
-        problem_add_effect(p, "interface", row, "failed", json_text_field(row, "state"), "");
-        problem_add_text(
-            p, "advice",
-            is_device
-                ? ""
-                : "Check its cables and switches; 'corosync-cfgtool -s' shows each node's view.");
-    }
-}
-
-static json_t *raise_warning(const struct problem_survey *s, const char *kind,
-                             enum symptom_weight weight, const char *text)
-{
-    json_t *p = problem_raise(s, "cluster", kind, weight);
-    if (!problem_set_cause(p, kind, "%s", text))
-        problem_add_text(p, "why", text);
+        n->name, n->name, n->name);
+    problem_add_line(p, &p->advice, view_keep(list->view, advice));
     return p;
 }
 
-/* The states and the status's own warning cover the kinds that are missing here. */
-static void examine_forecast_warning(const struct problem_survey *s, const json_t *warning)
+static struct problem *raise_lost_node(struct problem_list *list, const struct view_node *n)
 {
-    const char *kind = json_text_field(warning, "kind"), *node = json_text_field(warning, "node");
-    _cleanup_free_ char *text = join_two(node, *node ? ": " : "", json_text_field(warning, "text"));
-    if (strcmp(kind, "health") == 0) {
-        json_t *p = problem_raise(s, "node", node, SYMPTOM_WEAKNESS);
-        problem_set_cause(p, "node-health", "%s is in bad health", node);
-        problem_add_text(p, "why", text);
-    } else if (strcmp(kind, "quorum-device") == 0) {
-        problem_add_text(raise_warning(s, kind, SYMPTOM_WEAKNESS, text), "advice",
-                         "Check corosync-qnetd, and run 'corosync-qdevice-tool -s' on each node.");
-    } else if (strcmp(kind, "quorum") == 0) {
-        raise_warning(s, "votes", SYMPTOM_NOTE, text);
-    } else if ((strcmp(kind, "fencing") == 0 && !json_is_set(warning, "hint")) ||
-               strcmp(kind, "replication") == 0 ||
-               (strcmp(kind, "journal") == 0 && !s->down_node)) {
-        raise_warning(s, kind, SYMPTOM_RISK, text);
+    const char *words = "was lost";
+    switch (n->fencing) {
+    case FENCING_FAILED:
+        return raise_failed_fencing(list, n);
+    case FENCING_ORDERED:
+        words = "must be fenced";
+        break;
+    case FENCING_PENDING:
+        break;
+    case FENCING_NONE:
+        if (n->state == STATE_JOINING)
+            words = "is joining";
+        break;
     }
+    return raise_node_problem(list, n, WEIGHT_FAULT, "node-lost", words);
 }
 
-static void examine_warnings(const struct problem_survey *s)
+static void add_outage_to_problem(struct problem *p, const struct view_record *outage)
 {
-    static const char maintenance[] =
-        "maintenance mode: Pacemaker starts, stops and checks nothing";
-    const json_t *warnings = json_object_get(s->facts->forecast, "warnings");
-    if (json_is_set(s->facts->status, "maintenance")) {
-        json_t *p = problem_raise(s, "cluster", "maintenance", SYMPTOM_RISK);
-        problem_set_cause(p, "maintenance", "%s", maintenance);
-        problem_add_text(p, "advice", "clusport cluster maintenance off");
-    }
-    JSON_FOREACH (warning, s->is_stale ? NULL : warnings)
-        examine_forecast_warning(s, warning);
-    /* The status joins several warnings, some of which repeat those above. */
-    _cleanup_free_ char *all = or_exit(strdup(json_text_field(s->facts->status, "warning")));
-    for (char *rest = all, *text; (text = strsep(&rest, ";"));) {
-        text += *text == ' ';
-        const bool is_told =
-            (!s->is_stale && json_has_text(json_find(warnings, "text", text), "kind", "fencing")) ||
-            (json_is_set(s->facts->status, "maintenance") && strcmp(text, maintenance) == 0);
-        if (*text && !is_told)
-            raise_warning(s, "warning", SYMPTOM_RISK, text);
-    }
+    /* Release 1.1.0 says "was fenced" before that has happened. */
+    if (p->fencing == FENCING_NONE || outage->cause != CAUSE_FENCED)
+        problem_add_line(p, &p->why, outage->summary);
+    problem_add_line(p, &p->advice, outage->advice);
+    problem_note_time(p, outage->began);
+    p->outage = outage;
+    VECTOR_FOREACH (id, outage->affected)
+        problem_add_incident(p, *id);
 }
 
-/* Each incident outdates the forecast, which is then no problem of its own. */
-static void examine_forecast_state(const struct problem_survey *s)
+static void raise_down_node(struct problem_list *list, const struct view_node *n)
 {
-    const json_t *forecast = json_object_get(s->facts->status, "forecast");
-    const char *detail = json_text_field(forecast, "detail");
-    if (!forecast || s->is_forecast_current || s->is_stale ||
-        (json_has_text(forecast, "state", "outdated") &&
-         (s->down_node || json_object_size(s->incidents) > 0)))
+    struct problem *p;
+    if (was_node_lost(list->view, n)) {
+        p = raise_lost_node(list, n);
+        p->is_node_lost = true;
+        p->fencing = n->fencing;
+    } else {
+        const enum weight weight = n->outage ? WEIGHT_PASSING : WEIGHT_WEAKNESS;
+        const char *words = n->state == STATE_JOINING ? "is joining" : "is down";
+        p = raise_node_problem(list, n, weight, "node-down", words);
+    }
+    if (n->outage)
+        add_outage_to_problem(p, n->outage);
+}
+
+static void examine_node(struct problem_list *list, const struct view_node *n)
+{
+    if (!is_node_running(n)) {
+        raise_down_node(list, n);
         return;
-    problem_set_cause(problem_raise(s, "cluster", "forecast", SYMPTOM_PASSING), "forecast",
-                      "the failover forecast is %s%s%s", json_text_field(forecast, "state"),
-                      *detail ? ": " : "", detail);
+    }
+    if (n->state == STATE_PAUSED)
+        raise_node_problem(list, n, WEIGHT_NOTE, "node-paused", "is paused");
+    /* A service whose disk fails leaves the others, and cannot tell them why. */
+    if (n->lacks_service && list->view->staleness == STALE_NO) {
+        struct condition c = condition_of(
+            "journal-absent", "clusportd is not running there, or cannot use its journal");
+        c.node = n->name;
+        raise_condition(list, c);
+    }
 }
 
-json_t *problems_derive(const struct problem_facts *f)
+/* ---- links ---- */
+
+/* Corosync notices the loss of an only link itself. While a node is down, one without any link is
+ * that node or the only one left. */
+static bool is_link_lost_with_node(const struct cluster_view *v, const char *node)
 {
-    json_auto_t *found = or_exit(json_object()),
-                *nodes = json_index_by(json_object_get(f->status, "nodes"), "name"),
-                *outages = json_index_by(json_object_get(f->history, "outages"), "node"),
-                *groups = json_index_by(json_object_get(f->status, "groups"), "name"),
-                *members = json_group_by(json_object_get(f->status, "resources"), "group"),
-                *incidents = json_index_by(json_object_get(f->history, "incidents"), "group"),
-                *forecasts = json_index_by(json_object_get(f->forecast, "groups"), "name");
-    struct problem_survey s = {
-        f,
-        found,
-        nodes,
-        outages,
-        groups,
-        members,
-        incidents,
-        forecasts,
-        .is_busy = json_find(json_object_get(f->status, "groups"), "state", "Pending"),
-        .is_stale = json_is_set(f->status, "stale"),
-        .is_forecast_current = json_has_text(f->forecast, "state", "current")};
-    if (s.is_stale)
-        explain_stale_status(&s);
-    JSON_FOREACH (node, json_object_get(f->status, "nodes"))
-        examine_node(&s, node);
-    examine_links(&s);
-    examine_warnings(&s);
-    problems_examine_groups(&s);
-    examine_forecast_state(&s);
-    return problems_finish(&s);
+    size_t count = 0, working = 0;
+    VECTOR_FOREACH (i, v->interfaces) {
+        if (!is_same_string(i->node, node))
+            continue;
+        count++;
+        if (i->state == STATE_UP)
+            working++;
+    }
+    return count == 1 || (*v->down_node && working == 0);
+}
+
+static void examine_interface(struct problem_list *list, const struct view_interface *i)
+{
+    const struct cluster_view *v = list->view;
+    const bool is_device = i->state == STATE_FAILED; /* of a single machine, which needs none */
+    if (i->state == STATE_UP || (!is_device && is_link_lost_with_node(v, i->node)))
+        return;
+    struct root root = {ROOT_LINK, i->network};
+    if (strncmp(root.name, "link ", strlen("link ")) == 0)
+        root.name += strlen("link ");
+    struct problem *p = problem_raise(list, root, is_device ? WEIGHT_NOTE : WEIGHT_WEAKNESS);
+    char *cause = formatted_text("%s%s is down", is_device ? "" : "Corosync's ", i->network);
+    problem_set_cause(p, "link", view_keep(v, cause));
+    problem_add_affected(
+        p, (struct affected){AFFECTED_INTERFACE, i->name, EFFECT_FAILED, i->state_name, ""});
+    if (!is_device)
+        problem_add_line(
+            p, &p->advice,
+            "Check its cables and switches; 'corosync-cfgtool -s' shows each node's view.");
+}
+
+/* ---- the whole list ---- */
+
+static void examine_forecast_state(struct problem_list *list)
+{
+    const struct cluster_view *v = list->view;
+    if (!v->has_forecast || v->is_forecast_current || v->staleness != STALE_NO)
+        return;
+    /* Each incident outdates the forecast, which is then no problem of its own. */
+    if (v->is_forecast_outdated && (*v->down_node || v->incidents.count > 0))
+        return;
+    char *cause = formatted_text("the failover forecast is %s", v->forecast_state);
+    if (*v->forecast_note)
+        append_piece(&cause, ": ", v->forecast_note);
+    raise_cluster_problem(list, "forecast", WEIGHT_PASSING, view_keep(v, cause));
+}
+
+json_t *problems_derive(const struct problem_facts *facts)
+{
+    _cleanup_(view_fini) struct cluster_view view = {0};
+    view_parse(&view, facts);
+    struct problem_list list = {.view = &view};
+    raise_staleness(&list);
+    VECTOR_FOREACH (n, view.nodes)
+        examine_node(&list, n);
+    VECTOR_FOREACH (i, view.interfaces)
+        examine_interface(&list, i);
+    raise_conditions(&list, true);
+    raise_group_problems(&list);
+    raise_conditions(&list, false);
+    examine_forecast_state(&list);
+    return problems_finish(&list);
 }

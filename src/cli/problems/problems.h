@@ -6,8 +6,16 @@
 
 #include <jansson.h>
 
-/* Derives what is wrong now, without I/O. Each symptom is traced to its root, and each root is one problem. clusport-status(1)
- * describes the result. */
+/* Derives what is wrong now, without I/O. A problem is the conditions and states that share a root.
+ * clusport-status(1) describes the result.
+ *
+ *   parse.c       reads the JSON into the structs of view.h
+ *   sentences.c   reads what a service says only in words
+ *   roots.c       traces a group's trouble to its root
+ *   problems.c    raises the problems of the cluster, its nodes and its links
+ *   groups.c      raises those of the groups
+ *   conditions.c  raises those of the conditions, by the table conditions.def
+ *   list.c        rates, words and sorts them */
 
 /* All but the status may be NULL. */
 struct problem_facts {
@@ -19,5 +27,8 @@ struct problem_facts {
 };
 
 json_t *problems_derive(const struct problem_facts *facts);
+
+/* Returns the advice of an open incident without the state with which it begins. It may be "". */
+const char *incident_action(const json_t *incident);
 
 #endif

@@ -103,6 +103,18 @@ static void put_risk_metrics(const struct metrics_page *p, const json_t *status)
     }
 }
 
+static void put_condition_metrics(const struct metrics_page *p, const json_t *problems)
+{
+    metrics_put_header(p, "clusport_condition", "gauge", "A condition of a problem: always 1.");
+    JSON_FOREACH (problem, problems) {
+        JSON_FOREACH (c, json_object_get(problem, "conditions"))
+            metrics_put_sample(p, "clusport_condition", 1, "key", json_text_field(problem, "key"),
+                               "kind", json_text_field(c, "kind"), "node",
+                               json_text_field(c, "node"), "subject", json_text_field(c, "subject"),
+                               "lasting", json_text_field(c, "lasting"), NULL);
+    }
+}
+
 static void put_problem_metrics(const struct metrics_page *p, const json_t *status)
 {
     const json_t *problems = json_object_get(status, "problems");
@@ -211,6 +223,7 @@ static void put_status_metrics(const struct metrics_page *p, HCLUSTER cluster, c
     metrics_put_sample(p, "clusport_maintenance",
                        json_is_true(json_object_get(status, "maintenance")), NULL);
     put_problem_metrics(p, status);
+    put_condition_metrics(p, json_object_get(status, "problems"));
     if (!is_stale) {
         json_auto_t *properties = read_status_properties(cluster);
         put_state_metrics(p, "node", json_object_get(status, "nodes"));

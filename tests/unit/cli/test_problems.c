@@ -28,12 +28,10 @@
     "'interfaces':[{'node':'n2','network':'link 0','state':'" first                                \
     "'},{'node':'n2','network':'link 1','state':'" second "'}]"
 
-/* `expected` has for each problem its key, severity/lasting, "!" if it is urgent, its groups, and its advice. */
-static void expect_problems(const char *sketch, const char *expected)
+static json_t *derive_sketch(const char *sketch)
 {
     _cleanup_free_ char *text = formatted_text(
         "{'state':'current','forecast':{},'properties':{'':{'PersistentState':1}},%s}", sketch);
-    _cleanup_free_ char *got = strdup("");
     for (char *quote; (quote = strchr(text, '\''));)
         *quote = '"';
     json_auto_t *all = json_loads(text, 0, NULL);
@@ -41,7 +39,21 @@ static void expect_problems(const char *sketch, const char *expected)
     struct problem_facts facts = {
         all, all, all, json_object_get(all, "causes"), json_object_get(all, "properties"), 0};
     assert_true(parse_json_time("2026-01-01T00:01:00.000Z", &facts.now_ms));
-    json_auto_t *problems = problems_derive(&facts);
+    return problems_derive(&facts);
+}
+
+static void expect_field(const char *sketch, const char *field, const char *expected)
+{
+    json_auto_t *problems = derive_sketch(sketch);
+    assert_int_equal(json_array_size(problems), 1);
+    assert_string_equal(json_text_field(json_array_get(problems, 0), field), expected);
+}
+
+/* `expected` has for each problem its key, severity/lasting, "!" if it is urgent, its groups, and its advice. */
+static void expect_problems(const char *sketch, const char *expected)
+{
+    _cleanup_free_ char *got = strdup("");
+    json_auto_t *problems = derive_sketch(sketch);
     JSON_FOREACH (p, problems) {
         append_piece(&got, "; ", json_text_field(p, "key"));
         append_piece(&got, " ", json_text_field(p, "severity"));
@@ -117,9 +129,16 @@ static void test_a_bare_state_is_no_advice(_unused_ void **state)
     json_auto_t *incident = json_pack("{s:s, s:s}", "group", "a", "cause", "resource-failed");
     json_auto_t *all = json_pack("{s:[O], s:O, s:[{s:s, s:s}]}", "incidents", incident, "a",
                                  incident, "groups", "name", "a", "health", "down");
-    const char *const cases[][2] = {{"a: not running", ""},
-                                    {"a: not running. Resume n1.", "a: not running. Resume n1."}};
-    for (size_t i = 0; i < 2; i++) {
+    const char *const cases[][2] = {
+        {"a: not running", ""},
+        {"a: unmanaged", ""},
+        {"a: No file. Giving up", ""},
+        {"a: No file. Giving up. Repair it.", "Repair it."},
+        {"Repair it. Take care: it is old.", "Repair it. Take care: it is old."},
+        {"a: not running. Resume n1.", "Resume n1."}};
+    json_put(all, "resources",
+             json_pack("[{s:s, s:s}]", "group", "a", "detail", "No file. Giving up"));
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         json_put(incident, "advice", json_string(cases[i][0]));
         json_auto_t *problems =
             problems_derive(&(struct problem_facts){.status = all, .history = all, .causes = all});
@@ -238,6 +257,58 @@ static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }
 
+static void test_a_forecast_is_no_cause(_unused_ void **state)
+{
+    const char *sketch = LOST AT_RISK(
+        REASON("down", "n2") ",{'kind':'quorum','text':'no votes'},"
+                             "{'kind':'constraint','node':'n3','text':'banned','remedy':'unban'}");
+    expect_field(sketch, "why", "");
+    expect_field(sketch, "advice", "");
+    expect_field(sketch, "forecast", "n2: \nno votes\nn3: banned");
+    expect_field(AT_RISK("{'kind':'constraint','text':'banned'}"), "why", "banned");
+}
+
+#define DEGRADED "2305843009213693952"
+#define DEGRADED_PRIMARY "2882303761517117440"
+#define CRASH(name, bits)                                                                          \
+    NODES("Up", "Up")                                                                              \
+    "'groups':[{'name':'a','state':'Online','health':'unknown'}],"                                 \
+    "'properties':{'r':{'StatusInformation':" bits "}},"                                           \
+    "'warnings':[{'kind':'other','text':'" name " may be down already: gone'}],"                   \
+    "'resources':[{'group':'a','state':'Online'},{'id':'r','name':'" name "','group':'a',"         \
+    "'state':'Online','detail':'gone, and Pacemaker has not checked it yet'}]"
+
+static void test_a_seen_crash_is_a_failure(_unused_ void **state)
+{
+    expect_field(CRASH("r", DEGRADED), "summary", "a is DOWN: r has failed");
+    expect_problems(CRASH("r@n1", DEGRADED_PRIMARY), "group:a critical/critical! a");
+    expect_problems(CRASH("r@n1", DEGRADED), "group:a warning/warning! a");
+}
+
+#define UNKNOWN "'groups':[{'name':'a','state':'Online','health':'unknown'}]"
+
+static void test_unknown_is_not_well(_unused_ void **state)
+{
+    expect_problems("'health':[]," UNKNOWN, "cluster:health-unknown info/warning");
+    expect_problems(UNKNOWN, ""); /* release 1.0 never knows it */
+    expect_problems("'warnings':[{'kind':'new'}]", "cluster:new warning/warning");
+}
+
+static void test_each_health_attribute_is_a_condition(_unused_ void **state)
+{
+    json_auto_t *problems =
+        derive_sketch("'warnings':[{'kind':'health','node':'n2','text':'#a is red; #b is red'}]");
+    const json_t *problem = json_find(problems, "kind", "node-health");
+    assert_int_equal(json_array_size(json_object_get(problem, "conditions")), 2);
+}
+
+static void test_a_bound_group_waits_for_its_node(_unused_ void **state)
+{
+    expect_problems(NODES("Paused", "Up") "'groups':[{'name':'a','health':'offline',"
+                                          "'stopped_by_design':true,'waits_for_node':'n2'}]",
+                    "node:n2 info/info a");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -254,6 +325,11 @@ int main(void)
         cmocka_unit_test(test_planned_work_is_not_urgent),
         cmocka_unit_test(test_the_quorum_device_has_its_risks),
         cmocka_unit_test(test_a_stale_list_begins_with_the_reason),
+        cmocka_unit_test(test_a_forecast_is_no_cause),
+        cmocka_unit_test(test_a_seen_crash_is_a_failure),
+        cmocka_unit_test(test_unknown_is_not_well),
+        cmocka_unit_test(test_each_health_attribute_is_a_condition),
+        cmocka_unit_test(test_a_bound_group_waits_for_its_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -19,7 +19,8 @@ function problemElement(p) {
     return element("li", `card problem ${p.severity}`,
         element("div", "row", element("span", `state ${look}`, `${symbol} ${word}`), weak(p.since)),
         element("h3", "", withLocalTimes(p.summary)),
-        ...lines("Why: ", p.why), ...lines("What to do: ", p.advice),
+        ...lines("Why: ", p.why), ...lines("At the next failure: ", p.forecast ?? ""),
+        ...lines("What to do: ", p.advice),
         affected.length > 0 && element("p", "", element("b", "", "Affects: "), shortListText([...new Set(affected)], 12)),
         record && element("p", "", incidentLink(record, "", `Open ${record.kind} ${record.id}`)));
 }

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/problems/list.h"
+
+/* This file puts each condition under the problem of its root. */
+
+struct condition_rule {
+    const char *kind;
+    enum root_type root_type;
+    const char *root_name;
+    enum weight weight;
+    const char *remedy;
+};
+
+static const struct condition_rule condition_rules[] = {
+#define OF_NODE ROOT_NODE, NULL
+#define OF_GROUP ROOT_GROUP, NULL
+#define OF_CLUSTER(name) ROOT_CLUSTER, (name)
+#define CONDITION(...) {__VA_ARGS__},
+#include "cli/problems/conditions.def"
+#undef CONDITION
+};
+
+static struct condition_rule find_condition_rule(const char *kind)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(condition_rules); i++) {
+        if (is_same_string(condition_rules[i].kind, kind))
+            return condition_rules[i];
+    }
+    return (struct condition_rule){kind, OF_CLUSTER(kind), WEIGHT_WEAKNESS, ""};
+}
+
+static struct root root_of_condition(const struct condition *c)
+{
+    const struct condition_rule rule = find_condition_rule(c->kind);
+    if (rule.root_type == ROOT_CLUSTER)
+        return (struct root){ROOT_CLUSTER, rule.root_name};
+    if (rule.root_type == ROOT_NODE && *c->node)
+        return (struct root){ROOT_NODE, c->node};
+    if (rule.root_type == ROOT_GROUP && *c->group)
+        return (struct root){ROOT_GROUP, c->group};
+    return (struct root){ROOT_CLUSTER, c->kind};
+}
+
+static bool problem_has_condition(const struct problem *p, const struct condition *c)
+{
+    VECTOR_FOREACH (each, p->conditions) {
+        const struct condition *known = &each->condition;
+        if (is_same_string(known->kind, c->kind) && is_same_string(known->node, c->node) &&
+            is_same_string(known->subject, c->subject))
+            return true;
+    }
+    return false;
+}
+
+static void name_problem_by_condition(const struct cluster_view *v, struct problem *p,
+                                      const struct condition *c)
+{
+    if (p->root.type == ROOT_CLUSTER)
+        problem_set_cause(p, p->root.name, c->text);
+    else if (is_same_string(c->kind, "health"))
+        problem_set_cause(p, "node-health",
+                          view_keep(v, join_two(c->node, " ", "is in bad health")));
+    else
+        problem_set_cause(p, c->kind, c->text);
+}
+
+struct problem *raise_condition(struct problem_list *list, struct condition c)
+{
+    const struct condition_rule rule = find_condition_rule(c.kind);
+    struct problem *p = problem_raise(list, root_of_condition(&c), WEIGHT_NOTE);
+    c.text = text_with_node(list->view, c.node, c.text);
+    if (!*c.remedy)
+        c.remedy = rule.remedy;
+
+    /* An urgent problem must not bear the name of a lesser one, such as a paused node. */
+    const char *lesser_cause = NULL;
+    if (rule.weight >= WEIGHT_FAULT && p->weights < WEIGHT_FAULT)
+        lesser_cause = TAKE_PTR(p->cause);
+    name_problem_by_condition(list->view, p, &c);
+    if (lesser_cause)
+        problem_add_line(p, &p->why, lesser_cause);
+
+    p->weights |= rule.weight;
+    problem_add_line(p, &p->why, c.text);
+    problem_add_line(p, &p->advice, c.remedy);
+    if (!*p->since)
+        p->since = c.since;
+    if (!problem_has_condition(p, &c)) {
+        const struct rated_condition rated = {c, rule.weight};
+        VECTOR_APPEND(p->conditions, rated);
+    }
+    return p;
+}
+
+/* A node that is down is the problem, whatever was last found there, and it is also why the
+ * journal can spare no other. */
+static bool is_covered_by_down_node(const struct cluster_view *v, const struct condition *c)
+{
+    if (is_same_string(c->kind, "journal"))
+        return *v->down_node != '\0';
+    if (v->staleness != STALE_NO || view_node_state(v, c->node) != STATE_DOWN)
+        return false;
+    const struct condition_rule rule = find_condition_rule(c->kind);
+    return rule.root_type == ROOT_NODE || rule.weight == WEIGHT_NOTE;
+}
+
+void raise_conditions(struct problem_list *list, bool are_roots)
+{
+    VECTOR_FOREACH (c, list->view->conditions) {
+        const bool is_root =
+            root_of_condition(c).type == ROOT_CLUSTER || is_same_string(c->kind, "health");
+        if (is_root == are_roots && !is_covered_by_down_node(list->view, c))
+            raise_condition(list, *c);
+    }
+}

@@ -1,0 +1,353 @@
+/* SPDX-License-Identifier: MIT */
+#include <clusport.h>
+
+#include "cli/problems/view.h"
+
+/* This file reads the service's JSON into the view. */
+
+static const char *const state_words[] = {
+    [STATE_UP] = "Up",           [STATE_PAUSED] = "Paused", [STATE_JOINING] = "Joining",
+    [STATE_DOWN] = "Down",       [STATE_ONLINE] = "Online", [STATE_OFFLINE] = "Offline",
+    [STATE_PENDING] = "Pending", [STATE_FAILED] = "Failed",
+};
+
+static const char *const health_words[] = {
+    [HEALTH_WHOLE] = "whole",
+    [HEALTH_DEGRADED] = "degraded",
+    [HEALTH_DOWN] = "down",
+    [HEALTH_OFFLINE] = "offline",
+};
+
+static const char *const cause_words[] = {
+    [CAUSE_UNKNOWN] = "unknown",     [CAUSE_RESOURCE_FAILED] = "resource-failed",
+    [CAUSE_NODE_LOST] = "node-lost", [CAUSE_FENCED] = "fenced",
+    [CAUSE_STANDBY] = "standby",     [CAUSE_DEPENDENCY] = "dependency",
+    [CAUSE_TIME] = "time",           [CAUSE_REBALANCE] = "rebalance",
+};
+
+static const char *const obstacle_words[] = {
+    [OBSTACLE_DOWN] = "down",
+    [OBSTACLE_STANDBY] = "standby",
+    [OBSTACLE_HEALTH] = "health",
+    [OBSTACLE_MAINTENANCE] = "maintenance",
+    [OBSTACLE_CONSTRAINT] = "constraint",
+    [OBSTACLE_CAPACITY] = "capacity",
+    [OBSTACLE_DEPENDENCY] = "dependency",
+    [OBSTACLE_REPLICA_MAJORITY] = "replica-majority",
+    [OBSTACLE_TICKET] = "ticket",
+    [OBSTACLE_QUORUM] = "quorum",
+    [OBSTACLE_FENCING] = "fencing",
+};
+
+static unsigned parse_enum_word(const char *word, const char *const *words, size_t count)
+{
+    for (unsigned i = 1; i < count; i++) {
+        if (is_same_string(word, words[i]))
+            return i;
+    }
+    return 0;
+}
+
+#define PARSE_ENUM(row, key, words)                                                                \
+    parse_enum_word(json_text_field(row, key), words, ARRAY_SIZE(words))
+
+void *vector_grow(void *items, size_t count, size_t item_size)
+{
+    const bool is_full = (count & (count - 1)) == 0;
+    return is_full ? or_exit(reallocarray(items, MAX(2 * count, (size_t)1), item_size)) : items;
+}
+
+const char *view_keep(const struct cluster_view *v, char *text)
+{
+    json_t *kept = json_take_text(text);
+    json_push(v->strings, kept);
+    return json_string_value(kept);
+}
+
+/* ---- the history ---- */
+
+static struct view_record parse_view_record(const json_t *row)
+{
+    return (struct view_record){
+        .id = json_number_field(row, "id"),
+        .cause_id = json_number_field(row, "cause_id"),
+        .cause = PARSE_ENUM(row, "cause", cause_words),
+        .group = json_text_field(row, "group"),
+        .node = json_text_field(row, "node"),
+        .from = json_text_field(row, "from"),
+        .began = json_text_field(row, "began"),
+        .summary = json_text_field(row, "summary"),
+        .advice = json_text_field(row, "advice"),
+        .is_planned = json_is_set(row, "planned"),
+        .has_tried_fencing = json_find(json_object_get(row, "steps"), "kind", "fence"),
+    };
+}
+
+const struct view_record *view_find_outage(const struct cluster_view *v, const char *node)
+{
+    const struct view_record *last = NULL;
+    VECTOR_FOREACH (outage, v->outages) {
+        if (is_same_string(outage->node, node))
+            last = outage;
+    }
+    return last;
+}
+
+static void parse_view_history(struct cluster_view *v, const json_t *history)
+{
+    JSON_FOREACH (row, json_object_get(history, "incidents"))
+        VECTOR_APPEND(v->incidents, parse_view_record(row));
+    JSON_FOREACH (row, json_object_get(history, "outages")) {
+        struct view_record outage = parse_view_record(row);
+        JSON_FOREACH (id, json_object_get(row, "affected"))
+            VECTOR_APPEND(outage.affected, json_integer_value(id));
+        VECTOR_APPEND(v->outages, outage);
+    }
+}
+
+/* ---- nodes ---- */
+
+enum view_state view_node_state(const struct cluster_view *v, const char *node)
+{
+    VECTOR_FOREACH (n, v->nodes) {
+        if (is_same_string(n->name, node))
+            return n->state;
+    }
+    return STATE_OTHER;
+}
+
+static void parse_view_nodes(struct cluster_view *v, const json_t *status)
+{
+    const json_t *journals = json_object_get(json_object_get(status, "journals"), "nodes");
+    JSON_FOREACH (row, json_object_get(status, "nodes")) {
+        const char *name = json_text_field(row, "name");
+        const json_t *journal = json_find(journals, "name", name);
+        struct view_node n = {
+            .name = name,
+            .note = json_text_field(row, "detail"),
+            .state = PARSE_ENUM(row, "state", state_words),
+            .outage = view_find_outage(v, name),
+            .lacks_service = json_has_text(journal, "state", "absent") ||
+                             json_has_text(journal, "state", "other history"),
+        };
+        n.fencing = fencing_from_note(&n);
+        if (n.state != STATE_UP && n.state != STATE_PAUSED)
+            v->down_node = name;
+        VECTOR_APPEND(v->nodes, n);
+    }
+    JSON_FOREACH (row, json_object_get(status, "interfaces")) {
+        const struct view_interface i = {
+            .name = json_text_field(row, "name"),
+            .node = json_text_field(row, "node"),
+            .network = json_text_field(row, "network"),
+            .state_name = json_text_field(row, "state"),
+            .state = PARSE_ENUM(row, "state", state_words),
+        };
+        VECTOR_APPEND(v->interfaces, i);
+    }
+}
+
+/* ---- groups ---- */
+
+static uint64_t property_of_row(const struct problem_facts *f, const json_t *row, const char *name)
+{
+    const json_t *properties = json_object_get(f->properties, json_text_field(row, "id"));
+    return (uint64_t)json_number_field(properties, name);
+}
+
+static struct view_resource parse_view_resource(const struct cluster_view *v,
+                                                const struct problem_facts *f, const json_t *row)
+{
+    struct view_resource r = {
+        .name = json_text_field(row, "name"),
+        .node = json_text_field(row, "owner"),
+        .note = json_text_field(row, "detail"),
+        .state_name = json_text_field(row, "state"),
+        .state = PARSE_ENUM(row, "state", state_words),
+        .is_wanted = property_of_row(f, row, "PersistentState"),
+        .is_fence_device =
+            strncmp(json_text_field(row, "type"), "stonith:", strlen("stonith:")) == 0,
+    };
+    /* A stopped instance has its group's owner, but keeps its name, RESOURCE@NODE. */
+    const char *at = strrchr(r.name, '@');
+    if (at && view_node_state(v, at + 1) != STATE_OTHER) {
+        r.is_instance = true;
+        r.node = at + 1;
+    }
+    if (r.state == STATE_ONLINE) {
+        const uint64_t bits = property_of_row(f, row, "StatusInformation");
+        r.is_promoted = bits & CLUSPORT_STATUS_PROMOTED;
+        r.is_degraded = bits & CLUSPORT_STATUS_DEGRADED;
+        r.needs_restart = bits & CLUSPORT_STATUS_NEEDS_RESTART;
+        r.has_crashed = r.is_degraded && is_note_of_crash(r.note);
+    }
+    return r;
+}
+
+static struct view_reason parse_view_reason(const json_t *row)
+{
+    return (struct view_reason){
+        .kind = PARSE_ENUM(row, "kind", obstacle_words),
+        .node = json_text_field(row, "node"),
+        .group = json_text_field(row, "group"),
+        .time = json_text_field(row, "time"),
+        .text = json_text_field(row, "text"),
+        .remedy = json_text_field(row, "remedy"),
+    };
+}
+
+static struct view_group parse_view_group(const struct problem_facts *f, const json_t *row,
+                                          const json_t *forecast)
+{
+    const char *state_key = json_object_get(row, "actual_state") ? "actual_state" : "state";
+    struct view_group g = {
+        .name = json_text_field(row, "name"),
+        .note = json_text_field(row, "detail"),
+        .state = PARSE_ENUM(row, state_key, state_words),
+        .health = PARSE_ENUM(row, "health", health_words),
+        .is_wanted = property_of_row(f, row, "PersistentState"),
+        .is_at_risk = json_is_set(row, "at_risk"),
+        .is_stopped_by_design = json_is_set(row, "stopped_by_design"),
+        .is_blocked = json_object_get(row, "down"),
+        .blocked_by = json_text_field(row, "down"),
+        .forecast = json_text_field(forecast, "summary"),
+        .awaited_node = json_text_field(row, "waits_for_node"),
+    };
+    JSON_FOREACH (reason, json_object_get(forecast, "reasons"))
+        VECTOR_APPEND(g.reasons, parse_view_reason(reason));
+    return g;
+}
+
+static void parse_view_groups(struct cluster_view *v, const struct problem_facts *f)
+{
+    json_auto_t *members = json_group_by(json_object_get(f->status, "resources"), "group");
+    json_auto_t *forecasts = json_index_by(json_object_get(f->forecast, "groups"), "name");
+    JSON_FOREACH (row, json_object_get(f->status, "groups")) {
+        const char *name = json_text_field(row, "name");
+        struct view_group g = parse_view_group(f, row, json_object_get(forecasts, name));
+        JSON_FOREACH (member, json_object_get(members, name))
+            VECTOR_APPEND(g.members, parse_view_resource(v, f, member));
+        VECTOR_FOREACH (incident, v->incidents) {
+            if (is_same_string(incident->group, name))
+                g.incident = incident;
+        }
+        const json_t *origin = json_object_get(f->causes, name);
+        if (origin) {
+            g.origin = or_exit(malloc(sizeof(*g.origin)));
+            *g.origin = parse_view_record(origin);
+        }
+        if (g.state == STATE_PENDING)
+            v->is_busy = true;
+        VECTOR_APPEND(v->groups, g);
+    }
+}
+
+/* ---- conditions ---- */
+
+struct condition condition_of(const char *kind, const char *text)
+{
+    return (struct condition){.kind = kind,
+                              .subject = "",
+                              .node = "",
+                              .group = "",
+                              .since = "",
+                              .text = text,
+                              .remedy = ""};
+}
+
+/* A warning has a "condition" if its released "kind" is too coarse. A hint is nothing wrong. */
+static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
+{
+    JSON_FOREACH (row, rows) {
+        const char *kind_key = json_object_get(row, "condition") ? "condition" : "kind";
+        const struct condition c = {
+            .kind = json_text_field(row, kind_key),
+            .subject = json_text_field(row, "subject"),
+            .node = json_text_field(row, "node"),
+            .group = json_text_field(row, "group"),
+            .since = json_text_field(row, "time"),
+            .text = json_text_field(row, "text"),
+            .remedy = json_text_field(row, "remedy"),
+        };
+        if (!json_is_set(row, "hint"))
+            view_add_condition(v, c);
+    }
+}
+
+/* ---- the cluster ---- */
+
+static enum staleness parse_staleness(const json_t *status)
+{
+    const json_t *wait = json_object_get(status, "corosync_wait");
+    const json_t *journals = json_object_get(status, "journals");
+    if (!json_is_set(status, "stale"))
+        return STALE_NO;
+    if (json_is_false(json_object_get(status, "supervised")))
+        return STALE_UNSUPERVISED;
+    if (wait)
+        return json_is_set(wait, "overdue") ? STALE_COROSYNC_OVERDUE : STALE_COROSYNC_WAITS;
+    if (!journals)
+        return STALE_NO_SERVICE;
+    if (json_is_set(status, "quorate") || json_is_set(journals, "lacks_only_leader"))
+        return STALE_NO_LEADER;
+    return STALE_NO_QUORUM;
+}
+
+void view_parse(struct cluster_view *v, const struct problem_facts *f)
+{
+    const json_t *wait = json_object_get(f->status, "corosync_wait");
+    const json_t *journals = json_object_get(f->status, "journals");
+    const json_t *forecast = json_object_get(f->status, "forecast");
+    const json_t *gaps = json_object_get(f->history, "gaps");
+    const json_t *last_gap = json_array_get(gaps, json_array_size(gaps) - 1);
+    *v = (struct cluster_view){
+        .staleness = parse_staleness(f->status),
+        .stale_since = wait ? json_text_field(wait, "since") : json_text_field(last_gap, "began"),
+        .corosync_wait = json_text_field(wait, "text"),
+        .away = json_text_field(journals, "away"),
+        .now_ms = f->now_ms,
+        .membership_ms = json_number_field(json_object_get(f->status, "timing"), "membership_ms"),
+        .has_forecast = forecast,
+        .is_forecast_current = json_has_text(f->forecast, "state", "current"),
+        .is_forecast_outdated = json_has_text(forecast, "state", "outdated"),
+        .forecast_state = json_text_field(forecast, "state"),
+        .forecast_note = json_text_field(forecast, "detail"),
+        .has_health = json_object_get(f->forecast, "health"),
+        .has_properties = json_object_size(f->properties) > 0,
+        .is_in_maintenance = json_is_set(f->status, "maintenance"),
+        .down_node = "",
+        .strings = or_exit(json_array()),
+    };
+    parse_view_history(v, f->history);
+    parse_view_nodes(v, f->status);
+    parse_view_groups(v, f);
+
+    parse_view_conditions(v, json_object_get(journals, "conditions"));
+    if (v->is_in_maintenance) {
+        const char *text = "maintenance mode: Pacemaker starts, stops and checks nothing";
+        VECTOR_APPEND(v->conditions, condition_of("maintenance", text));
+    }
+    if (v->staleness == STALE_NO) {
+        parse_view_conditions(v, json_object_get(f->forecast, "warnings"));
+        parse_view_conditions(v, json_object_get(f->forecast, "conditions"));
+    }
+    view_add_warning(v, json_text_field(f->status, "warning"));
+}
+
+void view_fini(struct cluster_view *v)
+{
+    VECTOR_FOREACH (g, v->groups) {
+        free(g->members.items);
+        free(g->reasons.items);
+        free(g->origin);
+    }
+    VECTOR_FOREACH (outage, v->outages)
+        free(outage->affected.items);
+    free(v->nodes.items);
+    free(v->interfaces.items);
+    free(v->groups.items);
+    free(v->incidents.items);
+    free(v->outages.items);
+    free(v->conditions.items);
+    json_decref(v->strings);
+}

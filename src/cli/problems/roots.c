@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/problems/roots.h"
+
+/* This file finds out what is wrong with a group, and traces that to its root. */
+
+static const struct root unknown_root = {ROOT_UNKNOWN, ""};
+
+static bool is_node_away(const struct cluster_view *v, const char *name)
+{
+    const enum view_state state = view_node_state(v, name);
+    return state == STATE_DOWN || state == STATE_JOINING;
+}
+
+bool is_member_missing(const struct view_resource *r)
+{
+    return r->state == STATE_FAILED || (r->state != STATE_ONLINE && r->is_wanted);
+}
+
+/* ---- by the forecast ---- */
+
+bool reason_closes_node(const struct view_reason *reason)
+{
+    switch (reason->kind) {
+    case OBSTACLE_DOWN:
+    case OBSTACLE_STANDBY:
+    case OBSTACLE_HEALTH:
+    case OBSTACLE_MAINTENANCE:
+        return *reason->node != '\0';
+    default:
+        return false;
+    }
+}
+
+static const struct view_reason *find_group_reason(const struct view_group *g,
+                                                   enum view_obstacle kind)
+{
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (reason->kind == kind)
+            return reason;
+    }
+    return NULL;
+}
+
+/* Returns whether the node's return would end a risk that has no fault behind it. */
+static bool is_node_to_blame(const struct cluster_view *v, const struct view_group *g,
+                             const char *node)
+{
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (reason_closes_node(reason))
+            continue;
+        /* These follow from other reasons. */
+        if (reason->kind == OBSTACLE_DEPENDENCY || reason->kind == OBSTACLE_REPLICA_MAJORITY)
+            continue;
+        /* Limits on other nodes are the cluster's design. */
+        const bool is_limit =
+            reason->kind == OBSTACLE_CONSTRAINT || reason->kind == OBSTACLE_CAPACITY;
+        if (is_limit && !is_same_string(reason->node, node))
+            continue;
+        /* A node that is down has lost the attributes that rules and agents read. */
+        if (is_node_away(v, reason->node) && !*reason->remedy)
+            continue;
+        return false;
+    }
+    return true;
+}
+
+/* Prefers a node that is down to one that is paused. */
+static struct root trace_closed_node(const struct cluster_view *v, const struct view_group *g)
+{
+    struct root root = unknown_root;
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (!reason_closes_node(reason) || !is_node_to_blame(v, g, reason->node))
+            continue;
+        if (root.type == ROOT_UNKNOWN || is_node_away(v, reason->node))
+            root = (struct root){ROOT_NODE, reason->node};
+    }
+    return root;
+}
+
+static bool lacks_quorum_device(const struct cluster_view *v)
+{
+    VECTOR_FOREACH (c, v->conditions) {
+        if (is_same_string(c->kind, "quorum-device"))
+            return true;
+    }
+    return false;
+}
+
+struct root trace_forecast(const struct cluster_view *v, const struct view_group *g)
+{
+    if (v->is_in_maintenance)
+        return (struct root){ROOT_CLUSTER, "maintenance"};
+    if (find_group_reason(g, OBSTACLE_TICKET))
+        return (struct root){ROOT_CLUSTER, "ticket"};
+    const struct root closed = trace_closed_node(v, g);
+    if (closed.type != ROOT_UNKNOWN)
+        return closed;
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (*reason->group && !is_node_away(v, reason->node))
+            return (struct root){ROOT_GROUP, reason->group};
+    }
+
+    const bool lacks_votes = find_group_reason(g, OBSTACLE_QUORUM);
+    if (!lacks_votes && !find_group_reason(g, OBSTACLE_FENCING))
+        return (struct root){ROOT_GROUP, g->name};
+    if (lacks_votes && lacks_quorum_device(v))
+        return (struct root){ROOT_CLUSTER, "quorum-device"};
+    const struct view_reason *absent = find_group_reason(g, OBSTACLE_DOWN);
+    if (absent && *absent->node)
+        return (struct root){ROOT_NODE, absent->node};
+    return (struct root){ROOT_CLUSTER, lacks_votes ? "votes" : "fencing"};
+}
+
+/* ---- by the history and the states ---- */
+
+static bool outage_has_incident(const struct view_record *outage,
+                                const struct view_record *incident)
+{
+    VECTOR_FOREACH (id, outage->affected) {
+        if (incident && *id == incident->id)
+            return true;
+    }
+    return false;
+}
+
+static struct root trace_incident(const struct cluster_view *v, const struct diagnosis *d)
+{
+    if (d->origin && d->cause == CAUSE_RESOURCE_FAILED)
+        return (struct root){ROOT_GROUP, d->origin->group};
+    if (d->failed)
+        return (struct root){ROOT_GROUP, d->group->name};
+    VECTOR_FOREACH (outage, v->outages) {
+        if (outage_has_incident(outage, d->origin) || outage_has_incident(outage, d->incident))
+            return (struct root){ROOT_NODE, outage->node};
+    }
+    if (!d->origin)
+        return unknown_root;
+    switch (d->cause) {
+    case CAUSE_UNKNOWN:
+        return unknown_root;
+    case CAUSE_NODE_LOST:
+    case CAUSE_FENCED:
+    case CAUSE_STANDBY:
+        return *d->origin->from ? (struct root){ROOT_NODE, d->origin->from} : unknown_root;
+    default:
+        return (struct root){ROOT_GROUP, d->origin->group};
+    }
+}
+
+static struct root trace_group(const struct cluster_view *v, const struct diagnosis *d)
+{
+    const struct root recorded = trace_incident(v, d);
+    if (recorded.type != ROOT_UNKNOWN)
+        return recorded;
+    if (d->down_node)
+        return (struct root){ROOT_NODE, d->down_node};
+    if (d->is_fence_device && *v->down_node)
+        return (struct root){ROOT_NODE, v->down_node};
+    if (d->group->is_blocked)
+        return trace_forecast(v, d->group);
+    if (d->is_down && !d->is_stuck && !d->incident)
+        return (struct root){ROOT_CLUSTER, "pending"};
+    VECTOR_FOREACH (r, d->group->members) {
+        if (!d->is_down && is_member_missing(r) && view_node_state(v, r->node) == STATE_PAUSED)
+            return (struct root){ROOT_NODE, r->node};
+    }
+    return (struct root){ROOT_GROUP, d->group->name};
+}
+
+/* ---- the diagnosis ---- */
+
+/* Dependents stop first, so the incident that says whether this is a fault may be yet to come. */
+static void choose_explaining_incidents(const struct cluster_view *v, struct diagnosis *d)
+{
+    d->incident = d->group->incident;
+    d->origin = d->group->origin;
+    if (!d->origin || d->origin->cause != CAUSE_DEPENDENCY)
+        return;
+    VECTOR_FOREACH (other, v->incidents) {
+        if (other->cause_id == d->origin->id && other->cause != CAUSE_DEPENDENCY) {
+            d->origin = other;
+            return;
+        }
+    }
+    if (!d->group->is_blocked)
+        d->incident = d->origin = NULL;
+}
+
+static void diagnose_members(const struct cluster_view *v, struct diagnosis *d)
+{
+    d->is_fence_device = d->group->members.count > 0;
+    VECTOR_FOREACH (r, d->group->members) {
+        if (!r->is_fence_device)
+            d->is_fence_device = false;
+        if (r->is_degraded)
+            d->is_degraded = true;
+        if (is_member_missing(r) && is_node_away(v, r->node))
+            d->down_node = r->node;
+        else if (!d->failed && (r->state == STATE_FAILED || r->has_crashed))
+            d->failed = r;
+    }
+}
+
+/* A clone serves on without an instance, unless that was its primary or its last one. */
+static bool has_crash_ended_service(const struct view_group *g)
+{
+    bool has_crash = false, has_survivor = false;
+    VECTOR_FOREACH (r, g->members) {
+        if (r->has_crashed && (!r->is_instance || r->is_promoted))
+            return true;
+        if (r->has_crashed)
+            has_crash = true;
+        else if (r->state == STATE_ONLINE)
+            has_survivor = true;
+    }
+    return has_crash && !has_survivor;
+}
+
+static bool group_lacks_member(const struct view_group *g)
+{
+    VECTOR_FOREACH (r, g->members) {
+        if (is_member_missing(r))
+            return true;
+    }
+    return false;
+}
+
+static bool is_down_by_states(const struct view_group *g)
+{
+    if (g->state == STATE_FAILED || has_crash_ended_service(g))
+        return true;
+    if (g->state == STATE_ONLINE || g->is_stopped_by_design)
+        return false;
+    return g->is_blocked || (g->is_wanted && group_lacks_member(g));
+}
+
+static bool is_diagnosed_down(const struct cluster_view *v, const struct diagnosis *d)
+{
+    const struct view_group *g = d->group;
+    /* The forecast lags behind a request to stop. */
+    const bool is_unwanted = v->has_properties && !g->is_wanted;
+    if (is_unwanted && g->state == STATE_OFFLINE && !group_lacks_member(g))
+        return false;
+    switch (g->health) {
+    case HEALTH_WHOLE:
+    case HEALTH_DEGRADED:
+        return false;
+    case HEALTH_DOWN:
+        return true;
+    case HEALTH_OFFLINE: /* maintenance does not end an outage */
+        return g->is_blocked && d->incident && !d->incident->is_planned;
+    case HEALTH_UNKNOWN:
+        break;
+    }
+    return is_down_by_states(g);
+}
+
+static bool is_group_stuck(const struct cluster_view *v, const struct view_group *g)
+{
+    if (g->state == STATE_PENDING)
+        return v->is_forecast_current && g->is_blocked;
+    if (g->state == STATE_FAILED || g->is_blocked)
+        return true;
+    /* Without a forecast, a group is stuck if nothing at all is starting or stopping. */
+    return !v->has_forecast && !v->is_busy && v->staleness == STALE_NO;
+}
+
+struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g)
+{
+    struct diagnosis d = {.group = g, .root = unknown_root};
+    choose_explaining_incidents(v, &d);
+    d.cause = d.origin ? d.origin->cause : CAUSE_UNKNOWN;
+    diagnose_members(v, &d);
+    if (d.failed || g->health == HEALTH_DEGRADED)
+        d.is_degraded = true;
+    d.is_down = is_diagnosed_down(v, &d);
+    d.is_stuck = is_group_stuck(v, g);
+    if (d.is_down || d.is_degraded)
+        d.root = trace_group(v, &d);
+    return d;
+}

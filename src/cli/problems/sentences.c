@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/problems/view.h"
+
+/* This file reads what is said only in words: the warnings of services up to 1.2, and the notes and
+ * the advice, whose stored form is a sentence. No other file here looks into a text. */
+
+/* The note may be older than the outage, so a failure counts only if the outage has an attempt. */
+enum view_fencing fencing_from_note(const struct view_node *node)
+{
+    const bool has_failed = strstr(node->note, "fencing failed");
+    if (!node->outage)
+        return FENCING_NONE;
+    if (!has_failed && !strstr(node->note, "not yet fenced"))
+        return FENCING_NONE;
+    if (has_failed && node->outage->has_tried_fencing)
+        return FENCING_FAILED;
+    return node->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : FENCING_PENDING;
+}
+
+bool is_note_of_crash(const char *note)
+{
+    return strstr(note, " has not checked it yet");
+}
+
+/* Returns whether a resource's note names a command that ends its state. */
+static bool has_quoted_command(const char *text)
+{
+    return strstr(text, "'clusport ") || strstr(text, "'crm_") || strstr(text, "'cibadmin ");
+}
+
+/* The advice is "RESOURCE: STATE", "RESOURCE: STATE. ACTION", or only the action. */
+const char *action_in_advice(const char *advice, const struct view_group *g)
+{
+    const char *colon = strstr(advice, ": ");
+    const char *period = strstr(advice, ". ");
+    if (!colon || (period && period < colon))
+        return advice;
+    /* The state may be a note that quotes several sentences of an agent. */
+    const char *state = colon + strlen(": ");
+    VECTOR_FOREACH (r, g->members) {
+        if (*r->note && strncmp(state, r->note, strlen(r->note)) == 0)
+            period = strstr(state + strlen(r->note), ". ");
+    }
+    if (period)
+        return period + strlen(". ");
+    return has_quoted_command(state) ? advice : "";
+}
+
+const char *incident_action(const json_t *incident)
+{
+    return action_in_advice(json_text_field(incident, "advice"), &(struct view_group){0});
+}
+
+/* ---- warnings ---- */
+
+static const char *text_before(const struct cluster_view *v, const char *text, const char *mark)
+{
+    const char *end = strstr(text, mark);
+    return end ? view_keep(v, or_exit(strndup(text, (size_t)(end - text)))) : text;
+}
+
+/* Returns the text up to the next semicolon, and moves *rest behind that. */
+static const char *take_clause(const struct cluster_view *v, const char **rest)
+{
+    const char *clause = text_before(v, *rest, ";");
+    *rest += strlen(clause);
+    *rest += strspn(*rest, "; ");
+    return clause;
+}
+
+/* Reads "#health-cpu is yellow; #health-smart is red". A change of color is news. */
+static void add_health_attributes(struct cluster_view *v, struct condition c)
+{
+    const char *rest = c.text;
+    do {
+        c.text = c.subject = take_clause(v, &rest);
+        VECTOR_APPEND(v->conditions, c);
+    } while (*rest);
+}
+
+/* The name of an instance may lack its node. */
+static const char *group_of_member_name(const struct cluster_view *v, const char *name)
+{
+    const size_t length = strlen(name);
+    VECTOR_FOREACH (g, v->groups) {
+        VECTOR_FOREACH (r, g->members) {
+            if (strncmp(r->name, name, length) != 0)
+                continue;
+            if (r->name[length] == '\0' || r->name[length] == '@')
+                return g->name;
+        }
+    }
+    return "";
+}
+
+static void read_leading_resource(const struct cluster_view *v, struct condition *c,
+                                  const char *verb)
+{
+    c->subject = text_before(v, c->text, verb);
+    if (!*c->group)
+        c->group = group_of_member_name(v, c->subject);
+}
+
+void view_add_condition(struct cluster_view *v, struct condition c)
+{
+    static const char crashed[] = " may be down already: ";
+    if (*c.subject) {
+        VECTOR_APPEND(v->conditions, c);
+        return;
+    }
+    if (is_same_string(c.kind, "health")) {
+        add_health_attributes(v, c);
+        return;
+    }
+    if (is_same_string(c.kind, "other") && strstr(c.text, crashed)) {
+        c.kind = "crash";
+        read_leading_resource(v, &c, crashed);
+    } else if (is_same_string(c.kind, "failures")) {
+        read_leading_resource(v, &c, " has failed");
+    } else if (is_same_string(c.kind, "fencing")) {
+        c.subject = text_before(v, c.text, ":");
+    } else {
+        c.subject = c.group;
+    }
+    VECTOR_APPEND(v->conditions, c);
+}
+
+static bool is_clause_reported(const struct cluster_view *v, const char *clause)
+{
+    VECTOR_FOREACH (c, v->conditions) {
+        if (strstr(c->text, clause))
+            return true;
+    }
+    return false;
+}
+
+void view_add_warning(struct cluster_view *v, const char *warning)
+{
+    while (*warning) {
+        struct condition c = condition_of("warning", take_clause(v, &warning));
+        c.subject = text_before(v, c.text, ":");
+        if (*c.text && !is_clause_reported(v, c.text))
+            VECTOR_APPEND(v->conditions, c);
+    }
+}

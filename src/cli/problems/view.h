@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_PROBLEMS_VIEW_H
+#define CLI_PROBLEMS_VIEW_H
+
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/macro.h"
+#include "cli/problems/problems.h"
+#include "cli/text.h"
+
+/* The view is what this node knows of the cluster. Its strings are borrowed from the JSON, and are
+ * "" if they are missing, never NULL. A word that we do not know is the first value of its enum. */
+
+#define VECTOR(type)                                                                               \
+    struct {                                                                                       \
+        typeof(type) *items;                                                                       \
+        size_t count;                                                                              \
+    }
+#define VECTOR_FOREACH(each, vector)                                                               \
+    for (typeof(*(vector).items) *(each) = (vector).items;                                         \
+         (each) && (each) < (vector).items + (vector).count; (each)++)
+/* This moves the items. Their memory doubles whenever the count is a power of two. */
+#define VECTOR_APPEND(vector, item)                                                                \
+    do {                                                                                           \
+        (vector).items = vector_grow((vector).items, (vector).count, sizeof(*(vector).items));     \
+        (vector).items[(vector).count++] = (item);                                                 \
+    } while (0)
+void *vector_grow(void *items, size_t count, size_t item_size);
+
+static inline bool is_same_string(const char *a, const char *b)
+{
+    return strcmp(a, b) == 0;
+}
+
+enum view_state {
+    STATE_OTHER,
+    STATE_UP,
+    STATE_PAUSED,
+    STATE_JOINING,
+    STATE_DOWN,
+    STATE_ONLINE,
+    STATE_OFFLINE,
+    STATE_PENDING,
+    STATE_FAILED,
+};
+
+enum view_health { HEALTH_UNKNOWN, HEALTH_WHOLE, HEALTH_DEGRADED, HEALTH_DOWN, HEALTH_OFFLINE };
+
+enum view_cause {
+    CAUSE_OTHER,
+    CAUSE_UNKNOWN,
+    CAUSE_RESOURCE_FAILED,
+    CAUSE_NODE_LOST,
+    CAUSE_FENCED,
+    CAUSE_STANDBY,
+    CAUSE_DEPENDENCY,
+    CAUSE_TIME,
+    CAUSE_REBALANCE,
+};
+
+enum view_obstacle {
+    OBSTACLE_OTHER,
+    OBSTACLE_DOWN,
+    OBSTACLE_STANDBY,
+    OBSTACLE_HEALTH,
+    OBSTACLE_MAINTENANCE,
+    OBSTACLE_CONSTRAINT,
+    OBSTACLE_CAPACITY,
+    OBSTACLE_DEPENDENCY,
+    OBSTACLE_REPLICA_MAJORITY,
+    OBSTACLE_TICKET,
+    OBSTACLE_QUORUM,
+    OBSTACLE_FENCING,
+};
+
+enum view_fencing { FENCING_NONE, FENCING_PENDING, FENCING_ORDERED, FENCING_FAILED };
+
+/* Why the states are only the last known ones. */
+enum staleness {
+    STALE_NO,
+    STALE_UNSUPERVISED,
+    STALE_COROSYNC_WAITS,
+    STALE_COROSYNC_OVERDUE,
+    STALE_NO_LEADER,
+    STALE_NO_QUORUM,
+    STALE_NO_SERVICE,
+};
+
+struct condition {
+    const char *kind, *subject, *node; /* together they identify it */
+    const char *group, *since, *text, *remedy;
+};
+
+/* An incident of a group, or an outage of a node. */
+struct view_record {
+    int64_t id, cause_id;
+    enum view_cause cause;
+    const char *group, *node, *from, *began, *summary, *advice;
+    bool is_planned, has_tried_fencing;
+    VECTOR(int64_t) affected; /* the incidents of an outage */
+};
+
+struct view_node {
+    const char *name, *note;
+    enum view_state state;
+    enum view_fencing fencing;        /* what it still needs */
+    const struct view_record *outage; /* or NULL */
+    bool lacks_service;               /* its clusportd keeps no copy of the journal */
+};
+
+struct view_interface {
+    const char *name, *node, *network, *state_name;
+    enum view_state state;
+};
+
+struct view_resource {
+    const char *name, *node, *note, *state_name;
+    enum view_state state;
+    bool is_wanted, is_fence_device, is_instance;
+    bool is_promoted, is_degraded, needs_restart; /* only while it is online */
+    bool has_crashed;                             /* it is online only until the next monitor */
+};
+
+/* Why a group cannot run, now or after the loss of its node. */
+struct view_reason {
+    enum view_obstacle kind;
+    const char *node, *group, *time, *text, *remedy;
+};
+
+struct view_group {
+    const char *name, *note;
+    enum view_state state;
+    enum view_health health;
+    bool is_wanted;
+    VECTOR(struct view_resource) members;
+    const struct view_record *incident; /* its open incident, or NULL */
+    struct view_record *origin;         /* the first incident with that cause, or NULL */
+
+    /* These come from the forecast. */
+    bool is_at_risk, is_stopped_by_design;
+    bool is_blocked; /* Pacemaker will not start it, and `blocked_by` says why */
+    const char *blocked_by, *forecast;
+    const char *awaited_node; /* it is bound to that node on purpose, which is drained */
+    VECTOR(struct view_reason) reasons;
+};
+
+struct cluster_view {
+    VECTOR(struct view_node) nodes;
+    VECTOR(struct view_interface) interfaces;
+    VECTOR(struct view_group) groups;
+    VECTOR(struct view_record) incidents, outages;
+    VECTOR(struct condition) conditions;
+
+    enum staleness staleness;
+    const char *stale_since, *corosync_wait, *away;
+    int64_t now_ms, membership_ms;
+
+    bool has_forecast, is_forecast_current, is_forecast_outdated;
+    const char *forecast_state, *forecast_note;
+    bool has_health;     /* a service of release 1.0 reports none */
+    bool has_properties; /* without them no object seems to be wanted */
+    bool is_in_maintenance;
+    bool is_busy;          /* a group is starting or stopping */
+    const char *down_node; /* any node that is down */
+
+    json_t *strings; /* owns those that are not borrowed */
+};
+
+/* ---- parse.c ---- */
+
+void view_parse(struct cluster_view *v, const struct problem_facts *facts);
+void view_fini(struct cluster_view *v);
+/* Takes a malloc'ed string, and returns one that lives as long as the view. */
+const char *view_keep(const struct cluster_view *v, char *text);
+/* Returns a condition whose other fields are empty. */
+struct condition condition_of(const char *kind, const char *text);
+const struct view_record *view_find_outage(const struct cluster_view *v, const char *node);
+enum view_state view_node_state(const struct cluster_view *v, const char *node);
+
+/* ---- sentences.c ---- */
+
+enum view_fencing fencing_from_note(const struct view_node *node);
+bool is_note_of_crash(const char *note);
+/* Returns what the advice of the group's open incident says to do, which may be "". */
+const char *action_in_advice(const char *advice, const struct view_group *g);
+/* Adds a reported condition, after completing one that has no subject. */
+void view_add_condition(struct cluster_view *v, struct condition c);
+/* Adds a condition for each clause of the status's warning that no other one has said. */
+void view_add_warning(struct cluster_view *v, const char *warning);
+
+#endif
