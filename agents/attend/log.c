@@ -7,6 +7,7 @@
 #include <sys/pidfd.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sys/utsname.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -35,6 +36,7 @@ enum log_target {
     TARGET_STREAM,    /* /dev/log, of some log daemons */
     TARGET_SERVICE_FILE,
     TARGET_SERVICE_SOCKET,
+    TARGET_PACEMAKER_FILE,
 };
 
 static struct {
@@ -99,7 +101,7 @@ static void open_service_log(void)
     queue.fd = open(pid ? path : getenv_or("PCMK_logfile", ""),
                     O_WRONLY | O_APPEND | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
     if (queue.fd >= 0)
-        queue.target = TARGET_SERVICE_FILE;
+        queue.target = pid ? TARGET_SERVICE_FILE : TARGET_PACEMAKER_FILE;
     if (queue.fd >= 0 || pid == 0)
         return;
     /* A socket cannot be opened by a path. */
@@ -137,23 +139,27 @@ static void open_log_target(void)
 static int send_log_line(const char *line)
 {
     char plain[LINE_SIZE + 300], text[sizeof(plain) * sizeof("\\u0000")], at[32];
-    size_t size;
+    const time_t now = time(NULL);
+    struct tm t;
+    size_t size = 0;
 
+    strftime(at, sizeof(at), "%h %e %T", localtime_r(&now, &t));
     snprintf(plain, sizeof(plain), "%s[%d]: %s%s", queue.name, queue.pid, line,
              is_target_a_daemon() ? "" : "\n");
     if (is_target_a_daemon()) {
-        const time_t now = time(NULL);
-        struct tm t;
-        strftime(at, sizeof(at), "%h %e %T", localtime_r(&now, &t));
         size = (size_t)snprintf(text, sizeof(text), "<%d>%s %s", LOG_DAEMON | LOG_INFO, at, plain);
         size += queue.target == TARGET_STREAM; /* the NUL ends a message, as with syslog() */
     } else {
-        size = quote_for_terminal(text, sizeof(text), plain, "\t\n");
+        /* `clusport why --logs` finds a line by its time and host. */
+        struct utsname host;
+        if (queue.target == TARGET_PACEMAKER_FILE && uname(&host) == 0)
+            size = (size_t)snprintf(text, sizeof(text), "%s %s ", at, host.nodename);
+        size += quote_for_terminal(text + size, sizeof(text) - size, plain, "\t\n");
     }
     while (queue.sent < size) {
         const char *rest = text + queue.sent;
         const ssize_t n =
-            queue.target == TARGET_SERVICE_FILE
+            queue.target == TARGET_SERVICE_FILE || queue.target == TARGET_PACEMAKER_FILE
                 ? write(queue.fd, rest, size - queue.sent)
                 : send(queue.fd, rest, size - queue.sent, MSG_DONTWAIT | MSG_NOSIGNAL);
         if (n <= 0)

@@ -126,6 +126,9 @@ static enum writer relate_to_resource(const struct topic *t, const struct log_li
     if (w == BY_OTHER &&
         log_text_find_name(strcmp(l->program, "systemd") == 0 ? l->message : l->program, t->type))
         return BY_APPLICATION;
+    /* The output of a "Generic Application" is tagged with the resource's name. */
+    if (w == BY_OTHER && strcmp(l->program, t->resource) == 0)
+        return BY_APPLICATION;
     /* An agent's output begins with the key of its operation, and is in brackets. */
     if (w == BY_PACEMAKER && name && name[strlen(t->resource)] == '_' && strstr(name, " [ "))
         return BY_OUTPUT;

@@ -102,6 +102,8 @@ class ApplicationLog(CommandTest):
         subprocess.run([BUILD + "/agents/clusport/.attend", folder + "/pid", folder + "/end"], check=True,
                        env=os.environ | {"OCF_RESKEY_command_line": "echo line 1.", "PCMK_logfile": folder + "/pacemaker.log"})
         self.assertEqual(numbers(read(folder + "/pacemaker.log")), [1])
+        self.assertRegex(read(folder + "/pacemaker.log"),
+                         rf"^\w+ +\d+ [\d:]{{8}} {os.uname().nodename} application\[")
 
     def test_file_of_a_service_that_restarts(self):
         """The file is not opened for appending. The last line is long, comes from a child, and has no line end."""

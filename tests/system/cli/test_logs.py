@@ -70,6 +70,11 @@ class Logs(FromTest):
         self.log(AGENT + "ERROR: a year follows", *(f"{month}  1 00:00:00 node1 cron: x" for month in ("Apr", "Aug", "Dec")), name="syslog")
         self.assertEqual(self.quoted(), [AGENT + "ERROR: yes"])
 
+    def test_output_of_an_application(self):
+        line = "Dec 29 11:00:14 node1 server[7]: cannot bind"
+        self.log(line.replace("server", "server2"), line.replace("node1", "node2"), line)
+        self.assertEqual(self.quoted(), [line])
+
     def test_copies_in_packed_logs_from_a_pipe(self):
         self.log(AGENT + "ERROR: gone", name="messages-20261230.gz")
         self.log("Dec 29 11:00:14  anything(server)[7]:    ERROR: gone", name="pacemaker.log.1")
