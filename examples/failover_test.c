@@ -62,7 +62,7 @@ int main(void)
     if (!port || !is_online(web, lost))
         errx(1, "cannot watch the running group: error %u", GetLastError());
 
-    snprintf(command, sizeof command, "clusport-lab kill %.255ls", lost);
+    snprintf(command, sizeof command, "clusport-lab kill --wait %.255ls", lost);
     run(command);
     await_event(port, CLUSTER_CHANGE_NODE_STATE, lost);
     printf("NODE_STATE: %ls\n", lost);

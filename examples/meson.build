@@ -10,5 +10,6 @@ failover_example = executable('failover_test', 'failover_test.c', c_args: ['-UCL
   dependencies: clusapi_dep)
 if builds['clusportd'] and builds['clusport']
   # Container images leave out /usr/share/doc.
-  install_data('failover_test.c', 'test_failover.py', install_dir: get_option('datadir') / 'clusport-lab')
+  install_data('failover_test.c', 'test_failover.py', 'test_web_server.py',
+    install_dir: get_option('datadir') / 'clusport-lab')
 endif

@@ -13,6 +13,6 @@ def test_group_survives_its_node() -> None:
 
         # Each any() reads up to the event that it looks for, or gives up after 60 seconds without one.
         with lab.cluster.watch("node.state,group.state", timeout=60) as events:
-            lab.kill(lost)
+            lab.kill(lost, wait=True)
             assert any(e.kind == "node.state" and e.name == lost and e.new == "Down" for e in events)
             assert any(e.name == "web" and e.new == "Online" and e.node != lost for e in events)

@@ -66,8 +66,9 @@ CONF
         echo '}'
     } >"$lab/corosync.conf"
 
+    # This is the oldest schema with the role "Promoted". It still accepts "Master".
     cat >"$lab/cib.xml" <<CIB
-<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
+<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0">
   <configuration>
     <crm_config>
       <cluster_property_set id="lab">

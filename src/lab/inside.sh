@@ -31,7 +31,7 @@ NFT
         case $fencing in
         hang) result='no answer' ;;
         fail) ;;
-        *) if (power "$action" "$node") 3>&-; then result=0; fi ;;
+        *) if (power "$action" "$node" "fenced by $asker") 3>&-; then result=0; fi ;;
         esac
         echo "$asked $asker: $action $node: $result"
         case $fencing in
@@ -41,11 +41,11 @@ NFT
         esac
     done
 }
-power() { # action node
+power() { # action node cause
     case $1 in
-    off) switch_off "$2" ;;
+    off) switch_off "$2" "$3" ;;
     on) boot "$2" ;;
-    reboot) switch_off "$2" && boot "$2" ;;
+    reboot) switch_off "$2" "$3" && boot "$2" ;;
     *) return 1 ;;
     esac
 }
@@ -109,7 +109,9 @@ run_node() { # folder
     mount -t overlay -o "lowerdir=$lab/sbin:/usr/sbin" overlay /usr/sbin # Pacemaker looks for fence agents only there
     mount -t overlay -o "lowerdir=$lab/agents:/usr/lib/ocf/resource.d" overlay /usr/lib/ocf/resource.d
     ln -s "$lab" /run/lab
-    mkdir /run/lock /run/resource-agents
+    mkdir /run/lock /run/resource-agents /run/shared /run/local
+    mount --bind "$lab/shared" /run/shared # with links, other users could not reach these two
+    mount --bind "$1/local" /run/local
     install -d -o hacluster -g haclient /run/crm
     echo "$pid"
     exec >>"$1/log/boot" 2>&1
@@ -162,7 +164,9 @@ run_daemons() {
         setsid corosync-qdevice -f </dev/null >>/var/log/boot 2>&1 &
     fi
     if ! pgrep -x pacemakerd >/dev/null; then
-        PCMK_logfacility=none setsid pacemakerd </dev/null >>/var/log/boot 2>&1 &
+        # The log belongs to Pacemaker's user. The lab's private folder hides it from others.
+        PCMK_logfile_mode=0664 PCMK_logfacility=none \
+            setsid pacemakerd </dev/null >>/var/log/boot 2>&1 &
     fi
     if ! pgrep -x clusportd >/dev/null; then
         build=$lab/$HOSTNAME/build

@@ -64,6 +64,8 @@ up() { # count
     # The agents cover the installed ones in a node, and Pacemaker's user has to reach them, so links do not work.
     mv "$lab/agents/clusport" "$lab/agent-links"
     install -D -t "$lab/agents/clusport" "$lab"/agent-links/{.attend,.owned,*}
+    copy_agents
+    install -d -m 1777 "$lab/shared"
     echo works >"$lab/fencing"
     echo "$timing" >"$lab/timing"
     [ -z "$qdevice" ] || touch "$lab/qdevice"
@@ -71,15 +73,16 @@ up() { # count
     write_configuration "$1"
     for ((i = 1; i <= $1; i++)); do
         node=$lab/node$i
-        install -d "$node"/{etc/{corosync,pacemaker},lib/{corosync,pcsd},log/{corosync,pcsd}}
+        install -d "$node"/{etc/{corosync,pacemaker},lib/{corosync,pcsd},log/{corosync,pacemaker,pcsd}}
+        install -d -m 1777 "$node/local"
         cp "$lab/corosync.conf" "$node/etc/corosync/"
         ln -s "$build" "$node/build"
-        install -d -m 750 "$node"/{lib/pacemaker{,/cib,/cores,/pengine,/blackbox},log/pacemaker}
+        install -d -m 750 "$node"/lib/pacemaker{,/cib,/cores,/pengine,/blackbox}
         install -m 600 "$lab/cib.xml" "$node/lib/pacemaker/cib/"
     done
     read -r _ < <(exec </dev/null 2>"$lab/log" setsid unshare "${as_root[@]}" --mount --net --pid --fork "$self" run-lab "$lab") || {
         cat "$lab/log" >&2
-        down
+        "$self" down
         fail "the lab needs a bridge and nftables, which this machine or container does not allow"
     }
     [ -z "$qdevice" ] || "$self" qdevice on
@@ -88,9 +91,20 @@ up() { # count
     echo "The cluster has quorum and a DC after $SECONDS s"
 }
 
+prepare_end() {
+    local pid
+    (save_answers) || true
+    pid=$(pid_of "$lab") || return 0
+    # nsenter stops when `pause` stops its command. It would never reap it, and outlive the lab.
+    pkill -CONT -f "^nsenter --target $pid " || true
+}
+
 down() {
     local pid
+    ! is_in_lab || fail "'down' cannot remove the lab from its own network; leave 'outside' first"
+    prepare_end
     if pid=$(pid_of "$lab"); then end "$pid"; fi
+    (keep_logs unshare "${as_root[@]}") || true
     rm -rf --one-file-system "$lab" 2>/dev/null || unshare "${as_root[@]}" rm -rf --one-file-system "$lab" # some files are Pacemaker's
 }
 
@@ -101,7 +115,7 @@ boot() { # node
         read -r pid < <(exec </dev/null 8<&- 2>>"$log" \
             setsid unshare --mount --uts --ipc --net --pid --fork "$self" run-node "$lab/$1") ||
             fail "$1 does not start: $(tail -n 5 "$log")"
-        rm -f "$lab/$1/paused"
+        rm -f "$lab/$1"/{paused,off}
         ip link add "$1" type veth peer name eth0 netns "$pid"
         ip link set "$1" master lan up
         echo "$pid" >"$lab/$1/pid"
@@ -109,9 +123,10 @@ boot() { # node
     { (in_node "$1" "$self" run-daemons); } 2>>"$log" # returns also when fencing kills the node
 }
 
-switch_off() { # node
+switch_off() { # node cause
     local pid
     pid=$(pid_of "$lab/$1") || return 0
+    note_cause "$@"
     ip link delete "$1" 2>/dev/null || true # this comes first: the node may be started again as soon as it is off
     end "$pid"
 }
@@ -178,6 +193,7 @@ status() {
     for node in $nodes; do
         if is_off "$lab/$node"; then
             echo "$node is off"
+            explain_off "$node"
         elif [ -e "$lab/$node/paused" ]; then
             echo "$node is paused"
         else

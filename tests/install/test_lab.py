@@ -12,7 +12,7 @@ import tempfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from files import shell, write
+from files import read, shell, write
 from harness import BUILD, LIMIT, SOURCE, main, need, skip, until
 from namespaces import enter_namespaces
 
@@ -33,6 +33,19 @@ DISK = """/mnt/physical_disk | {
     cat
 }
 """
+OWN_AGENT = """clusport group create work
+clusport resource create worker --group work --type ocf:acme:worker
+clusport group online work --wait --timeout 60s
+"""
+RESTARTS = f"""import clusport
+with clusport.Lab() as lab:
+    lab.kill("node1", wait=True)
+    lab.start("node1")
+    lab.run("node1", "sh", "-ec", {APPLICATION!r} + "setsid -f env -i sleep 1000")
+    lab.kill("node1")
+    lab.start("node1")
+"""
+EXAMPLES = "/usr/share/clusport-lab"
 
 
 def setUpModule():
@@ -40,7 +53,7 @@ def setUpModule():
     shell(f"meson install -C {BUILD} --no-rebuild --quiet --destdir {root}")
     if not os.path.exists(root + "/usr/bin/clusport-lab"):
         skip("this build is not for /usr")
-    for name in "physical_disk.c", "failover_test.c", "test_failover.py":
+    for name in "physical_disk.c", "failover_test.c":
         shutil.copy(f"{SOURCE}/examples/{name}", root)
     write(root + "/ids", IDS)
     shell(f"""chmod a+rX {root} {root}/*; mount -t overlay -o lowerdir={root}/usr:/usr overlay /usr; mount --bind {root} /mnt; cd /mnt
@@ -68,11 +81,30 @@ def list_remains():
 
 
 class LabTest(unittest.TestCase):
+    def setUp(self):
+        self.home = self.enterContext(tempfile.TemporaryDirectory())
+        shutil.chown(self.home, "daemon", "daemon")
+
+    def as_user(self, *command, code=0):
+        done = subprocess.run(command, env=ENVIRONMENT, capture_output=True, timeout=6 * LIMIT,
+                              **{**USER, "cwd": self.home})
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        return done.stdout
+
+    def pytest(self, path, code=0):
+        return self.as_user("python3", "-m", "pytest", "-p", "no:cacheprovider", path, code=code)
+
+    def create_agent(self):
+        self.as_user("install", "-Dm770", "/usr/lib/ocf/resource.d/heartbeat/Dummy",
+                     "my agents/acme/worker")
+        return "--agents=my agents"
+
     def tearDown(self):
         until(lambda: not list_remains(), lambda: f"the end of {list_remains()}")
 
     def run_script(self, script, *options, code=0):
-        result, said = outcome("--name", NAME, "run", *options, "--", "sh", "-ec", script)
+        result, said = outcome("--name", NAME, "run", *options, "--", "sh", "-ec", script,
+                               cwd=self.home)
         self.assertEqual(result, code, said)
         self.assertEqual(list_remains(), [])
         return said
@@ -116,6 +148,28 @@ class Embedded(LabTest):
                 self.assertIn(process.wait(LIMIT), (128 + number, -number))
                 self.tearDown()
 
+    def test_what_python_starts_ends_with_the_lab(self):
+        self.as_user("python3", "-c", RESTARTS)
+        self.assertEqual(list_remains(), [])
+        self.as_user("python3", "-c", RESTARTS + "    import os; os.kill(os.getpid(), 9)", code=-9)
+
+    def test_own_agent_and_kept_logs(self):
+        self.run_script(OWN_AGENT + "exit 3", self.create_agent(), "--keep-logs", "kept", code=3)
+        self.assertIn("ocf:acme:worker", self.as_user("cat", "kept/node1/status.txt"))
+        self.run_script("clusport-lab kill node1", "--keep-logs", "kept")
+        self.assertEqual(self.as_user("ls", "kept/node1"), "log\n")
+        self.assertIn("node1 is off\n  killed by", self.as_user("cat", "kept/clusport-lab.txt"))
+
+    def test_wrong_directories(self):
+        self.create_agent()
+        self.as_user("mkdir", "node1")
+        for option, error in (("--keep-logs=.", "node1 is not from a lab"),
+                              ("--keep-logs=/mnt", "cannot write"),
+                              ("--keep-logs", "needs a directory"),
+                              ("--agents=missing", "needs a directory"),
+                              ("--agents=my agents/acme", "has no agent")):
+            self.assertIn(error, self.run_script("true", option, code=125))
+
     def test_planted_folder_is_refused(self):
         own, link = self.enterContext(tempfile.TemporaryDirectory()), f"/tmp/clusport-lab-{NAME}"
         shutil.chown(own, "daemon")
@@ -142,19 +196,74 @@ class Embedded(LabTest):
 
 class Nodes(LabTest):
     def test_examples_in_c(self):
-        self.assertIn("data online", self.run_script(DISK + "/mnt/failover_test", "--nodes", "3"))
+        script = DISK + OWN_AGENT + "clusport-lab outside /mnt/failover_test"
+        self.assertIn("data online", self.run_script(script, "--nodes", "3", self.create_agent()))
 
     def test_example_in_python(self):
-        subprocess.run(["python3", "-m", "pytest", "-q", "-p", "no:cacheprovider", "/mnt/test_failover.py"], env=ENVIRONMENT, check=True,
-                       timeout=4 * LIMIT, **USER)
+        self.pytest(f"{EXAMPLES}/test_web_server.py")
+        self.assertRegex(self.as_user("clusport", "why", "web", "--logs", "--from", "lab-logs"),
+                         r"(?s)node. was lost.*lab-logs/node./log/")
+        self.as_user("grep", "-r", "GET /", "lab-logs")
+        self.as_user("rm", "-r", "lab-logs")
 
 
 class Long(LabTest):
+    def test_example_with_events(self):
+        self.pytest(f"{EXAMPLES}/test_failover.py")
+
+    def test_kept_logs_explain_a_broken_server(self):
+        """The lost node leaves a lock behind."""
+        example = read(f"{EXAMPLES}/test_web_server.py")
+        example = example.replace('"cd ', '"mkdir /run/shared/lock && cd ')
+        example = example.replace('"Online", timeout=60', '"Online", timeout=20')
+        write(f"{self.home}/test_broken.py", example)
+        self.assertIn("why --logs --from", self.pytest("test_broken.py", code=1))
+        self.assertRegex(self.as_user("clusport", "why", "web", "--logs", "--from", "lab-logs"),
+                         r"server\[\d+\]: mkdir: .*File exists")
+
+    def test_no_wait_passes_on_a_dead_node(self):
+        """The second loss costs the quorum."""
+        self.run_script("""for node in node3 node2; do
+            clusport group create on-$node
+            clusport resource create page-$node --group on-$node --type ocf:heartbeat:Dummy
+            clusport resource owners page-$node $node
+            clusport group online on-$node --wait --timeout 60s
+            clusport-lab kill --wait $node
+            ! clusport wait --for state=online group on-$node --timeout 2s || exit 1
+        done""", "--nodes", "3")
+
+    def test_files_of_a_node(self):
+        self.run_script("""
+            clusport-lab node1 setpriv --reuid nobody mkdir -p /run/shared/a/b /run/local/a/b
+            clusport-lab kill --wait node1
+            clusport-lab outside clusport-lab start node1
+            clusport-lab node1 ls /run/shared/a/b /run/local/a/b
+            clusport-lab node1 cibadmin --create --scope constraints --xml-text \\
+                '<rsc_location id="a" rsc-pattern="db" role="Promoted" node="node1" score="1"/>'
+            cp -r /tmp/clusport-lab-$CLUSPORT_LAB/node1/log .""", "--nodes", "1")
+
+    def test_frozen_command_ends_with_the_lab(self):
+        lab = "clusport-lab", "--name", NAME
+        self.addCleanup(self.as_user, *lab, "down")
+        self.as_user(*lab, "up", "1", "--keep-logs", "kept")
+        self.as_user(*lab, "outside", "clusport", "wait", "--for", "service", "--timeout", "60s")
+        self.as_user(*lab, "outside", *lab, "down", code=1)
+        with spawn("--name", NAME, "node1", "sh", "-c", "echo ready; exec sleep 1000") as process:
+            process.stdout.readline()
+            try:
+                self.as_user(*lab, "pause", "node1")
+                self.as_user(*lab, "down")
+                process.wait(LIMIT)
+            finally:
+                process.kill()
+        self.assertIn("node1 is paused", self.as_user("cat", "kept/clusport-lab.txt"))
+
     def test_timings(self):
         for timing, token, end in ("default", 3000, "clusport-lab status | grep 'node2 is off'"), ("cloud", 30000, "await up"):
             self.assertIn(f"= {token}\n", self.run_script(f"""clusport-lab node1 corosync-cmapctl -g runtime.config.totem.token
                 await() {{ clusport wait --for state=$1 node node2 --timeout 200s; }}
-                clusport-lab kill node2; await down; {end}""", "--nodes", "2", "--timing", timing))
+                await down & clusport-lab kill --wait node2; wait $!
+                {end}""", "--nodes", "2", "--timing", timing))
 
     def test_many_side_by_side(self):
         def run_one(number):

@@ -58,6 +58,18 @@ class Lab(unittest.TestCase):
                 self.assertEqual({"first", "second"} & set(second.cluster.groups), {"second"})
         self.assertEqual(dict(os.environ), before)
 
+    def test_commands_and_attachment(self):
+        self.assertRaisesRegex(clusport.Error, "runs in no lab", clusport.Lab.attach().__enter__)
+        with clusport.Lab() as lab:
+            self.assertEqual(lab.run("node1", "sh", "-c", "echo out; echo noise >&2"), "out\n")
+            self.assertRaisesRegex(clusport.Error, "status 7",
+                                   lab.run, "node1", "sh", "-c", "exit 7")
+            self.assertRaises(ValueError, lab.run, "down")
+            self.assertRaisesRegex(clusport.Error, "--nodes", lab.connect, "127.0.0.1", 0)
+            with clusport.Lab.attach() as attached:
+                attached.kill("node1", wait=True)
+            self.assertIn("killed by", lab.status())
+
     def test_failure_to_start(self):
         self.assertRaisesRegex(clusport.Error, "cannot start the lab: .*timing", clusport.Lab(3, timing="slow").__enter__)
         self.assertEqual(os.environ["CLUSPORT_SOCKET"], "/nowhere")
