@@ -26,13 +26,22 @@ enum late_decision {
 /* Says what in the CIB shows whether a standby follows its primary. The adapter's risk/standby.c reads it. */
 enum replication_sign {
     REPLICATION_UNKNOWN,
-    REPLICATION_NONE,   /* the agent keeps no data */
-    REPLICATION_HIDDEN, /* a standby looks healthy without a connection */
-    REPLICATION_DRBD,   /* the promotion score, which is one of four values */
-    REPLICATION_PGSQL,  /* the attribute ID-data-status */
-    REPLICATION_PAF,    /* the promotion score, which the primary makes negative */
-    REPLICATION_MYSQL,  /* the attribute that the parameter reader_attribute names */
-    REPLICATION_HANA,   /* the sync state of the standby's site */
+    REPLICATION_NONE,    /* the agent keeps no data */
+    REPLICATION_HIDDEN,  /* a standby looks healthy without a connection */
+    REPLICATION_GUARDED, /* the same, but the database refuses a promotion with old data */
+    REPLICATION_DRBD,    /* the promotion score, which is one of four values */
+    REPLICATION_PGSQL,   /* the attribute ID-data-status */
+    REPLICATION_PAF,     /* the promotion score, which the primary makes negative */
+    REPLICATION_MYSQL,   /* the attribute that the parameter reader_attribute names */
+    REPLICATION_HANA,    /* the sync state of the standby's site */
+};
+
+/* Says which majority a database needs, apart from the cluster's quorum: risk/majority.c. */
+enum replica_majority {
+    MAJORITY_NONE,
+    MAJORITY_OF_CONFIGURED, /* a replica that is stopped still counts */
+    MAJORITY_OF_JOINED,     /* the promoted instances count; one that leaves cleanly does not */
+    MAJORITY_ARBITRATOR,    /* it only adds a vote to MAJORITY_OF_JOINED */
 };
 
 struct stock_agent {
@@ -54,6 +63,7 @@ struct stock_agent {
     const char *start_needs; /* required parameter that only its start asks for, or NULL */
     enum late_decision late_decision;
     enum replication_sign replication;
+    enum replica_majority majority;
     enum fence_method fence_method;
     const char *hosts_parameter; /* parameter with the nodes that a fence device lists, or NULL */
 };

@@ -209,7 +209,7 @@ static void assume_loss_of_drained_node(const struct preview *v, const struct cl
 {
     for (const struct cib_node *n = s->nodes; v->copy && n < s->nodes + s->node_count; n++)
         if (g_strcmp0(n->name, v->intent.drained) == 0)
-            agents_assume_worst(s, n, v->copy);
+            agents_assume_worst(s, n, DEPARTURE_DRAIN, v->copy);
 }
 
 static void plan_first_part(struct preview *v)

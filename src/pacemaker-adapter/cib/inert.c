@@ -53,7 +53,8 @@ bool cib_change_is_inert(const xmlNode *change, const xmlNode *cib)
         "#*", "clusapi-*", "fail-count-*", "last-failure-*", "maintenance", "master-*", "shutdown",
         "site-name", "standby", "resource-discovery-enabled", "terminate",
         /* risk/standby.c reads these, and what the parameter reader_attribute names. */
-        "readable", "*-data-status", "*_sync_state", "hana_*_site", "*_srHook*", "*_srPoll*", NULL};
+        "readable", "*-data-status", "*-receiver-status", "*_sync_state", "hana_*_site",
+        "*_srHook*", "*_srPoll*", NULL};
     const char *path = cib_attribute(change, "path");
     const xmlNode *pair = cib_first(cib_first(change, "change-result"), "nvpair");
     const char *name = cib_attribute(pair, "name");

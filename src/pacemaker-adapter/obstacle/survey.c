@@ -89,6 +89,20 @@ GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
     return found;
 }
 
+bool obstacle_excludes_node(const struct cluster_state *state, const xmlNode *cib,
+                            const struct obstacle_need *need, const struct cib_node *n)
+{
+    g_autoptr(GArray) found = obstacle_list_own(state, cib, need, n);
+    for (guint i = 0; i < found->len; i++) {
+        const struct obstacle *o = &g_array_index(found, struct obstacle, i);
+        if (o->kind == OBSTACLE_NO_OWNER || o->kind == OBSTACLE_NOT_CHOSEN)
+            return true;
+        if (o->kind == OBSTACLE_CONSTRAINT && !(o->subject && obstacle_is_leftover(o->subject)))
+            return true;
+    }
+    return false;
+}
+
 const char *obstacle_read_meta(const struct cluster_state *state, const xmlNode *cib,
                                const struct cib_resource *r, const char *name)
 {

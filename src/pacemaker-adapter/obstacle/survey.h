@@ -34,6 +34,9 @@ void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GA
  * resources run. */
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
+/* Returns whether the configuration rules out the node. The leftover of a move does not count. */
+bool obstacle_excludes_node(const struct cluster_state *s, const xmlNode *cib,
+                            const struct obstacle_need *need, const struct cib_node *n);
 
 /* The administrator can keep a resource from its role in these ways. A later one excuses more. */
 enum obstacle_design {

@@ -17,6 +17,9 @@ static void set_promotion_score(xmlDoc *copy, const struct cib_resource *r, cons
 {
     g_autofree char *name = g_strconcat("master-", r->id, NULL);
     simulated_cib_set_attribute(copy, r->nodes[0], name, score);
+    /* An agent in a bundle may keep its attributes on the host. */
+    if (r->owner && r->owner != r->nodes[0])
+        simulated_cib_set_attribute(copy, r->owner, name, score);
 }
 
 /* Returns whether an instance has a promotion score, although its own disk is not up to date. */
@@ -51,11 +54,14 @@ static bool refuses_promotion(const struct cib_resource *r)
                 STANDBY_UNUSABLE);
 }
 
-void agents_assume_worst(const struct cluster_state *s, const struct cib_node *lost, xmlDoc *copy)
+void agents_assume_worst(const struct cluster_state *s, const struct cib_node *lost,
+                         enum node_departure departure, xmlDoc *copy)
 {
-    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
-        if (refuses_promotion(r) || agents_loses_its_data(r, lost))
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        const struct replica_votes votes = majority_count_votes(r, lost, departure);
+        if (votes.left < votes.needed || refuses_promotion(r) || agents_loses_its_data(r, lost))
             set_promotion_score(copy, r, "-INFINITY");
+    }
 }
 
 static bool is_streaming_standby(const struct cib_resource *r)
@@ -74,6 +80,8 @@ static bool may_be_elected(const struct cib_resource *r, const struct cib_node *
     case LATE_ASYNC_ELECTION:
         return cib_number(standby_read_score(r), -1) < 0 && is_streaming_standby(r);
     case LATE_DISK_STATE:
+        if (standby_withholds_drbd_score(r))
+            return true;
         return has_stale_disk(r) &&
                (!standby_has_drbd_data(r, DRBD_ONLY_ON_PEER) || keeps_current_peer(r, lost));
     case LATE_ATTRIBUTE:

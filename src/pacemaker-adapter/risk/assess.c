@@ -121,7 +121,7 @@ static bool follow_transitions(const struct assessment *a, struct risk_view *vie
 static bool simulate_loss(const struct assessment *a, const xmlNode *base, struct outcome *o)
 {
     o->view = begin_simulation(a, base);
-    agents_assume_worst(a->view.state, o->lost, o->view.cib->doc);
+    agents_assume_worst(a->view.state, o->lost, DEPARTURE_CRASH, o->view.cib->doc);
     simulated_cib_lose_node(o->view.cib->doc, a->view.state, o->lost, !o->no_quorum);
     if (!follow_transitions(a, &o->view, o->lost))
         return false;

@@ -8,6 +8,8 @@
 #include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/risk/standby.h"
 
+#define OLD_DATA_FORMAT "the data of %s is not up to date there: %s"
+
 /* Returns the <primitive> of a resource in the copy. */
 static const xmlNode *find_simulated_primitive(const struct risk_view *after,
                                                const struct cib_resource *r)
@@ -25,6 +27,23 @@ static bool has_instance_on(const struct cluster_state *s, const struct cib_reso
     return false;
 }
 
+/* Returns whether the instance on that node would lack a majority, and then appends why. */
+static bool explain_majority(const struct risk_loss *loss, const struct cib_resource *r,
+                             const struct cib_node *n, json_t *reasons)
+{
+    const struct cib_resource *instance =
+        standby_find_instance(loss->before->state, r->id, n->name);
+    if (!instance)
+        return false;
+    const struct replica_votes votes = majority_count_votes(instance, loss->node, DEPARTURE_CRASH);
+    if (votes.left >= votes.needed)
+        return false;
+    reason_add(reasons, (struct risk_reason){.kind = "replica-majority", .group = r->in},
+               "%s needs %u replicas for a majority, but %s only %u", r->id, votes.needed,
+               loss->node ? "would have" : "has", votes.left);
+    return true;
+}
+
 static void explain_promotion(const struct risk_view *after, const struct cib_resource *r,
                               const struct cib_node *n, json_t *reasons)
 {
@@ -39,9 +58,10 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
 
 /* An obstacle that depends on the places of other resources counts only if nothing but maintenance rules out the node. Maintenance
  * leaves them all where they are, so the same obstacle is there when it ends. */
-static void explain_one_node(const struct risk_view *after, const GArray *needs,
+static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
                              const struct cib_node *n, json_t *reasons)
 {
+    const struct risk_view *after = loss->after;
     bool is_ruled_out = false;
     NEEDS_FOREACH(need, needs)
     {
@@ -58,7 +78,7 @@ static void explain_one_node(const struct risk_view *after, const GArray *needs,
         const struct cib_resource *r = &need->resource;
         if (is_ruled_out || json_array_size(reasons) > known)
             return;
-        if (need->is_promoted)
+        if (need->is_promoted && !explain_majority(loss, r, n, reasons))
             explain_promotion(after, r, n, reasons);
         if (has_instance_on(after->state, r, n) || (r->role != CIB_STOPPED && need->needed_by))
             continue;
@@ -71,8 +91,8 @@ static void explain_one_node(const struct risk_view *after, const GArray *needs,
 static void add_old_data(json_t *reasons, const char *primitive, const struct cib_node *n,
                          const char *why)
 {
-    reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n},
-               "the data of %s is not up to date there: %s", primitive, why);
+    reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n}, OLD_DATA_FORMAT,
+               primitive, why);
 }
 
 /* Returns whether the reasons from `first` on had a command. */
@@ -195,12 +215,17 @@ void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, 
             continue;
         const char *id = cib_attribute(r->xml, "id");
         const struct standby standby = standby_judge(before, id, r->owner->name);
+        const struct risk_reason warning = {
+            .kind = "replication", .node = r->owner, .group = r->in};
         const bool is_spare = g->is_complete && !standby_find_instance(before, id, r->owner->name);
         if (r->role == CIB_PROMOTED && standby.data == STANDBY_UNCHECKED)
             reason_add(notes, (struct risk_reason){.kind = "replication-unchecked"},
                        "replication is not checked for %s: %s", id, standby.why);
+        else if (standby.data == STANDBY_SUSPECT)
+            reason_add(warnings, warning, "the data of %s may not be up to date there: %s", id,
+                       standby.why);
         else if (r->role == CIB_UNPROMOTED && standby_is_old(standby) && !is_spare)
-            add_old_data(warnings, id, r->owner, standby.why);
+            reason_add(warnings, warning, OLD_DATA_FORMAT, id, standby.why);
     }
 }
 
@@ -239,7 +264,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
             continue;
         has_other_node = true;
         const size_t first = json_array_size(reasons);
-        explain_one_node(after, needs, n, reasons);
+        explain_one_node(loss, needs, n, reasons);
         explain_stale_data(loss, needs, n, reasons, first);
     }
     if (!has_other_node)

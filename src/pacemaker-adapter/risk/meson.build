@@ -7,6 +7,7 @@ risk_sources = files(
   'explain.c',
   'forecast_report.c',
   'groups.c',
+  'majority.c',
   'patches.c',
   'reason.c',
   'standby.c',

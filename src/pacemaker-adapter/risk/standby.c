@@ -41,6 +41,21 @@ static bool is_running_instance(const struct cib_resource *r, const char *primit
     return r->is_instance && r->role != CIB_STOPPED && r->owner && cib_has(r->xml, "id", primitive);
 }
 
+unsigned standby_count_configured(const struct cib_resource *r)
+{
+    const struct cluster_state *s = r->state;
+    const xmlNode *cib = xmlDocGetRootElement(r->xml->doc);
+    const struct obstacle_need need = {.resource = *r};
+    const int64_t limit = cib_number(obstacle_read_meta(s, cib, r, "clone-max"), 0);
+    if (limit > 0)
+        return (unsigned)MIN(limit, (int64_t)s->node_count);
+    unsigned count = 0;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (!n->internal && !obstacle_excludes_node(s, cib, &need, n))
+            count++;
+    return count;
+}
+
 /* Returns the deepest OCF_CHECK_LEVEL of the recurring monitors for the instance's role, or -1 if there is no such monitor. */
 static int64_t find_monitor_level(const struct cib_resource *r)
 {
@@ -88,12 +103,16 @@ bool standby_has_drbd_data(const struct cib_resource *r, enum drbd_data at_least
     return cib_number(standby_read_score(r), -1) >= find_drbd_score(r, at_least);
 }
 
+bool standby_withholds_drbd_score(const struct cib_resource *r)
+{
+    return cib_number(standby_read_score(r), -1) < 0 &&
+           cib_true(cib_parameter(r, r->nodes[0], "remove_master_score_if_peer_primary"), false);
+}
+
 static bool lacks_drbd_peer(const struct cib_resource *r)
 {
     const struct cluster_state *s = r->state;
-    int64_t absent =
-        cib_number(obstacle_read_meta(s, xmlDocGetRootElement(r->xml->doc), r, "clone-max"), 2);
-    absent = MIN(absent, (int64_t)s->node_count);
+    int64_t absent = standby_count_configured(r);
     for (const struct cib_resource *peer = s->resources; peer < s->resources + s->resource_count;
          peer++)
         absent -=
@@ -106,16 +125,21 @@ static struct standby judge_drbd(const struct cib_resource *r)
 {
     static const struct standby disconnected = {
         STANDBY_BEHIND, "DRBD is disconnected or in split brain; see 'drbdadm status'"};
+    static const struct standby hidden_by_peer = {STANDBY_UNCHECKED,
+                                                  "the CIB cannot show it while a peer is down"};
     const int64_t alone = find_drbd_score(r, DRBD_UP_TO_DATE),
                   score = cib_number(standby_read_score(r), -1);
-    if (score < 0 &&
-        cib_true(cib_parameter(r, r->nodes[0], "remove_master_score_if_peer_primary"), false))
+    if (standby_withholds_drbd_score(r))
         return not_reported;
     if (score < 0)
         return (struct standby){STANDBY_UNUSABLE,
                                 "its disk is outdated or inconsistent; see 'drbdadm status'"};
     if (!standby_has_drbd_data(r, DRBD_ONLY_ON_PEER))
         return disconnected;
+    /* A diskless client has one point less than an instance with a disk. */
+    const bool is_diskless = score == alone - 1 && score > find_drbd_score(r, DRBD_ONLY_ON_PEER);
+    if (is_diskless && lacks_drbd_peer(r))
+        return hidden_by_peer;
     if (score < alone)
         return (struct standby){STANDBY_UNUSABLE, "the resync has to finish"};
     if (score > alone)
@@ -123,7 +147,7 @@ static struct standby judge_drbd(const struct cib_resource *r)
     if (standby_has_drbd_data(r, DRBD_CONNECTED))
         return (struct standby){STANDBY_UNCHECKED, "its adjust_master_score hides a disconnection"};
     if (lacks_drbd_peer(r))
-        return (struct standby){STANDBY_UNCHECKED, "the CIB cannot show it while a peer is down"};
+        return hidden_by_peer;
     return disconnected;
 }
 
@@ -131,12 +155,13 @@ static struct standby judge_pgsql(const struct cib_resource *r, const struct cib
 {
     g_autofree char *name = g_strconcat(r->id, "-data-status", NULL);
     const char *status = read_agent_attribute(r, name);
-    if (!status)
-        return not_monitored;
-    if (g_str_has_prefix(status, "STREAMING|"))
-        return current_if_monitored(primary);
-    return (struct standby){STANDBY_BEHIND,
-                            "it is not streaming; see pg_stat_replication on the primary"};
+    g_autofree char *receiver = g_strconcat(r->id, "-receiver-status", NULL);
+    if (status && !g_str_has_prefix(status, "STREAMING|"))
+        return (struct standby){STANDBY_BEHIND,
+                                "it is not streaming; see pg_stat_replication on the primary"};
+    if (g_strcmp0(read_agent_attribute(r, receiver), "ERROR") == 0)
+        return (struct standby){STANDBY_SUSPECT, "its last monitor found no WAL receiver"};
+    return status ? current_if_monitored(primary) : not_monitored;
 }
 
 static struct standby judge_paf(const struct cib_resource *r, const struct cib_resource *primary)
@@ -147,14 +172,20 @@ static struct standby judge_paf(const struct cib_resource *r, const struct cib_r
                             "it is disconnected or lags; see pg_stat_replication on the primary"};
 }
 
-/* A start sets the attribute to 0, and only a deep monitor changes it. */
+/* A start sets the attribute to 0, and only a deep monitor changes it. From resource-agents 4.13
+ * on, each monitor of a replica is a deep one, but the CIB does not show the version. */
 static struct standby judge_mysql(const struct cib_resource *r)
 {
     const char *name = cib_parameter(r, r->nodes[0], "reader_attribute");
-    if (find_monitor_level(r) <= 0 ||
-        g_strcmp0(cib_parameter(r, r->nodes[0], "test_table"), "") == 0)
+    const int64_t readable = cib_number(read_agent_attribute(r, name ? name : "readable"), -1);
+    const bool is_deep = find_monitor_level(r) > 0 &&
+                         g_strcmp0(cib_parameter(r, r->nodes[0], "test_table"), "") != 0;
+    if (!is_deep && readable == 0)
+        return (struct standby){STANDBY_SUSPECT, "it is marked as not readable; see SHOW SLAVE "
+                                                 "STATUS, and give its monitor OCF_CHECK_LEVEL=10"};
+    if (!is_deep)
         return (struct standby){STANDBY_UNCHECKED, "it lacks a monitor with OCF_CHECK_LEVEL=10"};
-    if (cib_number(read_agent_attribute(r, name ? name : "readable"), 0) > 0)
+    if (readable > 0)
         return current;
     return (struct standby){STANDBY_BEHIND,
                             "its replication has stopped or lags; see SHOW SLAVE STATUS"};
@@ -171,23 +202,40 @@ static const char *read_hana_value(const struct cib_resource *r, const char *nam
     return value && *value && strcmp(value, "SWAIT") != 0 ? value : NULL;
 }
 
-/* The database's hook reports a failure at once, and a later monitor lowers the score. The generations of the agents differ in the
- * names, but each prefers the hook to its own polling. The nodes of one site share their data. */
+/* The generations of the agents differ in these names. The site follows a final underscore. */
+static const char *const hana_hooks[] = {"site_srHook_", "glob_srHook", NULL};
+static const char *const hana_polls[] = {"site_srPoll_", "sync_state", "glob_sync_state", NULL};
+
+static const char *read_hana_state(const struct cib_resource *r, const char *const *names,
+                                   const char *site)
+{
+    const char *state = NULL;
+    for (; !state && *names; names++)
+        state = read_hana_value(r, *names, g_str_has_suffix(*names, "_") ? site : NULL);
+    return state;
+}
+
+/* The database's hook reports a failure at once, and a later monitor lowers the score. The agents
+ * prefer the hook to their own polling, even if it has missed a failure while Pacemaker was
+ * stopped. The nodes of one site share their data. */
 static struct standby judge_hana(const struct cib_resource *r, const struct cib_resource *primary)
 {
-    static const char *const sources[] = {"site_srHook_", "glob_srHook", "site_srPoll_",
-                                          "sync_state", "glob_sync_state"};
-    const char *site = read_hana_value(r, "site", NULL), *state = NULL;
+    const char *site = read_hana_value(r, "site", NULL);
     if (site && g_strcmp0(site, read_hana_value(primary, "site", NULL)) == 0)
         return current;
-    for (size_t i = 0; !state && i < ARRAY_SIZE(sources); i++)
-        state = read_hana_value(r, sources[i], g_str_has_suffix(sources[i], "_") ? site : NULL);
-    if (!state)
+    const char *hook = read_hana_state(r, hana_hooks, site);
+    const char *poll = read_hana_state(r, hana_polls, site);
+    const char *decisive = hook ? hook : poll;
+    if (!decisive)
         return not_reported;
-    if (strcmp(state, "SOK") == 0)
-        return current;
-    return (struct standby){STANDBY_UNUSABLE,
-                            "system replication is not in sync; see SAPHanaSR-showAttr"};
+    if (strcmp(decisive, "SOK") != 0)
+        return (struct standby){STANDBY_UNUSABLE,
+                                "system replication is not in sync; see SAPHanaSR-showAttr"};
+    if (g_strcmp0(poll, "SFAIL") == 0)
+        return (struct standby){
+            STANDBY_BEHIND,
+            "polling says SFAIL, but the agent trusts the hook's SOK; see SAPHanaSR-showAttr"};
+    return current;
 }
 
 /* ---- any agent ---- */
@@ -221,6 +269,8 @@ struct standby standby_judge(const struct cluster_state *s, const char *primitiv
         return current;
     if (sign == REPLICATION_UNKNOWN)
         return (struct standby){STANDBY_UNCHECKED, "ClusPort does not know its agent"};
+    if (sign == REPLICATION_GUARDED)
+        return not_reported;
     /* A promotion score can outlast an instance, or be set before the start has copied the data. */
     if (!r || g_strcmp0(r->pending_operation, "start") == 0)
         return (struct standby){STANDBY_BEHIND, "it has yet to start and catch up"};

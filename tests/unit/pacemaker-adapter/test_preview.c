@@ -16,6 +16,10 @@
 #define YIELDING_APP DUMMY("app", OPTION("critical", "false"))
 #define PAIR "<group id='pair'>" DB APP "</group>"
 #define CLONE(options) "<clone id='all'>" options DB "</clone>"
+#define PROMOTABLE OPTION("promotable", "true")
+#define REPLICAS(provider, type)                                                                   \
+    "<clone id='all'>" PROMOTABLE "<primitive id='db' class='ocf' provider='" provider             \
+    "' type='" type "'/></clone>"
 #define POWER "<primitive id='power' class='stonith' type='fence_dummy'/>"
 #define THEN "},'then':{"
 #define DRAIN_2 "'command':'pause','node':'node2','drain':true"
@@ -125,15 +129,35 @@ static void a_drain_needs_another_instance_to_promote(void **state)
         "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
 }
 
+static void a_drain_needs_a_majority_of_the_replicas(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, REPLICAS("mssql", "ag"), "");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 20");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 10");
+    cluster_work(c);
+    expect_preview(
+        c, DRAIN_2,
+        "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
+    cluster_run(c, "crm_attribute --node node1 --name standby --update on");
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, "demote all/db@node2 node2>!, stop all/db@node2 node2>");
+    expect_preview(c, "'command':'pause','node':'node3','drain':true",
+                   "demote all/db@node2 node2>!, stop all/db@node3 node3>");
+
+    /* Galera no longer counts a node that has left cleanly. */
+    cluster_start_with(c, REPLICAS("heartbeat", "galera"), BANNED("all", "node1"));
+    cluster_set_meta(c, "all", "promoted-max", "2");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 100");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 100");
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, "demote all/db@node2 node2>, stop all/db@node2 node2>");
+}
+
 static void no_request_asks_for_old_data(void **state)
 {
     struct cluster *c = *state;
-    cluster_start_with(
-        c,
-        "<clone id='all'>" OPTION(
-            "promotable",
-            "true") "<primitive id='db' class='ocf' provider='linbit' type='drbd'/></clone>",
-        BANNED("all", "node1"));
+    cluster_start_with(c, REPLICAS("linbit", "drbd"), BANNED("all", "node1"));
     cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
     cluster_work(c);
     cluster_run(c, "crm_attribute --node node3 --name master-db --update 10");
@@ -250,6 +274,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLUSTER_TEST(previews_list_the_net_actions),
         CLUSTER_TEST(a_drain_needs_another_instance_to_promote),
+        CLUSTER_TEST(a_drain_needs_a_majority_of_the_replicas),
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),

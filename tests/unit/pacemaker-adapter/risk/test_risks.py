@@ -39,6 +39,8 @@ STATEFUL = "agent=ocf:pacemaker:Stateful"
 DATABASE = (f"resources(clone(all promotable=true primitive(db {STATEFUL})) ip) "
             "constraints(rsc_colocation(c rsc=ip with-rsc=all with-rsc-role=Promoted score=INFINITY)) ")
 REPLICAS = f"db@1,2,3(probe=7 start=0 {STATEFUL}) "
+PAUSED_3 = "db@3() permanent(3 standby=on) "
+WITNESS_3 = "db@3() constraints(location(no3 all node3)) "
 
 
 def device(name="power", meta="", agent="fence_power", **parameters):
@@ -389,6 +391,7 @@ class Risks(unittest.TestCase):
             (database("heartbeat:pgsql", "rep_mode=sync") + streaming, "stays-down"),
             (database("heartbeat:pgsql", "rep_mode=async") + "permanent(2,3 db-data-status=DISCONNECT)", "stays-down"),
             (database("linbit:drbd") + "transient(2 master-db=10000)", "moves"),
+            (database("linbit:drbd", "remove_master_score_if_peer_primary=true"), "unknown"),
             (database("linbit:drbd") + "transient(2 master-db=10)", "stays-down"),
             (database("linbit:drbd") + "transient(2 master-db=5)", "old-data"))])
         self.outcomes([(APP + "resources(primitive(flag agent=ocf:pacemaker:attribute parameters(name=ready))) transient(1 ready=1) "
@@ -405,6 +408,8 @@ class Risks(unittest.TestCase):
                 (pair(drbd, 9, 'adjust_master_score="0 1 9 9"'), "unchecked"),
                 (pair(drbd, 1000).replace("promotable=true", "promotable=true clone-max=3"), "old-data"),
                 (pair(drbd, 1000).replace("promotable=true", "promotable=true clone-max=3").replace(TWO, "db@3() permanent(3 standby=on)"), "unchecked"),
+                (pair(drbd, 1000).replace(TWO, PAUSED_3), "unchecked"),
+                (pair(drbd, 1000).replace(TWO, WITNESS_3), "old-data"),
                 (database(drbd) + "transient(2,3 master-db=10000)", "unchecked"),
                 (pair(drbd, 10000) + "transient(1 master-db=10)", "stays-down"),
                 (pair(pgsql, 100) + 'permanent(2 db-data-status="STREAMING|SYNC")', "moves"),
@@ -412,12 +417,16 @@ class Risks(unittest.TestCase):
                 (pair(paf, 1000), "moves"), (pair(paf, -1000), "stays-down"),
                 (pair(paf, -1000) + "constraints(location(l all node2 score=2000 role=Promoted))", "old-data"),
                 (pair(paf, 1000) + f"db@2(probe=7 agent=ocf:{paf})", "old-data"),
-                (pair(mysql, 1) + "transient(2 readable=0)", "unchecked"),
+                (pair(mysql, 1) + "transient(2 readable=1)", "unchecked"),
                 (pair(mysql, 1, level=10) + "transient(2 readable=0)", "old-data"),
                 (pair(mysql, 1, "reader_attribute=ok", 10) + "transient(2 ok=1)", "moves"),
                 (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srHook_C=SFAIL)", "moves"),
                 (hana + "options(hana_prd_site_srHook_B=SFAIL) transient(2 hana_prd_sync_state=SOK)", "stays-down"),
                 (hana + "options(hana_prd_site_srHook_B=SWAIT) transient(2 hana_prd_sync_state=SOK)", "moves"),
+                (hana + "options(hana_prd_site_srHook_B=SOK hana_prd_site_srPoll_B=SFAIL)",
+                 "old-data"),
+                (hana + "options(hana_prd_site_srHook_B=SOK) "
+                 "transient(2 hana_prd_sync_state=SFAIL)", "old-data"),
                 (hana + "options(hana_prd_glob_srHook=SFAIL)", "stays-down"),
                 (pair("heartbeat:redis", 1), "unchecked"), (pair("site:own", 1), "unchecked"), (pair("pacemaker:Stateful", 1), "moves"),
                 (pair("heartbeat:redis", 1) + "db@2(probe=7 start=p agent=ocf:heartbeat:redis)", "old-data")):
@@ -432,6 +441,40 @@ class Risks(unittest.TestCase):
         answer = assess(database("heartbeat:pgsqlms") + "transient(2 master-db=-1000) transient(3 master-db=1000)")
         self.assertEqual([each["would_run_on"] for each in answer["groups"]], ["node3"] * 2)
         self.assertEqual([each["node"] for each in answer["warnings"] if each["kind"] == "replication"], ["node2"])
+
+    def test_a_doubtful_sign_of_broken_replication_is_a_warning(self):
+        mysql = pair("heartbeat:mysql", 1)
+        pgsql = pair("heartbeat:pgsql", 100) + 'permanent(2 db-data-status="STREAMING|SYNC") '
+        for sketch in (mysql + "transient(2 readable=0)",
+                       pgsql + "transient(2 db-receiver-status=ERROR)"):
+            with self.subTest(sketch):
+                answer = assess(sketch)
+                self.assertEqual([each["outcome"] for each in answer["groups"]], ["moves"] * 2)
+                self.assertIn(("replication", "node2"),
+                              [(each["kind"], each["node"]) for each in answer["warnings"]])
+
+    def test_sql_server_needs_a_majority_of_its_replicas(self):
+        three = database("mssql:ag") + "transient(2 master-db=10) transient(3 master-db=-INFINITY) "
+        self.outcomes([(three, {"all": "moves", "ip": "moves"})])
+        for third in TWO, PAUSED_3, WITNESS_3:
+            with self.subTest(third):
+                groups = forecast(three + third)
+                self.assertEqual([each["outcome"] for each in groups.values()], ["stays-down"] * 2)
+                self.assertEqual(reasons(groups["all"])[0],
+                                 "db needs 2 replicas for a majority, but would have only 1")
+
+    def test_galera_needs_a_majority_of_those_that_have_joined(self):
+        galera, garbd = "agent=ocf:heartbeat:galera", "agent=ocf:heartbeat:garbd"
+        three = (f"resources(clone(all promotable=true promoted-max=3 primitive(db {galera} "
+                 "parameters(two_node_mode=false)))) transient(1,2,3 master-db=100) "
+                 f"db@1,2,3(probe=7 start=0 promote=0 {galera}) ")
+        with_mode = three.replace("mode=false", "mode=true")
+        arbitrator = f"resources(primitive(vote {garbd})) vote@3(runs {garbd}) "
+        self.outcomes([(three, {"all": "continues"}),
+                       (three + TWO, {"all": "stays-down"}),
+                       (with_mode + TWO, {"all": "continues"}),
+                       (with_mode + PAUSED_3, {"all": "stays-down"}),
+                       (three + WITNESS_3 + arbitrator, {"all": "continues", "vote": "moves"})])
 
     def test_no_command_opens_a_node_to_old_data(self):
         ban, paused = "constraints(location(cli-ban-all all node2 role=Promoted))", "db@2() permanent(2 standby=on) "
