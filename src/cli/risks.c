@@ -22,8 +22,11 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
     {
         json_object_set_new(stopped, json_string_value(id), json_true());
     }
+    json_auto_t *healths = json_index_by(json_object_get(forecast, "health"), "id");
     json_array_foreach(rows, i, group)
     {
+        const json_t *health = json_object_get(healths, json_text_field(group, "id"));
+        json_object_set(group, "waits_for_node", json_object_get(health, "waits_for_node"));
         json_object_set(group, "stopped_by_design",
                         json_object_get(stopped, json_text_field(group, "id")));
         const json_t *entry = json_object_get(entries, json_text_field(group, "id"));

@@ -23,7 +23,7 @@ static const struct group *group_of_entry(const struct model *m, const json_t *e
 }
 
 /* The command line sets a private property that no type declares as a string. */
-static bool is_single_node(const struct group *g)
+bool forecast_is_single_node(const struct group *g)
 {
     const struct property *p = property_find(&g->o.private_, "SingleNode");
     if (p && p->format == PROPERTY_SZ)
@@ -35,7 +35,45 @@ static bool is_single_node(const struct group *g)
 static bool is_entry_at_risk(const struct group *g, const json_t *entry)
 {
     return g && !*forecast_text(entry, "would_run_on") &&
-           (!is_single_node(g) || strcmp(forecast_text(entry, "outcome"), "old-data") == 0);
+           (!forecast_is_single_node(g) ||
+            strcmp(forecast_text(entry, "outcome"), "old-data") == 0);
+}
+
+static int add_stop_by_design(json_t *stored, const char *list, const char *id)
+{
+    if (!json_object_get(stored, list) && json_object_set_new(stored, list, json_array()) < 0)
+        return -ENOMEM;
+    return json_array_append_new(json_object_get(stored, list), json_string(id)) < 0 ? -ENOMEM : 0;
+}
+
+/* Reads the adapter's lists. A group with SingleNode whose node is drained is not down, but stopped
+ * by design: "waiting" maps its id to that node. *ret stays as it is without a forecast. Returns 0
+ * or -ENOMEM. */
+static int read_stored_forecast(const struct model *m, json_t **ret)
+{
+    json_auto_t *stored = NULL, *waiting = json_object();
+    const int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    if (r < 0 || !json_is_object(stored))
+        return r;
+    json_t *entries = json_object_get(stored, "groups");
+    for (size_t i = json_array_size(entries); i > 0; i--) {
+        json_t *entry = json_array_get(entries, i - 1);
+        json_auto_t *node = json_incref(json_object_get(entry, "drained_node"));
+        json_object_del(entry, "drained_node");
+        const struct group *g = node ? group_of_entry(m, entry) : NULL;
+        if (!g || !forecast_is_single_node(g))
+            continue;
+        const bool lacks_primary = json_is_true(json_object_get(entry, "promoted"));
+        const char *list = lacks_primary ? "unpromoted_by_design" : "stopped_by_design";
+        if (add_stop_by_design(stored, list, g->o.id) < 0 ||
+            json_object_set(waiting, g->o.id, node) < 0)
+            return -ENOMEM;
+        json_array_remove(entries, i - 1);
+    }
+    if (json_object_set(stored, "waiting", waiting) < 0)
+        return -ENOMEM;
+    *ret = TAKE_PTR(stored);
+    return 0;
 }
 
 /* ---- recording ---- */
@@ -72,7 +110,7 @@ void forecast_record_risks(struct model *m)
     const json_t *entry;
     const char *id;
     size_t i;
-    check_result(m, model_parse_note(m, NOTE_GROUPS, &stored));
+    check_result(m, read_stored_forecast(m, &stored));
     check_result(m, model_parse_note(m, NOTE_RISKS, &before));
     json_array_foreach(json_object_get(stored, "groups"), i, entry)
     {
@@ -136,8 +174,9 @@ int forecast_read_memory(const struct model *m, json_t **ret)
 /* Appends an entry with the fields that the model adds. */
 static int add_forecast_entry(json_t *list, const struct group *g, json_t *entry)
 {
-    json_t *whole = json_pack("{s:s, s:b, s:b}", "name", g->o.name, "at_risk",
-                              is_entry_at_risk(g, entry), "single_node", is_single_node(g));
+    json_t *whole =
+        json_pack("{s:s, s:b, s:b}", "name", g->o.name, "at_risk", is_entry_at_risk(g, entry),
+                  "single_node", forecast_is_single_node(g));
     const int r = json_array_append_new(list, whole);
     return r < 0 ? r : json_object_update_missing(whole, entry);
 }
@@ -166,7 +205,7 @@ static int add_stored_entries(const struct model *m, json_t *list, json_t *warni
     json_auto_t *stored = NULL;
     json_t *entry;
     size_t i;
-    int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    int r = read_stored_forecast(m, &stored);
     json_array_foreach(json_object_get(stored, "groups"), i, entry)
     {
         const struct group *g = group_of_entry(m, entry);
@@ -255,7 +294,7 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
     const struct map *groups = model_objects(m, OBJECT_GROUP);
     const bool is_current = strcmp(forecast_text(answer, "state"), "current") == 0;
     json_auto_t *stored = NULL;
-    if (model_parse_note(m, NOTE_GROUPS, &stored) < 0)
+    if (read_stored_forecast(m, &stored) < 0)
         return -ENOMEM;
     json_auto_t *stuck = list_stuck_groups(stored), *list = json_array();
     if (!stuck)
@@ -270,8 +309,10 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
         facts.is_stuck = has_group_id(stuck, g) && !facts.is_stopped && !facts.is_unpromoted;
         const enum group_health health =
             knows_states ? health_if_certain(m, g, facts, is_current) : HEALTH_UNKNOWN;
-        if (json_array_append_new(list, json_pack("{s:s, s:s, s:s}", "name", g->o.name, "id",
-                                                  g->o.id, "health", health_name(health))) < 0)
+        json_t *node = json_object_get(json_object_get(stored, "waiting"), g->o.id);
+        json_t *entry = json_pack("{s:s, s:s, s:s, s:O*}", "name", g->o.name, "id", g->o.id,
+                                  "health", health_name(health), "waits_for_node", node);
+        if (json_array_append_new(list, entry) < 0)
             return -ENOMEM;
     }
     return json_object_set(answer, "health", list) < 0 ? -ENOMEM : 0;
@@ -280,6 +321,6 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
 int forecast_is_stopped_by_design(const struct model *m, const struct group *g)
 {
     json_auto_t *stored = NULL;
-    const int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    const int r = read_stored_forecast(m, &stored);
     return r < 0 ? r : has_group_id(json_object_get(stored, "stopped_by_design"), g);
 }

@@ -9,6 +9,9 @@
 /* Keeps the forecast: where each group would run after the loss of its node. The leader's adapter computes it, and it is stored
  * in notes, so that every node has it. The functions that record belong in a transaction. */
 
+/* Returns whether the administrator has bound the group to its node on purpose. */
+bool forecast_is_single_node(const struct group *g);
+
 /* Stores the adapter's report `forecast`, and emits group.at-risk for each group for which that has changed. */
 void forecast_record_report(struct model *m, const char *leader, const json_t *report);
 /* Stores that the groups are no longer current, and why. */

@@ -100,6 +100,7 @@ struct drain {
     json_t *running;   /* names of the resources that still run there */
     json_t *pending;   /* names of groups that have left and not arrived */
     json_t *lost;      /* names of groups that run nowhere */
+    json_t *bound;     /* names of groups with SingleNode that wait for the node */
     bool is_resumed;
     bool went_down; /* stays true if the node comes back */
 };
@@ -138,6 +139,8 @@ static json_t *choose_drain_list(const struct drain *d, const json_t *status, co
         return d->pending;
     if (strcmp(state, "Failed") == 0)
         return d->lost;
+    if (json_has_text(group, "waits_for_node", d->node))
+        return d->bound;
     if (!is_offline && !group_has_health(group, "down"))
         return NULL;
     /* The forecast leaves out fence devices, which may have no other node, and empty groups. */
@@ -156,6 +159,7 @@ static void drain_free_lists(struct drain *d)
     json_decref(d->running);
     json_decref(d->pending);
     json_decref(d->lost);
+    json_decref(d->bound);
 }
 
 static DWORD drain_refresh(struct cli *cli, struct drain *d)
@@ -169,6 +173,7 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
     d->running = active_resources(status, d->node);
     d->pending = or_exit(json_array());
     d->lost = or_exit(json_array());
+    d->bound = or_exit(json_array());
     json_array_foreach(json_object_get(status, "groups"), i, row)
     {
         const bool was_there = json_object_get(d->groups, json_text_field(row, "name"));
@@ -203,6 +208,9 @@ static int report_drain(struct cli *cli, const struct drain *d)
 {
     size_t i;
     json_t *name;
+    _cleanup_free_ char *bound = join_texts(d->bound, ", ");
+    if (*bound)
+        cli_note(NULL, "stopped until the node is resumed (SingleNode): %s", bound);
     if (d->went_down)
         cli_fail(cli, ERROR_SUCCESS,
                  "'%s' went down during the drain, so its resources may not have stopped cleanly; "

@@ -389,10 +389,13 @@ static void add_down_entry(const struct assessment *a, const struct risk_group *
         if (json_object_get(last, n->name) && !n->internal)
             reason_add(reasons, (struct risk_reason){.kind = "replication", .node = n},
                        "the last primary ran there");
-    keep_worse_entry(a, g, FATE_DOWN,
-                     json_must(json_pack("{s:s, s:b, s:n, s:s, s:[], s:o}", "node", "", "promoted",
-                                         stuck->is_promoted, "would_run_on", "summary", summary,
-                                         "would_stop", "reasons", reasons)));
+    json_t *entry = json_must(json_pack("{s:s, s:b, s:n, s:s, s:[], s:o}", "node", "", "promoted",
+                                        stuck->is_promoted, "would_run_on", "summary", summary,
+                                        "would_stop", "reasons", reasons));
+    const struct cib_node *drained = risk_group_find_drained_node(g, &a->view);
+    if (drained)
+        json_set_text(entry, "drained_node", drained->name);
+    keep_worse_entry(a, g, FATE_DOWN, entry);
 }
 
 static bool assess_missing(const struct assessment *a, const xmlNode *base)

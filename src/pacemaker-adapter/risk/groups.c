@@ -102,6 +102,52 @@ const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
     return NULL;
 }
 
+/* Says what a node is to the missing resources of a group. A later value prevails. */
+enum node_fitness { FITNESS_SOUND, FITNESS_FAULTY, FITNESS_EXCLUDED };
+
+static enum node_fitness judge_node_fitness(const struct risk_view *now,
+                                            const struct obstacle_need *need,
+                                            const struct cib_node *n)
+{
+    if (n->internal || obstacle_excludes_node(now->state, now->cib, need, n))
+        return FITNESS_EXCLUDED;
+    /* A drained node may be down for its restart. */
+    if (n->failed_resource || (!n->online && !n->standby))
+        return FITNESS_FAULTY;
+    g_autoptr(GArray) obstacles = obstacle_list_own(now->state, now->cib, need, n);
+    for (guint i = 0; i < obstacles->len; i++) {
+        const enum obstacle_kind kind = g_array_index(obstacles, struct obstacle, i).kind;
+        if (kind == OBSTACLE_CONSTRAINT)
+            return FITNESS_EXCLUDED;
+        if (kind == OBSTACLE_FAILURES || kind == OBSTACLE_AGENT || kind == OBSTACLE_HEALTH)
+            return FITNESS_FAULTY;
+    }
+    return FITNESS_SOUND;
+}
+
+const struct cib_node *risk_group_find_drained_node(const struct risk_group *g,
+                                                    const struct risk_view *now)
+{
+    const struct cluster_state *s = now->state;
+    const struct cib_node *drained = NULL;
+    g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
+    g_array_append_vals(needs, g->missing->data, g->missing->len);
+    obstacle_add_partners(s, now->cib, needs);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        enum node_fitness fitness = FITNESS_SOUND;
+        NEEDS_FOREACH(need, needs)
+        {
+            const enum node_fitness own = judge_node_fitness(now, need, n);
+            fitness = MAX(fitness, own);
+        }
+        if (fitness == FITNESS_FAULTY)
+            return NULL;
+        if (fitness == FITNESS_SOUND && n->standby)
+            drained = n;
+    }
+    return drained;
+}
+
 /* ---- what runs ---- */
 
 static void add_running_member(struct risk_group *g, const struct cib_resource *r)

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
 #include "base/clock.h"
+#include "base/text.h"
+#include "model/forecast.h"
+#include "model/json_text.h"
 #include "service/ops/disk_guard.h"
 #include "service/ops/disk_paths.h"
 #include "service/request.h"
@@ -12,14 +17,50 @@ struct preview_call {
     struct engine_preview preview;
     struct request *request;
     struct rpc_bytes *answer;
+    const char *drained_id; /* id of the node that the call drains, or NULL */
 };
 
-static uint32_t set_preview(const struct request *r, const char *text, struct rpc_bytes *answer)
+/* A drain asks for the stop of the groups that are bound to that node on purpose. */
+static bool is_stop_of_bound_group(const struct model *m, const json_t *action, const char *node_id)
 {
+    const char *group = json_string_value(json_object_get(action, "group"));
+    const char *from = json_string_value(json_object_get(action, "from"));
+    const struct object *node = model_object(m, OBJECT_NODE, node_id);
+    if (json_object_get(action, "disk")) /* it would run on without its files */
+        return false;
+    if (!group || !from || !node || !text_equal(from, node->name))
+        return false;
+    const struct group *g = model_group(m, group);
+    return g && forecast_is_single_node(g);
+}
+
+static int excuse_bound_groups(const struct model *m, const char *node_id, struct buffer *preview)
+{
+    json_auto_t *parsed = NULL;
+    json_t *action;
+    size_t i;
+    const int r = json_text_parse((const char *)preview->data, preview->size, NULL, &parsed);
+    if (r < 0)
+        return r;
+    json_array_foreach(json_object_get(parsed, "actions"), i, action)
+    {
+        if (is_stop_of_bound_group(m, action, node_id) &&
+            json_object_set_new(action, "unasked", json_false()) < 0)
+            return -ENOMEM;
+    }
+    buffer_clear(preview);
+    return json_text_append(parsed, preview);
+}
+
+static uint32_t set_preview(const struct preview_call *c, const char *text)
+{
+    const struct model *m = request_model(c->request);
     _cleanup_(buffer_fini) struct buffer whole = {0};
-    if (disk_paths_complete_preview(request_model(r), text, &whole) < 0)
+    if (disk_paths_complete_preview(m, text, &whole) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    return request_set_bytes(r, whole.data, whole.size, answer);
+    if (c->drained_id && excuse_bound_groups(m, c->drained_id, &whole) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_bytes(c->request, whole.data, whole.size, c->answer);
 }
 
 static void on_previewed(struct engine_preview *preview, uint32_t code, const char *text)
@@ -29,7 +70,7 @@ static void on_previewed(struct engine_preview *preview, uint32_t code, const ch
     r->client->preview_token = preview->token;
     r->client->preview_ms = clock_now_ms(CLOCK_MONOTONIC);
     if (!code)
-        code = set_preview(r, text, c->answer);
+        code = set_preview(c, text);
     else if (text && *text)
         request_explain(r, "%s", text);
     request_reply(r, code);
@@ -51,6 +92,8 @@ static uint32_t preview_commands(struct request *r, const struct model_command *
     if (!c)
         return ERR_NOT_ENOUGH_MEMORY;
     *c = (struct preview_call){.preview.done = on_previewed, .request = r, .answer = answer};
+    if (count == 1 && in->kind == COMMAND_PAUSE_NODE && in->number == NODE_DRAIN_ALL)
+        c->drained_id = in->object_id;
     code = disk_guard_check(r, in, count, on_preview_guarded, &c->preview);
     if (code)
         return code;

@@ -65,6 +65,27 @@ if node2 fails, groups on other nodes STOP too: web
             self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
             self.assertIn("\ncritical: db is DOWN: no instance of pg is promoted\n", self.done("status"))
 
+    def test_a_drain_may_stop_a_group_with_single_node(self):
+        self.actions = [action("stop", "app", "web", True)]
+        self.refused(1, *"node pause node1 --drain --safe".split())
+        self.do("group set web SingleNode=1")
+        for line in "node pause node2 --drain --safe", "group offline db --safe":
+            self.assertIn("--safe refuses", self.refused(1, *line.split()))
+        self.report(nodes=[{"id": "1", "name": "node1", "state": "Paused"}])
+        self.done("wait", "--for", "state=paused", "node", "node1")
+        drain = self.spawn(*"node pause node1 --drain --safe --wait".split(),
+                           stderr=subprocess.PIPE)
+        self.assertIn("still running there: app", drain.stderr.readline())
+        self.report(groups=[group("web", "Offline", private={"SingleNode": "1"})],
+                    resources=[resource("app", "web", "Offline")])
+        self.forecast(groups=[fate("web", "", None, outcome="down", drained_node="node1")])
+        self.assertEqual(drain.wait(), 0)
+        self.assertIn("(SingleNode): web", drain.stderr.read())
+        self.assertEqual((self.json("check")["groups"], self.health("web")), ([], "offline"))
+        self.assertNotIn("DOWN", self.done("status"))
+        self.do("group set web SingleNode=0")
+        self.assertEqual((outcome("check")[0], self.health("web")), (3, "down"))
+
     def test_old_data_fails_even_with_single_node(self):
         self.do("group set db SingleNode=1")
         self.forecast(groups=[fate("db", "node2", None, outcome="old-data", summary="pg would be promoted with old data on node3")])

@@ -343,6 +343,21 @@ class Risks(unittest.TestCase):
                               (APP, 0), ("resources(group(web ip app)) transient(1,2,3 fail-count-ip#start_0=INFINITY) " + ticket, 0)):
             self.assertEqual(len(assess(sketch)["stopped_by_design"]), count, sketch)
 
+    def test_a_group_that_only_waits_for_its_drained_node(self):
+        two = "resources(app) " + ONLY_2
+        pinned = two + "constraints(location(no1 app node1)) "
+        drained = "permanent(2 standby=on) "
+        failed = "transient({} fail-count-app#start_0=INFINITY)"
+        for sketch, node in ((pinned + drained, "node2"),
+                             (pinned + drained + "node(2 off)", "node2"),
+                             (pinned + "node(2 off) permanent(1 standby=on)", None),
+                             (pinned + drained + failed.format(2), None),
+                             (two + drained + failed.format(1), None),
+                             (two + drained + "node(1 off)", None)):
+            with self.subTest(sketch):
+                group = forecast(sketch)["app"]
+                self.assertEqual((group["outcome"], group.get("drained_node")), ("down", node))
+
     def test_a_withdrawn_ticket_is_no_design(self):
         needs = " constraints(rsc_ticket(t rsc=app ticket=site)) tickets(ticket_state(site %s))"
         for state in "granted=false last-granted=5", "granted=true standby=true":
