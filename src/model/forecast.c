@@ -169,6 +169,21 @@ int forecast_read_memory(const struct model *m, json_t **ret)
     return model_parse_note(m, NOTE_MEMORY, ret);
 }
 
+int forecast_was_behind(const struct model *m, const struct group *g, const struct node *n)
+{
+    json_auto_t *memory = NULL;
+    const json_t *replicas;
+    const char *primitive;
+    const int r = forecast_read_memory(m, &memory);
+    json_object_foreach(json_object_get(memory, "replicas"), primitive, replicas)
+    {
+        if (strcmp(forecast_text(replicas, "group"), g->o.id) == 0 &&
+            json_object_get(json_object_get(replicas, "behind"), n->o.name))
+            return 1;
+    }
+    return r;
+}
+
 /* ---- the answer ---- */
 
 /* Appends an entry with the fields that the model adds. */

@@ -20,6 +20,9 @@ void forecast_record_outdated(struct model *m, const char *leader, const char *d
 void forecast_record_risks(struct model *m);
 /* Reads what the last adapter wanted the next one to know. *ret stays as it is if there is nothing. Returns 0 or -ENOMEM. */
 int forecast_read_memory(const struct model *m, json_t **ret);
+/* Returns 1 if the group's standby on that node was behind when a primary last ran, otherwise 0 or
+ * -ENOMEM. The adapter's risk/old_data.h keeps that until the report after its promotion. */
+int forecast_was_behind(const struct model *m, const struct group *g, const struct node *n);
 
 /* Returns the answer of ClusportGetForecast(), or NULL if out of memory. `leader` is the name of the leading node, or NULL if that
  * is unknown. `doubt` says why the stored forecast may be outdated, or is NULL. */

@@ -4,6 +4,7 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/forecast_report.h"
+#include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/risk_worker.h"
 
@@ -14,6 +15,7 @@
     5000               /* after this time a cluster that does not come to rest is taken as it is */
 #define VOTES_MS 10000 /* votes that change silently are read this often */
 #define RETRY_MS 60000 /* a forecast that has failed is tried again after this time */
+#define OLD_DATA_MS 10000 /* a warning about old data is reviewed this often */
 
 struct risk_watch {
     const struct cluster_snapshot *snapshot;
@@ -34,7 +36,7 @@ struct risk_watch {
     bool must_poll;      /* these votes can change silently */
     int64_t valid_until; /* time at which a date or an expiring failure outdates the forecast */
     json_t *waiting;     /* numbers of the requests that wait for the next worker */
-    guint timer;
+    guint timer, old_data_timer;
 
     struct risk_worker *worker;
     struct {
@@ -230,6 +232,31 @@ static void plan_next_step(struct risk_watch *w)
     }
 }
 
+/* ---- old data ---- */
+
+static gboolean on_old_data_timer(void *watch)
+{
+    struct risk_watch *w = watch;
+    w->old_data_timer = 0;
+    cib_connection_update(w->connection);
+    risk_watch_state(w);
+    return G_SOURCE_REMOVE;
+}
+
+/* The service gets the memory at once, because a promotion can come before the next forecast. */
+static void review_old_data(struct risk_watch *w)
+{
+    if (old_data_update(w->memory, w->snapshot, adapter_wall_seconds())) {
+        json_t *report = forecast_report_state("outdated", "the cluster has changed");
+        json_set_value(report, "memory", json_incref(w->memory));
+        report_output_line(w->output, report);
+        w->is_shown_outdated = true;
+        note_change(w);
+    }
+    if (!w->old_data_timer && old_data_is_remembered(w->memory))
+        w->old_data_timer = g_timeout_add(OLD_DATA_MS, on_old_data_timer, w);
+}
+
 /* ---- commands and events ---- */
 
 void risk_watch_lead(struct risk_watch *w, const json_t *command)
@@ -237,9 +264,12 @@ void risk_watch_lead(struct risk_watch *w, const json_t *command)
     w->leads = json_is_true(json_object_get(command, "leads"));
     w->is_shown_outdated = false;
     memory_merge_bans(w->memory, json_object_get(command, "memory"), NULL);
+    old_data_take_over(w->memory, json_object_get(command, "memory"));
     cancel_job(w);
     note_change(w);
     cib_connection_update(w->connection);
+    if (w->leads)
+        review_old_data(w);
     plan_next_step(w);
 }
 
@@ -278,6 +308,7 @@ void risk_watch_state(struct risk_watch *w)
     const struct cluster_state *s = w->snapshot->state;
     if (!w->leads)
         return;
+    review_old_data(w);
     json_auto_t *outside = json_must(json_pack("[b, b, O?, O?, O?]", s != NULL, e->is_quorate,
                                                e->members, e->configured, e->fencing_errors));
     if (!json_equal(outside, w->outside) || (s && s->now >= w->valid_until)) {
@@ -309,6 +340,7 @@ void risk_watch_destroy(struct risk_watch *w)
 {
     risk_worker_cancel(w->worker);
     g_clear_handle_id(&w->timer, g_source_remove);
+    g_clear_handle_id(&w->old_data_timer, g_source_remove);
     json_decref(w->memory);
     json_decref(w->outside);
     json_decref(w->votes);

@@ -11,6 +11,7 @@
 #include "pacemaker-adapter/risk/devices.h"
 #include "pacemaker-adapter/risk/explain.h"
 #include "pacemaker-adapter/risk/groups.h"
+#include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 /* 1. If something that should run is missing, the scheduler runs without a loss. What it does not start is down.
@@ -511,6 +512,7 @@ json_t *risk_assess(const struct risk_question *q)
             g_ptr_array_add(losses, &s->nodes[i]);
     add_cluster_warnings(&a);
     add_overlooked_failures(&a);
+    old_data_add_warnings(q->memory, q->snapshot, warnings);
 
     xmlDoc *base = simulated_cib_create(view.cib, s);
     bool is_known = assess_missing(&a, xmlDocGetRootElement(base));

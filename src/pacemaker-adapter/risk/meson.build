@@ -8,6 +8,7 @@ risk_sources = files(
   'forecast_report.c',
   'groups.c',
   'majority.c',
+  'old_data.c',
   'patches.c',
   'reason.c',
   'standby.c',

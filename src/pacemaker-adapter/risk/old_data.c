@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/risk/old_data.h"
+
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/risk/standby.h"
+
+/* The warning ends when the former primary replicates again, but within these limits. Some
+ * databases discard their writes within seconds, and some nodes never come back. */
+#define SHORTEST_WARNING_S 120
+#define LONGEST_WARNING_S 86400
+
+static const struct cib_node *find_replica_node(const struct cluster_state *s, const char *name)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (g_str_equal(n->name, name))
+            return n;
+    return NULL;
+}
+
+/* Each standby looks disconnected from a primary that has failed. Corosync sees the loss of a node
+ * before the CIB does. */
+static bool is_serving_primary(const struct cluster_snapshot *snapshot,
+                               const struct cib_resource *r)
+{
+    const json_t *members = snapshot->external.members;
+    if (r->role != CIB_PROMOTED || r->condition != CIB_ONLINE || r->pending_operation)
+        return false;
+    if (!r->xml || !r->in || !r->owner || !r->owner->online)
+        return false;
+    return !members || r->owner->kind != CIB_NODE_MEMBER || json_object_get(members, r->owner->id);
+}
+
+static bool can_promote_old_data(const struct cib_resource *r)
+{
+    const enum replication_sign sign = standby_find_agent(r)->replication;
+    return sign != REPLICATION_UNKNOWN && sign != REPLICATION_NONE && sign != REPLICATION_GUARDED;
+}
+
+static json_t *list_nodes_behind(const struct cib_resource *primary, const char *id)
+{
+    const struct cluster_state *s = primary->state;
+    json_t *behind = json_must(json_object());
+    /* In maintenance the administrator may repair and switch the replicas unseen. */
+    if (!primary->managed)
+        return behind;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (!n->internal && standby_judge(s, id, n->name).data == STANDBY_BEHIND)
+            json_set_value(behind, n->name, json_true());
+    return behind;
+}
+
+static void note_serving_primary(json_t *replicas, const struct cluster_snapshot *snapshot,
+                                 const struct cib_resource *r, int64_t now)
+{
+    const char *id = cib_attribute(r->xml, "id");
+    if (!json_is_object(json_object_get(replicas, id)))
+        json_set_value(replicas, id, json_object());
+    json_t *known = json_object_get(replicas, id);
+    if (json_object_get(json_object_get(known, "behind"), r->owner->name))
+        json_set_value(known, "old_data",
+                       json_pack("{s:s, s:s, s:I}", "node", r->owner->name, "from",
+                                 json_field_text(known, "primary"), "time", (json_int_t)now));
+    json_set_text(known, "group", objects_group_id(snapshot->objects, snapshot->state, r->in));
+    json_set_text(known, "primary", r->owner->name);
+    json_set_value(known, "behind", list_nodes_behind(r, id));
+}
+
+/* DRBD also resynchronizes without a primary, as after a restart of the whole cluster. */
+static void note_drbd_resync(json_t *replicas, const struct cib_resource *r)
+{
+    if (standby_find_agent(r)->replication != REPLICATION_DRBD)
+        return;
+    const char *id = cib_attribute(r->xml, "id");
+    const json_t *known = json_object_get(replicas, id);
+    const struct cib_resource *former =
+        standby_find_instance(r->state, id, json_field_text(known, "primary"));
+    if (former && former->role == CIB_UNPROMOTED && standby_has_drbd_data(r, DRBD_CONNECTED))
+        json_object_del(json_object_get(known, "behind"), r->owner->name);
+}
+
+static bool has_old_data_ended(const struct cluster_snapshot *snapshot, const char *id,
+                               const json_t *old_data, int64_t now)
+{
+    const char *from = json_field_text(old_data, "from");
+    const int64_t age = now - json_integer_value(json_object_get(old_data, "time"));
+    if (ABS(age) < SHORTEST_WARNING_S)
+        return false;
+    if (age >= LONGEST_WARNING_S || !find_replica_node(snapshot->state, from))
+        return true;
+    const struct cib_resource *primary = standby_find_primary(snapshot->state, id);
+    if (!primary || !is_serving_primary(snapshot, primary))
+        return false;
+    return !standby_is_old(standby_judge(snapshot->state, id, from));
+}
+
+/* Returns a copy of the memory's replicas, without deleted ones and warnings that have ended. */
+static json_t *copy_lasting_replicas(const json_t *memory, const struct cluster_snapshot *snapshot,
+                                     int64_t now)
+{
+    const xmlNode *resources = cib_first(cib_first(snapshot->tree, "configuration"), "resources");
+    json_t *replicas = json_must(json_object());
+    const json_t *known;
+    const char *id;
+    json_object_foreach(json_object_get(memory, "replicas"), id, known)
+    {
+        if (!cib_find_primitive(resources, id))
+            continue;
+        json_set_value(replicas, id, json_deep_copy(known));
+        const json_t *old_data = json_object_get(known, "old_data");
+        if (old_data && has_old_data_ended(snapshot, id, old_data, now))
+            json_object_del(json_object_get(replicas, id), "old_data");
+    }
+    return replicas;
+}
+
+/* Returns whether that is a change. */
+static bool remember_replicas(json_t *memory, json_t *replicas)
+{
+    if (json_object_size(replicas) == 0)
+        return json_object_del(memory, "replicas") == 0;
+    if (json_equal(json_object_get(memory, "replicas"), replicas))
+        return false;
+    json_set_value(memory, "replicas", json_incref(replicas));
+    return true;
+}
+
+void old_data_take_over(json_t *memory, const json_t *stored)
+{
+    remember_replicas(memory, json_object_get(stored, "replicas"));
+}
+
+bool old_data_update(json_t *memory, const struct cluster_snapshot *snapshot, int64_t now)
+{
+    if (!snapshot->state || !snapshot->state->has_quorum)
+        return false;
+    json_auto_t *replicas = copy_lasting_replicas(memory, snapshot, now);
+    RESOURCES_FOREACH(r, snapshot)
+    {
+        if (is_serving_primary(snapshot, r) && can_promote_old_data(r))
+            note_serving_primary(replicas, snapshot, r, now);
+        else if (r->role == CIB_UNPROMOTED && r->xml && r->owner)
+            note_drbd_resync(replicas, r);
+    }
+    return remember_replicas(memory, replicas);
+}
+
+bool old_data_is_remembered(const json_t *memory)
+{
+    const json_t *known;
+    const char *id;
+    json_object_foreach(json_object_get(memory, "replicas"), id, known)
+    {
+        if (json_object_get(known, "old_data"))
+            return true;
+    }
+    return false;
+}
+
+void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *snapshot,
+                           json_t *warnings)
+{
+    const json_t *known;
+    const char *id;
+    json_object_foreach(json_object_get(memory, "replicas"), id, known)
+    {
+        const json_t *old_data = json_object_get(known, "old_data");
+        if (!old_data)
+            continue;
+        const struct cib_object *o =
+            objects_find(snapshot->objects, json_field_text(known, "group"));
+        const struct risk_reason warning = {
+            .kind = "old-data",
+            .node = find_replica_node(snapshot->state, json_field_text(old_data, "node")),
+            .time = json_integer_value(json_object_get(old_data, "time")),
+            .group = o ? o->group : NULL,
+        };
+        reason_add(warnings, warning,
+                   "%s may lack the latest writes of %s: it was promoted with old data", id,
+                   json_field_text(old_data, "from"));
+    }
+}
