@@ -63,6 +63,7 @@ class Incident:
     max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None if release 1.0 recorded the incident
     supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
     estimated: bool = False  #: the downtime counts from the estimated silence of a lost node
+    old_data: bool = False  #: a standby that was behind has been promoted
 
 
 @dataclass(frozen=True)

@@ -57,6 +57,8 @@ char *incident_what(const json_t *incident)
 {
     const long long count = json_number_field(incident, "count");
     char *outcome = describe_outcome(incident);
+    if (json_is_set(incident, "old_data"))
+        append_piece(&outcome, " ", "with old data");
     if (count <= 1)
         return outcome;
     char *counted = formatted_text("%s (%lld×)", outcome, count);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
+#include "model/forecast.h"
 #include "model/health.h"
 
 /* Decides from the model whether an incident has ended, and how. */
@@ -163,6 +164,16 @@ static bool may_have_abandoned_instance(const struct incidents *t, const struct 
     return false;
 }
 
+static void note_incident_primary(struct incidents *t, struct incident *i, const struct group *g,
+                                  const struct node *n)
+{
+    const int was_behind = forecast_was_behind(t->model, g, n);
+    if (was_behind < 0)
+        model_fail(t->model);
+    i->has_old_data |= was_behind > 0;
+    tracker_set_string(t, &i->primary, n->o.name);
+}
+
 static void update_group_outcome(struct incidents *t, struct incident *i, const struct group *g)
 {
     const struct group_condition c = outcome_read_condition(g);
@@ -174,7 +185,7 @@ static void update_group_outcome(struct incidents *t, struct incident *i, const 
     i->may_serve =
         i->is_down && c.has_instances && !i->promoted_from && may_have_abandoned_instance(t, i);
     if (c.promoted)
-        tracker_set_string(t, &i->primary, c.promoted->o.name);
+        note_incident_primary(t, i, g, c.promoted);
     outcome_name_recovery(t, i);
     /* Only a failure after the end continues the incident. */
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;

@@ -79,6 +79,7 @@ static const struct record_field public_fields[] = {
     {FIELD("steps_left_out", NUMBER, steps_left_out)},
     {FIELD("account", STRING, account), .is_optional = true},
     {FIELD("estimated", FLAG, is_estimated), .is_optional = true},
+    {FIELD("old_data", FLAG, has_old_data), .is_optional = true},
     {FIELD("lead_ms", NUMBER, lead_ms), .is_optional = true},
     {0},
 };

@@ -72,6 +72,7 @@ struct incident {
     int64_t until_ms, downtime_ms, max_downtime_ms; /* these go up to the last update */
     unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
     bool is_planned, has_gap, is_estimated;
+    bool has_old_data; /* a standby that was behind has been promoted */
     char *summary, *from, *to, *by, *reason, *advice;
     char *account; /* what the node of an outage has told: see account.h */
     int64_t count, cause_id, caused_by, supersedes, steps_left_out, lead_ms;

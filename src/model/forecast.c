@@ -243,9 +243,11 @@ static int add_loss_warnings(const struct model *m, json_t *warnings)
         if (!r->loss || !r->node)
             continue;
         _cleanup_free_ char *text = text_format("%s may be down already: %s", r->o.name, r->loss);
-        if (!text || json_array_append_new(warnings, json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind",
-                                                               "other", "node", r->node->o.name,
-                                                               "text", text, "time", "remedy")) < 0)
+        json_t *warning =
+            json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:n, s:n}", "kind", "other", "condition",
+                      "crash", "subject", r->o.name, "group", r->group->o.name, "node",
+                      r->node->o.name, "text", text, "time", "remedy");
+        if (json_array_append_new(warnings, warning) < 0)
             return -ENOMEM;
     }
     return 0;

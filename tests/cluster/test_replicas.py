@@ -170,5 +170,23 @@ class SecondFault(Pair):
         self.assertIn("the last primary would not run", self.refused("node2", "group", "online", "pair", "--safe"))
 
 
+class OldData(Pair):
+    def test_paused_replica_is_promoted(self):
+        self.need("/usr/bin/redis-server")
+        for node in self.nodes:
+            parameters = self.prepare(node, "replicated")
+        self.start_pair("ocf:heartbeat:redis", **parameters)
+        self.assertEqual(self.patch("node1 node2"), (0, ["node1", "node2"]))
+        self.assertNotIn("old data", self.clusport("node2", "history"))
+
+        self.clusport("node1", "node", "pause", "node2", "--drain", "--wait")
+        lab("kill", "node1", check=True)
+        until(lambda: "DOWN ALREADY" in self.attempt("node2", "check").stdout, "the outage")
+        self.clusport("node2", "node", "resume", "node2")
+        until(lambda: "with old data" in self.clusport("node2", "why", "pair"), "the incident")
+        until(lambda: re.search("critical: .*old data", self.clusport("node2", "status")),
+              "the problem")
+
+
 if __name__ == "__main__":
     main()

@@ -148,7 +148,7 @@ static void add_failed_fencing(const struct assessment *a, const struct cib_node
     const char *error =
         json_string_value(json_object_get(a->q->snapshot->external.fencing_errors, n->name));
     if (error)
-        reason_add(reasons, (struct risk_reason){.kind = "fencing"},
+        reason_add(reasons, (struct risk_reason){.kind = "fencing", .subject = n->name},
                    "the last fencing of %s failed%s%s", n->name, *error ? ": " : "", error);
 }
 
@@ -347,8 +347,8 @@ static void judge_loss(const struct assessment *a, const struct outcome *o)
     }
     /* Nothing stops, but Pacemaker would recover nothing until that node is fenced. */
     if (!has_groups && json_array_size(o->no_fencing) > 0)
-        reason_add(a->warnings, (struct risk_reason){.kind = "fencing"}, "%s",
-                   json_field_text(json_array_get(o->no_fencing, 0), "text"));
+        reason_add(a->warnings, (struct risk_reason){.kind = "fencing", .subject = o->lost->name},
+                   "%s", json_field_text(json_array_get(o->no_fencing, 0), "text"));
 }
 
 static bool assess_loss(const struct assessment *a, const xmlNode *base, const struct cib_node *n)
@@ -439,7 +439,10 @@ static void add_overlooked_failures(const struct assessment *a)
     {
         if (r->is_failure_overlooked)
             reason_add(a->warnings,
-                       (struct risk_reason){.kind = "failures", .node = r->failed_node},
+                       (struct risk_reason){.kind = "failures",
+                                            .subject = name_without_node(r),
+                                            .node = r->failed_node,
+                                            .group = r->in},
                        "%s has failed, but Pacemaker overlooks that because the clock was set back",
                        name_without_node(r));
     }
@@ -451,7 +454,8 @@ static void add_cluster_warnings(const struct assessment *a)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
                    "fencing is off: what ran on a lost node may run twice, and destroy its data");
     else if (devices_can_race(&a->view))
-        reason_add(a->warnings, (struct risk_reason){.kind = "fencing", .is_hint = true},
+        reason_add(a->warnings,
+                   (struct risk_reason){.kind = "fencing", .subject = "race", .is_hint = true},
                    "if their link fails, the two nodes may fence each other at the same moment; "
                    "set pcmk_delay_max on the fence devices");
     for (size_t i = 0; a->view.state->fencing && i < a->view.state->node_count; i++)

@@ -216,7 +216,7 @@ void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, 
         const char *id = cib_attribute(r->xml, "id");
         const struct standby standby = standby_judge(before, id, r->owner->name);
         const struct risk_reason warning = {
-            .kind = "replication", .node = r->owner, .group = r->in};
+            .kind = "replication", .subject = id, .node = r->owner, .group = r->in};
         const bool is_spare = g->is_complete && !standby_find_instance(before, id, r->owner->name);
         if (r->role == CIB_PROMOTED && standby.data == STANDBY_UNCHECKED)
             reason_add(notes, (struct risk_reason){.kind = "replication-unchecked"},

@@ -170,7 +170,8 @@ void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *
         const struct cib_object *o =
             objects_find(snapshot->objects, json_field_text(known, "group"));
         const struct risk_reason warning = {
-            .kind = "old-data",
+            .kind = "old-data-promoted",
+            .subject = id,
             .node = find_replica_node(snapshot->state, json_field_text(old_data, "node")),
             .time = json_integer_value(json_object_get(old_data, "time")),
             .group = o ? o->group : NULL,

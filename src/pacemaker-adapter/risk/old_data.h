@@ -19,7 +19,7 @@ void old_data_take_over(json_t *memory, const json_t *stored);
 bool old_data_update(json_t *memory, const struct cluster_snapshot *snapshot, int64_t now);
 /* Returns whether the memory has such a promotion, whose warning can end without a new state. */
 bool old_data_is_remembered(const json_t *memory);
-/* Appends a warning of the kind "old-data" for each. `memory` may be NULL. */
+/* Appends a warning of the kind "old-data-promoted" for each. `memory` may be NULL. */
 void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *snapshot,
                            json_t *warnings);
 

@@ -24,6 +24,8 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
                                              text, "time", time, "remedy", reason.remedy));
     if (reason.group && reason.group->xml)
         json_set_text(added, "group", obstacle_element_name(reason.group->xml));
+    if (reason.subject)
+        json_set_text(added, "subject", reason.subject);
     if (reason.is_hint)
         json_set_value(added, "hint", json_true());
     for (size_t i = 0; i < json_array_size(reasons); i++)

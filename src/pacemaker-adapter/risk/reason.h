@@ -21,6 +21,7 @@ struct risk_view {
 /* Only `kind` is required. */
 struct risk_reason {
     const char *kind;
+    const char *subject; /* name that tells warnings of one kind and node apart */
     const struct cib_node *node;
     int64_t time; /* seconds since 1970 */
     const char *remedy;

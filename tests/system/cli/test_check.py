@@ -93,6 +93,19 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertEqual(code, 3)
         self.assertIn("LOSES DATA: pg would be promoted with old data on node3\n", text)
 
+    def test_why_says_that_old_data_was_promoted(self):
+        def promote(primary):
+            self.report(groups=[group("pair", owner=primary, kind="clone")],
+                        resources=[resource("disk@node" + node, "pair", node=node, instance=True,
+                                            promotable=True, promoted=node == primary)
+                                   for node in "12"])
+
+        promote("1")
+        replicas = {"disk": {"group": guid("pair"), "behind": {"node2": True}}}
+        self.forecast(memory={"replicas": replicas})
+        promote("2")
+        until(lambda: "node1 → node2 with old data" in outcome("why", "pair")[1])
+
     def test_wait_ends_when_the_replicas_have_caught_up(self):
         self.forecast(groups=[], warnings=[{**WARNING, "kind": "replication"}])
         self.assertEqual((outcome("check")[0], outcome("check", "--wait", "--timeout", "0")[0]), (0, 124))

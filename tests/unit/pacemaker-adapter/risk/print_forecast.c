@@ -8,11 +8,13 @@
 
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
+#include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/risk/votes.h"
 #include "pacemaker-adapter/scheduler/run.h"
 
-/* print_forecast VOTES EDITOR: prints the forecast for the CIB on standard input, with the names of the groups. VOTES is the
- * output of corosync-quorumtool without a quorum device, and EDITOR the number of an enum risk_editor. */
+/* print_forecast VOTES EDITOR [MEMORY]: prints the forecast for the CIB on standard input, with the
+ * names of the groups. VOTES is the output of corosync-quorumtool without a quorum device, EDITOR
+ * the number of an enum risk_editor, and MEMORY the field "memory" of an earlier output. */
 
 static uint32_t read_labelled_number(const char *text, const char *label)
 {
@@ -41,16 +43,20 @@ int main(int argc, char *argv[])
     struct cluster_snapshot snapshot = {.tree = xmlDocGetRootElement(cib),
                                         .objects = objects_create()};
     int64_t until;
-    if (argc != 3 || !cib || cib_state_create(snapshot.tree, time(NULL), &snapshot.state) < 0)
+    if (argc < 3 || !cib || cib_state_create(snapshot.tree, time(NULL), &snapshot.state) < 0)
         return 2;
     json_decref(report_state(snapshot.objects, snapshot.state, snapshot.tree, &snapshot.external, 0,
                              &until));
+    json_auto_t *memory = json_must(json_loads(argc > 3 ? argv[3] : "{}", 0, NULL));
+    old_data_update(memory, &snapshot, time(NULL));
     struct votes votes;
     json_auto_t *forecast =
         risk_assess(&(struct risk_question){.snapshot = &snapshot,
                                             .votes = parse_votes(argv[1], &votes) ? &votes : NULL,
+                                            .memory = memory,
                                             .editor = (enum risk_editor)strtol(argv[2], NULL, 10),
                                             .schedule = scheduler_run_blocking});
+    json_object_set(forecast, "memory", memory);
     const json_t *groups = json_object_get(forecast, "groups");
     for (size_t i = 0; i < json_array_size(groups); i++) {
         json_t *g = json_array_get(groups, i);

@@ -65,12 +65,13 @@ def levels(*each):
     return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
 
 
-def assess(sketch, members=(1, 2, 3), editor=PCS):
+def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None):
     cib = make_cib(parse_step(f"cib top(validate-with={SCHEMA} crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
     votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
     if TWO in sketch:
         votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
-    printed = subprocess.run([PROGRAM, votes, editor], input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
+    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {})],
+                             input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
     return json.loads(printed)
 
 
@@ -500,6 +501,46 @@ class Risks(unittest.TestCase):
             for group in forecast(sketch).values():
                 with self.subTest(sketch, group=group["name"]):
                     self.assertEqual([each["remedy"] for each in group["reasons"] if each["remedy"]], remedies)
+
+
+class OldData(unittest.TestCase):
+    """Plays the states of two DRBD nodes, of which node1 is the first primary."""
+
+    DRBD = "agent=ocf:linbit:drbd"
+    CONNECTED, DISCONNECTED = pair("linbit:drbd", 10000), pair("linbit:drbd", 1000)
+    DEMOTED = CONNECTED + f"db@1(probe=7 start=0 {DRBD}) ip@1() "
+    SWITCHED = DEMOTED + f"db@2(probe=7 start=0 promote=0 {DRBD}) "
+    LOST = DISCONNECTED + "node(1 lost) "
+    FAILED_OVER = SWITCHED + "db@1() node(1 off) "
+    memory = None
+
+    def play(self, *sketches):
+        """Returns the nodes with old data in the last state."""
+        for sketch in sketches:
+            answer = assess(sketch, memory=self.memory)
+            self.memory = answer["memory"]
+        return [each["node"] for each in answer["warnings"] if each["kind"] == "old-data-promoted"]
+
+    def age(self, seconds):
+        self.memory["replicas"]["db"]["old_data"]["time"] -= seconds
+
+    def test_the_warning_lasts_until_the_former_primary_replicates(self):
+        self.assertEqual(self.play(self.DISCONNECTED, self.LOST, self.FAILED_OVER), ["node2"])
+        self.age(3600)
+        self.assertEqual(self.play(self.SWITCHED + "transient(1 master-db=1000)"), ["node2"])
+        self.assertEqual(self.play(self.SWITCHED), [])
+
+    def test_the_warning_lasts_for_a_while_and_not_for_ever(self):
+        self.assertEqual(self.play(self.DISCONNECTED, self.SWITCHED, self.SWITCHED), ["node2"])
+        self.age(86400)
+        self.assertEqual(self.play(self.FAILED_OVER), [])
+
+    def test_the_loss_of_the_primary_leaves_no_standby_behind(self):
+        self.assertEqual(self.play(self.DISCONNECTED, self.CONNECTED, self.LOST, self.FAILED_OVER),
+                         [])
+
+    def test_a_resync_without_a_primary_counts(self):
+        self.assertEqual(self.play(self.DISCONNECTED, self.DEMOTED, self.SWITCHED), [])
 
 
 if __name__ == "__main__":
