@@ -59,7 +59,8 @@ if node2 fails, groups on other nodes STOP too: web
     def test_a_group_that_is_down_fails_even_with_single_node(self):
         self.forecast(groups=[fate("db", "", None, outcome="down", summary="no instance of pg is promoted")])
         for value in 0, 1:
-            self.do(f"group set db SingleNode={value}")
+            self.report(groups=[group("db", owner="2", private={"SingleNode": str(value)})])
+            self.forecast()
             code, text, _ = outcome("check")
             self.assertEqual(code, 3)
             self.assertIn("IS DOWN ALREADY: no instance of pg is promoted\n1 of 1 group is down already\n", text)
@@ -68,11 +69,11 @@ if node2 fails, groups on other nodes STOP too: web
     def test_a_drain_may_stop_a_group_with_single_node(self):
         self.actions = [action("stop", "app", "web", True)]
         self.refused(1, *"node pause node1 --drain --safe".split())
-        self.do("group set web SingleNode=1")
+        self.report(groups=[group("web", private={"SingleNode": "1"})],
+                    nodes=[{"id": "1", "name": "node1", "state": "Paused", "drains_to": ""}])
+        self.forecast()
         for line in "node pause node2 --drain --safe", "group offline db --safe":
             self.assertIn("--safe refuses", self.refused(1, *line.split()))
-        self.report(nodes=[{"id": "1", "name": "node1", "state": "Paused"}])
-        self.done("wait", "--for", "state=paused", "node", "node1")
         drain = self.spawn(*"node pause node1 --drain --safe --wait".split(),
                            stderr=subprocess.PIPE)
         self.assertIn("still running there: app", drain.stderr.readline())
@@ -83,11 +84,12 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("(SingleNode): web", drain.stderr.read())
         self.assertEqual((self.json("check")["groups"], self.health("web")), ([], "offline"))
         self.assertNotIn("DOWN", self.done("status"))
-        self.do("group set web SingleNode=0")
+        self.report(groups=[group("web", "Offline")])
+        self.forecast()
         self.assertEqual((outcome("check")[0], self.health("web")), (3, "down"))
 
     def test_old_data_fails_even_with_single_node(self):
-        self.do("group set db SingleNode=1")
+        self.report(groups=[group("db", owner="2", private={"SingleNode": "1"})])
         self.forecast(groups=[fate("db", "node2", None, outcome="old-data", summary="pg would be promoted with old data on node3")])
         code, text, _ = outcome("check")
         self.assertEqual(code, 3)
