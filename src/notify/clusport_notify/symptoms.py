@@ -58,7 +58,7 @@ def find_forecast(item: Item, problems: List[Json]) -> List[str]:
     if item.kind != "problem":
         return []
     lines = find_listed(item, problems).get("forecast", "").splitlines()
-    return [f"Forecast: {plain(line)}" for line in lines]
+    return [f"At the next failure: {plain(line)}" for line in lines]
 
 
 def find_symptoms(item: Item, problems: List[Json]) -> Dict[str, Symptom]:

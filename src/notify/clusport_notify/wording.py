@@ -2,7 +2,7 @@
 """Puts items into words. The first line of a message says what is true now, and the cause and the next step follow."""
 
 import re
-from typing import List, NamedTuple
+from typing import List, NamedTuple, Tuple
 
 from .item import STUCK, Item, Json
 from .outbox import Message
@@ -47,6 +47,13 @@ class Part(NamedTuple):
         states, ending = [each[:2] for each in PHRASES], "flapping" if self.is_flapping and self.item.ending else self.item.ending
         ending = "over" if ending == "unproven" and self.was_told else ending
         return states.index((self.item.kind, ending) if (self.item.kind, ending) in states else ("group", ending))
+
+    def order(self) -> Tuple[bool, bool, int, bool, str]:
+        """News comes first, and no recovery comes before a critical condition."""
+        item = self.item
+        is_old = not (self.is_news or item.is_down())
+        is_grave = not item.ending and (item.kind in ("group", "sight") or "critical" in item.marks)
+        return is_old, not is_grave, self.rank(), not self.is_news, item.name
 
 
 def describe_downtime(items: List[Item]) -> str:
@@ -132,7 +139,7 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
     if not parts:
         title = "the silence is over"
         return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
-    parts = sorted(parts, key=lambda each: (not (each.is_news or each.item.is_down()), each.rank(), not each.is_news, each.item.name))
+    parts = sorted(parts, key=Part.order)
     first, heads = parts[0].item, [each for each in parts if each.rank() == parts[0].rank()]
     title, causes = describe_state(heads), {describe_cause(each.item) for each in heads}
     cause = describe_cause(first) if len(causes) == 1 else ": the causes differ"

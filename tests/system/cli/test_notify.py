@@ -11,6 +11,7 @@ import re
 import signal
 import subprocess
 import sys
+from resource import RLIM_INFINITY, RLIMIT_FSIZE, prlimit
 
 from commands import DUMMY, CliTest, run
 from files import read, write, write_script
@@ -289,6 +290,23 @@ class OneMachine(CliTest):
         self.service.start()
         self.notify()
         until(lambda: any("sees the cluster again" in text for text in self.webhook.messages), lambda: self.webhook.messages)
+
+    def test_a_journal_that_cannot_be_written_stops_the_heartbeat(self):
+        pid, webhook = self.service.process.pid, self.webhook
+        prlimit(pid, RLIMIT_FSIZE, (4096, RLIM_INFINITY))
+        self.assertNotEqual(run("group", "create", "more").returncode, 0)
+        self.assertIn("journal", webhook.await_messages(1)[0].splitlines()[1])
+        # A notifier without any state would call the heartbeat as soon as it tells the problem.
+        self.notifier.terminate()
+        self.notifier.wait(LIMIT)
+        os.remove(f"{self.service.socket}.lookout-webhook")
+        webhook.visits.clear()
+        self.notify()
+        webhook.await_messages(2)
+        self.assertEqual(webhook.visits, [])
+        prlimit(pid, RLIMIT_FSIZE, (RLIM_INFINITY, RLIM_INFINITY))
+        until(lambda: webhook.visits and "resolved: " in "".join(webhook.messages),
+              lambda: webhook.messages)
 
     def test_it_survives_a_restore(self):
         service, webhook = self.service, self.webhook

@@ -588,7 +588,7 @@ class Symptoms(Cluster):
         self.problem("group:db", "db has old data", severity="critical",
                      conditions=[condition("data", "critical", urgent=True)])
         self.assert_alerts("-critical node:node2", "+warning node:node2", "+critical fault:db")
-        self.assertIn("db has old data", self.texts[-1])
+        self.assertRegex(self.texts[-1], "^Cluster prod: db has old data")
         standing, incident = self.problems["group:db"].copy(), self.begin("db")
         self.problems["group:db"]["conditions"] = standing["conditions"]
         self.assert_alerts("+critical group:db")
