@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from ctypes import byref, c_int, c_uint64, c_void_p, create_string_buffer
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cached_property
 from typing import Optional, Union
 
 from . import _api, _values
@@ -18,6 +19,7 @@ from ._api import lib
 from ._errors import Error, check_code, check_handle
 from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
 from ._position import FilePath, Position
+from ._problems import Problem, read_problems
 from ._types import warn_of_unknown_properties
 from ._values import Value
 from ._watch import AsyncWatch, Watch, snapshot
@@ -35,6 +37,14 @@ class Status:
     nodes: tuple[Info, ...]
     groups: tuple[Info, ...]
     resources: tuple[Info, ...]
+
+    @cached_property
+    def problems(self) -> tuple[Problem, ...]:
+        """What is wrong, the worst first. The first use runs `clusport status`, so the list is of
+        that time. It raises Error if the program is missing or fails."""
+        if "_options" not in vars(self):
+            raise AttributeError("only a result of Cluster.status() has problems")
+        return read_problems(vars(self)["_options"])
 
 
 _environment = threading.Lock()
@@ -64,6 +74,7 @@ class Cluster:
         if socket is None:
             name = name or os.environ.get("CLUSPORT_CLUSTER")
         if name:
+            self._options = ("--cluster", name)  # they select this cluster for `clusport`
             self._handle = check_handle(lib.OpenCluster(name), f"cannot open the cluster '{name}'")
             return
         if socket and os.sep not in socket and ":" not in socket and not os.path.exists(socket):
@@ -75,6 +86,7 @@ class Cluster:
                 os.environ["CLUSPORT_SOCKET"] = socket
             try:
                 place = socket or before or "/run/clusport/clusport.sock"
+                self._options = ("--socket", place)
                 self._handle = check_handle(lib.OpenCluster("."), f"cannot open the cluster at {place}")
             finally:
                 if socket is not None and before is None:
@@ -104,7 +116,7 @@ class Cluster:
         return bool(quorate.value)
 
     def status(self) -> Status:
-        """Returns the state of all nodes, groups and resources."""
+        """Returns the state of all nodes, groups and resources, and the problems."""
         was_quorate, revision = self._has_quorum(), c_uint64()
         found, _ = snapshot(self._handle, b"cluster.*,node.*,group.*,resource.*")
         quorate = self._has_quorum()
@@ -113,9 +125,11 @@ class Cluster:
         def infos(kind: str) -> tuple[Info, ...]:
             return tuple(to_info(e, not (was_quorate and quorate)) for e in found if e.kind.startswith(kind + "."))
 
-        return Status(cluster=next((e.name for e in found if e.kind.startswith("cluster.")), ""),
-                      revision=found[0].revision if found else revision.value, quorate=quorate,
-                      nodes=infos("node"), groups=infos("group"), resources=infos("resource"))
+        status = Status(cluster=next((e.name for e in found if e.kind.startswith("cluster.")), ""),
+                        revision=found[0].revision if found else revision.value, quorate=quorate,
+                        nodes=infos("node"), groups=infos("group"), resources=infos("resource"))
+        vars(status)["_options"] = self._options  # as a field it would change astuple() and ==
+        return status
 
     def check(self, timeout: float = 10) -> Forecast:
         """Predicts where each running group would run after the loss of its node. It waits up to `timeout` seconds for a current

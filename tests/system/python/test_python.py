@@ -11,11 +11,12 @@ import sys
 import threading
 import traceback
 import typing
+from unittest import mock
 
 import clusport
 from commands import CommandTest, run
 from files import code_blocks
-from harness import LIMIT, SOURCE, main
+from harness import CLUSPORT, LIMIT, SOURCE, main, until
 
 
 class Python(CommandTest):
@@ -33,6 +34,19 @@ class Python(CommandTest):
         result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport"],
                                 cwd=os.path.join(SOURCE, "python"), capture_output=True, text=True)
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+
+    def test_the_status_has_the_problems(self):
+        page = self.cluster.create_resource("sick", group=self.group, type="ocf:heartbeat:Dummy")
+        self.do("resource set sick --common RestartAction=0", f"group online {self.group} --wait",
+                "resource fail sick")
+        page.wait("Failed", timeout=LIMIT)
+        with mock.patch.dict(os.environ, PATH=os.path.dirname(CLUSPORT), CLUSPORT_SOCKET="/none"):
+            problem = until(lambda: self.cluster.status().problems)[0]
+        self.assertEqual((problem.key, problem.severity), (f"group:{self.group}", "critical"))
+        self.assertIn("sick", [each.name for each in problem.affects])
+        with mock.patch.dict(os.environ, PATH="/none"):
+            status = self.cluster.status()
+            self.assertRaisesRegex(clusport.Error, "clusport-cli", lambda: status.problems)
 
     def test_public_things_have_a_docstring(self):
         for name in set(clusport.__all__) - {"Value"}:
