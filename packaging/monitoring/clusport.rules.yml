@@ -117,6 +117,25 @@ groups:
         annotations:
           summary: "The cluster has a problem with {{ $labels.key }}"
           description: "`clusport status` says why, and what to do."
+      - alert: ClusterConditionCritical
+        expr: max without (lasting) (clusport_condition{lasting="critical"})
+        for: 10s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.key }} has the condition {{ $labels.kind }}"
+          description: "`clusport status` says why, and what to do."
+      - alert: ClusterCondition
+        # ClusterProblem covers a problem that is only one condition.
+        expr: |
+          max without (lasting) (clusport_condition{lasting="warning", kind!="maintenance"})
+          and on (instance, key) (
+            clusport_problem_group or count by (instance, key) (clusport_condition) > 1
+          )
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.key }} has the condition {{ $labels.kind }}"
+          description: "`clusport status` says why, and what to do."
       - alert: ClusterMetricsTooOld
         expr: clusport_up == 1 unless on (job) clusport_problems
         for: 1m

@@ -327,3 +327,26 @@ tests:
             exp_annotations:
               summary: "Group web would not survive the loss of its node"
               description: "`clusport check` says why, and what to do."
+  - name: a critical condition, and one that the alert for a group would hide
+    interval: 1m
+    input_series:
+      - series: 'clusport_condition{key="node:a",kind="journal-write",lasting="critical"}'
+        values: '1+0x15'
+      - series: 'clusport_condition{key="node:b",kind="sbd-device",lasting="warning"}'
+        values: '1+0x15'
+      - {series: 'clusport_problem_group{key="node:b",effect="at-risk"}', values: '1+0x15'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: ClusterConditionCritical
+        exp_alerts:
+          - exp_labels: {severity: critical, key: "node:a", kind: journal-write}
+            exp_annotations:
+              summary: "node:a has the condition journal-write"
+              description: "`clusport status` says why, and what to do."
+      - eval_time: 10m
+        alertname: ClusterCondition
+        exp_alerts:
+          - exp_labels: {severity: warning, key: "node:b", kind: sbd-device}
+            exp_annotations:
+              summary: "node:b has the condition sbd-device"
+              description: "`clusport status` says why, and what to do."

@@ -101,8 +101,10 @@ static void print_problem(const json_t *problem)
         _cleanup_free_ char *since = local_moment_text(since_ms);
         printf("  since %s\n", since);
     }
-    if (!json_has_text(problem, "kind", "quorum")) /* the line "away" has it */
-        print_problem_lines("", json_text_field(problem, "why"));
+    const bool has_conditions = json_array_size(json_object_get(problem, "conditions")) > 0;
+    if (json_has_text(problem, "kind", "quorum") && !has_conditions)
+        return; /* the line "away" has the rest */
+    print_problem_lines("", json_text_field(problem, "why"));
     print_further_conditions(problem);
     JSON_FOREACH (each, json_object_get(problem, "affects")) {
         _cleanup_free_ char *text = with_local_times(json_text_field(each, "text"));

@@ -304,7 +304,6 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .staleness = parse_staleness(f->status),
         .stale_since = wait ? json_text_field(wait, "since") : json_text_field(last_gap, "began"),
         .corosync_wait = json_text_field(wait, "text"),
-        .away = json_text_field(journals, "away"),
         .now_ms = f->now_ms,
         .membership_ms = json_number_field(json_object_get(f->status, "timing"), "membership_ms"),
         .has_forecast = forecast,
@@ -318,6 +317,7 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .down_node = "",
         .strings = or_exit(json_array()),
     };
+    view_set_away(v, json_text_field(journals, "away"));
     parse_view_history(v, f->history);
     parse_view_nodes(v, f->status);
     parse_view_groups(v, f);

@@ -63,7 +63,8 @@ static void raise_staleness(struct problem_list *list)
         break;
     }
     problem_note_time(p, v->stale_since);
-    problem_add_line(p, &p->why, v->away);
+    problem_add_line(p, &p->why, v->stale_cause);
+    problem_add_line(p, &p->advice, v->stale_remedy);
     p->is_stale = false;
 }
 

@@ -68,6 +68,12 @@ static const char *take_clause(const struct cluster_view *v, const char **rest)
     return clause;
 }
 
+void view_set_away(struct cluster_view *v, const char *away)
+{
+    v->stale_cause = take_clause(v, &away);
+    v->stale_remedy = away;
+}
+
 /* Reads "#health-cpu is yellow; #health-smart is red". A change of color is news. */
 static void add_health_attributes(struct cluster_view *v, struct condition c)
 {

@@ -153,7 +153,7 @@ struct cluster_view {
     VECTOR(struct condition) conditions;
 
     enum staleness staleness;
-    const char *stale_since, *corosync_wait, *away;
+    const char *stale_since, *stale_cause, *stale_remedy, *corosync_wait;
     int64_t now_ms, membership_ms;
 
     bool has_forecast, is_forecast_current, is_forecast_outdated;
@@ -184,6 +184,8 @@ enum view_fencing fencing_from_note(const struct view_node *node);
 bool is_note_of_crash(const char *note);
 /* Returns what the advice of the group's open incident says to do, which may be "". */
 const char *action_in_advice(const char *advice, const struct view_group *g);
+/* Reads "CAUSE; REMEDY", which says why this node cannot continue. */
+void view_set_away(struct cluster_view *v, const char *away);
 /* Adds a reported condition, after completing one that has no subject. */
 void view_add_condition(struct cluster_view *v, struct condition c);
 /* Adds a condition for each clause of the status's warning that no other one has said. */

@@ -48,6 +48,8 @@ foreach cases : ['Receivers', 'Alerts', 'Silence']
   test('cli-notify-' + cases.to_lower(), files('test_notify_channels.py'), args: [meson.project_build_root(), cases],
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
 endforeach
+test('cli-conditions', files('test_conditions.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)
 foreach name, cases : {'notify': 'Delivery', 'notify-alone': 'OneMachine'}
   test('cli-' + name, files('test_notify.py'), args: [meson.project_build_root(), cases],
     depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 400)

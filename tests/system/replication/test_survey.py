@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""`clusport check` asks the nodes for their clocks and their SBD devices. test_survey.py BUILD"""
+"""`check` and `status` ask the nodes for their clocks and disks. test_survey.py BUILD"""
 
 import json
 import os
@@ -48,6 +48,36 @@ class Survey(ClusterTest):
             self.skipTest("there are no loop devices")
         self.addCleanup(subprocess.run, ["losetup", "--detach", result.stdout.strip()], check=True)
         return result.stdout.strip()
+
+    def conditions(self):
+        problems = json.loads(self.nodes[0].run("status", "--format", "json").stdout)["problems"]
+        return {each["id"] for problem in problems for each in problem["conditions"]}
+
+    def expect_conditions(self, *expected):
+        until(lambda: self.conditions() == set(expected),
+              lambda: f"{expected}, and not {self.conditions()}")
+
+    def test_the_status_needs_no_check(self):
+        self.start("external/sbd", sbd_device="/no/a")
+        lost = [f"sbd-device:{node.name}:/no/a" for node in self.nodes]
+        self.expect_conditions(*lost)
+        self.nodes[2].kill()  # silence is no repair
+        until(lambda: "not checked" in str(self.warnings()))
+        self.expect_conditions(*lost, "sbd-unchecked:node3:", "journal-absent:node3:")
+
+    def test_full_disk_of_another_node(self):
+        state = self.nodes[1].state
+        os.makedirs(state, exist_ok=True)
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "size=16m,mode=700", "none", state], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", state], check=True)
+        self.start()
+        with self.assertRaises(OSError):
+            write(f"{state}/filler", "x" * (16 << 20))
+        self.expect(f"node2: the disk with the journal in {state} is full")
+        self.expect_conditions("journal-full:node2:")
+        os.remove(f"{state}/filler")
+        self.expect()
+        self.expect_conditions()
 
     def test_clocks(self):
         self.start()

@@ -254,6 +254,7 @@ static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
     expect_problems(LEADERLESS "'timing':{'membership_ms':60000}",
                     "cluster:quorum critical/critical!");
     expect_problems("'stale':true,'journals':null", "cluster:quorum critical/critical!");
+    expect_field("'stale':true,'journals':{'away':'it waits; start n2'}", "advice", "start n2");
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }
 
