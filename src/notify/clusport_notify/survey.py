@@ -46,6 +46,16 @@ def describe_record(record: Json) -> str:
     return str(record["cause"] != "unknown" and record["summary"] or "the cause is unknown")
 
 
+def find_note(listed: Json) -> str:
+    """Returns what the status says of the resource at fault. One that only waits is no cause."""
+    resources = [each for each in listed["affects"] if each["type"] == "resource"]
+    if listed["kind"] == "failure":
+        resources = [each for each in resources if each["effect"] == "failed"]
+    elif listed["kind"] != "degraded":
+        return ""
+    return str(resources[0]["text"]) if resources else ""
+
+
 def shows_outage(incident: Json) -> bool:
     """An incident that is open has no outcome yet, so only its downtime counts."""
     return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
@@ -128,9 +138,7 @@ class Survey:
         is_fencing_risk = problem.key == "cluster:fencing" and listed["risk_only"]
         if is_fencing_risk and "failed" in self.fencings.values():  # that has its own alarm
             return
-        notes = [each["text"] for each in listed["affects"] if each["type"] == "resource"]
-        if notes and not problem.why and listed["kind"] in ("failure", "degraded"):
-            problem = problem._replace(why=notes[0])
+        problem = problem._replace(why=problem.why or find_note(listed))
         down = [each for each in listed["affects"] if each["type"] == "group" and each["down"]]
         for group in down:
             yield self.read_down_group(group["name"], listed, problem)

@@ -597,6 +597,14 @@ class Symptoms(Cluster):
         self.assert_alerts("-critical group:db")
         self.assertNotIn("resolved", "".join(self.texts))
 
+    def test_the_state_of_a_waiting_resource_is_no_why(self):
+        self.begin("web")
+        self.problems["group:web"]["kind"] = "failure"
+        self.problems["group:web"]["affects"].append(
+            {"type": "resource", "name": "address", "effect": "note", "text": "it is pending"})
+        self.wait(9)
+        self.assertNotIn("Why", self.texts[0])
+
     def test_a_second_failure_is_named(self):
         for effect in "down", "degraded":
             self.setUp()
