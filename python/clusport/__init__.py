@@ -22,11 +22,13 @@ from ._events import Event, kinds
 from ._lab import Lab
 from ._objects import Group, Info, Node, Resource
 from ._position import Position
+from ._problems import Affected, Condition, Problem
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["AsyncWatch", "Cluster", "Error", "Event", "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident",
-           "Info", "Lab", "Node", "NotFound", "Obstacle", "Outage", "Position", "Resource", "Status", "Step", "Timeout", "Value",
-           "Watch", "kinds", "watch", "watch_async"]
+__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Forecast", "Gap",
+           "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab", "Node", "NotFound",
+           "Obstacle", "Outage", "Position", "Problem", "Resource", "Status", "Step", "Timeout",
+           "Value", "Watch", "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new
