@@ -71,8 +71,8 @@ int conditions_append_own(json_t *list, const struct service *s)
         break;
     case STORAGE_FAILS:
         c.kind = "journal-write";
-        text = text_format("the journal in %s cannot be written, so %s", directory,
-                           describe_failed_write(s));
+        text = text_format("%s, because the journal in %s cannot be written",
+                           describe_failed_write(s), directory);
         c.remedy = "Repair that disk, or free some space; 'journalctl -u clusportd' has the error.";
         break;
     }

@@ -128,7 +128,7 @@ class Watch(Nodes):
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
         self.assertNotEqual(self.watched("killed")[1], pid)
         self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
-        self.assertIn(" is degraded\n", self.clusport("node1", "top", "-1"))
+        self.assertIn("foreign is DOWN: foreign has failed", self.clusport("node1", "top", "-1"))
         stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
         self.assertIn("foreign may be down already: process", stored.stdout)
         self.assertEqual((self.state("node3", "resource", "foreign"), self.failures("foreign")), ("Online", 0))
@@ -248,6 +248,8 @@ class Watch(Nodes):
         for name, outcome in ("unmonitored", "no recurring monitor"), ("unmanaged", "unmanaged"):
             _, pid = self.kill(name, outcome="only reported: .*" + outcome)
             self.first("node1", "resource/" + name, re.compile(f"process {pid}" + UNCHECKED))
+        urgent = {each["name"]: each["urgent"] for each in self.status("node1")["problems"]}
+        self.assertEqual((urgent["unmonitored"], urgent["unmanaged"]), (True, False))
         self.inside("node1", "crm_resource", "--resource", "unmanaged", "--meta", "--delete-parameter", "is-managed")
         self.kill(self.application("managed"))
         self.assert_recovered("managed")

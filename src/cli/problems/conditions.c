@@ -64,6 +64,19 @@ static void name_problem_by_condition(const struct cluster_view *v, struct probl
         problem_set_cause(p, c->kind, c->text);
 }
 
+/* The heaviest condition names a problem. An urgent one also goes before a lesser state, such as a
+ * paused node. */
+static bool outweighs_cause(const struct problem *p, unsigned weight)
+{
+    if (weight <= p->weights)
+        return false;
+    VECTOR_FOREACH (each, p->conditions) {
+        if (each->condition.text == p->cause)
+            return true;
+    }
+    return weight >= WEIGHT_FAULT;
+}
+
 struct problem *raise_condition(struct problem_list *list, struct condition c)
 {
     const struct condition_rule rule = find_condition_rule(c.kind);
@@ -72,10 +85,7 @@ struct problem *raise_condition(struct problem_list *list, struct condition c)
     if (!*c.remedy)
         c.remedy = rule.remedy;
 
-    /* An urgent problem must not bear the name of a lesser one, such as a paused node. */
-    const char *lesser_cause = NULL;
-    if (rule.weight >= WEIGHT_FAULT && p->weights < WEIGHT_FAULT)
-        lesser_cause = TAKE_PTR(p->cause);
+    const char *lesser_cause = outweighs_cause(p, rule.weight) ? TAKE_PTR(p->cause) : NULL;
     name_problem_by_condition(list->view, p, &c);
     if (lesser_cause)
         problem_add_line(p, &p->why, lesser_cause);

@@ -12,7 +12,7 @@ static void add_affected_group(struct problem *p, const struct view_group *g, en
 static void add_affected_resource(struct problem *p, const struct view_resource *r)
 {
     struct affected a = {AFFECTED_RESOURCE, r->name, EFFECT_NOTE, r->state_name, r->note};
-    if (r->state == STATE_FAILED || r->has_crashed)
+    if (has_member_failed(r))
         a.effect = EFFECT_FAILED;
     if (r->has_crashed)
         a.state = "not running";
@@ -125,7 +125,7 @@ static void add_troubled_members(struct problem *p, const struct diagnosis *d)
         if (r == d->failed)
             continue;
         const bool is_explained = is_member_missing(r) && *r->note;
-        if (r->state == STATE_FAILED || r->is_degraded || is_explained)
+        if (has_member_failed(r) || r->is_degraded || is_explained)
             add_affected_resource(p, r);
     }
 }
@@ -237,13 +237,24 @@ static void add_due_restarts(struct problem_list *list, const struct view_group 
     }
 }
 
-/* Unknown is not well. Stale states are a problem of their own. */
+static bool has_crash_condition(const struct cluster_view *v, const struct view_group *g)
+{
+    VECTOR_FOREACH (c, v->conditions) {
+        if (is_same_string(c->kind, "crash") && is_same_string(c->group, g->name))
+            return true;
+    }
+    return false;
+}
+
+/* Unknown is not well. Its reason may be a problem already. */
 static void add_unknown_health(struct problem_list *list, const struct diagnosis *d)
 {
     const struct cluster_view *v = list->view;
     if (d->group->health != HEALTH_UNKNOWN || d->root.type != ROOT_UNKNOWN)
         return;
     if (!v->has_health || v->staleness != STALE_NO)
+        return;
+    if (is_forecast_a_problem(v) || has_crash_condition(v, d->group))
         return;
     char *text = formatted_text("the health of %s is unknown", d->group->name);
     struct condition c = condition_of("health-unknown", view_keep(v, text));

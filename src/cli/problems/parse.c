@@ -179,7 +179,7 @@ static struct view_resource parse_view_resource(const struct cluster_view *v,
         r.is_promoted = bits & CLUSPORT_STATUS_PROMOTED;
         r.is_degraded = bits & CLUSPORT_STATUS_DEGRADED;
         r.needs_restart = bits & CLUSPORT_STATUS_NEEDS_RESTART;
-        r.has_crashed = r.is_degraded && is_note_of_crash(r.note);
+        read_loss_from_note(&r);
     }
     return r;
 }

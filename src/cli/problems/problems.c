@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/problems/list.h"
+#include "cli/problems/roots.h"
 #include "cli/times.h"
 
 /* This file raises the problems of the cluster, its nodes and its links. They come before the
@@ -216,10 +216,7 @@ static void examine_interface(struct problem_list *list, const struct view_inter
 static void examine_forecast_state(struct problem_list *list)
 {
     const struct cluster_view *v = list->view;
-    if (!v->has_forecast || v->is_forecast_current || v->staleness != STALE_NO)
-        return;
-    /* Each incident outdates the forecast, which is then no problem of its own. */
-    if (v->is_forecast_outdated && (*v->down_node || v->incidents.count > 0))
+    if (!is_forecast_a_problem(v))
         return;
     char *cause = formatted_text("the failover forecast is %s", v->forecast_state);
     if (*v->forecast_note)

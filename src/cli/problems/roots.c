@@ -16,7 +16,21 @@ bool is_member_missing(const struct view_resource *r)
     return r->state == STATE_FAILED || (r->state != STATE_ONLINE && r->is_wanted);
 }
 
+bool has_member_failed(const struct view_resource *r)
+{
+    return r->state == STATE_FAILED || r->has_crashed;
+}
+
 /* ---- by the forecast ---- */
+
+bool is_forecast_a_problem(const struct cluster_view *v)
+{
+    if (!v->has_forecast || v->is_forecast_current || v->staleness != STALE_NO)
+        return false;
+    /* Each incident outdates the forecast. */
+    const bool has_incident = *v->down_node || v->incidents.count > 0;
+    return !v->is_forecast_outdated || !has_incident;
+}
 
 bool reason_closes_node(const struct view_reason *reason)
 {
@@ -196,7 +210,7 @@ static void diagnose_members(const struct cluster_view *v, struct diagnosis *d)
             d->is_degraded = true;
         if (is_member_missing(r) && is_node_away(v, r->node))
             d->down_node = r->node;
-        else if (!d->failed && (r->state == STATE_FAILED || r->has_crashed))
+        else if (!d->failed && has_member_failed(r))
             d->failed = r;
     }
 }

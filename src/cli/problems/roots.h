@@ -19,6 +19,9 @@ struct diagnosis {
 struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g);
 /* Returns the root of what the forecast says about the group. */
 struct root trace_forecast(const struct cluster_view *v, const struct view_group *g);
+/* Returns whether the forecast is not current, and no other problem explains that. */
+bool is_forecast_a_problem(const struct cluster_view *v);
+bool has_member_failed(const struct view_resource *r);
 bool is_member_missing(const struct view_resource *r);
 /* Returns whether the reason keeps all groups away from its node. */
 bool reason_closes_node(const struct view_reason *reason);

@@ -17,9 +17,13 @@ enum view_fencing fencing_from_note(const struct view_node *node)
     return node->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : FENCING_PENDING;
 }
 
-bool is_note_of_crash(const char *note)
+/* Administrators take a resource out of Pacemaker's hands in order to stop it themselves. */
+void read_loss_from_note(struct view_resource *r)
 {
-    return strstr(note, " has not checked it yet");
+    if (!r->is_degraded || !strstr(r->note, " has not checked it yet"))
+        return;
+    r->is_degraded = false;
+    r->has_crashed = !strstr(r->note, "unmanaged;");
 }
 
 /* Returns whether a resource's note names a command that ends its state. */

@@ -271,19 +271,20 @@ static void test_a_forecast_is_no_cause(_unused_ void **state)
 
 #define DEGRADED "2305843009213693952"
 #define DEGRADED_PRIMARY "2882303761517117440"
-#define CRASH(name, bits)                                                                          \
+#define CRASH(name, bits, note)                                                                    \
     NODES("Up", "Up")                                                                              \
     "'groups':[{'name':'a','state':'Online','health':'unknown'}],"                                 \
     "'properties':{'r':{'StatusInformation':" bits "}},"                                           \
     "'warnings':[{'kind':'other','text':'" name " may be down already: gone'}],"                   \
     "'resources':[{'group':'a','state':'Online'},{'id':'r','name':'" name "','group':'a',"         \
-    "'state':'Online','detail':'gone, and Pacemaker has not checked it yet'}]"
+    "'state':'Online','detail':'" note "gone, and Pacemaker has not checked it yet'}]"
 
 static void test_a_seen_crash_is_a_failure(_unused_ void **state)
 {
-    expect_field(CRASH("r", DEGRADED), "summary", "a is DOWN: r has failed");
-    expect_problems(CRASH("r@n1", DEGRADED_PRIMARY), "group:a critical/critical! a");
-    expect_problems(CRASH("r@n1", DEGRADED), "group:a warning/warning! a");
+    expect_field(CRASH("r", DEGRADED, ""), "summary", "a is DOWN: r has failed");
+    expect_problems(CRASH("r", DEGRADED, "unmanaged; "), "group:a warning/warning");
+    expect_problems(CRASH("r@n1", DEGRADED_PRIMARY, ""), "group:a critical/critical! a");
+    expect_problems(CRASH("r@n1", DEGRADED, ""), "group:a warning/warning! a");
 }
 
 #define UNKNOWN "'groups':[{'name':'a','state':'Online','health':'unknown'}]"
@@ -301,6 +302,12 @@ static void test_each_health_attribute_is_a_condition(_unused_ void **state)
         derive_sketch("'warnings':[{'kind':'health','node':'n2','text':'#a is red; #b is red'}]");
     const json_t *problem = json_find(problems, "kind", "node-health");
     assert_int_equal(json_array_size(json_object_get(problem, "conditions")), 2);
+}
+
+static void test_the_heaviest_condition_is_the_cause(_unused_ void **state)
+{
+    expect_field("'warnings':[" REASON("missing-file", "n2") "," REASON("sbd-device", "n2") "]",
+                 "kind", "sbd-device");
 }
 
 static void test_a_bound_group_waits_for_its_node(_unused_ void **state)
@@ -330,6 +337,7 @@ int main(void)
         cmocka_unit_test(test_a_seen_crash_is_a_failure),
         cmocka_unit_test(test_unknown_is_not_well),
         cmocka_unit_test(test_each_health_attribute_is_a_condition),
+        cmocka_unit_test(test_the_heaviest_condition_is_the_cause),
         cmocka_unit_test(test_a_bound_group_waits_for_its_node),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

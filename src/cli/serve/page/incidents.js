@@ -124,7 +124,7 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
         lackOfAccount(i) && element("p", "weak name", lackOfAccount(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
-        i.advice && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "What to do: "), withLocalTimes(i.advice)),
+        i.advice && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "Now: "), withLocalTimes(i.advice)),
         i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
         i.supersedes && element("p", "", "It superseded ", link({incident: i.supersedes}, "", `incident ${i.supersedes}`), "."),
         i.outcome === "superseded" && element("p", "busy", "The group did not recover. It got worse, in ",
