@@ -237,7 +237,7 @@ static void ask_for_forecast(struct service *s)
 }
 
 /* Adds the conditions of the nodes, which are asked again if their answers are old. */
-static uint32_t read_stored_forecast(struct request *r)
+static uint32_t serve_stored_forecast(struct request *r)
 {
     json_auto_t *stored = build_forecast(r, NULL);
     if (stored && survey_cache_is_old(r->service)) {
@@ -258,7 +258,7 @@ PRIVATE_OPERATION(GetForecast)
         return set_forecast(r, stored);
     }
     if (a->max_wait == 0)
-        return read_stored_forecast(r);
+        return serve_stored_forecast(r);
     struct forecast_wait *w = request_alloc(r, sizeof(*w));
     if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
                                          (uint64_t)MIN(a->max_wait, LONGEST_WAIT_MS) * 1000, 1000,
