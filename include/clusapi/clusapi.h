@@ -274,7 +274,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterNodeCloseEnum(HNODEENUM hNodeEnum);
  * name is taken, or is another group's id), ERROR_INVALID_NAME (it is empty, or has control characters),
  * ERROR_FILENAME_EXCED_RANGE (it has more than 256 UTF-16 code units), ERROR_NOT_ENOUGH_QUOTA (the cluster has 16,384
  * objects: nodes, groups, resources, their types, networks and interfaces). These rules hold for the names of all
- * objects. 3.1.4.2.43. */
+ * objects. 3.1.4.2.43.
+ * On Pacemaker its first start can be on another node, unless the program names a node before
+ * that, or moves a running resource into the group. */
 CLUSAPI_FUNCTION HGROUP WINAPI CreateClusterGroup(HCLUSTER hCluster, LPCWSTR lpszGroupName);
 /* Opens a group. Returns NULL on failure: ERROR_GROUP_NOT_FOUND. */
 CLUSAPI_FUNCTION HGROUP WINAPI OpenClusterGroup(HCLUSTER hCluster, LPCWSTR lpszGroupName);
@@ -410,14 +412,15 @@ CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResource(HRESOURCE hResource);
  * ERROR_HOST_NODE_NOT_GROUP_OWNER (the groups have different owners), ERROR_ALREADY_EXISTS (it is in that group),
  * ERROR_GROUP_NOT_AVAILABLE. 3.1.4.2.26.
  * On Pacemaker their constraints and failures then count for the new group, so either group can
- * move. */
+ * move. A new group that has not started or moved yet accepts resources from any node. */
 CLUSAPI_FUNCTION DWORD WINAPI ChangeClusterResourceGroup(HRESOURCE hResource, HGROUP hGroup);
 /* Makes hResource depend on hDependsOn. ERROR_INVALID_PARAMETER (they are in different groups),
  * ERROR_DEPENDENCY_ALREADY_EXISTS, ERROR_CIRCULAR_DEPENDENCY (also for the resource itself),
  * ERROR_DEPENDENCY_NOT_ALLOWED (hResource is the quorum resource), ERROR_DEPENDENCY_TREE_TOO_COMPLEX (the tree would
  * be deeper than 100, or hResource has 200 dependencies), ERROR_RESOURCE_ONLINE (hResource is online or pending, and
  * hDependsOn is not online). 3.1.4.2.20.
- * On Pacemaker hResource restarts or stops too if hDependsOn is about to. */
+ * On Pacemaker hResource restarts or stops too if hDependsOn is about to. In a group of pcs, a
+ * dependency on an earlier member succeeds and changes nothing. */
 CLUSAPI_FUNCTION DWORD WINAPI AddClusterResourceDependency(HRESOURCE hResource,
                                                            HRESOURCE hDependsOn);
 /* Removes a dependency. ERROR_DEPENDENCY_NOT_FOUND, ERROR_RESOURCE_ONLINE (hResource is online, and no alternative to
@@ -460,7 +463,7 @@ CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResourceEx(HRESOURCE hResource, DWORD
 CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResourceEx(HRESOURCE hResource, DWORD dwOfflineFlags,
                                                        PBYTE lpInBuffer, DWORD cbInBufferSize);
 /* Takes a resource offline and brings it online again, with its dependents. ERROR_IO_PENDING. A resource that is
- * offline (ERROR_SUCCESS) or pending (ERROR_IO_PENDING) is left alone.
+ * offline (ERROR_SUCCESS) or pending (ERROR_IO_PENDING) is left alone, and a failed one is started.
  *   dwFlags  has no effect
  * 3.1.4.2.146.
  * On Pacemaker all that OfflineClusterResource would stop restarts too. */

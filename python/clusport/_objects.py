@@ -119,7 +119,8 @@ class _Object:
                     is_settled = not status & _api.STATUS_BEING_CHECKED
                 if is_settled and reached:
                     return
-                if is_settled and not status & _api.STATUS_RESTARTS:
+                # The cluster may have restarted the object before the status was read.
+                if is_settled and not status & _api.STATUS_RESTARTS and self.state == "Failed":
                     raise Error(f"{self._kind} '{self.name}' failed", 0, self._why())
                 left = None if end is None else end - time.monotonic()
                 if left is not None and left <= 0:

@@ -6,6 +6,7 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
+#include "cli/cluster_status.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/disk_users.h"
@@ -17,6 +18,7 @@
 #include "cli/properties.h"
 #include "cli/reasons.h"
 #include "cli/request_options.h"
+#include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
 #include "cli/waiting.h"
@@ -207,6 +209,19 @@ static int wait_until_online(struct cli *cli, const struct cli_object *o,
     return report_other_owner(cli, o, node) ? EXIT_FALSE : print_reached_state(cli, o, "Online");
 }
 
+static bool has_whole_group_failed(struct cli *cli, const struct cli_object *group)
+{
+    DWORD error;
+    if (cli_object_state(group) != ClusterGroupFailed)
+        return false;
+    json_auto_t *status = cluster_status(cli->cluster, &error);
+    json_auto_t *id = ask_text(group->group, CLUSCTL_GROUP_GET_ID);
+    if (!status || !json_is_string(id))
+        return true;
+    const json_t *row = json_find(json_object_get(status, "groups"), "id", json_string_value(id));
+    return !row || strcmp(status_actual_state(row), "Failed") == 0;
+}
+
 static int change_object_state(struct cli *cli, int argc, char **argv, enum state_request request)
 {
     const enum cli_object_type type = cli->command->object_type;
@@ -254,7 +269,7 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
     if (waits && report_other_owner(cli, &o, &node))
         return EXIT_FALSE;
     /* A move can succeed although resources fail on the new node. It counts as failed if the whole group has failed. */
-    const bool has_failed = waits && cli_object_state(&o) == ClusterGroupFailed;
+    const bool has_failed = waits && has_whole_group_failed(cli, &o);
     if (waits && print_failure_reasons(cli, type, name) && has_failed)
         return EXIT_FALSE;
     static const char *const results[][2] = {[REQUEST_ONLINE] = {"is online", "is going online"},

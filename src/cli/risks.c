@@ -60,13 +60,21 @@ void status_add_health(json_t *status, const json_t *forecast)
 {
     const bool is_stale = json_is_true(json_object_get(status, "stale"));
     json_t *by_id = forecast_health_by_id(is_stale ? NULL : forecast), *group;
+    json_auto_t *entries = json_index_by(json_object_get(forecast, "health"), "id");
     size_t i;
     json_array_foreach(json_object_get(status, "groups"), i, group)
     {
         const char *health = json_text_field(by_id, json_text_field(group, "id"));
         json_object_set_new(group, "health", json_string(*health ? health : "unknown"));
+        const json_t *entry = json_object_get(entries, json_text_field(group, "id"));
+        json_object_set(group, "actual_state", json_object_get(entry, "actual_state"));
     }
     json_decref(by_id);
+}
+
+const char *status_actual_state(const json_t *row)
+{
+    return json_text_field(row, json_object_get(row, "actual_state") ? "actual_state" : "state");
 }
 
 void note_present_health(HCLUSTER cluster, const json_t *incidents)

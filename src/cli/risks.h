@@ -24,5 +24,8 @@ bool forecast_has_outcome(const json_t *group, const char *outcome);
 bool status_has_doubtful_forecast(const json_t *status);
 /* Returns a malloc'ed sentence for a forecast that is not current. */
 char *describe_forecast_doubt(const json_t *forecast);
+/* Returns the state that Pacemaker's operations give a row of the status. A group is also shown as
+ * Pending while a request waits for Pacemaker, and as Failed while only some resources are. */
+const char *status_actual_state(const json_t *row);
 
 #endif

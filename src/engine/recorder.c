@@ -7,6 +7,7 @@
 #include "agent/scratch.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "model/shown_state.h"
 
 #define TIMER_ACCURACY_US 10000
 #define USER_SIZE 128
@@ -74,7 +75,7 @@ void recorder_end(struct recorder *r, const struct model_output *out)
     struct incident_question q;
     if (!r->tracker)
         return;
-    incidents_observe(r->tracker, &out->changes);
+    incidents_observe(r->tracker, model_actual_changes(out));
     for (; incidents_next_question(r->tracker, r->last_question + 1, &q); r->last_question++)
         r->ask(r->context, &q);
     incidents_commit(r->tracker);

@@ -77,7 +77,8 @@ DWORD WINAPI MoveClusterGroupEx(HGROUP hGroup, HNODE hDestinationNode, DWORD dwM
 }
 
 /* Returns in *ret whether the node owns the group. */
-static DWORD is_group_owner(struct api_object *group, struct api_object *node, bool *ret)
+static DWORD is_group_owner(struct api_object *group, struct api_object *node, bool *ret,
+                            bool *ret_is_offline)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_free_ char *name = NULL;
@@ -85,9 +86,11 @@ static DWORD is_group_owner(struct api_object *group, struct api_object *node, b
     DWORD error = object_call(group, NULL, &cmrp_op_GetGroupState, &a, &arena);
     if (error == ERROR_SUCCESS)
         error = object_read_name(node, &name);
-    if (error == ERROR_SUCCESS)
-        *ret = text_equal(name, a.node_name);
-    return error;
+    if (error != ERROR_SUCCESS)
+        return error;
+    *ret = text_equal(name, a.node_name);
+    *ret_is_offline = a.state == ClusterGroupOffline;
+    return ERROR_SUCCESS;
 }
 
 /* Brings a group online on a node. The operation of MS-CMRP has no parameter for the node, so the group is
@@ -102,9 +105,10 @@ static DWORD bring_group_online(HGROUP hGroup, HNODE hDestinationNode, DWORD fla
         node = object_acquire(hDestinationNode, LIB_HANDLE_NODE);
     if (!group || (hDestinationNode && (!node || node->session != group->session)))
         return ERROR_INVALID_HANDLE;
-    bool there = true;
-    DWORD error = node ? is_group_owner(group, node, &there) : ERROR_SUCCESS;
-    if (error == ERROR_SUCCESS && !there)
+    bool there = true, is_offline = false;
+    DWORD error = node ? is_group_owner(group, node, &there, &is_offline) : ERROR_SUCCESS;
+    /* Pacemaker chooses where a new group starts, unless it has been moved, if only to its owner. */
+    if (error == ERROR_SUCCESS && (!there || is_offline))
         error = move_group_to_node(hGroup, hDestinationNode, 0);
     if (error != ERROR_SUCCESS)
         return error;

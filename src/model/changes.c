@@ -109,15 +109,27 @@ static void change_add_detail(const struct object *o, struct change *c)
     c->detail_size = strlen(c->detail);
 }
 
-static void append_change_record(struct model *m, struct change *c, enum change_reason reason)
+static void change_stamp(const struct model *m, struct change *c, enum change_reason reason)
 {
-    struct model_output *out = m->out;
     c->revision = m->revision + 1;
-    c->transaction = c->revision - out->change_count;
+    c->transaction = c->revision - m->out->change_count;
     c->time_ns = m->time_ns;
     c->actor = *m->actor;
     if (reason != REASON_NONE)
         c->actor.reason = reason;
+}
+
+static void append_actual_change(struct model *m, const struct change *c)
+{
+    if (m->group_states_are_reported)
+        check_result(m, change_encode(c, &m->out->actual_changes));
+    m->out->is_mirrored = m->group_states_are_reported;
+}
+
+static void append_shown_change(struct model *m, const struct change *c)
+{
+    struct model_output *out = m->out;
+    out->is_mirrored = m->group_states_are_reported;
     size_t at = out->changes.size;
     if (change_encode(c, &out->changes) < 0) {
         m->failed = true;
@@ -126,6 +138,13 @@ static void append_change_record(struct model *m, struct change *c, enum change_
     m->last_change = at;
     m->revision++;
     out->change_count++;
+}
+
+static void append_change_record(struct model *m, struct change *c, enum change_reason reason)
+{
+    change_stamp(m, c, reason);
+    append_actual_change(m, c);
+    append_shown_change(m, c);
 }
 
 void emit(struct model *m, enum change_kind kind, const struct object *o,
@@ -210,27 +229,64 @@ const char *detail_property(enum object_type type)
     return type == OBJECT_RESOURCE ? "ResourceSpecificStatus" : "StatusDescription";
 }
 
+static struct change change_of_state(const struct model *m, const struct object *o, uint32_t from,
+                                     uint32_t to, enum change_reason reason)
+{
+    struct change c = {.kind = state_kinds[o->type],
+                       .old_value = value_number(from),
+                       .new_value = value_number(to)};
+    change_describe(m, o, &c);
+    change_add_detail(o, &c);
+    change_stamp(m, &c, reason);
+    return c;
+}
+
+/* Sets the actual state, and the shown one that follows. Returns whether that has changed. */
+static bool object_change_state(struct model *m, struct object *o, uint32_t state,
+                                enum change_reason reason)
+{
+    const uint32_t old_state = o->state, old_shown = object_shown_state(o);
+    if (state != old_state) {
+        o->state = state;
+        o->state_ns = m->time_ns;
+        o->is_awaited = o->is_awaited && !object_has_result(o);
+    }
+    const uint32_t shown = object_derive_shown_state(m, o);
+    if (state == old_state && shown == old_shown)
+        return false;
+    o->shown_as = shown == state ? 0 : shown;
+    object_touch(m, o);
+    /* The tracker must see each event of a group, or it would later take it for a missed one. */
+    if (state != old_state || o->type == OBJECT_GROUP) {
+        const struct change actual = change_of_state(m, o, old_state, state, reason);
+        append_actual_change(m, &actual);
+    }
+    if (shown == old_shown)
+        return false;
+    if (o->type == OBJECT_GROUP && o->shown_as == GROUP_FAILED)
+        reason = REASON_FAILURE;
+    const struct change c = change_of_state(m, o, old_shown, shown, reason);
+    append_shown_change(m, &c);
+    o->state_sequence++;
+    return true;
+}
+
 bool object_set_state(struct model *m, struct object *o, uint32_t state, const char *detail,
                       enum change_reason reason)
 {
-    _cleanup_free_ char *new_detail = detail && *detail ? text_copy(m, detail) : NULL;
-    uint32_t old_state = o->state;
+    char *new_detail = detail && *detail ? text_copy(m, detail) : NULL;
     if (new_detail)
         text_make_utf8(new_detail);
     hide_secrets(o, new_detail);
-    if (old_state == state && strcmp(text_or_empty(o->detail), text_or_empty(new_detail)) == 0)
-        return false;
-    _cleanup_free_ char *old_detail = TAKE_PTR(o->detail);
-    o->detail = TAKE_PTR(new_detail);
-    object_touch(m, o);
-    if (old_state == state) {
-        emit_text_property(m, change_property_kind(o->type, PROPERTIES_COMMON), o,
-                           detail_property(o->type), old_detail, o->detail);
-        return false;
+    const bool has_new_state = state != o->state;
+    const bool has_new_detail = strcmp(text_or_empty(o->detail), text_or_empty(new_detail)) != 0;
+    _cleanup_free_ char *replaced = has_new_detail ? o->detail : new_detail;
+    if (has_new_detail) {
+        o->detail = new_detail;
+        object_touch(m, o);
     }
-    o->state = state;
-    o->state_sequence++;
-    o->state_ns = m->time_ns;
-    emit(m, state_kinds[o->type], o, value_number(old_state), value_number(state), reason);
-    return true;
+    if (!object_change_state(m, o, state, reason) && has_new_detail)
+        emit_text_property(m, change_property_kind(o->type, PROPERTIES_COMMON), o,
+                           detail_property(o->type), replaced, o->detail);
+    return has_new_state;
 }

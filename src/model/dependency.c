@@ -260,6 +260,11 @@ uint32_t handle_set_dependencies(struct model *m, const struct model_command *in
 
 void model_record_dependencies(struct model *m, const struct resource *r, struct dependencies *d)
 {
+    for (size_t i = r->dependents.count; i > 0 && !m->failed; i--) {
+        struct resource *dependent = r->dependents.items[i - 1];
+        if (dependent->group != r->group)
+            dependency_unlink(m, dependent, (struct resource *)r);
+    }
     for (size_t i = d->providers.count; i > 0; i--) {
         struct resource *provider = d->providers.items[i - 1];
         const int is_circular =

@@ -327,8 +327,10 @@ int forecast_add_health(const struct model *m, bool knows_states, json_t *answer
         const enum group_health health =
             knows_states ? health_if_certain(m, g, facts, is_current) : HEALTH_UNKNOWN;
         json_t *node = json_object_get(json_object_get(stored, "waiting"), g->o.id);
-        json_t *entry = json_pack("{s:s, s:s, s:s, s:O*}", "name", g->o.name, "id", g->o.id,
-                                  "health", health_name(health), "waits_for_node", node);
+        const char *actual = g->o.shown_as ? object_state_name(OBJECT_GROUP, g->o.state) : NULL;
+        json_t *entry =
+            json_pack("{s:s, s:s, s:s, s:O*, s:s*}", "name", g->o.name, "id", g->o.id, "health",
+                      health_name(health), "waits_for_node", node, "actual_state", actual);
         if (json_array_append_new(list, entry) < 0)
             return -ENOMEM;
     }

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "change/registry_batch.h"
 #include "model/model.h"
+#include "model/shown_state.h"
 
 /* The internal functions of the model. A handler first checks everything and returns a code if it refuses, then
  * calls CHECKED, then changes the model. After that it can no longer refuse. When memory runs out then, the
@@ -86,6 +87,7 @@ void change_describe(const struct model *m, const struct object *o, struct chang
  * property that shows it. Returns whether the state has changed. */
 bool object_set_state(struct model *m, struct object *o, uint32_t state, const char *detail,
                       enum change_reason reason);
+uint32_t object_derive_shown_state(const struct model *m, const struct object *o);
 const char *detail_property(enum object_type type); /* returns the property that shows the detail */
 /* Returns a text about the object for people: its detail, that its state is being checked, or else what a
  * resource waits for and its last failure. The text is malloc'ed, or NULL if out of memory. */

@@ -165,6 +165,13 @@ static int row_decode_base(struct object *o, const json_t *j)
     int r = row_get_copy(j, "name", &o->name);
     if (r == 0)
         r = row_get_u32(j, "state", &o->state);
+    o->shown_as = 0;
+    if (r == 0 && json_object_get(j, "actual_state")) {
+        o->shown_as = o->state;
+        r = row_get_u32(j, "actual_state", &o->state);
+    }
+    if (o->type == OBJECT_GROUP || o->type == OBJECT_RESOURCE)
+        o->is_awaited = json_is_true(json_object_get(j, "awaited"));
     if (r == 0)
         r = row_get_optional_time(j, "state_ns", &o->state_ns);
     if (r == 0)
@@ -266,6 +273,7 @@ static int load_group(struct model *m, struct object *o, const json_t *j)
         r = row_get_optional_u32(j, "failover_count", &g->failover_count);
     if (r == 0)
         r = row_get_optional_time(j, "failover_period_ns", &g->failover_period_ns);
+    g->is_unplaced = json_is_true(json_object_get(j, "unplaced"));
     return r < 0 ? r : row_get_flag(j, "core", &g->is_core);
 }
 

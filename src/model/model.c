@@ -75,6 +75,7 @@ void model_destroy(struct model *m)
 void model_output_fini(struct model_output *o)
 {
     buffer_fini(&o->changes);
+    buffer_fini(&o->actual_changes);
     for (size_t i = 0; i < o->stored_count; i++) {
         free(o->stored[i].key);
         free(o->stored[i].json);

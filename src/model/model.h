@@ -56,6 +56,8 @@ int model_command_decode(const void *data, size_t size, struct model_command *re
 struct model_output {
     struct buffer changes; /* encoded changes of one transaction, with a mark on the last one */
     size_t change_count;
+    bool is_mirrored;             /* the engine reports the states, and `actual_changes` is used */
+    struct buffer actual_changes; /* see model_actual_changes() */
     /* The objects to store, borrowed until the next transaction. */
     struct stored_object {
         enum object_type type;
@@ -104,6 +106,7 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
 void model_report_group_states(struct model *m);
 void model_record_group_state(struct model *m, const struct group *g, enum group_state state,
                               const char *detail, enum change_reason reason);
+void model_record_unplaced(struct model *m, const struct group *g, bool is_unplaced);
 /* Records the node that owns g. n is NULL if the group has no owner. */
 void model_record_owner(struct model *m, const struct group *g, const struct node *n);
 /* Records the node that runs r, or NULL if that is the owner of its group. */
@@ -115,7 +118,8 @@ void model_record_independence(struct model *m, const struct resource *r,
                                const struct resource *provider);
 /* Records the nodes that cannot run r: their ids, each with its NUL. */
 void model_record_excluded(struct model *m, const struct resource *r, const char *ids, size_t size);
-/* Moves r alone to another group, and removes its dependencies. */
+/* Moves r alone to another group. model_record_dependencies() must follow when all have moved: it
+ * removes the dependencies between groups. */
 void model_record_group(struct model *m, const struct resource *r, const struct group *g);
 /* Records the PersistentState of a resource or group. */
 void model_record_wanted(struct model *m, const struct object *o, bool online);

@@ -62,6 +62,9 @@ struct object {
     char *id; /* a GUID; a node's is a decimal number; a type's is its name; a key's is its path */
     char *name;     /* unique in its type, ignoring case */
     uint32_t state; /* NO_STATE if the type has no states */
+    /* Programs see this instead of `state`, unless it is 0: shown_state.h. */
+    uint32_t shown_as;
+    bool is_awaited; /* Pacemaker has not finished a request to start or stop the object */
     /* Time of the last change of state; 0 if an older version has not stored it. */
     int64_t state_ns;
     char *detail;            /* reason for the state, for people, or NULL */
@@ -138,6 +141,7 @@ struct group {
     struct pointer_list resources;
     bool is_core;        /* created with the cluster, and cannot be deleted */
     bool want_online;    /* the persistent state */
+    bool is_unplaced;    /* it is new, and Pacemaker may start it on another node than its owner */
     int64_t moved_ns;    /* time of the last change of the owner, or 0 */
     uint32_t last_owner; /* id of the current or last owner, or 0 */
     /* Failovers because of failures in the FailoverPeriod that began at failover_period_ns. */

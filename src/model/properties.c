@@ -196,6 +196,8 @@ static const char *object_note(const struct object *o)
 static char *describe_wait(const struct resource *r)
 {
     bool starts = r->o.state == RESOURCE_ONLINE_PENDING;
+    if (r->o.state == RESOURCE_ONLINE && r->o.shown_as == RESOURCE_OFFLINE_PENDING)
+        return strdup("still runs, and waits for Pacemaker to stop it");
     if (!starts && r->o.state != RESOURCE_OFFLINE_PENDING)
         return strdup("");
     const struct pointer_list *others = starts ? &r->providers : &r->dependents;
@@ -259,6 +261,8 @@ static char *describe_absence(const struct model *m, const struct resource *r)
     }
     if (starts_after_pending(m, r->group, &text))
         return text;
+    if (r->o.is_awaited)
+        return strdup("waits for Pacemaker to start it");
     return strdup(m->cluster->is_mirror
                       ? "the reason is unknown; if it stays offline, 'crm_simulate "
                         "--live-check --show-scores' shows how Pacemaker decides"

@@ -107,6 +107,14 @@ void model_record_owner(struct model *m, const struct group *g, const struct nod
     group_set_owner(m, (struct group *)g, (struct node *)n);
 }
 
+void model_record_unplaced(struct model *m, const struct group *g, bool is_unplaced)
+{
+    if (g->is_unplaced == is_unplaced)
+        return;
+    ((struct group *)g)->is_unplaced = is_unplaced;
+    object_touch(m, &((struct group *)g)->o);
+}
+
 void model_record_wanted(struct model *m, const struct object *o, bool online)
 {
     bool *wanted = o->type == OBJECT_RESOURCE ? &((struct resource *)o)->want_online

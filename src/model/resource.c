@@ -218,10 +218,6 @@ void model_record_group(struct model *m, const struct resource *r, const struct 
 {
     if (r->group == g)
         return;
-    while (r->providers.count > 0 && !m->failed)
-        dependency_unlink(m, (struct resource *)r, r->providers.items[0]);
-    while (r->dependents.count > 0 && !m->failed)
-        dependency_unlink(m, r->dependents.items[0], (struct resource *)r);
     resource_change_group(m, (struct resource *)r, (struct group *)g);
 }
 
@@ -237,7 +233,7 @@ uint32_t handle_change_resource_group(struct model *m, const struct model_comman
     struct group *from = r->group;
     if (from == to)
         return ERR_ALREADY_EXISTS;
-    if (from->owner != to->owner)
+    if (from->owner != to->owner && !from->is_unplaced && !to->is_unplaced)
         return ERR_HOST_NODE_NOT_GROUP_OWNER;
     CHECKED(m);
     _cleanup_(list_fini) struct pointer_list tree = {0};

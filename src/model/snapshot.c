@@ -38,7 +38,7 @@ static void snapshot_append_type(struct snapshot *s, enum object_type type)
     for (struct map_entry *e = map_first(objects); e; e = map_next(objects, e)) {
         const struct object *o = e->value;
         struct change c = {.kind = change_added_kind(type)};
-        c.new_value = o->state == NO_STATE ? value_none() : value_number(o->state);
+        c.new_value = o->state == NO_STATE ? value_none() : value_number(object_shown_state(o));
         snapshot_append_object(s, c, o);
     }
 }

@@ -128,6 +128,8 @@ static void row_put_group(struct buffer *b, const struct group *g)
     row_put_text(b, "owner", id_or_empty((struct object *)g->owner));
     row_put_flag(b, "want_online", g->want_online);
     row_put_flag(b, "core", g->is_core);
+    if (g->is_unplaced)
+        row_put_flag(b, "unplaced", true);
     if (g->last_owner)
         row_put_number(b, "last_owner", g->last_owner);
     if (g->moved_ns > 0)
@@ -264,7 +266,12 @@ int model_object_encode(const struct object *o, struct buffer *out)
     buffer_append(out, "{", 1);
     row_put_text(out, "id", o->id);
     row_put_text(out, "name", o->name);
-    row_put_number(out, "state", o->state);
+    /* A node of release 1.2 reads only "state", which must agree with the events. */
+    row_put_number(out, "state", object_shown_state(o));
+    if (o->shown_as)
+        row_put_number(out, "actual_state", o->state);
+    if (o->is_awaited)
+        row_put_flag(out, "awaited", true);
     if (o->state_sequence > 0)
         row_put_number(out, "state_sequence", o->state_sequence);
     if (o->state != NO_STATE && o->state_ns > 0)

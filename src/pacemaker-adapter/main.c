@@ -18,6 +18,7 @@
 #include "pacemaker-adapter/fencer.h"
 #include "pacemaker-adapter/fencing_proof.h"
 #include "pacemaker-adapter/heartbeat.h"
+#include "pacemaker-adapter/idle_watch.h"
 #include "pacemaker-adapter/output.h"
 #include "pacemaker-adapter/request.h"
 #include "pacemaker-adapter/risk_watch.h"
@@ -39,6 +40,7 @@ struct adapter {
     struct running *running;
     struct risk_watch *risks;
     struct cause_watch *causes;
+    struct idle_watch *idle;
     GMainLoop *loop;
     GString *input; /* part of a line that is not complete yet */
 };
@@ -77,6 +79,8 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
         cause_watch_ask(a->causes, in);
     else if (command && strcmp(command, "await-forecast") == 0)
         risk_watch_await(a->risks, in);
+    else if (command && strcmp(command, "await-idle") == 0)
+        idle_watch_ask(a->idle, json_integer_value(json_object_get(in, "question")));
     else /* services up to release f1a4014b send these, which would change what Pacemaker does */
         return command && (strcmp(command, "check") == 0 || strcmp(command, "fence") == 0);
     return true;
@@ -146,6 +150,7 @@ static void on_cib_state(void *adapter)
     running_update(a->running);
     request_runner_state_changed(a->requests);
     risk_watch_state(a->risks);
+    idle_watch_state(a->idle);
 }
 
 static void on_fencer_connected(void *adapter, struct fencer *fencer)
@@ -203,6 +208,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->proofs = fencing_proofs_create(&a->snapshot, a->output);
     a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
+    a->idle = idle_watch_create(&a->snapshot, a->connection, a->output);
     a->risks = risk_watch_create(&a->snapshot, a->connection, a->output);
     a->causes = cause_watch_create(
         &a->snapshot, &(struct cause_surroundings){on_cause_reported, on_silence_asked, a});
@@ -221,6 +227,7 @@ static void destroy_parts(struct adapter *a)
 
     cause_watch_destroy(a->causes);
     risk_watch_destroy(a->risks);
+    idle_watch_destroy(a->idle);
     running_destroy(a->running);
     request_runner_destroy(a->requests);
     fencing_proofs_destroy(a->proofs);

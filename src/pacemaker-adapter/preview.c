@@ -183,7 +183,7 @@ static void carry_out_on_copy(struct preview *v)
 {
     if (!v->copy || rehearsal_apply(&v->plan, v->copy, v->cleanups) < 0)
         give_up_preview(v);
-    else if (v->plan.is_part)
+    else if (v->plan.is_part && !v->plan.move) /* after a move, only a mark is left to remove */
         schedule_preview(v);
     else if (json_array_size(v->with) > 0)
         turn_to_following_request(v, take_first_request(v->with));

@@ -309,11 +309,12 @@ static void report_first(json_t *values, const char *name, const char *value)
         json_set_text(values, name, value);
 }
 
-/* Returns whether the report shows this meta attribute as the object's id, name or group. */
+/* Returns whether the report shows this meta attribute as the object's id, name, group or owner. */
 static bool is_identity(const char *name)
 {
     return strcmp(name, "clusapi-id") == 0 || strcmp(name, "clusapi-name") == 0 ||
-           strcmp(name, "clusapi-group") == 0 || strcmp(name, CIB_JOINS) == 0;
+           strcmp(name, "clusapi-group") == 0 || strcmp(name, CIB_JOINS) == 0 ||
+           strcmp(name, CIB_CREATED_ON) == 0;
 }
 
 static void report_property(json_t *values, const char *stored_name, const char *stored_value)

@@ -480,6 +480,15 @@ static void refuse_move(struct adapter_request *r)
                : "Pacemaker does not move it; 'crm_simulate --live-check --show-scores' says why");
 }
 
+static void continue_after_move(struct adapter_request *r)
+{
+    scheduler_cancel(TAKE_PTR(r->inquiry));
+    g_clear_handle_id(&r->timer, g_source_remove);
+    upkeep_end_move(r->runner->upkeep, r->plan.move);
+    r->wait = WAIT_NONE;
+    plan_and_advance(r);
+}
+
 /* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
 static void check_move(struct adapter_request *r, bool is_last)
 {
@@ -493,6 +502,8 @@ static void check_move(struct adapter_request *r, bool is_last)
     bool has_arrived = is_drain ? plan_has_drained(&now) : plan_has_arrived(&now);
     if (now.edit.code)
         answer_request(r, now.edit.code, now.edit.reason);
+    else if (has_arrived && r->plan.is_part)
+        continue_after_move(r);
     else if (has_arrived)
         answer_request(r, ERR_SUCCESS, NULL);
     else if (is_last && is_drain)
@@ -500,21 +511,6 @@ static void check_move(struct adapter_request *r, bool is_last)
     else if (is_last)
         refuse_move(r);
     cib_edit_fini(&now.edit);
-}
-
-/* Returns whether the scheduler's answer would prove nothing: it does not plan a pending operation again, and it plans nothing for
- * a node that is joining, as all do after an election. */
-static bool is_pacemaker_unsettled(const struct cluster_snapshot *snapshot)
-{
-    const struct cluster_state *s = snapshot->state;
-    bool found = !s->has_quorum;
-    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
-        found = found || (n->pending && !n->is_idle) || cib_has(n->state, "join", "pending");
-    RESOURCES_FOREACH(one, snapshot)
-    {
-        found = found || one->pending_operation;
-    }
-    return found;
 }
 
 /* Ends a move when the scheduler has nothing left to do. The actions of all resources count, because their agents may set the
@@ -542,7 +538,7 @@ static gboolean on_move_idle(gpointer context)
     struct adapter_request *r = context;
     const struct cluster_snapshot *snapshot = r->runner->snapshot;
     if (r->inquiry || !cib_connection_is_current(r->runner->connection) ||
-        is_pacemaker_unsettled(snapshot))
+        scheduler_is_unsettled(snapshot->state))
         return G_SOURCE_CONTINUE;
     xmlDoc *copy = cib_copy_document(snapshot->tree);
     r->planned_on = cib_version_of(snapshot->tree);
@@ -718,7 +714,7 @@ void adapter_request_state_changed(struct adapter_request *r)
     if (!r->runner->snapshot->tree) {
         interrupt_request(r);
     } else if (r->wait == WAIT_ARRIVAL) {
-        if (is_pacemaker_unsettled(r->runner->snapshot))
+        if (scheduler_is_unsettled(r->runner->snapshot->state))
             postpone_move_inquiry(r);
         check_move(r, false);
     } else if (r->wait != WAIT_STORED) {

@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "pacemaker-adapter/plan/joining.h"
+#include "pacemaker-adapter/plan/new_group.h"
 #include "pacemaker-adapter/plan/pause.h"
 
 struct upkeep {
@@ -49,6 +50,8 @@ static void clear_leftovers(struct upkeep *u)
         n = pause_leftover(u->snapshot);
     if (!n && cluster_snapshot_may_write(u->snapshot))
         n = joining_find_leftover(u->snapshot);
+    if (!n && cluster_snapshot_may_write(u->snapshot))
+        n = new_group_find_leftover(u->snapshot);
     if (!n)
         return;
     cib_edit_begin(&e, u->snapshot->tree);

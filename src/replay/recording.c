@@ -8,6 +8,7 @@
 #include "engine/pacemaker/mirror.h"
 #include "journal/journal.h"
 #include "model/forecast.h"
+#include "model/shown_state.h"
 #include "pacemaker-adapter/json_fields.h"
 
 struct recording {
@@ -67,7 +68,7 @@ static void keep_output(struct recording *r)
 static void end_transaction(struct recording *r)
 {
     struct incident_question q;
-    incidents_observe(r->tracker, &r->out.changes);
+    incidents_observe(r->tracker, model_actual_changes(&r->out));
     for (; incidents_next_question(r->tracker, r->last_question + 1, &q); r->last_question++)
         g_queue_push_tail(&r->questions, json_must(causes_encode_question(&q)));
     incidents_commit(r->tracker);

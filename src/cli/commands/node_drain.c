@@ -39,7 +39,7 @@ static json_t *names_on_node(const json_t *rows, const char *node, const char *c
     {
         /* A fence device runs on no node: a node only monitors it. */
         if (!status_is_fence_device(row) && strcmp(json_text_field(row, "owner"), node) == 0 &&
-            is_one_of(json_text_field(row, "state"), states))
+            is_one_of(status_actual_state(row), states))
             json_array_append_new(names, json_string(json_text_field(row, "name")));
     }
     return names;
@@ -131,7 +131,7 @@ static bool is_node_in_state(const json_t *status, const char *node, const char 
  * and a clone lacks its primary. Only the forecast tells whether Pacemaker is about to change that. */
 static json_t *choose_drain_list(const struct drain *d, const json_t *status, const json_t *group)
 {
-    const char *state = json_text_field(group, "state"),
+    const char *state = status_actual_state(group),
                *forecast = json_text_field(json_object_get(status, "forecast"), "state");
     const char *name = json_text_field(group, "name");
     const bool is_offline = strcmp(state, "Offline") == 0;

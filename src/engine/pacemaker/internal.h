@@ -12,7 +12,8 @@
 #include "engine/validator.h"
 
 /* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes the adapter's reports, dispatch.c
- * takes commands, parking.c guards them, pending.c follows requests until their answers, and recording.c runs transactions. */
+ * takes commands, parking.c guards them, pending.c follows requests until their answers,
+ * awaited.c until their results, and recording.c runs transactions. */
 
 /* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of the order during
  * the write makes that write outdated. */
@@ -41,6 +42,7 @@ struct pacemaker {
     enum start_order_state order;
     struct watched_node *watched;
     uint64_t last_mark;
+    int64_t idle_question; /* number of the last `await-idle` */
     struct local_watch *local;
     struct own_record *record; /* NULL without options->keeps_record */
     struct recorder recorder;  /* is open while the node leads */
@@ -98,6 +100,14 @@ void pending_take_report(struct pacemaker *p, bool is_whole, bool is_joining);
 void pending_await_report(struct pacemaker *p);  /* Pacemaker does not answer */
 void pending_interrupt_all(struct pacemaker *p); /* the adapter has ended */
 void pending_forget_all(struct pacemaker *p);    /* the node stops leading; the notes stay */
+
+/* ---- awaited.c ---- */
+
+/* Takes the adapter's answer to a command, and returns the code for the caller. */
+uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in, uint32_t code);
+/* Continues the waits of an earlier leader or adapter, in the transaction of a whole report. */
+void awaited_resume(struct pacemaker *p);
+void record_idleness(struct pacemaker *p, const json_t *line);
 
 /* ---- recording.c ---- */
 

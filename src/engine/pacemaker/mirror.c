@@ -14,6 +14,7 @@
 #include "engine/pacemaker/properties.h"
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/shown_state.h"
 
 /* Events come in the order in which a person would tell them: nodes, then what belongs where, then the states of resources,
  * then those of groups. */
@@ -201,6 +202,7 @@ static void mirror_remove_resource(const struct mirror *c, const struct resource
         model_record_independence(c->m, r->dependents.items[0], r);
     if (r->o.state != RESOURCE_FAILED)
         model_record_state(c->m, r, RESOURCE_OFFLINE, NULL, c->reason);
+    model_record_awaited(c->m, &r->o, false);
     mirror_command(c,
                    &(struct model_command){.kind = COMMAND_DELETE_RESOURCE, .object_id = r->o.id});
 }
@@ -497,6 +499,7 @@ static void mirror_group_state(struct mirror *c, const json_t *o)
     if (has_failed_over(g, owner, o))
         model_record_failover(c->m, g);
     model_record_owner(c->m, g, owner);
+    model_record_unplaced(c->m, g, json_is_true(json_object_get(o, "unplaced")));
     model_record_group_state(c->m, g, state, reported_text(o, "detail"),
                              state == GROUP_FAILED ? REASON_FAILURE : c->reason);
 }
@@ -589,6 +592,7 @@ void mirror_apply(struct model *m, const json_t *report)
     mirror_steps(&c, steps, ARRAY_SIZE(steps));
     mirror_resource_states(&c);
     mirror_steps(&c, &group_states, 1);
+    model_show_group_states(m);
     remove_gone(&c, OBJECT_GROUP, "groups");
     remove_gone(&c, OBJECT_NETWORK_INTERFACE, "interfaces");
     remove_gone(&c, OBJECT_NETWORK, "networks");

@@ -115,6 +115,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
         begin_to_record(p, line);
     const bool is_renumbered = mismatch_remove_renumbered(p->options->model, line);
     mirror_apply(p->options->model, line);
+    if (is_whole)
+        awaited_resume(p);
     /* Only a whole report has the objects that the model has missed, or that belong to a renumbered node. */
     if ((mismatch_record(p->options->model, line) || is_renumbered) && !is_whole)
         send_adapter_command(p, json_pack("{s:s}", "command", "report"));
@@ -214,6 +216,8 @@ static void on_adapter_line(void *context, const json_t *line)
         on_adapter_interruption(p, line);
     else if (strcmp(kind, "forecast") == 0)
         record_while_leading(p, record_forecast, line);
+    else if (strcmp(kind, "idle") == 0)
+        record_while_leading(p, record_idleness, line);
     else if (strcmp(kind, "cause") == 0)
         record_while_leading(p, record_cause, line);
     else if (strcmp(kind, "fenced") == 0)

@@ -101,7 +101,7 @@ static int add_blocked_dependents(struct pointer_list *blocked)
 static bool is_start_blocked(const struct model *m, const struct model_command *in,
                              const struct pointer_list *blocked)
 {
-    if (in->kind == COMMAND_ONLINE_RESOURCE)
+    if (in->kind != COMMAND_ONLINE_GROUP)
         return list_contains(blocked, model_resource(m, in->object_id));
     const struct group *g = model_group(m, in->object_id);
     bool has_blocked = false;

@@ -195,12 +195,14 @@ void hold_groups(struct pacemaker *p, const json_t *report)
 static void reset_failover_count(struct pacemaker *p, const struct model_command *in)
 {
     const struct model *m = p->options->model;
-    const struct resource *r =
-        in->kind == COMMAND_ONLINE_RESOURCE ? model_resource(m, in->object_id) : NULL;
-    const struct group *g = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP
-                                ? model_group(m, in->object_id)
-                            : r ? r->group
-                                : NULL;
+    const struct resource *r = in->object_id ? model_resource(m, in->object_id) : NULL;
+    const bool restarts_failed =
+        r && in->kind == COMMAND_RESTART_RESOURCE && r->o.state == RESOURCE_FAILED;
+    const struct group *g = NULL;
+    if (in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP)
+        g = model_group(m, in->object_id);
+    else if (r && (in->kind == COMMAND_ONLINE_RESOURCE || restarts_failed))
+        g = r->group;
     struct model_output out = {0};
     if (!g || g->failover_count == 0)
         return;
@@ -397,7 +399,7 @@ void on_adapter_answer(struct pacemaker *p, const json_t *line)
         q->state = PENDING_AWAITS_ORDER;
         send_start_order(p);
     } else if (q) {
-        pending_finish(p, q, code, reason);
+        pending_finish(p, q, awaited_take_answer(p, &q->in, code), reason);
     }
     execute_queued_requests(p);
 }

@@ -10,6 +10,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "engine/pacemaker/properties.h"
+#include "model/shown_state.h"
 
 /* Appends a request as one line of JSON, and takes its reference. A request of NULL means out of memory. */
 static uint32_t put_line(struct buffer *out, uint64_t number, json_t *request)
@@ -108,7 +109,7 @@ static bool may_start(const struct group *g)
 static uint32_t encode_switch_resource(const struct model *m, uint64_t number,
                                        const struct model_command *in, struct buffer *line)
 {
-    bool online = in->kind == COMMAND_ONLINE_RESOURCE;
+    bool online = in->kind == COMMAND_ONLINE_RESOURCE || in->kind == COMMAND_RESTART_RESOURCE;
     const struct resource *r = model_resource(m, in->object_id);
     _cleanup_(list_fini) struct pointer_list together = {0};
     _cleanup_(list_fini) struct pointer_list groups = {0};
@@ -122,13 +123,17 @@ static uint32_t encode_switch_resource(const struct model *m, uint64_t number,
                   : put_switch(line, number, "offline", &together, &groups);
 }
 
-/* A resource that is offline or has failed stays as it is. */
+/* A resource that is offline stays so. One that has failed and should run is started. */
 static uint32_t encode_restart_resource(const struct model *m, uint64_t number,
                                         const struct model_command *in, struct buffer *line)
 {
     const struct resource *r = model_resource(m, in->object_id);
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
+    if (r->o.state == RESOURCE_FAILED && r->want_online)
+        return encode_switch_resource(m, number, in, line);
+    if (r->o.state == RESOURCE_OFFLINE && r->o.is_awaited)
+        return ERR_IO_PENDING;
     if (r->o.state != RESOURCE_ONLINE)
         return r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_FAILED ? ERR_SUCCESS
                                                                                : ERR_IO_PENDING;
@@ -185,14 +190,15 @@ static uint32_t encode_group_command(const struct model *m, uint64_t number,
     uint32_t code = destination_of(m, in, &destination);
     if (code)
         return code;
+    const bool is_there = destination && destination == g->owner && !g->is_unplaced;
     /* A pending group may be leaving its owner, which only the adapter knows. */
     if (in->kind == COMMAND_MOVE_GROUP)
-        return destination && destination == g->owner && g->o.state != GROUP_PENDING
+        return is_there && g->o.state != GROUP_PENDING
                    ? ERR_SUCCESS
                    : request_encode_move(g, destination, in->revision, number, line);
     if (!destination && in->kind == COMMAND_ONLINE_GROUP && !may_start(g))
         return ERR_SHARING_PAUSED;
-    if (!destination || destination == g->owner)
+    if (!destination || is_there)
         return encode_switch_group(m, g, number, in, line);
     code = next ? request_encode_move(g, destination, in->revision, number, line)
                 : ERR_INVALID_PARAMETER;
@@ -213,15 +219,17 @@ static uint32_t encode_destroy_group(const struct model *m, uint64_t number,
         json_pack("{s:s, s:s, s:o}", "command", "destroy", "group", g->o.id, "objects", ids));
 }
 
-static uint32_t encode_create_group(uint64_t number, const struct model_command *in,
-                                    struct buffer *line)
+static uint32_t encode_create_group(const struct model *m, uint64_t number,
+                                    const struct model_command *in, struct buffer *line)
 {
+    const struct node *asked = in->actor.node ? model_node(m, in->actor.node) : NULL;
     char type[16];
     snprintf(type, sizeof(type), "%" PRIu32, (uint32_t)in->number);
     json_t *common = in->number ? json_pack("{s:s}", "GroupType", type) : NULL;
     return put_line(line, number,
-                    json_pack("{s:s, s:s, s:s, s:o*}", "command", "create-group", "id", in->new_id,
-                              "name", in->name, "common", common));
+                    json_pack("{s:s, s:s, s:s, s:s*, s:o*}", "command", "create-group", "id",
+                              in->new_id, "name", in->name, "node", asked ? asked->o.id : NULL,
+                              "common", common));
 }
 
 static uint32_t encode_create_resource(const struct model *m, uint64_t number,
@@ -254,13 +262,52 @@ static uint32_t encode_set_properties(const struct model *m, uint64_t number,
     return code;
 }
 
+/* A new group comes to the node of the resources that it gets, if one of them may run. */
+static uint32_t encode_change_group(const struct model *m, uint64_t number,
+                                    const struct model_command *in, struct buffer *line)
+{
+    const struct resource *r = model_resource(m, in->object_id);
+    const struct node *host = NULL;
+    _cleanup_(list_fini) struct pointer_list tree = {0};
+    if (model_group(m, in->parent_id)->is_unplaced && dependency_closure(r, BOTH, &tree) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    for (size_t i = 0; i < tree.count; i++)
+        if (object_shown_state(tree.items[i]) != RESOURCE_OFFLINE)
+            host = r->group->owner;
+    return put_line(line, number,
+                    json_pack("{s:s, s:s, s:s, s:s*}", "command", "change-group", "object",
+                              in->object_id, "group", in->parent_id, "node",
+                              host ? host->o.id : NULL));
+}
+
+/* Returns whether a resource comes after the provider in a <group>, whose order then gives the
+ * dependency. Accepts NULL. */
+static bool follows_in_chain(const struct resource *r, const struct resource *provider)
+{
+    if (!r || !provider || r == provider)
+        return false;
+    const struct property *kind = property_find(&r->group->o.private_, "Pacemaker.kind");
+    if (!kind || kind->format != PROPERTY_SZ || strcmp(kind->data, "group") != 0)
+        return false;
+    _cleanup_(list_fini) struct pointer_list earlier = {0};
+    return dependency_closure(r, PROVIDERS, &earlier) == 0 && list_contains(&earlier, provider);
+}
+
+static bool are_given_by_chain(const struct resource *r, const struct dependencies *d)
+{
+    for (size_t i = 0; i < d->providers.count; i++)
+        if (!follows_in_chain(r, d->providers.items[i]))
+            return false;
+    return d->providers.count > 0 && d->alternatives.count == 0;
+}
+
 /* The field "on" has ids, and lists of ids that are alternatives. */
 static uint32_t encode_set_dependencies(const struct model *m, uint64_t number,
                                         const struct model_command *in, struct buffer *line)
 {
     _cleanup_(dependencies_fini) struct dependencies d = {0};
     uint32_t code = expression_parse(m, in->data, in->size, &d);
-    if (code != ERR_SUCCESS)
+    if (code != ERR_SUCCESS || are_given_by_chain(model_resource(m, in->object_id), &d))
         return code;
     json_t *all = json_array(), *choice = NULL;
     bool failed = !all;
@@ -464,12 +511,15 @@ uint32_t request_hold(const struct model *m, uint64_t number, const json_t *repo
 uint32_t request_encode(struct model *m, uint64_t number, const struct model_command *in,
                         struct buffer *line, struct buffer *next)
 {
+    if (in->kind == COMMAND_ADD_DEPENDENCY &&
+        follows_in_chain(model_resource(m, in->object_id), model_resource(m, in->parent_id)))
+        return ERR_SUCCESS;
     uint32_t code = model_check(m, in);
     if (code && code != ERR_INVALID_FUNCTION) /* the model leaves this to the engine */
         return code;
     switch (in->kind) {
     case COMMAND_CREATE_GROUP:
-        return encode_create_group(number, in, line);
+        return encode_create_group(m, number, in, line);
     case COMMAND_CREATE_RESOURCE:
         return encode_create_resource(m, number, in, line);
     case COMMAND_DELETE_GROUP:
@@ -516,7 +566,7 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
     case COMMAND_REMOVE_DEPENDENCY:
         return put_pair(line, number, "undepend", in->object_id, "on", in->parent_id);
     case COMMAND_CHANGE_RESOURCE_GROUP:
-        return put_pair(line, number, "change-group", in->object_id, "group", in->parent_id);
+        return encode_change_group(m, number, in, line);
     case COMMAND_SET_COMMON_PROPERTIES:
     case COMMAND_SET_PRIVATE_PROPERTIES:
         return encode_set_properties(m, number, in, line);

@@ -63,6 +63,8 @@ int64_t cib_number(const char *s, int64_t otherwise);
 #define CIB_JOINING "clusapi-joining-" /* ties a new member to its <group>: plan/joining.h */
 /* This meta attribute of such a member has the id of the <group>. */
 #define CIB_JOINS "clusapi-joins"
+/* This meta attribute of an anchor marks an unplaced group: plan/new_group.h. */
+#define CIB_CREATED_ON "clusapi-created-on"
 /* The ids of policies have these prefixes. A policy is a set of meta attributes that follows from a group's properties, and
  * that administrators do not edit. */
 #define CIB_FAILBACK "clusapi-failback-"

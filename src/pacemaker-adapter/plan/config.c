@@ -9,7 +9,9 @@
 #include "base/macro.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/plan/joining.h"
+#include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/nested_disks.h"
+#include "pacemaker-adapter/plan/new_group.h"
 #include "pacemaker-adapter/plan/operation.h"
 #include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
@@ -126,6 +128,7 @@ void plan_create_group(struct plan *p)
     xmlNode *n = create_primitive(p, section, "ocf:clusport:group");
     cib_edit_option(&p->edit, n, META, "clusapi-type", "group");
     cib_edit_option(&p->edit, n, META, "resource-stickiness", STICKINESS);
+    plan_mark_new_group(p, n);
     plan_put_meta(p, n);
 }
 
@@ -577,5 +580,8 @@ void plan_change_group(struct plan *p)
                             : "'pcs resource group add' and 'pcs resource group remove' change");
         return;
     }
-    move_member(p, n, plan_anchor_of(n), g->group->id);
+    if (*plan_text(p, "node")) /* the anchor comes to a resource that runs, so that it stays */
+        plan_move(p);
+    if (!p->move)
+        move_member(p, n, plan_anchor_of(n), g->group->id);
 }

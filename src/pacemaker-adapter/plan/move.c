@@ -12,7 +12,9 @@
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/version.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/new_group.h"
 #include "pacemaker-adapter/plan/run.h"
+#include "pacemaker-adapter/report/config.h"
 
 #define TOKEN_DIGITS 15 /* hexadecimal ones that fit into a JSON integer */
 
@@ -149,7 +151,7 @@ static void check_destination(struct plan *p, const struct cib_group *g, const s
     _cleanup_free_ char *reason = NULL;
     uint32_t code = to ? check_move_to_node(p, g->id, to, &reason) : ERR_NODE_CANT_HOST_RESOURCE;
     for (size_t i = 0; !to && i < p->snapshot->state->node_count && code; i++) {
-        if (&nodes[i] == g->owner || nodes[i].internal)
+        if (&nodes[i] == config_shown_owner(p->snapshot->state, g) || nodes[i].internal)
             continue;
         free(TAKE_PTR(reason));
         code = check_move_to_node(p, g->id, &nodes[i], &reason);
@@ -181,6 +183,13 @@ static xmlNode *find_move_of_group(const xmlNode *constraints, const char *group
     return NULL;
 }
 
+static bool needs_move(const struct plan *p, const struct cib_group *g, const struct cib_node *to)
+{
+    if (!to || to != g->owner || find_move_of_group(plan_constraints(p), g->id))
+        return true;
+    return config_is_unplaced(g) && !plan_is_anchor_online(p, g);
+}
+
 void plan_move(struct plan *p)
 {
     const struct cib_object *o = plan_object(p, "group", OBJECT_GROUP);
@@ -205,7 +214,8 @@ void plan_move(struct plan *p)
             g->id, shell_escaped(g->id), has_promoted ? OBSTACLE_SWITCH_CAUTION : "");
         return;
     }
-    if (!g->owner) {
+    const struct cib_node *from = config_shown_owner(p->snapshot->state, g);
+    if (!from) {
         cib_edit_refuse(
             &p->edit, ERR_GROUP_NOT_ONLINE,
             "%s is stopped, and Pacemaker chooses a node when it starts; 'pcs constraint "
@@ -213,8 +223,10 @@ void plan_move(struct plan *p)
             g->id, shell_escaped(g->id));
         return;
     }
-    if (to && to->node == g->owner && !find_move_of_group(plan_constraints(p), g->id))
+    if (p->stage > 0 || !needs_move(p, g, to ? to->node : NULL)) {
+        plan_place_group(p, g);
         return;
+    }
     check_destination(p, g, to ? to->node : NULL);
     RESOURCES_FOREACH(r, p->snapshot)
     {
@@ -224,10 +236,14 @@ void plan_move(struct plan *p)
             return;
         p->was_active += is_really_running(r);
     }
-    p->moves_from = strdup(g->owner->name);
-    xmlNode *move = plan_add_move(p, g->id, to ? to->node->name : g->owner->name,
-                                  to ? "INFINITY" : "-INFINITY");
+    p->moves_from = strdup(from->name);
+    xmlNode *move =
+        plan_add_move(p, g->id, to ? to->node->name : from->name, to ? "INFINITY" : "-INFINITY");
     cib_edit_attribute(&p->edit, move, "rsc", g->id);
+    if (config_is_unplaced(g)) { /* its mark stays until the anchor has arrived */
+        p->stage = 1;
+        p->is_part = true;
+    }
 }
 
 /* ---- whether the move would last ---- */
@@ -377,6 +393,8 @@ bool plan_has_arrived(struct plan *p)
     size_t active = 0;
     if (!owner || (to ? owner != to->node : strcmp(owner->name, p->moves_from) == 0))
         return false;
+    if (config_is_unplaced(o->group))
+        return plan_is_anchor_online(p, o->group);
     RESOURCES_FOREACH(r, p->snapshot)
     {
         if (!plan_contains(p, o->group->id, r))

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/plan/parking.h"
 
+#include "pacemaker-adapter/plan/new_group.h"
+
 static const xmlNode *find_parking_ban(const struct plan *p, const char *id)
 {
     CIB_FOREACH (n, plan_constraints(p), "rsc_location") {
@@ -21,8 +23,11 @@ void plan_park(struct plan *p, const char *id)
 void plan_unpark(struct plan *p, const struct cib_resource *r)
 {
     const xmlNode *ban = find_parking_ban(p, r->id);
-    if (ban && !plan_lists_resource(p, "incomplete", r))
+    if (plan_lists_resource(p, "incomplete", r))
+        return;
+    if (ban)
         cib_edit_remove(&p->edit, ban);
+    plan_place_group(p, r->in);
 }
 
 void plan_warn_of_incomplete(struct plan *p)

@@ -29,7 +29,7 @@ struct plan {
     char *moves_to;               /* name of the node where the forecast puts it */
     bool has_forecast;            /* Pacemaker's scheduler was asked what becomes of the move */
     size_t was_active;            /* number of resources that ran before the move */
-    unsigned stage;         /* 0, or 1 in the second half of a request that stops resources first */
+    unsigned stage;         /* 0, or 1 in the second half of a request that stops or moves first */
     bool awaits_stop;       /* stage 1 follows when these resources have stopped */
     bool is_part;           /* the request is planned again after this change */
     bool is_half_written;   /* the edit's update is written, and its removal follows */

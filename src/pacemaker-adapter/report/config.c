@@ -283,3 +283,33 @@ const char *config_cluster_name(const xmlNode *cib)
     }
     return "";
 }
+
+const xmlNode *config_find_new_group_mark(const struct cib_group *g)
+{
+    CIB_FOREACH (set, g->has_anchor ? g->xml : NULL, "meta_attributes") {
+        CIB_FOREACH (pair, set, "nvpair") {
+            if (cib_has(pair, "name", CIB_CREATED_ON))
+                return pair;
+        }
+    }
+    return NULL;
+}
+
+bool config_is_unplaced(const struct cib_group *g)
+{
+    return g->condition == CIB_OFFLINE && config_find_new_group_mark(g);
+}
+
+const struct cib_node *config_shown_owner(const struct cluster_state *s, const struct cib_group *g)
+{
+    if (!config_is_unplaced(g))
+        return g->owner;
+    const xmlNode *mark = config_find_new_group_mark(g);
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        const bool is_up = n->online && !n->unclean;
+        const bool is_paused = n->standby || n->closed || n->maintenance;
+        if (is_up && !is_paused && cib_has(mark, "value", n->name))
+            return n;
+    }
+    return g->owner;
+}

@@ -36,4 +36,11 @@ json_t *config_failures(const xmlNode *cib);
 json_t *config_cluster_settings(const xmlNode *cib, int64_t now);
 const char *config_cluster_name(const xmlNode *cib); /* "" if the CIB has none */
 
+/* These concern unplaced groups: plan/new_group.h. */
+const xmlNode *config_find_new_group_mark(const struct cib_group *g); /* its <nvpair>, or NULL */
+bool config_is_unplaced(const struct cib_group *g);
+/* Returns the owner that programs see, or NULL. That of an unplaced group is the node on which it
+ * was created, while that takes groups. */
+const struct cib_node *config_shown_owner(const struct cluster_state *s, const struct cib_group *g);
+
 #endif

@@ -52,6 +52,7 @@ struct reported_object {
     bool is_unmanaged; /* Pacemaker did not manage the resource when it was last active */
     bool is_unheard;   /* the node was down, and has not yet reported what runs there */
     bool recovers;     /* the resource has failed, and `given_up_at` has not come */
+    bool has_waited;   /* in the last report its recovery waited for another operation */
     bool is_missing;   /* the resource is wanted but stopped, perhaps because of another object */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;

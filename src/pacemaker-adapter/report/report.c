@@ -213,11 +213,12 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     const char *id = b->all->group_ids[g - b->state->groups];
     struct reported_object *e = report_entry(b, id);
     struct cib_object o = {.kind = OBJECT_GROUP, .group = g};
-    bool has_owner = g->owner && !(e->last && b->has_unknown[g - b->state->groups]);
+    const struct cib_node *owner = config_shown_owner(b->state, g);
+    bool has_owner = owner && !(e->last && b->has_unknown[g - b->state->groups]);
     json_t *failed = json_object_get(b->failed, g->id);
     json_t *j = json_must(
         json_pack("{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e),
-                  "owner", has_owner ? report_node_id(g->owner) : json_field_text(e->last, "owner"),
+                  "owner", has_owner ? report_node_id(owner) : json_field_text(e->last, "owner"),
                   "wanted", g->wanted || g->awaits_instances, "failed",
                   failed ? json_incref(failed) : json_must(json_object())));
     if (report_is_known(b, e, j)) {
@@ -230,6 +231,8 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     json_set_text(j, "name", name);
     json_set_text(j, "detail", "");
     json_set_text(j, "kind", group_kind(g));
+    if (config_is_unplaced(g))
+        json_set_value(j, "unplaced", json_true());
     /* A lone resource without an anchor shows the settings itself, in place of its group. */
     const bool is_lone = cib_is(g->xml, "primitive") && !g->has_anchor;
     report_put_settings(b, j, is_lone ? NULL : g->xml, is_lone ? NULL : g->id);

@@ -261,6 +261,18 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     return e->is_failing_over ? HELD_FAILOVER : HELD_NOT;
 }
 
+/* Returns whether a failed resource may be waiting for another operation: for the stop of its
+ * dependents, or for the rest of its group, which moves to another node. */
+static bool may_wait_for_operation(const struct cluster_state *s, const struct cib_resource *failed)
+{
+    if (failed->role != CIB_STOPPED)
+        return has_pending_operation(s, "stop");
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
+        if (r->in == failed->in && !r->is_instance && r->condition == CIB_PENDING)
+            return true;
+    return false;
+}
+
 /* Returns whether Pacemaker may still restart a failed resource. The CIB does not say so: Pacemaker has given up when it does
  * nothing for a while. */
 static bool may_restart(struct report_builder *b, struct reported_object *e,
@@ -273,10 +285,10 @@ static bool may_restart(struct report_builder *b, struct reported_object *e,
         e->given_up_at = 0;
         return false;
     }
-    /* Its dependents stop first, however long that takes. */
-    if (e->given_up_at == 0 ||
-        (e->recovers && r->role != CIB_STOPPED && has_pending_operation(b->state, "stop")))
+    const bool waits = (e->recovers || e->given_up_at == 0) && may_wait_for_operation(b->state, r);
+    if (e->given_up_at == 0 || waits || e->has_waited)
         e->given_up_at = find_next_operation_due(b);
+    e->has_waited = waits;
     if (e->given_up_at <= b->now_ms)
         return false;
     b->until = MIN(b->until, e->given_up_at);

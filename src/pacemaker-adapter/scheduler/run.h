@@ -4,6 +4,7 @@
 
 #include <time.h>
 
+#include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/scheduler/transition.h"
 
 /* Runs Pacemaker's scheduler, through crm_simulate, on a copy of the CIB. The copy has passwords, so it exists only in memory. */
@@ -30,6 +31,10 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
                                     scheduler_done *done, void *context);
 /* Ends a job without its callback. Accepts NULL. */
 void scheduler_cancel(struct scheduler_job *job);
+
+/* Returns whether the scheduler's answer would prove nothing: it does not plan a pending operation
+ * again, and it plans nothing for a node that is joining, as all do after an election. */
+bool scheduler_is_unsettled(const struct cluster_state *s);
 
 /* Returns the actions of the next transition, or NULL if they are unknown. It blocks, so it is not for the main loop. */
 struct transition *scheduler_run_blocking(const xmlDoc *cib);

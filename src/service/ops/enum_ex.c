@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "base/text.h"
+#include "model/shown_state.h"
 #include "service/ops/control.h"
 
 /* These operations list all groups or all resources, each with the common properties that the program names. */
@@ -79,7 +80,7 @@ static uint32_t put_chosen(const struct request *r, const struct object *o,
 static uint32_t put_group_entry(const struct request *r, const struct group *g,
                                 const struct chosen_properties *c, struct rpc_group_enum_entry *e)
 {
-    e->state = g->o.state;
+    e->state = object_shown_state(&g->o);
     e->flags = control_flags(&g->o);
     uint32_t code = request_set_text(r, g->o.name, &e->name);
     if (!code)

@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "model/shown_state.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
 
@@ -30,7 +31,7 @@ OPERATION(GetGroupState)
     const struct group *g = group_of(r, &a->group);
     if (!g)
         return ERR_GROUP_NOT_AVAILABLE;
-    a->state = g->o.state;
+    a->state = object_shown_state(&g->o);
     uint32_t code = request_check_states(r);
     return code ? code : request_set_text(r, g->owner ? g->owner->o.name : "", &a->node_name);
 }

@@ -3,6 +3,7 @@
 
 #include "base/text.h"
 #include "model/disk.h"
+#include "model/shown_state.h"
 #include "service/ops/codes.h"
 #include "service/ops/control.h"
 #include "service/request.h"
@@ -48,7 +49,7 @@ OPERATION(GetResourceState)
     if (!res)
         return ERR_RESOURCE_NOT_AVAILABLE;
     const struct node *owner = resource_node(res);
-    a->state = res->o.state;
+    a->state = object_shown_state(&res->o);
     uint32_t code = request_check_states(r);
     if (!code)
         code = request_set_text(r, owner ? owner->o.name : "", &a->node_name);

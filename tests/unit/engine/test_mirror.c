@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "mirror_fixture.h"
+#include "model/shown_state.h"
 
 /* Tests how reports of the Pacemaker adapter become changes of the model. */
 
@@ -618,6 +619,35 @@ static void a_loss_is_a_note_and_then_the_reason(void **state)
     assert_null(disk->o.detail);
 }
 
+static void a_failed_resource_fails_its_group(void **state)
+{
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct object *group = &model_group(f->m, "web")->o;
+    show(f, "{" GROUP("PartialOnline", "1") ",'resources':[" SITE("Failed", "1") "]}");
+    assert_int_equal(object_shown_state(group), GROUP_FAILED);
+    assert_int_equal(group->state, GROUP_PARTIAL_ONLINE);
+    show(f, "{" GROUP("Online", "1") ",'resources':[" SITE("Online", "1") "]}");
+    assert_int_equal(last_change(f, 1).old_value.number, GROUP_FAILED);
+    assert_int_equal(object_shown_state(group), GROUP_ONLINE);
+}
+
+static void an_awaited_resource_is_pending_until_its_result(void **state)
+{
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct object *site = &model_resource(f->m, "site")->o;
+    RECORD(f, (model_record_awaited(f->m, site, true), model_show_group_states(f->m)));
+    assert_int_equal(last_change(f, 0).new_value.number, RESOURCE_OFFLINE_PENDING);
+    assert_int_equal(last_change(f, 1).new_value.number, GROUP_PENDING);
+    show(f, "{'resources':[" SITE("Online", "1") "]}");
+    assert_int_equal(object_shown_state(site), RESOURCE_OFFLINE_PENDING);
+    assert_int_equal(site->state, RESOURCE_ONLINE);
+    show(f, "{" GROUP("Offline", "1") ",'resources':[" SITE("Offline", "") "]}");
+    assert_int_equal(last_change(f, 0).old_value.number, RESOURCE_OFFLINE_PENDING);
+    assert_int_equal(object_shown_state(site), RESOURCE_OFFLINE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -625,6 +655,8 @@ int main(void)
         MIRROR_TEST(a_failover_is_told_in_order),
         MIRROR_TEST(one_report_keeps_the_order_of_dependencies),
         MIRROR_TEST(a_failure_is_told_once),
+        MIRROR_TEST(a_failed_resource_fails_its_group),
+        MIRROR_TEST(an_awaited_resource_is_pending_until_its_result),
         MIRROR_TEST(a_loss_is_a_note_and_then_the_reason),
         MIRROR_TEST(a_promotion_is_an_event),
         MIRROR_TEST(what_should_run_says_why_it_does_not),

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
+#include "model/shown_state.h"
 
 void fixture_init(struct fixture *f)
 {
@@ -403,7 +404,9 @@ void check_model(const struct fixture *f)
     const struct map *groups = model_objects(f->m, OBJECT_GROUP);
     for (struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
         const struct group *g = e->value;
-        assert_int_equal(g->o.state, derived_state(g));
+        const uint32_t expected = derived_state(g);
+        assert_int_equal(expected == GROUP_FAILED ? object_shown_state(&g->o) : g->o.state,
+                         expected);
     }
     const struct map *resources = model_objects(f->m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {

@@ -94,7 +94,10 @@ static void test_a_resource_that_moves_alone_loses_its_dependencies(void **state
     assert_int_equal(create_group(f, "other"), 0);
     DEPEND(f, 0, "b", "[a]");
     DEPEND(f, 0, "c", "[a] and [b]");
-    RECORD(f, model_record_group(f->m, b, model_group(f->m, "other")));
+    _cleanup_(dependencies_fini) struct dependencies reported = {0};
+    assert_int_equal(expression_parse(f->m, "[a]", 3, &reported), 0);
+    RECORD(f, (model_record_group(f->m, b, model_group(f->m, "other")),
+               model_record_dependencies(f->m, b, &reported)));
     expect_dependencies(f, "b", "");
     expect_dependencies(f, "c", "([a])");
     assert_int_equal(expression_parse(f->m, "[b]", 3, &d), 0);

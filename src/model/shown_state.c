@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/shown_state.h"
+
+#include "model/internal.h"
+
+bool object_has_result(const struct object *o)
+{
+    if (o->type == OBJECT_GROUP) {
+        const bool is_wanted = ((const struct group *)o)->want_online;
+        return o->state == GROUP_FAILED || o->state == (is_wanted ? GROUP_ONLINE : GROUP_OFFLINE);
+    }
+    const bool is_wanted = ((const struct resource *)o)->want_online;
+    return o->state == RESOURCE_FAILED ||
+           o->state == (is_wanted ? RESOURCE_ONLINE : RESOURCE_OFFLINE);
+}
+
+bool group_may_be_clone(const struct group *g)
+{
+    const struct resource *first = g->resources.count > 0 ? g->resources.items[0] : NULL;
+    return !first || first->is_instance;
+}
+
+static uint32_t derive_shown_group_state(const struct group *g)
+{
+    bool is_awaited = g->o.is_awaited;
+    for (size_t i = 0; i < g->resources.count; i++) {
+        const struct resource *r = g->resources.items[i];
+        if (r->o.state == RESOURCE_FAILED && !r->is_instance)
+            return GROUP_FAILED;
+        is_awaited |= r->o.is_awaited;
+    }
+    return is_awaited ? GROUP_PENDING : g->o.state;
+}
+
+uint32_t object_derive_shown_state(const struct model *m, const struct object *o)
+{
+    if (o->type == OBJECT_GROUP && m->group_states_are_reported)
+        return derive_shown_group_state((const struct group *)o);
+    if (o->type != OBJECT_RESOURCE || !o->is_awaited)
+        return o->state;
+    return ((const struct resource *)o)->want_online ? RESOURCE_ONLINE_PENDING
+                                                     : RESOURCE_OFFLINE_PENDING;
+}
+
+void model_record_awaited(struct model *m, const struct object *o, bool is_awaited)
+{
+    struct object *own = (struct object *)o;
+    if (o->is_awaited == is_awaited)
+        return;
+    own->is_awaited = is_awaited;
+    object_touch(m, own);
+    object_set_state(m, own, o->state, o->detail, REASON_NONE);
+}
+
+void model_show_group_states(struct model *m)
+{
+    const struct map *groups = m->by_id[OBJECT_GROUP];
+    for (const struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
+        struct object *o = e->value;
+        object_set_state(m, o, o->state, o->detail, REASON_NONE);
+    }
+}

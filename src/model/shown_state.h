@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef MODEL_SHOWN_STATE_H
+#define MODEL_SHOWN_STATE_H
+
+#include "model/model.h"
+
+/* On Pacemaker, programs see another state than the reported one in two cases:
+ *
+ * - An object is pending from a request until its result, although Pacemaker begins later, and
+ *   pauses between its operations.
+ * - A group with a failed resource is Failed, unless it is a clone.
+ *
+ * Queries and events have this shown state. Health, incidents and guards use the actual one, so a
+ * resource that waits for its stop still serves. The embedded engine's states are the same. */
+
+static inline uint32_t object_shown_state(const struct object *o)
+{
+    return o->shown_as ? o->shown_as : o->state;
+}
+
+/* Returns the changes of a transaction as they would be with the actual states. */
+static inline const struct buffer *model_actual_changes(const struct model_output *out)
+{
+    return out->is_mirrored ? &out->actual_changes : &out->changes;
+}
+
+/* Returns whether a group or resource has failed, or is in the state in which it is wanted. */
+bool object_has_result(const struct object *o);
+/* Returns whether Pacemaker decides how many resources the group has. A clone may have none. */
+bool group_may_be_clone(const struct group *g);
+/* Shows a resource or clone as pending until its state changes to a result, or ends that. */
+void model_record_awaited(struct model *m, const struct object *o, bool is_awaited);
+/* Brings the shown states of groups up to date, after their resources have changed. */
+void model_show_group_states(struct model *m);
+
+#endif

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PLAN_NEW_GROUP_H
+#define PACEMAKER_ADAPTER_PLAN_NEW_GROUP_H
+
+#include "pacemaker-adapter/plan/plan.h"
+
+/* A new group belongs to the node that was asked, but all groups of one installer should not start
+ * there. So Pacemaker places the anchor, and a mark on it names the node that programs see. The
+ * group is unplaced until its first start or move, or until it gets a resource that runs. */
+
+/* Marks a new anchor with the request's node, if it has one. */
+void plan_mark_new_group(struct plan *p, xmlNode *anchor);
+/* Removes the mark, if there is one. Accepts NULL. */
+void plan_place_group(struct plan *p, const struct cib_group *g);
+/* Returns whether the group's anchor has been started. */
+bool plan_is_anchor_online(const struct plan *p, const struct cib_group *g);
+/* Returns the mark of a group that another tool has started, or NULL. */
+const xmlNode *new_group_find_leftover(const struct cluster_snapshot *snapshot);
+
+#endif
