@@ -102,6 +102,8 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/cluster/test_hangs.py $(abspath $(BUILD))
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
 	@CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py $(abspath $(BUILD))
+	@CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py $(abspath $(BUILD))
+	@tests/cluster/test_contract.py $(abspath $(BUILD))
 	@tests/cluster/test_reasons.py $(abspath $(BUILD))
 	@tests/cluster/test_requests.py $(abspath $(BUILD))
 	@CLUSPORT_ROUNDS=20 tests/cluster/test_once.py $(abspath $(BUILD)) Faults

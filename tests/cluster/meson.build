@@ -16,6 +16,12 @@ if has_adapter and has_corosync
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example, watch_example], suite: 'plain',
       timeout: 300, priority: name in first ? 2 : -1)
   endforeach
+  # These make hundreds of calls, and wait for Pacemaker after each.
+  foreach name : ['contract', 'engines']
+    test('cluster-' + name, files('test_' + name + '.py'), args: [meson.project_build_root()],
+      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump],
+      suite: 'plain', timeout: 900)
+  endforeach
   # `make check-cluster` has the other scenarios. These start when the shortest of the first set have ended, because more nodes
   # would starve each other.
   judged = {'planned': ['Scenarios.test_stop_times_out_in_standby', 'Scenarios.test_controller_is_killed'],
