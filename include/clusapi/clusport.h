@@ -280,12 +280,16 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * "replication-unchecked" is only a note. "stopped_by_design" has the ids of groups
  * whose stopped resources are all kept stopped by a ticket, a time rule, a disabled dependency or maintenance. "health" has the
  * "name", "id" and "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
- * clusport-status(1) describes. A service of release 1.0 does not report it.
+ * clusport-status(1) describes. A service of release 1.0 does not report it. A group with SingleNode
+ * whose node is drained is stopped by design, and its entry names that node in "waits_for_node".
+ * "actual_state" is there if the group is Pending only for a request, or only partly Failed.
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
  *                   Otherwise the nodes get 3 more seconds to check files, SBD devices and clocks, which may add warnings of the
  *                   kinds "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock"
  *                   After 1.2 they check disks too: "disk-owners", "mounted-twice" and
- *                   "disks-unchecked". The answer then also has "notes", in the form of reasons
+ *                   "disks-unchecked". The answer then also has "notes", in the form of reasons.
+ *                   With 0 their last findings are in "conditions", if there are any. Every 20
+ *                   seconds one such call asks the nodes again, and waits up to 0.3 seconds
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);
@@ -549,6 +553,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
  * "lacks_only_leader" is true if ClusPort has no leader although Corosync has not reported a loss of quorum. "warning"
  * says why the objects may not be those of Pacemaker. "follows_crash" is true if this node has no majority, and its
  * previous boot ended without a shutdown. All three are missing otherwise.
+ * After 1.2, "conditions" has what is wrong with this node's service, in the form of a forecast's
+ * warnings, and "supervised" is false while the journal cannot be written. Both may be missing.
  * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the last known ones. It has the times
  * "since" and "until" (at most), "node" (null if unknown), "overdue" and a "text". "timing", if known, has Corosync's
  * "token_ms", and "membership_ms": the longest time from a silence to a new membership.
