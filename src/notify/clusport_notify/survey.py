@@ -72,8 +72,10 @@ def end_with_records(item: Item, records: List[Json]) -> Item:
     """The words of a problem are no longer true when it is over. Those of its last record are, and have a node's own account."""
     if not records or item.downtime:
         return item if item.downtime else item._replace(problem=item.problem._replace(cause=""))
-    last, failures = ([each for each in records if count_faults(each)] or records)[-1], sum(map(count_faults, records))
-    cause = describe_record(last) + f" ({failures} failures in all)" * (failures > 1)
+    faults = [each for each in records if count_faults(each) and each["cause"] != "rebalance"]
+    cause, failures = describe_record((faults or records)[-1]), sum(map(count_faults, faults))
+    if failures > 1:
+        cause += f" ({failures} failures in all)"
     bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
     is_estimate = item.kind != "node" and any(each.get("estimated") for each in records)  # a cut-off node may have served on
     return item._replace(problem=item.problem._replace(cause=cause), downtime=[0, bounds[1]] if is_estimate else bounds)

@@ -211,6 +211,14 @@ class Failures(Cluster):
         self.assert_sent("ok: db, web run on node1 again after up to 2.0 s: node3 was lost", within=3 * QUIET)
         self.assertIn("- node3 is back", self.texts[-1])
 
+    def test_a_quick_failback_is_not_the_cause(self):
+        self.end(self.begin("web"))
+        self.wait(1)
+        failback = self.begin("web", cause="rebalance", summary="node1 came back")
+        self.wait(1)
+        self.end(failback)
+        self.assert_sent("info: web runs on node1 again after 4.0 s: app failed")
+
     def test_a_failback_fails(self):
         self.begin("web", cause="rebalance")
         self.assert_silent(60)
