@@ -248,6 +248,12 @@ static bool try_to_answer(struct cause_watch *w, const struct question *q)
     struct inquiry_result result =
         (q->is_about_failure ? inquiry_explain_failure : inquiry_explain)(&w->past, &w->cache,
                                                                           q->disturbance);
+    if (!result.answer && !w->around.schedule) {
+        const struct inquiry_result requested =
+            inquiry_explain_by_request(&w->past, &w->cache, q->disturbance);
+        if (requested.answer)
+            result = requested;
+    }
     if (!result.answer && q->spares_scheduler) {
         result.answer = cause_answer_create(CAUSE_UNKNOWN, "its cause was not examined");
         json_set_value(result.answer, "unexamined", json_true());

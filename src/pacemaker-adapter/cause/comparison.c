@@ -25,7 +25,9 @@ static void add_node_departure(struct comparison *c, const struct cib_node *n, b
         cause_answer_set(answer, "advice", "%s takes no groups until 'clusport node resume %s'.%s",
                          n->name, shell_escaped_name(n->name),
                          has_replica ? OBSTACLE_RETURN_CAUTION : "");
-    scope_add_hosted(c->before, n->id, finding_add(c, answer)->groups);
+    struct finding *f = finding_add(c, answer);
+    f->forces_stop = true;
+    scope_add_hosted(c->before, n->id, f->groups);
 }
 
 /* During an election nodes seem to leave and join for a moment. Only those that were reported as down count. */

@@ -19,6 +19,7 @@ struct finding {
     json_t *answer;
     GHashTable *groups;    /* set of the groups that it concerns directly */
     struct outage *outage; /* the outage from which the answer comes, or NULL */
+    bool forces_stop;      /* its groups must stop or leave, whatever else the scheduler weighs */
 };
 
 struct comparison {

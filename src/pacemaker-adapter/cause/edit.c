@@ -37,13 +37,15 @@ static void add_orphans(const struct scope *after, const xmlNode *removed, GHash
 }
 
 /* Takes `answer`. */
-static void add_edit(struct comparison *c, json_t *answer, const xmlNode *old, const xmlNode *new)
+static struct finding *add_edit(struct comparison *c, json_t *answer, const xmlNode *old,
+                                const xmlNode *new)
 {
     struct finding *f = finding_add(c, answer);
     scope_add_configured(c->before, old, f->groups);
     scope_add_configured(c->after, new, f->groups);
     if (!new)
         add_orphans(c->after, old, f->groups);
+    return f;
 }
 
 static void add_plain_edit(struct comparison *c, const xmlNode *old, const xmlNode *new,
@@ -89,7 +91,8 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
             "Constraint %s stays until 'crm_resource --clear --resource %s' removes it%s.%s", id,
             shell_escaped(resource), *program ? "" : ", unless 'pcs resource move' has created it",
             is_replica ? OBSTACLE_RETURN_CAUTION : "");
-    add_edit(c, answer, old, new);
+    /* A ban may be from a node where the group does not run. */
+    add_edit(c, answer, old, new)->forces_stop = is_forced && !is_ban;
 }
 
 /* ---- attributes of nodes ---- */
@@ -190,7 +193,7 @@ static void add_disabling(struct comparison *c, const xmlNode *old, const xmlNod
     if (strcmp(role, "stopped") == 0 &&
         g_strv_contains(restarters, json_field_text(c->author, "program")))
         json_set_value(answer, "may_restart", json_true());
-    add_edit(c, answer, old, new);
+    add_edit(c, answer, old, new)->forces_stop = true;
 }
 
 static void add_option_edit(struct comparison *c, const xmlNode *old, const xmlNode *new)

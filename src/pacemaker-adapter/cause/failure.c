@@ -119,6 +119,27 @@ static const struct cib_resource *find_running_instance(const struct scope *s, c
     return NULL;
 }
 
+/* Pacemaker sees no failure if a monitor finds an unmanaged resource stopped. Returns whether
+ * the operation is such a monitor. */
+static bool add_unmanaged_stop(struct comparison *c, const struct timeline_operation *o)
+{
+    const struct cib_node *n = scope_find_node(c->before, o->node);
+    const struct cib_resource *r = n ? find_running_instance(c->before, o->resource, n) : NULL;
+    if (!r || r->managed || !o->has_found_stopped)
+        return false;
+    json_t *answer = cause_answer_create(
+        CAUSE_RESOURCE_FAILED,
+        "a monitor found %s stopped on %s, and Pacemaker does not restart it while it is unmanaged",
+        obstacle_resource_name(r), n->name);
+    cause_answer_set(
+        answer, "advice",
+        "When the reason is gone, start %s by hand, or let Pacemaker manage it again.%s",
+        obstacle_resource_name(r), r->awaits_promotion ? OBSTACLE_RETURN_CAUTION : "");
+    cause_answer_add_monitor(answer, n->name, o->interval_ms + o->duration_ms);
+    scope_add_named(c->after, o->resource, finding_add(c, answer)->groups);
+    return true;
+}
+
 /* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does, and the node may look up by then. */
 static bool has_ended_with_node(const struct comparison *c,
                                 const struct timeline_operation *erasure)
@@ -163,6 +184,8 @@ void findings_add_failed_operations(struct comparison *c)
         return;
     TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, c->to.position))
     {
+        if (add_unmanaged_stop(c, o))
+            continue;
         if (o->has_failed)
             add_failed_operation(c, o);
         else if (timeline_find_proof_of_death(c->past->timeline, c->to.position, o))

@@ -9,6 +9,8 @@
 
 #define MAX_NAMED_CHANGES 3
 #define MAX_HIDDEN_INPUTS 16
+#define MAX_OWN_WRITES 8  /* one request can take several, and each costs a comparison */
+#define REACTION_MS 60000 /* Pacemaker may not have acted yet on a change that is this recent */
 
 static const struct comparison *compare_moments(const struct recollection *past,
                                                 struct inquiry_cache *cache, struct moment from,
@@ -126,6 +128,11 @@ static struct inquiry_result conclude_directly(const struct comparison *c, const
     return (struct inquiry_result){.answer = describe_findings(c, group),
                                    .decided_ms = c->at_ms,
                                    .outage = find_direct_finding(c, group)->outage};
+}
+
+static struct inquiry_result give_up_inquiry(const char *summary)
+{
+    return (struct inquiry_result){.answer = cause_answer_create(CAUSE_UNKNOWN, "%s", summary)};
 }
 
 /* ---- the first operation ---- */
@@ -385,12 +392,157 @@ static json_t *explain_by_death(const struct recollection *past, struct inquiry_
     return NULL;
 }
 
-/* ---- the inquiry ---- */
+/* ---- ClusPort's own requests ---- */
 
-static struct inquiry_result give_up_inquiry(const char *summary)
+static bool has_date(const struct comparison *c)
 {
-    return (struct inquiry_result){.answer = cause_answer_create(CAUSE_UNKNOWN, "%s", summary)};
+    for (guint i = 0; i < c->findings->len; i++)
+        if (cause_answer_is(((struct finding *)c->findings->pdata[i])->answer, CAUSE_TIME))
+            return true;
+    return false;
 }
+
+static bool is_own_write(const struct timeline_entry *e)
+{
+    return strcmp(json_field_text(e->author, "program"), ADAPTER_NAME) == 0;
+}
+
+/* Returns whether Pacemaker has acted on the group, so that earlier changes are spent. */
+static bool has_action_on_group(const struct timeline_entry *e, const struct disturbance *d)
+{
+    TIMELINE_FOREACH_OPERATION(o, e)
+    {
+        const bool is_action = o->kind == TIMELINE_START || o->kind == TIMELINE_STOP;
+        if (is_action && g_hash_table_contains(d->members, o->resource))
+            return true;
+    }
+    return false;
+}
+
+/* Returns the answer if constraints tie the group to one that has changed, or NULL. */
+static json_t *explain_by_changed_group(const struct comparison *c, const char *group)
+{
+    const struct cluster_state *s = c->after->state;
+    g_autoptr(GHashTable) all = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) changed = g_hash_table_new(g_str_hash, g_str_equal);
+    for (size_t i = 0; i < s->group_count; i++) {
+        g_hash_table_add(all, (char *)s->groups[i].id);
+        if (find_direct_finding(c, s->groups[i].id))
+            g_hash_table_add(changed, (char *)s->groups[i].id);
+    }
+    return explain_by_tie(c, group, all, changed);
+}
+
+static bool does_change_concern(const struct comparison *c, const char *group)
+{
+    json_auto_t *dependency = explain_by_changed_group(c, group);
+    return dependency || find_direct_finding(c, group);
+}
+
+/* Returns the comparison for the last of ClusPort's writes that concerns the group, before it began
+ * to stop. Returns NULL if anything but transient attributes has changed since: agents set those
+ * all the time, but a failure, a lost node or another tool's edit is a cause of its own. */
+static const struct comparison *find_own_write(const struct recollection *past,
+                                               struct inquiry_cache *cache,
+                                               const struct disturbance *d,
+                                               const struct search_goal *goal)
+{
+    const struct timeline *t = past->timeline;
+    unsigned count = 0;
+    if (!goal->has_begun || goal->kind != TIMELINE_STOP)
+        return NULL;
+    for (uint64_t n = goal->end.position; timeline_get(t, n) && count < MAX_OWN_WRITES; n--) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        if (has_action_on_group(e, d))
+            return NULL;
+        if (!is_own_write(e)) {
+            if (e->is_input && !e->is_attribute)
+                return NULL;
+            continue;
+        }
+        count++;
+        const struct comparison *c = compare_moments(past, cache, (struct moment){n - 1, e->time},
+                                                     (struct moment){n, goal->end.time});
+        if (!c || has_date(c))
+            return NULL;
+        if (does_change_concern(c, d->group))
+            return c;
+        const struct finding *other = find_direct_finding(c, NULL);
+        if (other && cause_answer_is(other->answer, CAUSE_REBALANCE))
+            return NULL; /* it may have undone a drain */
+    }
+    return NULL;
+}
+
+static bool may_entry_concern(const struct recollection *past, uint64_t number, const char *group)
+{
+    struct inquiry_cache cache = {0};
+    const struct comparison *c = compare_entry(past, &cache, number);
+    const bool may = !c || does_change_concern(c, group);
+    comparison_destroy(cache.comparison);
+    return may;
+}
+
+/* Returns whether a change shortly before ClusPort's write, or after it, may be the cause instead.
+ * It examines at most `budget` attributes, and takes any further one for such a change. */
+static bool is_write_contested(const struct comparison *own, const struct disturbance *d,
+                               const struct search_goal *goal, unsigned budget)
+{
+    const struct timeline *t = own->past->timeline;
+    for (uint64_t n = goal->end.position; timeline_get(t, n); n--) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        if (e->at_ms < own->at_ms - REACTION_MS || has_action_on_group(e, d))
+            return false;
+        if (!e->is_input || is_own_write(e))
+            continue;
+        if (!e->is_attribute || budget == 0 || may_entry_concern(own->past, n, d->group))
+            return true;
+        budget--;
+    }
+    return false;
+}
+
+static bool is_stop_forced(const struct comparison *c, const struct disturbance *d,
+                           const struct search_goal *goal)
+{
+    const struct finding *f = find_direct_finding(c, d->group);
+    if (!f || !f->forces_stop)
+        return false;
+    if (!goal->node || !cause_answer_is(f->answer, CAUSE_STANDBY))
+        return true;
+    /* A drain stops only one instance of a clone. */
+    const struct cib_node *drained = scope_find_node(c->after, json_field_text(f->answer, "node"));
+    return drained && strcmp(drained->name, goal->node) == 0;
+}
+
+struct inquiry_result inquiry_explain_by_request(const struct recollection *past,
+                                                 struct inquiry_cache *cache,
+                                                 const struct disturbance *d)
+{
+    struct search_goal goal = {d->members, TIMELINE_STOP};
+    find_first_operation(past, cache, d, &goal);
+    const struct comparison *c = find_own_write(past, cache, d, &goal);
+    if (!c || is_write_contested(c, d, &goal, 0) || !is_stop_forced(c, d, &goal))
+        return (struct inquiry_result){0};
+    return conclude_directly(c, d->group);
+}
+
+/* Without the scheduler, a request is the cause if it forces the stop or is the only candidate. */
+static struct inquiry_result explain_without_replay(const struct recollection *past,
+                                                    struct inquiry_cache *cache,
+                                                    const struct disturbance *d,
+                                                    const struct search_goal *goal,
+                                                    const char *excuse)
+{
+    const struct comparison *c = find_own_write(past, cache, d, goal);
+    if (!c || (!is_stop_forced(c, d, goal) && is_write_contested(c, d, goal, MAX_HIDDEN_INPUTS)))
+        return give_up_inquiry(excuse);
+    if (find_direct_finding(c, d->group))
+        return conclude_directly(c, d->group);
+    return (struct inquiry_result){.answer = explain_by_changed_group(c, d->group)};
+}
+
+/* ---- the inquiry ---- */
 
 /* Between a cleanup and its probe the scheduler takes the resource for stopped, and so wants to restart all that follows it. That
  * hides later changes. Returns the comparison for the only one of them that concerns the group, or NULL. */
@@ -497,8 +649,9 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
         !(goal.kind == TIMELINE_START &&
           was_started_since(past->timeline, d, found.after.position)))
         return explain_turning_point(past, cache, d, found, &goal);
-    return give_up_inquiry(found.outcome == SEARCH_UNANSWERED ? "the scheduler gave no answer"
-                                                              : "no change explains it");
+    if (found.outcome == SEARCH_UNANSWERED)
+        return explain_without_replay(past, cache, d, &goal, "the scheduler gave no answer");
+    return give_up_inquiry("no change explains it");
 }
 
 /* Sets the goal, and returns the moment just before the last input that precedes the group's first operation. Its position is 0 if
@@ -525,14 +678,6 @@ struct moment inquiry_choose_replay(const struct recollection *past, struct inqu
     return before.position && !replay_find(cache->replays, before) ? before : needed;
 }
 
-static bool has_date(const struct comparison *c)
-{
-    for (guint i = 0; i < c->findings->len; i++)
-        if (cause_answer_is(((struct finding *)c->findings->pdata[i])->answer, CAUSE_TIME))
-            return true;
-    return false;
-}
-
 struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d)
@@ -547,7 +692,7 @@ struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
         if (find_direct_finding(c, d->group) && !has_date(c))
             return conclude_directly(c, d->group);
     }
-    return give_up_inquiry("the search for its cause took too long");
+    return explain_without_replay(past, cache, d, &goal, "the search for its cause took too long");
 }
 
 /* Adds the disturbed groups that depend on the one that has failed. */
@@ -572,13 +717,21 @@ struct inquiry_result inquiry_explain_failure(const struct recollection *past,
                                               struct inquiry_cache *cache,
                                               const struct disturbance *d)
 {
+    int64_t unnoticed_ms = 0;
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
         TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
         {
-            if (o->has_failed && g_hash_table_contains(d->members, o->resource) &&
-                find_direct_finding(compare_entry(past, cache, n), d->group))
+            if (!o->has_failed || !g_hash_table_contains(d->members, o->resource))
+                continue;
+            if (find_direct_finding(compare_entry(past, cache, n), d->group))
                 return conclude_with_dependents(compare_entry(past, cache, n), d->group);
+            if (o->interval_ms > 0)
+                unnoticed_ms = o->interval_ms + o->duration_ms;
         }
     }
-    return give_up_inquiry("the failure was not seen");
+    /* The service itself names a failure that Pacemaker ignores, but cannot date it. */
+    const struct inquiry_result result = give_up_inquiry("the failure was not seen");
+    if (unnoticed_ms > 0)
+        json_set_value(result.answer, "unnoticed_ms", json_integer(unnoticed_ms));
+    return result;
 }

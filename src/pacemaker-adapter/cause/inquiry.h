@@ -24,11 +24,16 @@ struct inquiry_result {
 /* Steps of the answer are dated as if the disturbance had just begun. */
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d);
+/* Answers without a replay if ClusPort's own request has forced the stop, and nothing else has
+ * changed around it. Otherwise the answer is NULL. */
+struct inquiry_result inquiry_explain_by_request(const struct recollection *past,
+                                                 struct inquiry_cache *cache,
+                                                 const struct disturbance *d);
 /* Returns the moment to replay next if time may run out: that which inquiry_explain_in_haste() lacks, or else the needed one. */
 struct moment inquiry_choose_replay(const struct recollection *past, struct inquiry_cache *cache,
                                     const struct disturbance *d, struct moment needed);
 /* Answers when the time is up. One replay proves the usual case: the scheduler did not want the group's first operation before the
- * last change, and that change concerns the group. Otherwise the cause is unknown. */
+ * last change, and that change concerns the group. ClusPort's own request needs no replay. */
 struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d);

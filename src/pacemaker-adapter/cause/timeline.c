@@ -183,6 +183,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
                                             STATUS_NOT_CONNECTED)};
     if (has_failed && o.interval_ms > 0) {
         o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, &o));
+        o.has_found_stopped = cib_has(record, "rc-code", "7");
         o.is_first_run = !has_monitor_succeeded(cib, record, resource, node);
     }
     g_array_append_val(e->operations, o);

@@ -29,8 +29,9 @@ struct timeline_operation {
     const char *result;
     uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed, has_timed_out, is_migration;
-    bool is_first_run;  /* it is a monitor that has failed before it has ever succeeded */
-    bool is_unanswered; /* a controller has made up the failure, because no result has come */
+    bool has_found_stopped; /* it is a recurring monitor that has failed with "not running" */
+    bool is_first_run;      /* it is a monitor that has failed before it has ever succeeded */
+    bool is_unanswered;     /* a controller has made up the failure, because no result has come */
 };
 
 struct timeline_entry {

@@ -73,6 +73,10 @@ class CauseStage(base.Stage):
     def do_slow_runs(self, ms):
         self.run_ms = ms
 
+    def do_mute_runs(self):
+        os.unlink("crm_simulate")
+        os.symlink(shutil.which("false"), "crm_simulate")
+
     def on_program_duration(self):
         self.elapsed_ms += self.run_ms
         return self.run_ms
@@ -115,9 +119,9 @@ class CauseStage(base.Stage):
         if ends:
             self.apply(lambda cib: self.replace_status(cib, status))
 
-    def do_fail(self, resource, node, operation="monitor", count=1, status=0):
+    def do_fail(self, resource, node, operation="monitor", count=1, status=0, code=1):
         call = 1 + max(int(each.get("call-id")) for each in self.cib.iterfind(f"status/node_state[@id='{node}']//lrm_rsc_op"))
-        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", f"{operation}=1,call-id={call},op-status={status}"))
+        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", f"{operation}={code},call-id={call},op-status={status}"))
         name = f"{resource}#{operation}_{10000 if operation == 'monitor' else 0}"
         self.play(f"change transient({node} fail-count-{name}={count} last-failure-{name}={self.now()})")
 
