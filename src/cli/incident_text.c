@@ -99,7 +99,10 @@ char *incident_length(const json_t *incident, bool is_last_known)
                           json_is_true(json_object_get(incident, "has_gap"));
     _cleanup_free_ char *downtime = incident_downtime(incident);
     _cleanup_free_ char *duration = duration_text(duration_ms);
-    if (incident_is_serving(incident) && was_down)
+    const bool may_be_down = incident_max_downtime_ms(incident) >= duration_ms &&
+                             json_number_field(incident, "downtime_ms") == 0 &&
+                             json_has_text(incident, "cause", "resource-failed");
+    if (incident_is_serving(incident) && was_down && !may_be_down)
         return formatted_text("serving again after %s of downtime", downtime);
     if (!was_down && (incident_is_serving(incident) || duration_ms > 0))
         return formatted_text("%s%s, without downtime", duration, until);

@@ -172,6 +172,9 @@ struct bounds bounds_compute(const struct incident *i, const struct bounds_input
     const int64_t blind_since_ms = add_blind_periods(i, in, &b);
     spans_add(&b.spans, SPAN_DOUBT, find_earliest_fall(i, in, blind_since_ms), i->began_ms);
     b.most_ms = b.spans.most_ms + spans_most(&b.spans, i->until_ms);
+    /* This is no span, because an incident that supersedes this one would inherit it. */
+    if (i->is_failure_ignored)
+        b.most_ms = MAX(b.most_ms, spans_most(&b.spans, i->began_ms) + i->until_ms - i->began_ms);
     b.least_ms = b.spans.least_ms;
     for (const struct span *s = b.spans.all; s < b.spans.all + b.spans.count; s++) {
         const struct downtime d = {i, in, MAX(s->from_ms, i->began_ms),

@@ -209,6 +209,9 @@ bool past_has_new_failure(const struct resource *r, const struct resource_past *
 /* Adds the resource's failure to its group's incident, or begins one. */
 void past_add_failure(struct incidents *t, const struct resource *r, struct resource_past *past,
                       struct incident_step step);
+/* Begins an incident if the resource has failed and stays online, as with on-fail=ignore. */
+void past_add_ignored_failure(struct incidents *t, const struct resource *r,
+                              struct resource_past *past, struct incident_step step);
 /* Begins the incidents of the groups that have failed and recovered in the gap before this transaction. */
 void past_add_failures_in_gap(struct incidents *t);
 void past_free(void *value); /* accepts NULL */

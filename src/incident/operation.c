@@ -90,6 +90,8 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         past->failure_ns = 0;
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
         past_add_failure(t, r, past, step);
+    else if (step.kind == STEP_FAIL)
+        past_add_ignored_failure(t, r, past, step);
     struct incident *i = tracker_latest(t, r->group->o.id);
     /* A monitor that hung at the time of the loss shows that the trouble may be older. */
     if (step.kind == STEP_FAIL && i && i->has_seen_loss && step.duration_ms > REPORT_MS &&

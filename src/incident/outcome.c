@@ -29,13 +29,27 @@ bool outcome_is_of_clone(const struct incidents *t, const struct incident *i)
     return g && outcome_read_condition(g).has_instances;
 }
 
-/* During an incident only a clone can serve. An incident does not wait for the facts of a forecast, but knows of its own whether
+/* Returns whether a failure that Pacemaker ignores still lasts, and nothing else has happened. */
+static bool has_only_ignored_failure(const struct incidents *t, const struct incident *i,
+                                     const struct group *g)
+{
+    if (!i->is_failure_ignored || g->o.state != GROUP_ONLINE)
+        return false;
+    const struct incident_step *last = steps_last(i, STEPS(FAIL) | STEPS_UP | STEPS_DOWN, NULL);
+    if (!last || last->kind != STEP_FAIL || !last->resource)
+        return false;
+    const struct resource *r = model_resource(t->model, last->resource);
+    return r && r->degraded;
+}
+
+/* During an incident only a clone can serve, or a group whose failure is ignored.
+ * An incident does not wait for the facts of a forecast, but knows of its own whether
  * there was a primary. */
 static bool is_group_down(const struct incidents *t, const struct incident *i,
                           const struct group *g, const struct group_condition *c)
 {
     if (!c->has_instances)
-        return true;
+        return !i->is_failure_ignored || g->o.state != GROUP_ONLINE;
     const enum group_health health = health_of_group(t->model, g, (struct health_facts){0});
     return health == HEALTH_DOWN || health == HEALTH_OFFLINE || (i->promoted_from && !c->promoted);
 }
@@ -97,6 +111,8 @@ static enum incident_outcome outcome_of_group(const struct incidents *t, const s
     /* A clone has no resources until Pacemaker has started an instance. */
     if (g->resources.count == 0 && g->o.state != GROUP_ONLINE && g->want_online &&
         tracker_is_mirror(t))
+        return OUTCOME_ONGOING;
+    if (has_only_ignored_failure(t, i, g))
         return OUTCOME_ONGOING;
     if (g->o.state != GROUP_ONLINE && !is_as_before(t, i, g, c)) {
         if (!c->is_as_wanted || c->is_all_wanted || is_being_restarted(t, g))

@@ -116,6 +116,26 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
     }
 }
 
+void past_add_ignored_failure(struct incidents *t, const struct resource *r,
+                              struct resource_past *past, struct incident_step step)
+{
+    const struct group *g = r->group;
+    if (!r->degraded || !r->failure || r->failure_time_ns <= past->failure_ns)
+        return;
+    if (r->is_instance && !r->is_promoted)
+        return; /* the clone serves without it */
+    const bool has_stayed_online =
+        g->o.state == GROUP_ONLINE && past->transaction != t->transaction;
+    if (!has_stayed_online || incident_is_open(tracker_latest(t, g->o.id)))
+        return;
+    past_add_failure(t, r, past, step);
+    struct incident *i = tracker_latest(t, g->o.id);
+    if (!incident_is_open(i))
+        return;
+    i->is_failure_ignored = true;
+    tracker_set_string(t, &i->from, step.node);
+}
+
 /* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole seconds. */
 void past_add_failures_in_gap(struct incidents *t)
 {

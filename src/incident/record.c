@@ -99,6 +99,7 @@ static const struct record_field note_fields[] = {
     {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
     {FIELD("silent_node", STRING, silent_node), .is_optional = true},
     {FIELD("abandoned", FLAG, has_abandoned), .is_optional = true},
+    {FIELD("failure_ignored", FLAG, is_failure_ignored), .is_optional = true},
     {FIELD("repeated", FLAG, is_repeated)},
     {FIELD("key", STRING, key)},
     {FIELD("resource_id", STRING, resource_id)},
@@ -285,7 +286,7 @@ void incident_advance(struct incident *i, int64_t until_ms)
     const int64_t down_ms = i->is_down ? MAX(until_ms - i->until_ms, 0) : 0;
     spans_add(&i->spans, i->may_serve ? SPAN_DOUBT : SPAN_DOWN, until_ms - down_ms, until_ms);
     i->downtime_ms += i->may_serve ? 0 : down_ms;
-    i->max_downtime_ms += down_ms;
+    i->max_downtime_ms += i->is_failure_ignored ? MAX(until_ms - i->until_ms, 0) : down_ms;
     i->until_ms = until_ms;
 }
 

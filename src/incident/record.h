@@ -97,6 +97,8 @@ struct incident {
     char *primary;        /* the same for the last one that had it */
     bool is_unnoticed;    /* the group went down, maybe before the first sign of it */
     int64_t gap_ms;       /* length of the time without a record in which it began, or 0 */
+    /* Pacemaker ignores the failure that has begun it, so the group may be down while online. */
+    bool is_failure_ignored;
     bool has_room;
     int64_t room_ms; /* with `has_room`, the group was sound this long before the beginning */
     struct setback setback;

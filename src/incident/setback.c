@@ -18,6 +18,8 @@ void setback_mark(struct incidents *t, struct incident *i)
     struct setback *s = &i->setback;
     if (!s->is_pending && !i->is_down) {
         tracker_set_string(t, &s->from, i->primary ? i->primary : i->to);
+        if (!s->from && i->is_failure_ignored)
+            tracker_set_string(t, &s->from, i->from);
         s->gap_ms = tracker_gap_ms(t);
         s->outcome = i->outcome;
         s->ended_ms = i->until_ms;
@@ -91,7 +93,7 @@ void setback_review(struct incidents *t, struct incident *i)
     const bool takes_down =
         outcome_is_interrupted(t, i, g) || (is_first && steps_last(i, STEPS(DEMOTE), NULL));
     if (has_begun || takes_down)
-        i->is_unnoticed = takes_down && !has_seen_loss;
+        i->is_unnoticed = (takes_down || i->is_failure_ignored) && !has_seen_loss;
     if (takes_down)
         begin_downtime(t, i, sign_ms);
     if (is_first) {
@@ -180,7 +182,7 @@ static void keep_later_part(struct incidents *t, struct incident *i, int64_t beg
     i->began_ms = i->shown_ms = s->at_ms;
     i->began_down = s->was_down || s->takes_down;
     i->is_unnoticed &= s->takes_down;
-    i->is_repeated = false;
+    i->is_repeated = i->is_failure_ignored = false;
     i->gap_ms = s->gap_ms;
     if (!s->was_down) {
         tracker_set_string(t, &i->from, s->from);

@@ -328,6 +328,38 @@ static void add_missed_pauses(struct incidents *t, const struct node *n,
     }
 }
 
+static void blame_stopped_node(struct incidents *t, struct incident *i, const struct node *n)
+{
+    replace_cause(t, i, CAUSE_NODE_LOST,
+                  text_format("%s stopped running without a shutdown", n->o.name));
+    free(TAKE_PTR(i->resource_id));
+    free(TAKE_PTR(i->advice));
+    free(i->key);
+    i->key = tracker_require(t, text_format("power loss before %" PRId64, i->began_ms));
+    cause_link_by_key(t, i);
+}
+
+/* Lets an incident that was found after a gap begin when its node had stopped. The group may have
+ * run elsewhere in between, so the lower bound stays. */
+static void date_by_stop(struct incidents *t, struct incident *i, const struct node_fact *stop)
+{
+    const int64_t found_ms = i->began_ms;
+    const bool began_down = i->began_down;
+    i->began_down = false;
+    steps_begin_earlier(i, account_stopped_by_ms(stop) - wall_shift_ms(i));
+    i->began_down = began_down;
+    if (i->began_ms == found_ms)
+        return;
+    i->gap_ms = MAX(i->gap_ms - (found_ms - i->began_ms), 1);
+    i->is_beginning_unseen = false;
+    i->is_row_outdated = true;
+    spans_add(&i->spans, SPAN_DOUBT, i->began_ms, found_ms);
+    for (size_t k = i->step_count; k > 0; k--)
+        if (i->steps[k - 1].kind == STEP_GAP && i->steps[k - 1].duration_ms == 0)
+            steps_remove(i, k - 1); /* it says that the beginning is unknown */
+    steps_add_gap(t, i, i->began_ms, found_ms);
+}
+
 /* A clone has no host if Pacemaker has forgotten all its instances. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
@@ -340,19 +372,19 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
             account_find_end(&own->record, &o))
             add_account(t, i, &own->record, &o);
     }
-    if (i->id == 0 || i->is_outage || !(host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN))
+    if (i->id == 0 || i->is_outage)
+        return;
+    const bool needs_cause = host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN;
+    const bool needs_date = host && i->cause == CAUSE_NODE_LOST && i->is_beginning_unseen;
+    if (!needs_cause && !needs_date)
         return;
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
-        if ((host && strcmp(host, n->o.name) != 0) ||
-            !find_stop_in_gap(t, n, i->began_ns, i->gap_ms))
+        const struct node_fact *stop = find_stop_in_gap(t, n, i->began_ns, i->gap_ms);
+        if (!stop || (host && strcmp(host, n->o.name) != 0))
             continue;
-        replace_cause(t, i, CAUSE_NODE_LOST,
-                      text_format("%s stopped running without a shutdown", n->o.name));
-        free(TAKE_PTR(i->resource_id));
-        free(TAKE_PTR(i->advice));
-        free(i->key);
-        i->key = tracker_require(t, text_format("power loss before %" PRId64, i->began_ms));
-        cause_link_by_key(t, i);
+        if (needs_cause)
+            blame_stopped_node(t, i, n);
+        date_by_stop(t, i, stop);
         return;
     }
 }
