@@ -18,7 +18,8 @@ struct proof {
     char *id, *name; /* `name` is NULL until the CIB has the node */
     json_int_t number;
     bool is_marked, is_fenced;
-    guint timer, idle; /* GLib sources, or 0 */
+    bool has_caught_up;          /* all events from before the command `mark` have been handled */
+    guint timer, idle, catch_up; /* GLib sources, or 0 */
 };
 
 struct fencing_proofs {
@@ -118,6 +119,14 @@ static gboolean on_proof_idle(void *proof)
     return G_SOURCE_REMOVE;
 }
 
+static gboolean on_proof_caught_up(void *proof)
+{
+    struct proof *p = proof;
+    p->catch_up = 0;
+    p->has_caught_up = true;
+    return G_SOURCE_REMOVE;
+}
+
 static gboolean on_proof_timer(void *proof)
 {
     struct proof *p = proof;
@@ -144,7 +153,9 @@ static void reset_proof(struct proof *p)
     if (p->idle)
         g_source_remove(p->idle);
     p->idle = 0;
-    p->is_marked = p->is_fenced = false;
+    p->is_marked = p->is_fenced = p->has_caught_up = false;
+    g_clear_handle_id(&p->catch_up, g_source_remove);
+    p->catch_up = g_idle_add_full(G_PRIORITY_LOW, on_proof_caught_up, p, NULL);
     report_proof(p);
 }
 
@@ -182,14 +193,34 @@ void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer)
     }
 }
 
+/* A confirmation is about the present, so it need not wait for a device that is still at work. */
+static void take_fencing(struct proof *p, const struct fencing_event *e)
+{
+    if (!p->is_marked && !e->is_manual) {
+        report_output_line(p->all->output,
+                           json_pack("{s:s, s:s, s:I}", "report", "fencing-unproven", "node", p->id,
+                                     "mark", p->number));
+        return;
+    }
+    /* The service drops a proof that arrives while the node is still a member, and heeds only
+     * changes. So a confirmation replaces it. */
+    if (p->is_fenced) {
+        p->is_fenced = false;
+        report_proof(p);
+    }
+    p->is_fenced = true;
+    report_proof(p);
+}
+
 void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event *e)
 {
     for (struct proof *p = all->first; p; p = p->next) {
-        if (!p->is_marked || p->is_fenced || strcasecmp(p->name, e->node) != 0)
+        if (!p->has_caught_up || !p->name || strcasecmp(p->name, e->node) != 0)
             continue;
-        p->is_fenced = is_proof(all, e);
-        if (p->is_fenced)
-            report_proof(p);
+        if (p->is_fenced && !e->is_manual)
+            continue;
+        if (is_proof(all, e))
+            take_fencing(p, e);
     }
 }
 
@@ -214,6 +245,7 @@ void fencing_proofs_destroy(struct fencing_proofs *all)
             g_source_remove(p->timer);
         if (p->idle)
             g_source_remove(p->idle);
+        g_clear_handle_id(&p->catch_up, g_source_remove);
         g_free(p->name);
         g_free(p->id);
         g_free(p);

@@ -528,6 +528,13 @@ static void on_engine_fenced(void *context, uint32_t node, bool is_fenced)
     p->replication->methods->fenced(p->replication, node, is_fenced);
 }
 
+static void on_engine_fenced_without_proof(void *context, uint32_t node)
+{
+    const struct pipeline *p = context;
+    if (p->replication->methods->fenced_without_proof)
+        p->replication->methods->fenced_without_proof(p->replication, node);
+}
+
 static void on_engine_available(void *context, bool is_available)
 {
     const struct pipeline *p = context;
@@ -702,19 +709,21 @@ void pipeline_reload(struct pipeline *p)
 int pipeline_attach(struct pipeline *p)
 {
     sd_event *loop = p->options.loop;
-    p->options.engine.host = (struct engine_host){.store = on_engine_store,
-                                                  .fail = on_engine_failed,
-                                                  .ready = on_engine_ready,
-                                                  .explain = on_engine_explain,
-                                                  .answer = pipeline_answer,
-                                                  .execute = on_execute,
-                                                  .adopt = on_engine_adopt,
-                                                  .quorum = on_engine_quorum,
-                                                  .fenced = on_engine_fenced,
-                                                  .tell_leader = on_engine_tell_leader,
-                                                  .available = on_engine_available,
-                                                  .lags = on_engine_lags,
-                                                  .context = p};
+    p->options.engine.host =
+        (struct engine_host){.store = on_engine_store,
+                             .fail = on_engine_failed,
+                             .ready = on_engine_ready,
+                             .explain = on_engine_explain,
+                             .answer = pipeline_answer,
+                             .execute = on_execute,
+                             .adopt = on_engine_adopt,
+                             .quorum = on_engine_quorum,
+                             .fenced = on_engine_fenced,
+                             .fenced_without_proof = on_engine_fenced_without_proof,
+                             .tell_leader = on_engine_tell_leader,
+                             .available = on_engine_available,
+                             .lags = on_engine_lags,
+                             .context = p};
     p->ready_wait.done = on_engine_caught_up;
     int r = sd_event_add_post(loop, &p->after_events, submit_batch, p);
     if (r >= 0) /* its first round commits what the engine's start stored */

@@ -284,6 +284,22 @@ class TwoNodes(History):
             self.put("node1", len(daemons))
             self.comes_back(len(daemons))
 
+    def test_node_rejoins_during_its_fencing(self):
+        self.wait_for_votes()
+        self.end_service("node2", "TERM")
+        self.put("node1", 1)
+        with subprocess.Popen([*LAB, "node1", "stonith_admin", "--fence=node2", "--delay=30"]):
+            history = "stonith_admin", "--history=node2", "--verbose", "--output-as=xml"
+            self.until(lambda: 'status="pending"' in self.inside("node1", *history))
+            self.comes_back(1)
+        self.wait_until_away("node1", "node2, which was fenced")
+        problem = json.loads(self.clusport("node1", "status", "--format", "json"))["problems"][0]
+        self.assertEqual([each["kind"] for each in problem["conditions"]], ["fenced-peer"])
+        self.inside("node1", "sh", "-c", re.search("'(stonith_admin [^']*)'", problem["advice"])[1])
+        self.until(lambda: not self.journal_status("node1")["away"])
+        self.put("node1", 2)
+        self.comes_back(2)
+
     def test_fencing_fails(self):
         self.wait_for_votes()
         lab("fencing", "fail", check=True)

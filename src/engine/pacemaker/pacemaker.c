@@ -176,6 +176,15 @@ static void handle_fencing_report(const struct pacemaker *p, const json_t *line)
     }
 }
 
+static void handle_unproven_fencing(const struct pacemaker *p, const json_t *line)
+{
+    const struct engine_host *host = &p->options->host;
+    const uint64_t mark = (uint64_t)json_integer_value(json_object_get(line, "mark"));
+    for (const struct watched_node *w = p->watched; w; w = w->next)
+        if (w->mark == mark && host->fenced_without_proof)
+            host->fenced_without_proof(host->context, w->node);
+}
+
 /* ---- what runs on this node ---- */
 
 static void on_local_watch_command(void *engine, json_t *command)
@@ -206,6 +215,8 @@ static void on_adapter_line(void *context, const json_t *line)
         handle_quorum_report(p, line);
     else if (strcmp(kind, "fencing") == 0)
         handle_fencing_report(p, line);
+    else if (strcmp(kind, "fencing-unproven") == 0)
+        handle_unproven_fencing(p, line);
     else if (strcmp(kind, "unavailable") == 0)
         handle_unavailable_report(p, reported_text(line, "detail"));
     else if (strcmp(kind, "answer") == 0)

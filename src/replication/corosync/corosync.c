@@ -194,6 +194,14 @@ static void corosync_fenced(struct replication *r, uint32_t node, bool is_fenced
     corosync_step(c);
 }
 
+/* The fencing of a member says nothing about its next loss. */
+static void corosync_fenced_without_proof(struct replication *r, uint32_t node)
+{
+    struct corosync_replication *c = corosync_of(r);
+    if (!membership_has_node(c, node))
+        c->membership.has_unproven_fencing = true;
+}
+
 static void corosync_set_able(struct replication *r, bool is_able)
 {
     leader_set_able(corosync_of(r), is_able);
@@ -301,6 +309,8 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .adopt = corosync_adopt,
                                                        .has_answers = corosync_has_answers,
                                                        .fenced = corosync_fenced,
+                                                       .fenced_without_proof =
+                                                           corosync_fenced_without_proof,
                                                        .set_able = corosync_set_able,
                                                        .set_lagging = heartbeat_set_lagging,
                                                        .leader = corosync_leader,

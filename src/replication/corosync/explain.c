@@ -185,6 +185,11 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
         return text_format("this node waits for %s, because a majority of the configured nodes "
                            "must be present at the first start; %s",
                            names, CHECK_OTHER_NODES);
+    if (info.awaits_fencing && c->membership.has_unproven_fencing)
+        return text_format("this node waits for %s, which was fenced, but had rejoined during that "
+                           "fencing and so may be running; if it is switched off, "
+                           "'stonith_admin --confirm %s' lets this node continue",
+                           names, shell_escaped(names));
     if (info.awaits_fencing)
         return text_format(
             "this node waits for %s to come back or to be fenced; if it is switched off, "
@@ -263,6 +268,37 @@ char *corosync_needs(const struct replication *r, uint32_t node)
                        buffer_failed(&missing) ? "the others" : (const char *)missing.data);
 }
 
+/* Appends the field "conditions" for a survivor whose peer was fenced without a proof. */
+static int put_fenced_peer(const struct corosync_replication *c, const struct replica_info *info,
+                           const char *reason, struct buffer *json)
+{
+    _cleanup_(buffer_fini) struct buffer missing = {0};
+    list_missing_voters(c, info, &missing);
+    if (buffer_failed(&missing))
+        return -ENOMEM;
+    const char *name = (const char *)missing.data;
+    _cleanup_free_ char *remedy =
+        text_format("Start the cluster on %s. Or make sure that it is switched off, and only then "
+                    "run 'stonith_admin --confirm %s'.",
+                    name, shell_escaped(name));
+    if (!remedy)
+        return -ENOMEM;
+    json_key(json, "conditions");
+    json_begin(json, '[');
+    json_begin(json, '{');
+    json_key(json, "kind");
+    json_put_text(json, "fenced-peer");
+    json_key(json, "subject");
+    json_put_text(json, name);
+    json_key(json, "text");
+    json_put_text(json, reason);
+    json_key(json, "remedy");
+    json_put_text(json, remedy);
+    json_end(json, '}');
+    json_end(json, ']');
+    return 0;
+}
+
 int corosync_describe(const struct replication *r, const char *trouble, struct buffer *json)
 {
     const struct corosync_replication *c = corosync_of(r);
@@ -276,6 +312,9 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
     json_put_text(json, info.primary ? configured_node_name(c, info.primary) : "");
     json_key(json, "away");
     json_put_text(json, reason ? reason : trouble);
+    const bool awaits_confirmation = info.awaits_fencing && c->membership.has_unproven_fencing;
+    if (reason && awaits_confirmation && put_fenced_peer(c, &info, reason, json) < 0)
+        return -ENOMEM;
     json_key(json, "format");
     json_put_number(json, info.format);
     if (c->waiting.timing.token_ms > 0)

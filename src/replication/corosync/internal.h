@@ -70,8 +70,9 @@ struct membership {
     size_t ring_count;
     struct group_node configured[GROUP_MAX_NODES]; /* nodes of corosync.conf */
     size_t configured_count;
-    uint64_t left_usec;  /* time of the last change to OUT_UNTIL_RETRY */
-    uint64_t retry_usec; /* delay of the first retry after it */
+    bool has_unproven_fencing; /* an absent node was fenced since the members last changed */
+    uint64_t left_usec;        /* time of the last change to OUT_UNTIL_RETRY */
+    uint64_t retry_usec;       /* delay of the first retry after it */
     sd_event_source *retry;
 };
 
