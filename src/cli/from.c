@@ -225,6 +225,23 @@ int cli_open_selection(struct cli *cli, const struct from_selection *selection)
 
 /* ---- this machine's own files ---- */
 
+json_t *ask_for_own_logs(const json_t *incident)
+{
+    _cleanup_free_ char *replay = find_replay_program("replay", "clusport-replay");
+    if (!replay)
+        return json_pack("{s:s}", "note",
+                         "To have the lines quoted, install the package clusport-replay.");
+    fill_standard_descriptors();
+    extend_path_by_sbin();
+    int ends[2];
+    if (!workroom_open() || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
+        return NULL;
+    const int r = workroom_start((char *[]){replay, "--own-logs", NULL}, ends[1], ends[1]);
+    close(ends[1]);
+    replay_line = ends[0];
+    return r < 0 ? NULL : ask_replay(incident);
+}
+
 void mention_own_inputs(const struct cli *cli)
 {
     glob_t found;

@@ -37,6 +37,8 @@ const char *find_path_without_from(const struct cli *cli, int argc, char **argv)
 int cli_open_selection(struct cli *cli, const struct from_selection *selection);
 /* Returns the evidence that the files have for an incident, or NULL. It works once. */
 json_t *ask_replay(const json_t *incident);
+/* Returns the same from this node's logs, or NULL. It may have only a `note` with the obstacle. */
+json_t *ask_for_own_logs(const json_t *incident);
 /* Tells of --from if this machine has inputs of Pacemaker's scheduler. */
 void mention_own_inputs(const struct cli *cli);
 

@@ -48,6 +48,7 @@ struct inputs {
     char *corosync_conf;  /* its text, or NULL */
     GPtrArray *fencings;  /* the texts that can list the fencing history */
     bool has_logs;
+    bool is_live;       /* the files are those of this node, and no report */
     char *zone;         /* the cluster's, as a value of TZ; NULL if it is unknown */
     int64_t zone_rank;  /* is higher for a better source of `zone` */
     char *skipped;      /* why the first file was not read, or NULL */

@@ -11,6 +11,7 @@
 #include "replay/files/corosync_conf.h"
 #include "replay/logs/evidence.h"
 #include "replay/outlook.h"
+#include "replay/own_logs.h"
 #include "replay/source.h"
 
 #include <crm/common/logging.h>
@@ -23,7 +24,7 @@
 struct replay_options {
     const char *folder;
     struct selection selection;
-    bool wants_forecast, wants_logs;
+    bool wants_forecast, wants_logs, wants_own_logs;
 };
 
 static struct spool *spooled_logs; /* NULL without --logs */
@@ -170,16 +171,27 @@ static bool replay_paths(const struct replay_options *o, char **paths)
            send_replay_answer(evidence_collect(spooled_logs, &in, &sequence, incident));
 }
 
+static bool answer_with_own_logs(void)
+{
+    json_auto_t *incident = json_loadfd(STDIN_FILENO, 0, NULL);
+    return incident && send_replay_answer(own_logs_quote(incident));
+}
+
 /* ---- the program ---- */
 
 static bool parse_replay_options(struct replay_options *o, int argc, char *argv[])
 {
-    static const struct option options[] = {
-        {"into", required_argument, NULL, 'd'},  {"since", required_argument, NULL, 's'},
-        {"until", required_argument, NULL, 'u'}, {"name", required_argument, NULL, 'n'},
-        {"id", required_argument, NULL, 'i'},    {"outage", required_argument, NULL, 'o'},
-        {"newest", no_argument, NULL, 'l'},      {"forecast", no_argument, NULL, 'f'},
-        {"logs", no_argument, NULL, 'g'},        {0}};
+    static const struct option options[] = {{"into", required_argument, NULL, 'd'},
+                                            {"since", required_argument, NULL, 's'},
+                                            {"until", required_argument, NULL, 'u'},
+                                            {"name", required_argument, NULL, 'n'},
+                                            {"id", required_argument, NULL, 'i'},
+                                            {"outage", required_argument, NULL, 'o'},
+                                            {"newest", no_argument, NULL, 'l'},
+                                            {"forecast", no_argument, NULL, 'f'},
+                                            {"logs", no_argument, NULL, 'g'},
+                                            {"own-logs", no_argument, NULL, 'w'},
+                                            {0}};
     struct selection *s = &o->selection;
     for (int option; (option = getopt_long(argc, argv, "", options, NULL)) != -1;) {
         const int64_t number = optarg ? strtoll(optarg, NULL, 10) : 0;
@@ -194,8 +206,9 @@ static bool parse_replay_options(struct replay_options *o, int argc, char *argv[
         s->is_newest |= option == 'l';
         o->wants_forecast |= option == 'f';
         o->wants_logs |= option == 'g';
+        o->wants_own_logs |= option == 'w';
     }
-    return o->folder && optind < argc;
+    return o->wants_own_logs || (o->folder && optind < argc);
 }
 
 int main(int argc, char *argv[])
@@ -212,6 +225,8 @@ int main(int argc, char *argv[])
     mallopt(M_MMAP_THRESHOLD, 8 << 20);
     log_set_level(LOG_LEVEL_ERROR);
     crm_log_preinit("clusport-replay", 0, NULL); /* this prepares the XML functions of Pacemaker */
+    if (o.wants_own_logs)
+        return answer_with_own_logs() ? EXIT_SUCCESS : EXIT_FAILURE;
     spooled_logs = o.wants_logs ? spool_create() : NULL;
     return replay_paths(&o, argv + optind) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -25,4 +25,5 @@ replay_lib = static_library('replay',
   objects: pacemaker_adapter.extract_objects(cause_watch_source),
   dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
-clusport_replay = executable('clusport-replay', 'main.c', dependencies: [replay_logs_dep, replay_dep], install: true, install_dir: pkglibexecdir)
+clusport_replay = executable('clusport-replay', 'main.c', 'own_logs.c',
+  dependencies: [replay_logs_dep, replay_dep], install: true, install_dir: pkglibexecdir)

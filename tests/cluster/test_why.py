@@ -118,6 +118,9 @@ class Short(Causes):
         self.assertIn("no longer part of the cluster", json.dumps(self.first("node1", "node/node3", "node.fenced")))
         command = json.loads(self.clusport("node1", "why", "lost", "--logs", "--format", "json"))["evidence"]["files_command"]
         self.assertIn("targeting node3", lab("node1", "sh", "-c", command, capture_output=True).stdout)
+        self.assertIn(f"why {incident['id']} --logs", self.clusport("node1", "why", "lost"))
+        self.assertRegex(self.clusport("node1", "why", "lost", "--logs"),
+                         r"/var/log/pacemaker/pacemaker.log:\d+\n.*targeting node3")
         self.assertIn("node3 has not reported yet", self.clusport("node1", "why", "node3"))
         self.make_whole()
         until(lambda: "node3 was still running (recorded by node3)" in self.clusport("node2", "why", "node3"), "the account of node3")

@@ -8,6 +8,7 @@
 #include "base/macro.h"
 #include "cli/answer.h"
 #include "cli/cli.h"
+#include "cli/cluster_status.h"
 #include "cli/commands.h"
 #include "cli/commands/check.h"
 #include "cli/commands/history_names.h"
@@ -20,6 +21,7 @@
 #include "cli/object.h"
 #include "cli/options.h"
 #include "cli/output.h"
+#include "cli/problems/problems.h"
 #include "cli/quantity.h"
 #include "cli/reconstruction.h"
 #include "cli/risks.h"
@@ -107,12 +109,35 @@ static void print_incident_advice(const json_t *incident)
     const char *blank = strchr(advice, ' ');
     if (*json_text_field(incident, "ended"))
         printf("\nAdvice at that time: %s\n", advice);
-    else if (!reconstruction())
-        printf("\nWhat to do: %s\n", advice);
     else if (blank && blank > advice && blank[-1] == ':')
         printf("\nLast known state of %s\n", advice);
     else
         printf("\nWhen the files end: %s\n", advice);
+}
+
+static void print_advice_line(const char *label, const char *text, size_t length)
+{
+    _cleanup_free_ char *line = or_exit(strndup(text, length));
+    _cleanup_free_ char *local = with_local_times(line);
+    _cleanup_free_ char *harmless = escape_controls(local, "");
+    printf("%s%s\n", label, harmless);
+}
+
+/* Prints what an open incident waits for, and then the advice that `status` gives. */
+static void print_current_advice(HCLUSTER cluster, const json_t *incident)
+{
+    const char *state = json_text_field(incident, "advice");
+    const size_t state_length = strlen(state) - strlen(incident_action(incident));
+    if (state_length > 0)
+        print_advice_line("\nState of ", state, state_length - (state[state_length - 1] == ' '));
+    _cleanup_free_ char *advice = read_current_advice(cluster, incident);
+    const char *label = "\nWhat to do: ";
+    for (const char *line = advice; *line; line += strspn(line, "\n")) {
+        const size_t length = strcspn(line, "\n");
+        print_advice_line(label, line, length);
+        label = "            ";
+        line += length;
+    }
 }
 
 static void print_fencing_waits(const json_t *incident)
@@ -149,7 +174,9 @@ static void print_explanation(struct cli *cli, const struct explanation *e, cons
     }
     if (e->is_about_node && !json_object_get(e->incident, "affected"))
         puts("\nThe service is too old to name the affected groups: see `clusport history NODE`.");
-    if (*json_text_field(e->incident, "advice"))
+    if (!reconstruction() && !*json_text_field(e->incident, "ended"))
+        print_current_advice(cli->cluster, e->incident);
+    else if (*json_text_field(e->incident, "advice"))
         print_incident_advice(e->incident);
 }
 
@@ -297,7 +324,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
                         "there is no outage %s; `clusport history%s` lists them", outage,
                         same_files());
     json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failures();
-    json_auto_t *evidence = wants_logs && topic ? fetch_evidence(topic) : NULL;
+    json_auto_t *evidence = wants_logs && topic ? fetch_evidence(cli, topic) : NULL;
     if (wants_logs && topic && !evidence)
         return cli_fail(cli, ERROR_SUCCESS, "the search of the logs has ended without an answer");
     if (cli->json)
@@ -321,8 +348,7 @@ const struct command command_why = {
             "node was last lost or fenced. `clusport history` lists incidents and outages.\n"
             "\n"
             "--outage  explain the outage of a node that has this ID\n"
-            "--logs    quote the log lines that belong to it, with --from; on a live\n"
-            "          cluster, print the commands that show them\n"
+            "--logs    quote the log lines that belong to it, from this node or the files\n"
             "--from    reconstruct it from Pacemaker's files: scheduler inputs, a directory,\n"
             "          a support report, or - for standard input",
     .reads_files = true,

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/macro.h"
 #include "base/quote.h"
@@ -28,13 +27,20 @@ static int64_t find_end_of_steps(const json_t *incident)
     return end_ms;
 }
 
+/* Returns the node where the trouble began, or "". */
+static const char *find_node_with_logs(const json_t *incident)
+{
+    const json_t *failure = json_find(json_object_get(incident, "steps"), "kind", "fail");
+    if (failure)
+        return json_text_field(failure, "node");
+    return json_text_field(incident, json_object_get(incident, "node") ? "node" : "from");
+}
+
 static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t until)
 {
     const json_t *steps = json_object_get(incident, "steps"),
                  *failure = json_find(steps, "kind", "fail");
-    const char *node =
-        failure ? json_text_field(failure, "node")
-                : json_text_field(incident, json_object_get(incident, "node") ? "node" : "from");
+    const char *node = find_node_with_logs(incident);
     _cleanup_free_ char *words = or_exit(strdup("kernel:|ERROR|error:"));
     if (!failure || json_find(steps, "kind", "fence"))
         append_piece(&words, "|", NODE_WRITERS);
@@ -58,20 +64,26 @@ static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t
                            (long long)since, (long long)until, shell_word(words))));
 }
 
-json_t *fetch_evidence(const json_t *incident)
+json_t *fetch_evidence(const struct cli *cli, const json_t *incident)
 {
     int64_t began_ms = 0;
     parse_json_time(json_text_field(incident, "began"), &began_ms);
     const int64_t end_ms = began_ms + find_end_of_steps(incident),
                   lead_ms = incident_max_downtime_ms(incident) -
                             json_number_field(incident, "downtime_ms");
-    if (!reconstruction())
-        return suggest_log_commands(incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S,
-                                    end_ms / 1000 + LOG_MARGIN_S);
     json_auto_t *question = or_exit(json_deep_copy(incident));
     json_put(question, "began_ms", json_integer(began_ms));
     json_put(question, "last_step_ms", json_integer(end_ms));
-    return ask_replay(question);
+    if (reconstruction())
+        return ask_replay(question);
+    json_t *evidence = or_exit(suggest_log_commands(
+        incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S, end_ms / 1000 + LOG_MARGIN_S));
+    if (cli->name || cli->host || actor_context_of(cli).is_single_machine)
+        return evidence;
+    json_auto_t *quoted = ask_for_own_logs(question);
+    if (quoted)
+        json_object_update(evidence, quoted);
+    return evidence;
 }
 
 /* People paste commands and search for lines, so these are not wrapped. */
@@ -81,17 +93,14 @@ static void print_unwrapped(const char *before, const char *text, const char *af
     printf("%s%s%s\n", before, harmless, after);
 }
 
-static void print_log_commands(const json_t *evidence, bool is_lost, bool wants_both)
+static void print_log_commands(const json_t *evidence, bool is_lost)
 {
-    const bool has_journal = access("/run/systemd/journal/socket", F_OK) == 0;
     const char *node = json_text_field(evidence, "node");
     print_unwrapped("\nLogs:  run as root on ", *node ? node : "each node",
                     is_lost && *node ? ", and on a node that stayed up:" : ":");
-    if (has_journal || wants_both)
-        print_unwrapped("  ", json_text_field(evidence, "journal_command"),
-                        wants_both ? "\nor, for Pacemaker's and Corosync's own files:" : "");
-    if (!has_journal || wants_both)
-        print_unwrapped("  ", json_text_field(evidence, "files_command"), "");
+    print_unwrapped("  ", json_text_field(evidence, "journal_command"),
+                    "\nor, for Pacemaker's and Corosync's own files:");
+    print_unwrapped("  ", json_text_field(evidence, "files_command"), "");
 }
 
 static void print_quoted_lines(const json_t *evidence)
@@ -100,30 +109,46 @@ static void print_quoted_lines(const json_t *evidence)
     JSON_FOREACH (input, json_object_get(evidence, "inputs"))
         print_unwrapped(input_at == 0 ? "\nInput: " : "       ", json_string_value(input), "");
     puts(json_array_size(lines) > 0 ? "\nLogs:"
-         : json_is_set(reconstruction(), "has_logs")
+         : !reconstruction() || json_is_set(reconstruction(), "has_logs")
              ? "\nLogs:  no line was found for it"
              : "\nLogs:  these files have none; add pacemaker.log or syslog with another --from");
     JSON_FOREACH (line, lines) {
         _cleanup_free_ char *number =
             formatted_text(":%lld", (long long)json_number_field(line, "line"));
-        print_unwrapped("  ", json_text_field(line, "file"), number);
+        const bool is_of_journal = !reconstruction() && json_has_text(line, "file", "journal");
+        print_unwrapped("  ", json_text_field(line, "file"), is_of_journal ? "" : number);
         print_unwrapped("    ", json_text_field(line, "text"), "");
     }
-    if (*json_text_field(evidence, "note"))
-        print_sentence(json_text_field(evidence, "note"), 0, 0);
+}
+
+static void suggest_logs_option(const struct cli *cli, const json_t *incident)
+{
+    if (reconstruction()) {
+        if (json_is_set(reconstruction(), "has_logs"))
+            puts("\nLogs:  add --logs to see the log lines that belong to this");
+        return;
+    }
+    /* On a single machine the incident itself has the agent's words. */
+    if (actor_context_of(cli).is_single_machine || json_is_set(incident, "planned"))
+        return;
+    const char *node = find_node_with_logs(incident);
+    if (!*node || json_has_text(incident, "cause", "node-lost"))
+        node = "each node";
+    _cleanup_free_ char *command =
+        formatted_text("\nLogs:  run `sudo clusport why %s%lld --logs` on ",
+                       json_object_get(incident, "node") ? "--outage " : "",
+                       (long long)json_number_field(incident, "id"));
+    print_unwrapped(command, node, "");
 }
 
 void print_evidence(const struct cli *cli, const json_t *incident, const json_t *evidence)
 {
-    if (reconstruction() && evidence) {
+    if (!evidence)
+        suggest_logs_option(cli, incident);
+    else if (json_object_get(evidence, "lines"))
         print_quoted_lines(evidence);
-    } else if (json_is_set(reconstruction(), "has_logs")) {
-        puts("\nLogs:  add --logs to see the log lines that belong to this");
-    } else if (!reconstruction()) {
-        json_auto_t *commands = fetch_evidence(incident);
-        /* On a single machine the incident itself has the agent's words. */
-        if (evidence ||
-            (!actor_context_of(cli).is_single_machine && !json_is_set(incident, "planned")))
-            print_log_commands(commands, json_has_text(incident, "cause", "node-lost"), evidence);
-    }
+    else
+        print_log_commands(evidence, json_has_text(incident, "cause", "node-lost"));
+    if (*json_text_field(evidence, "note"))
+        print_sentence(json_text_field(evidence, "note"), 0, 0);
 }

@@ -28,6 +28,7 @@ struct inquiry {
     struct ranking *ranking;
     const char *needle;
     bool has_zone;
+    bool is_live; /* see struct inputs */
     int offset_s;
 };
 
@@ -240,7 +241,10 @@ static char *explain_missing_lines(const struct inquiry *q, const struct spool *
             !log_text_find_name(note->str, t->node))
             g_string_append_printf(note, "%s %s", note->len ? "," : " The logs of", t->node);
     }
-    if (note->len)
+    if (note->len && q->is_live)
+        g_string_append(note, " for that time were not found. Each node has only its own, so run "
+                              "this command there, as root.");
+    else if (note->len)
         g_string_append(note, " are missing for that time, or have another host name.");
     if (!q->has_zone)
         g_string_append(note, " The files do not show the cluster's time zone, so lines without "
@@ -261,6 +265,7 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
                         .types = types,   .failure_ms = failure_ms,
                         .topics = topics, .ranking = ranking_create(topics)};
     q.earliest_ms = q.began_ms = read_ms_field(incident, "began_ms");
+    q.is_live = in->is_live;
     q.ended_ms = read_ms_field(incident, "last_step_ms");
     json_t *inputs = read_incident_inputs(&q, in);
     list_topics(&q);

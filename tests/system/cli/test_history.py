@@ -228,8 +228,19 @@ class Pacemaker(PacemakerTest):
                             resources=[resource("s@n2", "sql", state, "2", instance=True, promotable=True, restarts=True, **failure)])
             until(lambda: (self.json("why", "sql")["incident"] or {}).get("count") == count)
         self.forecast()
-        self.assertRegex(self.done("why", "sql"), r"\nWhat to do: s@n2: ")
+        self.assertRegex(self.done("why", "sql"), r"\nState of s@n2: ")
         self.assertNotIn("group offline", self.done("why", "sql"))
+
+    def test_the_advice_is_that_of_status(self):
+        self.start()
+        self.report_clone("Online", "Online", "Online")
+        self.causes[guid("sql")] = {"cause": "resource-failed", "summary": "the replica failed"}
+        self.report_clone("PartialOnline", "Online", "Failed")
+        until(lambda: self.json("why", "sql")["incident"])
+        self.forecast()
+        problems = {each["key"]: each for each in self.json("status")["problems"]}
+        advice = self.done("why", "sql").split("\nWhat to do: ")[1]
+        self.assertEqual(advice.split(), problems["group:sql"]["advice"].split())
 
     def test_without_quorum(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("page", "web"), resource("data", "db")])
