@@ -261,7 +261,7 @@ static char *describe_absence(const struct model *m, const struct resource *r)
     }
     if (starts_after_pending(m, r->group, &text))
         return text;
-    if (r->o.is_awaited)
+    if (r->o.is_awaited || r->group->o.is_awaited)
         return strdup("waits for Pacemaker to start it");
     return strdup(m->cluster->is_mirror
                       ? "the reason is unknown; if it stays offline, 'crm_simulate "
@@ -282,6 +282,8 @@ static char *describe_state(const struct model *m, const struct object *o)
     }
     if (r && r->obstacle && (!r->verified || (o->state == RESOURCE_ONLINE && !*object_note(o))))
         return text_format("cannot be checked: %s", r->obstacle);
+    if (r && o->is_awaited && object_has_result(o) && !*object_note(o))
+        return strdup("waits until Pacemaker is idle, because it may act on an earlier request");
     if (!r || *object_note(o))
         return strdup(object_note(o));
     _cleanup_free_ char *wait =

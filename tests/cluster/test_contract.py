@@ -115,6 +115,7 @@ class Contract(Nodes):
             self.assertEqual(self.start(group), node)
             self.settle()
             self.assertNotIn("Offline", self.states("node2", f"resource/disk-{node}"))
+            self.assertEqual(self.incidents(f"app-{node}"), [])
 
     def waiters(self, group):
         """Starts the group by the command and by Python, and returns the two that wait for it."""

@@ -293,12 +293,17 @@ static bool follows_in_chain(const struct resource *r, const struct resource *pr
     return dependency_closure(r, PROVIDERS, &earlier) == 0 && list_contains(&earlier, provider);
 }
 
-static bool are_given_by_chain(const struct resource *r, const struct dependencies *d)
+static bool asks_for_given_dependencies(const struct model *m, const struct model_command *in)
 {
-    for (size_t i = 0; i < d->providers.count; i++)
-        if (!follows_in_chain(r, d->providers.items[i]))
+    _cleanup_(dependencies_fini) struct dependencies d = {0};
+    if (in->kind == COMMAND_ADD_DEPENDENCY)
+        return follows_in_chain(model_resource(m, in->object_id), model_resource(m, in->parent_id));
+    if (in->kind != COMMAND_SET_DEPENDENCIES || expression_parse(m, in->data, in->size, &d))
+        return false;
+    for (size_t i = 0; i < d.providers.count; i++)
+        if (!follows_in_chain(model_resource(m, in->object_id), d.providers.items[i]))
             return false;
-    return d->providers.count > 0 && d->alternatives.count == 0;
+    return d.providers.count > 0 && d.alternatives.count == 0;
 }
 
 /* The field "on" has ids, and lists of ids that are alternatives. */
@@ -307,7 +312,7 @@ static uint32_t encode_set_dependencies(const struct model *m, uint64_t number,
 {
     _cleanup_(dependencies_fini) struct dependencies d = {0};
     uint32_t code = expression_parse(m, in->data, in->size, &d);
-    if (code != ERR_SUCCESS || are_given_by_chain(model_resource(m, in->object_id), &d))
+    if (code != ERR_SUCCESS)
         return code;
     json_t *all = json_array(), *choice = NULL;
     bool failed = !all;
@@ -511,8 +516,7 @@ uint32_t request_hold(const struct model *m, uint64_t number, const json_t *repo
 uint32_t request_encode(struct model *m, uint64_t number, const struct model_command *in,
                         struct buffer *line, struct buffer *next)
 {
-    if (in->kind == COMMAND_ADD_DEPENDENCY &&
-        follows_in_chain(model_resource(m, in->object_id), model_resource(m, in->parent_id)))
+    if (asks_for_given_dependencies(m, in))
         return ERR_SUCCESS;
     uint32_t code = model_check(m, in);
     if (code && code != ERR_INVALID_FUNCTION) /* the model leaves this to the engine */

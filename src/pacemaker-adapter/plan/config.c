@@ -582,6 +582,11 @@ void plan_change_group(struct plan *p)
     }
     if (*plan_text(p, "node")) /* the anchor comes to a resource that runs, so that it stays */
         plan_move(p);
-    if (!p->move)
-        move_member(p, n, plan_anchor_of(n), g->group->id);
+    /* The group gets its owner while it is offline, or the history would show a failover. */
+    if (p->move || p->edit.remove.size > 0) {
+        p->stage = 1;
+        p->is_part = true;
+        return;
+    }
+    move_member(p, n, plan_anchor_of(n), g->group->id);
 }
