@@ -95,8 +95,12 @@ def _start_lab(options: list[str], cleanup: ExitStack) -> dict[str, str]:
     _processes.append(process)
     cleanup.callback(_stop, process, messages)
     assert process.stdout
-    variables = {name: os.fsdecode(process.stdout.readline()).removesuffix("\n")
-                 for name in _VARIABLES}
+    try:
+        variables = {name: os.fsdecode(process.stdout.readline()).removesuffix("\n")
+                     for name in _VARIABLES}
+    except BaseException:
+        process.terminate()  # a lab that is still starting does not read its input
+        raise
     if not variables["CLUSPORT_SOCKET"]:
         raise _failure("cannot start the lab", _take(messages))
     _relay(messages)

@@ -13,13 +13,17 @@ as_root=()
 # Runs a command in the namespaces of a process, and in its root folder: in a container the machine's own may be
 # another one. The command ends when its caller is killed.
 enter() { # pid command...
-    local kind kinds=() folder=$PWD
+    local kind kinds=() restore=() folder=$PWD
     [ -d "/proc/$1/root$folder" ] || folder=/
     for kind in user uts ipc; do # an ordinary user may not enter those of the machine, not even from within
         [ "/proc/$1/ns/$kind" -ef "/proc/self/ns/$kind" ] || kinds+=("--$kind")
     done
+    if [ -t 0 ]; then # Ctrl-C would kill nsenter, and with it the command during its cleanup
+        trap '' INT
+        restore=(env --default-signal=INT)
+    fi
     exec nsenter --target "$1" "${kinds[@]}" --preserve-credentials --mount --net --pid --root --wdns="$folder" \
-        setpriv --pdeathsig TERM "${@:2}"
+        "${restore[@]}" setpriv --pdeathsig TERM "${@:2}"
 }
 in_node() { # node command...
     local pid

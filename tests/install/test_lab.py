@@ -232,6 +232,15 @@ class Long(LabTest):
             ! clusport wait --for state=online group on-$node --timeout 2s || exit 1
         done""", "--nodes", "3")
 
+    def test_command_cleans_up_after_ctrl_c(self):
+        self.assertIn("has cleaned up", self.run_script("""
+            echo 'trap "clusport status >/dev/null; echo has cleaned up" INT
+                  (echo >ready; exec sleep 1000)' >command
+            mkfifo ready
+            { read -r _ <ready; printf '\\003'; } |
+                SHELL=/bin/sh script -qc 'exec clusport-lab outside sh command' /dev/null""",
+            "--nodes", "1"))
+
     def test_files_of_a_node(self):
         self.run_script("""
             clusport-lab node1 setpriv --reuid nobody mkdir -p /run/shared/a/b /run/local/a/b
