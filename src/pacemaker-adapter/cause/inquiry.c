@@ -527,6 +527,34 @@ struct inquiry_result inquiry_explain_by_request(const struct recollection *past
     return conclude_directly(c, d->group);
 }
 
+/* After a resume a primary moves back only when the replica there has started, and set its score.
+ * Returns the comparison if that score is the last change that concerns the group, or NULL. */
+static const struct comparison *find_score_after_resume(const struct recollection *past,
+                                                        struct inquiry_cache *cache,
+                                                        const struct disturbance *d,
+                                                        const struct search_goal *goal)
+{
+    const struct timeline *t = past->timeline;
+    unsigned count = 0;
+    if (!goal->has_begun || !d->is_of_clone)
+        return NULL;
+    for (uint64_t n = goal->end.position; timeline_get(t, n) && count < MAX_HIDDEN_INPUTS; n--) {
+        const struct timeline_entry *e = timeline_get(t, n);
+        if (!e->is_input)
+            continue;
+        count++;
+        const struct comparison *c = compare_moments(past, cache, (struct moment){n - 1, e->time},
+                                                     (struct moment){n, goal->end.time});
+        if (!c || has_date(c) || !e->is_attribute)
+            return NULL;
+        if (!does_change_concern(c, d->group))
+            continue;
+        const struct finding *f = find_direct_finding(c, d->group);
+        return f && json_object_get(f->answer, "own") ? c : NULL;
+    }
+    return NULL;
+}
+
 /* Without the scheduler, a request is the cause if it forces the stop or is the only candidate. */
 static struct inquiry_result explain_without_replay(const struct recollection *past,
                                                     struct inquiry_cache *cache,
@@ -534,6 +562,9 @@ static struct inquiry_result explain_without_replay(const struct recollection *p
                                                     const struct search_goal *goal,
                                                     const char *excuse)
 {
+    const struct comparison *score = find_score_after_resume(past, cache, d, goal);
+    if (score)
+        return conclude_directly(score, d->group);
     const struct comparison *c = find_own_write(past, cache, d, goal);
     if (!c || (!is_stop_forced(c, d, goal) && is_write_contested(c, d, goal, MAX_HIDDEN_INPUTS)))
         return give_up_inquiry(excuse);
