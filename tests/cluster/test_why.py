@@ -119,8 +119,8 @@ class Short(Causes):
         command = json.loads(self.clusport("node1", "why", "lost", "--logs", "--format", "json"))["evidence"]["files_command"]
         self.assertIn("targeting node3", lab("node1", "sh", "-c", command, capture_output=True).stdout)
         self.assertIn(f"why {incident['id']} --logs", self.clusport("node1", "why", "lost"))
-        self.assertRegex(self.clusport("node1", "why", "lost", "--logs"),
-                         r"/var/log/pacemaker/pacemaker.log:\d+\n.*targeting node3")
+        quoted = lab("node1", "clusport", "why", "lost", "--logs", capture_output=True).stdout
+        self.assertRegex(quoted, r"/var/log/pacemaker/pacemaker.log:\d+\n.*targeting node3")
         self.assertIn("node3 has not reported yet", self.clusport("node1", "why", "node3"))
         self.make_whole()
         until(lambda: "node3 was still running (recorded by node3)" in self.clusport("node2", "why", "node3"), "the account of node3")
