@@ -9,7 +9,7 @@ from .decide import Entry, Told, decide
 from .item import STEADY_S, Item, Json, Problem, is_up
 from .outbox import Message
 from .pacemaker import NO_DC, View
-from .survey import Check, Survey
+from .survey import Check, Survey, explain_problem
 from .symptoms import to_problem
 from .text import plain
 from .wording import Context
@@ -40,8 +40,27 @@ class Sight(NamedTuple):
             return {}
         return next(iter(self.status["problems"]), {})
 
+    def find_failed_journal(self) -> str:
+        """Returns the words for a disk that keeps this node from following the cluster, or ""."""
+        for problem in (self.status or {}).get("problems", []):
+            for condition in problem.get("conditions", []):
+                if condition["kind"] == "journal-write":
+                    return str(condition["text"])
+        return ""
+
     def is_corosync_waiting(self) -> bool:
         return not (self.status or {}).get("corosync_wait", {"overdue": True})["overdue"]
+
+
+def with_current_words(item: Item, status: Json) -> Item:
+    """Once the node sees the cluster again, its blindness no longer explains a group."""
+    item = item._replace(is_hidden=False)
+    for listed in status["problems"] if item.kind == "group" else []:
+        if any(each["name"] == item.name and each["down"] for each in listed["affects"]):
+            now = explain_problem(listed)
+            words = item.problem._replace(cause=now.cause, why=now.why, advice=now.advice)
+            return item._replace(problem=words)
+    return item
 
 
 class Blindness:
@@ -98,14 +117,15 @@ class Lookout:
                 "ClusPort has no leader there" if journals.get("lacks_only_leader") else "it has no quorum")
         why = [f"{self.host} speaks only for itself, because {lack}."]
         why += [f"{self.host} has booted after a crash, a loss of power or a fencing."] * blindness.follows_crash
-        if sight.view:
+        disk = sight.find_failed_journal()
+        if sight.view and (facts or not disk):
             why.append("Its Pacemaker shows: " + "; ".join(facts + view.notes) if facts else
                        "Resources may be down: its Pacemaker may not have noticed a loss yet.")
         listed = sight.explain()
         lines = [" ".join(why), *listed.get("why", "").splitlines()]
         tools = "check clusportd and run crm_mon -1" if self.has_pacemaker else "check clusportd"
         advice = listed.get("advice") or f"on {self.host}, {tools}"
-        cause = "; ".join(facts[:3]) or lack
+        cause = "; ".join(facts[:3]) or disk or lack
         summary = f"{self.host} cannot see the cluster: {cause}"
         return Problem("sight", "critical", summary, cause, "\n".join(lines), advice)
 
@@ -128,7 +148,10 @@ class Lookout:
 
     def find_groups(self, view: View, sight_item: Item) -> Iterator[Item]:
         """Yields the groups as Pacemaker shows them, which it does only while it has quorum."""
-        problem = sight_item.problem._replace(cause="; ".join(view.losses[:3]))
+        advice = [f"on {self.host}, crm_mon -1 shows what has failed"]
+        advice += [f"for ClusPort itself: {each}" for each in sight_item.problem.advice.splitlines()]
+        problem = sight_item.problem._replace(cause="; ".join(view.losses[:3]),
+                                              advice="\n".join(advice))
         if view.serves:  # a disabled group is missing there, and counts once it is enabled
             self.kept_stopped.intersection_update(view.serves)
         for name, serves in view.serves.items():
@@ -173,7 +196,7 @@ class Lookout:
             self.blindness = b if sight.now - b.clear_since < STEADY_S else None
             length_ms = int(b.clear_since - b.began) * 1000 * b.is_due
         survey = Survey(Check(0, status), self.told.cursor, {})
-        return [survey.follow(each._replace(is_hidden=False), False) if each.kind != "sight" else
+        return [survey.follow(with_current_words(each, status), False) if each.kind != "sight" else
                 each.end()._replace(wait_s=STEADY_S, downtime=each.downtime or [length_ms] * 2, problem=each.problem._replace(cause=""))
                 for each in (entry.item for entry in self.told.entries.values() if entry.told is not None)]  # the sender tells the rest
 

@@ -56,6 +56,14 @@ def find_note(listed: Json) -> str:
     return str(resources[0]["text"]) if resources else ""
 
 
+def explain_problem(listed: Json) -> Problem:
+    """Only the note of a failed resource has its agent's reason."""
+    problem, note = to_problem(listed), find_note(listed)
+    if problem.why and listed["kind"] != "failure":
+        return problem
+    return problem._replace(why="\n".join(filter(None, [note, problem.why])))
+
+
 def shows_outage(incident: Json) -> bool:
     """An incident that is open has no outcome yet, so only its downtime counts."""
     return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
@@ -134,13 +142,12 @@ class Survey:
         return Item("problem", listed["key"], problem, wait_s, sorted(set(marks)), groups)
 
     def read_problem(self, listed: Json) -> Iterator[Item]:
-        problem = to_problem(listed)
+        problem = explain_problem(listed)
         if problem.severity == "info":
             return
         is_fencing_risk = problem.key == "cluster:fencing" and listed["risk_only"]
         if is_fencing_risk and "failed" in self.fencings.values():  # that has its own alarm
             return
-        problem = problem._replace(why=problem.why or find_note(listed))
         down = [each for each in listed["affects"] if each["type"] == "group" and each["down"]]
         for group in down:
             yield self.read_down_group(group["name"], listed, problem)
@@ -258,6 +265,8 @@ class Survey:
             old = items.get(item.key(), fault)
             items[item.key()] = item._replace(records={**old.records, **item.records}, cause=item.cause or old.cause)
         for gap in self.cursor.new_gaps(self.history["gaps"]):
+            if not gap["began"]:
+                continue
             length_ms = int((seconds_of(gap["ended"]) - seconds_of(gap["began"])) * 1000)
             if gap.get("reason") == "pause" and gap.get("node") and length_ms >= PAUSE_S * 1000:
                 problem = Problem(f"node:{gap['node']}", "warning", gap["text"], "its groups may not have served meanwhile", since=gap["began"])

@@ -10,6 +10,7 @@ from .symptoms import Symptom, find_forecast, find_symptoms, is_condition
 from .text import duration, moment, name_some, plain, seconds_of
 
 LISTED = 20
+AFTER_CHANGE = {"cluster:forecast", "cluster:health-unknown"}
 # These are the words for one name and for several, by kind and ending. The first that applies heads the message.
 PHRASES = [("group", "", "is {still}DOWN", "are {still}DOWN"),
            ("sight", "", "cannot see the cluster", "cannot see the cluster"),
@@ -79,7 +80,9 @@ def describe_state(parts: List[Part]) -> str:
 
 
 def describe_cause(item: Item) -> str:
-    return "" if item.kind == "problem" or not item.problem.cause else f": {plain(item.problem.cause)}"
+    if item.kind == "problem" or item.problem.cause in ("", f"{item.name} is down"):
+        return ""
+    return f": {plain(item.problem.cause)}"
 
 
 def find_severity(parts: List[Part]) -> str:
@@ -134,7 +137,7 @@ def name_new_symptoms(lines: List[str], parts: List[Part], context: Context) -> 
 def compose(parts: List[Part], follows_silence: bool, context: Context) -> Message:
     keys = {each.item.problem.key for each in parts if not each.item.ending}
     # Good news must not pass for more than it is. But the change that it tells has always just outdated the forecast.
-    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems if each["key"] not in keys | {"cluster:forecast"} and
+    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems if each["key"] not in keys | AFTER_CHANGE and
               (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"]]
     if not parts:
         title = "the silence is over"
