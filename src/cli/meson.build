@@ -2,7 +2,7 @@ cli_sources = command_sources + files(
   'actor.c', 'answer.c', 'cluster_status.c', 'connection.c', 'deadline.c', 'diagnostics.c', 'disk_users.c', 'enums.c', 'event.c',
   'event_selection.c', 'from.c', 'group_details.c', 'host.c', 'incident_text.c', 'known_names.c', 'last_error.c', 'listing.c', 'look_alike.c', 'names.c', 'object.c',
   'object_verbs.c', 'options.c', 'outages.c', 'output.c', 'overtaken.c', 'own_program.c', 'properties.c', 'property_scope.c', 'quantity.c',
-  'reasons.c', 'reconstruction.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'silence.c', 'suggest.c', 'text.c', 'times.c',
+  'reasons.c', 'reconstruction.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'silence.c', 'suggest.c', 'supervision.c', 'text.c', 'times.c',
   'type_definition.c', 'utf8.c', 'waiting.c', 'workroom.c',
   'commands/check_answer.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',

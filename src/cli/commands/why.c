@@ -25,6 +25,7 @@
 #include "cli/quantity.h"
 #include "cli/reconstruction.h"
 #include "cli/risks.h"
+#include "cli/supervision.h"
 #include "cli/text.h"
 #include "cli/times.h"
 
@@ -323,6 +324,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, ERROR_SUCCESS,
                         "there is no outage %s; `clusport history%s` lists them", outage,
                         same_files());
+    warn_if_unsupervised(cli);
     json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failures();
     json_auto_t *evidence = wants_logs && topic ? fetch_evidence(cli, topic) : NULL;
     if (wants_logs && topic && !evidence)

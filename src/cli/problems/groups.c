@@ -19,6 +19,12 @@ static void add_affected_resource(struct problem *p, const struct view_resource 
     problem_add_affected(p, a);
 }
 
+/* After a primary has failed, a paused node's data may be old. */
+static bool may_hold_replicas(const struct view_group *g)
+{
+    return g->members.count == 0 || g->members.items[0].is_instance;
+}
+
 /* Adds the reasons of the group's forecast to `lines`, and their remedies to the advice. */
 static void add_forecast_reasons(const struct cluster_view *v, struct problem *p,
                                  const struct view_group *g, struct problem_lines *lines)
@@ -29,6 +35,8 @@ static void add_forecast_reasons(const struct cluster_view *v, struct problem *p
         bool is_cure = !reason_closes_node(reason);
         if (p->root.type == ROOT_NODE) /* any node helps a group that has none */
             is_cure = g->is_blocked || is_same_string(reason->node, p->root.name);
+        else if (g->is_blocked && !may_hold_replicas(g))
+            is_cure |= is_same_string(p->root.name, g->name);
         if (is_cure)
             problem_add_line(p, &p->advice, reason->remedy);
     }
@@ -143,6 +151,13 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
         problem_add_line(p, &p->advice,
                          "A takeover waits for the fencing. If that takes long, see "
                          "\"stonith_admin --history '*'\".");
+
+    const bool needs_lost_node =
+        d->group->is_blocked && p->is_node_lost && p->fencing == FENCING_NONE;
+    if (needs_lost_node && p->advice.count == 0) {
+        char *advice = formatted_text("Start %s and its cluster services.", p->root.name);
+        problem_add_line(p, &p->advice, view_keep(v, advice));
+    }
 }
 
 static void add_group_trouble(struct problem_list *list, const struct diagnosis *d)

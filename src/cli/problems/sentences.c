@@ -45,6 +45,8 @@ const char *action_in_advice(const char *advice, const struct view_group *g)
         if (*r->note && strncmp(state, r->note, strlen(r->note)) == 0)
             period = strstr(state + strlen(r->note), ". ");
     }
+    if (period && is_same_string(period, ". Wait for that to finish.")) /* it needs the state */
+        return "";
     if (period)
         return period + strlen(". ");
     return has_quoted_command(state) ? advice : "";

@@ -146,6 +146,15 @@ if node2 fails, groups on other nodes STOP too: web
         until(lambda: self.json("status")["stale"])
         self.assertEqual(self.health("db"), "unknown")
 
+    def test_a_paused_node_is_a_cure_for_a_failed_group(self):
+        paused = {"kind": "standby", "node": "node3", "text": "it is in standby", "time": None,
+                  "remedy": "clusport node resume node3"}
+        self.report(groups=[group("web", "Failed")], resources=[resource("app", "web", "Failed")])
+        self.forecast(groups=[fate("web", "", None, outcome="down", summary="app does not run",
+                                   reasons=[REASONS[0], paused])])
+        self.assertEqual(self.json("status")["problems"][0]["advice"].splitlines(),
+                         [REASONS[0]["remedy"], paused["remedy"]])
+
     def report_clone(self, state, first, second, promoted, **forecast):
         self.report(groups=[group("sql", state)],
                     resources=[resource(f"s@n{n}", "sql", each, str(n), instance=True, promotable=True, promoted=n == promoted,
