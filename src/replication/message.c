@@ -7,6 +7,9 @@
 #define FLAG_FORMED 1u
 #define FLAG_CAN_LEAD 2u
 #define FLAG_MISSES_JOURNAL 4u /* older versions ignore this flag */
+#define FLAG_SAYS_HELLO 8u
+#define FLAG_HAS_SERVED 16u
+#define FLAG_HAS_YIELDED 32u
 
 void entries_free(struct entry *e)
 {
@@ -108,6 +111,24 @@ static int decode_entries(struct reader *r, uint64_t number, struct entry **ret)
     return 0;
 }
 
+static void encode_summary(struct buffer *out, const struct journal_summary *s)
+{
+    buffer_append_u64(out, s->applied);
+    buffer_append_u64(out, s->last.revision);
+    buffer_append_u64(out, s->last.checksum);
+    buffer_append_u64(out, s->first_ns);
+    buffer_append_u64(out, s->last_ns);
+}
+
+static void decode_summary(struct reader *r, struct journal_summary *ret)
+{
+    ret->applied = reader_u64(r);
+    ret->last.revision = reader_u64(r);
+    ret->last.checksum = reader_u64(r);
+    ret->first_ns = reader_u64(r);
+    ret->last_ns = reader_u64(r);
+}
+
 int message_encode(const struct message *m, struct buffer *out)
 {
     buffer_append_u32(out, (uint32_t)m->type);
@@ -115,14 +136,19 @@ int message_encode(const struct message *m, struct buffer *out)
     buffer_append_u64(out, m->number);
     buffer_append_u64(out, m->followed);
     buffer_append_u32(out, m->format);
-    if (m->type == MESSAGE_STATE) {
+    if (m->type == MESSAGE_STATE || m->type == MESSAGE_HELLO) {
         buffer_append_u64(out, m->journal);
         buffer_append_u64(out, m->history);
         buffer_append_u64(out, m->revision);
         buffer_append_u32(out, (m->formed ? FLAG_FORMED : 0) | (m->can_lead ? FLAG_CAN_LEAD : 0) |
-                                   (m->misses_journal ? FLAG_MISSES_JOURNAL : 0));
+                                   (m->misses_journal ? FLAG_MISSES_JOURNAL : 0) |
+                                   (m->says_hello ? FLAG_SAYS_HELLO : 0) |
+                                   (m->has_served ? FLAG_HAS_SERVED : 0) |
+                                   (m->has_yielded ? FLAG_HAS_YIELDED : 0));
         encode_voters(out, &m->voters);
     }
+    if (m->type == MESSAGE_HELLO)
+        encode_summary(out, &m->summary);
     if (m->type == MESSAGE_FOLLOW || m->type == MESSAGE_ENTRY)
         encode_entries(out, m->entries);
     return buffer_failed(out) ? -ENOMEM : 0;
@@ -137,7 +163,7 @@ int message_decode(const void *data, size_t size, struct message *ret)
     m.number = reader_u64(&r);
     m.followed = reader_u64(&r);
     m.format = reader_u32(&r);
-    if (m.type == MESSAGE_STATE) {
+    if (m.type == MESSAGE_STATE || m.type == MESSAGE_HELLO) {
         m.journal = reader_u64(&r);
         m.history = reader_u64(&r);
         m.revision = reader_u64(&r);
@@ -145,8 +171,13 @@ int message_decode(const void *data, size_t size, struct message *ret)
         m.formed = flags & FLAG_FORMED;
         m.can_lead = flags & FLAG_CAN_LEAD;
         m.misses_journal = flags & FLAG_MISSES_JOURNAL;
+        m.says_hello = flags & FLAG_SAYS_HELLO;
+        m.has_served = flags & FLAG_HAS_SERVED;
+        m.has_yielded = flags & FLAG_HAS_YIELDED;
         decode_voters(&r, &m.voters);
     }
+    if (m.type == MESSAGE_HELLO)
+        decode_summary(&r, &m.summary);
     if (m.type == MESSAGE_FOLLOW || m.type == MESSAGE_ENTRY)
         e = decode_entries(&r, m.number, &m.entries);
     if (e == 0 && (r.failed || m.type < MESSAGE_STATE || m.type >= MESSAGE_OTHER))

@@ -45,13 +45,29 @@ struct entry {
     struct buffer batch; /* empty if only the voters change */
 };
 
+/* Identifies a change. Both numbers are 0 if there is none. */
+struct change_mark {
+    uint64_t revision, checksum;
+};
+
+/* Describes the applied part of a journal. */
+struct journal_summary {
+    uint64_t applied; /* the last entry */
+    struct change_mark last;
+    uint64_t first_ns, last_ns; /* times of the oldest kept change and of the last one, or 0 */
+};
+
 enum message_type {
     MESSAGE_STATE = 1, /* the sender describes its journal */
     MESSAGE_PROMISE,   /* the sender no longer takes part in earlier epochs */
     MESSAGE_FOLLOW,    /* from the primary: the epoch has begun, and how the journal continues */
     MESSAGE_ENTRY,     /* from the primary: the next entry */
     MESSAGE_ACK,       /* the sender has all entries up to `number` on disk */
-    MESSAGE_OTHER,     /* this and higher types belong to other modules */
+    /* Releases up to 1.2.0 ignore the next three. */
+    MESSAGE_HELLO,   /* a STATE that does not count, with a summary */
+    MESSAGE_AGREES,  /* the sender has the change with the checksum `number`, or cannot tell */
+    MESSAGE_DIFFERS, /* it has another change with that revision */
+    MESSAGE_OTHER,   /* this and higher types belong to other modules */
 };
 
 struct message {
@@ -65,8 +81,12 @@ struct message {
     bool can_lead;   /* STATE */
     bool
         misses_journal; /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its own */
-    struct voters voters;  /* STATE */
-    struct entry *entries; /* FOLLOW, ENTRY; the message owns them */
+    bool says_hello;  /* STATE: the sender sends a HELLO whenever it meets other members */
+    bool has_served;  /* HELLO: this service has followed an epoch */
+    bool has_yielded; /* HELLO: its journal was kept out of the last election */
+    struct journal_summary summary; /* HELLO */
+    struct voters voters;           /* STATE */
+    struct entry *entries;          /* FOLLOW, ENTRY; the message owns them */
 };
 
 void entries_free(struct entry *e); /* frees the whole list */

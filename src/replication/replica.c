@@ -7,7 +7,7 @@
 
 /* ---- sending and writing ---- */
 
-static int replica_send(struct replica *r, const struct message *m)
+int replica_send(struct replica *r, const struct message *m)
 {
     struct buffer out = {0};
     int e = message_encode(m, &out);
@@ -17,7 +17,7 @@ static int replica_send(struct replica *r, const struct message *m)
     return e;
 }
 
-static int send_state(struct replica *r)
+static struct message describe_disk(const struct replica *r)
 {
     struct message m = {.type = MESSAGE_STATE,
                         .epoch = r->disk.promised,
@@ -29,6 +29,7 @@ static int send_state(struct replica *r)
                         .format = REPLICATION_FORMAT,
                         .formed = r->last_head.voters.count > 0,
                         .can_lead = r->can_lead,
+                        .says_hello = r->host.reader,
                         .misses_journal =
                             r->last_head.voters.count == 0 &&
                             (r->disk.has_lost_journal ||
@@ -36,6 +37,26 @@ static int send_state(struct replica *r)
                         .voters = r->last_head.voters};
     for (size_t i = 0; !m.formed && i < r->configured_count; i++)
         m.voters.items[m.voters.count++].node = r->configured[i];
+    return m;
+}
+
+static int send_hello(struct replica *r)
+{
+    struct message m = describe_disk(r);
+    m.type = MESSAGE_HELLO;
+    m.has_served = r->has_served;
+    m.has_yielded = r->admission.rival != 0;
+    m.summary = r->own = r->host.reader->summarize(r->host.context);
+    if (m.summary.applied < r->disk.published) /* those entries would not be compared */
+        return 0;
+    int e = replica_send(r, &m);
+    r->admission.owes_hello = e < 0;
+    return e;
+}
+
+static int send_state(struct replica *r)
+{
+    const struct message m = describe_disk(r);
     int e = replica_send(r, &m);
     r->owes_state = e < 0;
     r->states_on_way += e == 0;
@@ -58,8 +79,19 @@ static bool has_heard_itself(const struct replica *r)
 static bool has_foreign_history(const struct replica *r)
 {
     const struct replica_peer *p = peer_of(r, r->primary);
-    return p && r->last_head.voters.count > 0 && r->disk.published > 0 &&
-           r->disk.history != p->state.history;
+    const struct candidate *own = candidate_of(r, r->self);
+    if (!p || r->last_head.voters.count == 0)
+        return false;
+    if (r->disk.history != p->state.history)
+        return r->disk.published > 0 || r->admission.standing == STANDING_KEPT_OUT;
+    const bool is_replaced = own && own->hello.history != r->disk.history; /* by a copy */
+    return !is_replaced && admission_compare(r, r->self, r->primary) == JOURNALS_DIFFER;
+}
+
+static bool may_follow_primary(const struct replica *r)
+{
+    return has_heard_itself(r) && r->epoch && !has_foreign_history(r) &&
+           admission_compare(r, r->self, r->primary) != JOURNALS_UNCOMPARED;
 }
 
 static bool has_same_history(const struct replica *r)
@@ -77,9 +109,12 @@ static int replica_step(struct replica *r)
 {
     if (r->is_writing || r->node_count == 0)
         return 0;
+    int e = r->admission.owes_hello ? send_hello(r) : 0;
+    if (r->admission.owes_hello)
+        return e;
     if (r->owes_state)
-        return send_state(r);
-    if (!has_heard_itself(r) || !r->epoch || has_foreign_history(r))
+        return admission_decide(r) ? send_state(r) : 0;
+    if (!may_follow_primary(r))
         return 0;
     if (!r->has_begun) {
         if (r->disk.promised >= r->epoch)
@@ -88,11 +123,11 @@ static int replica_step(struct replica *r)
         replica_begin_write(r);
         return 0;
     }
-    if (!r->is_following || needs_copy(r) || (r->disk.followed == r->epoch && !r->log))
+    if (!r->is_following || needs_copy(r) || (r->has_cut && !r->log))
         return 0;
     r->write = (struct replica_write){.promised = MAX(r->disk.promised, r->epoch),
                                       .followed = r->epoch,
-                                      .cut = r->disk.followed != r->epoch,
+                                      .cut = !r->has_cut,
                                       .entries = r->log};
     r->written = TAKE_PTR(r->log);
     r->log_end = &r->log;
@@ -102,14 +137,20 @@ static int replica_step(struct replica *r)
 
 /* ---- the members change ---- */
 
-static void forget_epoch(struct replica *r)
+static void forget_log(struct replica *r)
 {
     entries_free(TAKE_PTR(r->log));
     r->log_end = &r->log;
+}
+
+static void forget_epoch(struct replica *r)
+{
+    forget_log(r);
     r->peer_count = 0;
     r->epoch = r->begins_after = r->length = r->committed = r->proposed = 0;
     r->primary = 0;
     r->is_forming = r->is_alone = r->has_begun = r->is_following = r->has_own_commit = false;
+    r->has_cut = false;
     r->voters = (struct voters){0};
 }
 
@@ -121,6 +162,7 @@ int replica_members(struct replica *r, const uint32_t *nodes, size_t count)
     r->node_count = count;
     for (size_t i = 0; i < count; i++)
         r->nodes[i] = nodes[i];
+    admission_begin(r);
     if (has_node_id(nodes, count, r->ended_peer))
         r->ended_peer = 0;
     if (count == 0) { /* no earlier message arrives after this */
@@ -240,6 +282,24 @@ static void publish_committed(struct replica *r)
     }
 }
 
+/* Nodes that were rolled back use numbers and epochs again. Returns whether the pending entries
+ * end, at the primary's last applied one, with another change. */
+static bool has_other_pending_change(const struct replica *r)
+{
+    const struct candidate *p = candidate_of(r, r->primary);
+    struct change_mark last = {0};
+    if (!p || !p->hello.summary.last.checksum)
+        return false;
+    const struct journal_summary *theirs = &p->hello.summary;
+    for (const struct entry *e = r->disk.pending; e; e = e->next) {
+        const struct change_mark mark = r->host.reader->last_change(e);
+        if (mark.checksum &&
+            (e->number <= theirs->applied || mark.revision <= theirs->last.revision))
+            last = mark;
+    }
+    return last.checksum && last.checksum != theirs->last.checksum;
+}
+
 /* Publishes pending entries that the primary has published. If the entry after which the epoch begins is pending
  * here with the same number and epoch, it is the same entry, and so are those before it. A copy is not needed then,
  * and would remove pending entries that other nodes may need. */
@@ -247,6 +307,8 @@ static void publish_known_entries(struct replica *r)
 {
     if (r->is_writing || !needs_copy(r) || !has_same_history(r))
         return; /* replica_release() tries again */
+    if (has_foreign_history(r) || has_other_pending_change(r))
+        return;
     for (const struct entry *e = r->disk.pending; e; e = e->next)
         if (e->number == r->begins_after && e->head.epoch == r->begins_after_epoch) {
             r->committed = r->begins_after;
@@ -276,12 +338,23 @@ static bool are_entries_readable(const struct entry *e)
     return !e;
 }
 
+/* Returns whether the primary's pending entries differ from those that are published here. */
+static bool has_published_other_change(const struct replica *r)
+{
+    for (const struct entry *e = r->log; e && e->number <= r->disk.published; e = e->next)
+        if (r->host.reader && admission_contradicts(r, r->host.reader->last_change(e)))
+            return true;
+    return false;
+}
+
 static int on_follow_message(struct replica *r, uint32_t from, struct message *m)
 {
     if (!r->has_begun || r->is_following || m->epoch != r->epoch || from != r->primary)
         return 0;
     if (m->format > REPLICATION_FORMAT || !are_entries_readable(m->entries))
         return -EPROTONOSUPPORT;
+    const struct candidate *p = candidate_of(r, from);
+    r->other = p ? p->hello.summary : (struct journal_summary){0};
     r->is_following = true;
     r->length = r->begins_after = m->number;
     r->begins_after_epoch = m->followed;
@@ -295,6 +368,8 @@ static int on_follow_message(struct replica *r, uint32_t from, struct message *m
     }
     if (has_foreign_history(r) || needs_copy(r))
         return 0;
+    if (has_published_other_change(r))
+        return -ENOTRECOVERABLE;
     drop_known_entries(r);
     return r->length < r->disk.published ? -ENOTRECOVERABLE : 0;
 }
@@ -308,7 +383,9 @@ static int on_entry_message(struct replica *r, uint32_t from, struct message *m)
     if (!are_entries_readable(m->entries))
         return -EPROTONOSUPPORT;
     append_to_log(r, TAKE_PTR(m->entries));
-    if (!needs_copy(r))
+    if (has_foreign_history(r)) /* it may wait for weeks */
+        forget_log(r);
+    else if (!needs_copy(r))
         drop_known_entries(r);
     return 0;
 }
@@ -344,7 +421,7 @@ static void count_and_publish(struct replica *r)
 {
     const uint64_t committed = committed_number(r);
     r->committed = MAX(r->committed, committed);
-    if (r->disk.followed != r->epoch)
+    if (!r->has_cut)
         return;
     if (committed >= r->voters.since && is_voter_in(&r->voters, r->self, r->disk.journal))
         r->is_unbroken = true;
@@ -367,6 +444,11 @@ int replica_release(struct replica *r)
     r->is_writing = false;
     publish_known_entries(r);
     return replica_step(r);
+}
+
+int replica_applied(struct replica *r)
+{
+    return r->admission.owes_hello ? replica_step(r) : 0;
 }
 
 /* If the members have changed meanwhile, the ACK belongs to an earlier epoch, and they ignore it. */
@@ -408,6 +490,7 @@ int replica_written(struct replica *r, bool has_acknowledged)
     }
     if (r->epoch != w.followed || !r->is_following)
         return replica_release(r);
+    r->has_cut = r->has_served = true;
     count_and_publish(r);
     struct message m = {.type = MESSAGE_ACK, .epoch = r->epoch, .number = r->last};
     int e = has_acknowledged ? 0 : replica_send(r, &m);
@@ -520,7 +603,15 @@ int replica_message(struct replica *r, uint32_t from, const void *data, size_t s
         return e;
     switch (m.type) {
     case MESSAGE_STATE:
+        e = m.says_hello ? 0 : admission_on_hello(r, from, &m);
         on_state_message(r, from, &m);
+        break;
+    case MESSAGE_HELLO:
+        e = admission_on_hello(r, from, &m);
+        break;
+    case MESSAGE_AGREES:
+    case MESSAGE_DIFFERS:
+        admission_on_verdict(r, from, &m);
         break;
     case MESSAGE_PROMISE:
         e = on_promise_message(r, from, &m);
@@ -556,7 +647,7 @@ int replica_set_peer_ended(struct replica *r, uint32_t node, bool has_ended)
 
 bool replica_needs_copy(const struct replica *r)
 {
-    return needs_copy(r) && has_heard_itself(r) && !has_foreign_history(r) && !r->is_writing;
+    return needs_copy(r) && may_follow_primary(r) && !r->is_writing;
 }
 
 void replica_hold(struct replica *r)
@@ -596,15 +687,39 @@ static void describe_member(const struct replica *r, uint32_t node, bool is_vote
 {
     const struct replica_peer *m = peer_of(r, node);
     const struct replica_peer *p = peer_of(r, r->primary);
+    const bool has_followed = m && m->has_acknowledged;
+    const bool differs =
+        !has_followed && admission_compare(r, node, p ? r->primary : r->self) == JOURNALS_DIFFER;
     info->members[info->member_count++] = (struct replica_member){
         .node = node,
-        .is_voter = is_voter,
+        .is_voter = is_voter && !differs,
         .is_member = has_node_id(r->nodes, r->node_count, node),
         .is_known = m,
-        .has_other_history = m && p && !belongs_to_history(&m->state, p->state.history),
+        .has_other_history =
+            differs || (m && p && !belongs_to_history(&m->state, p->state.history)),
         .number = !m                    ? 0
                   : m->has_acknowledged ? m->number
                                         : m->state.number};
+}
+
+static void describe_admission(const struct replica *r, struct replica_info *info)
+{
+    const struct admission *a = &r->admission;
+    const struct candidate *other = candidate_of(r, r->primary ? r->primary : a->rival);
+    const struct voters *v = &r->last_head.voters;
+    if (a->standing == STANDING_KEPT_OUT) {
+        info->rival = a->rival;
+        info->must_rejoin = r->node_count > 1 && peer_of(r, r->self);
+    }
+    info->is_usurped = admission_is_usurped(r);
+    info->own = r->own;
+    info->other = other ? other->hello.summary : r->other;
+    if (other)
+        info->cluster_history = other->hello.history;
+    else if (v->count > 0 && !was_always_alone(v))
+        info->cluster_history = r->disk.history;
+    for (size_t i = 0; i < a->count; i++)
+        info->cluster_promised = MAX(info->cluster_promised, a->candidates[i].hello.epoch);
 }
 
 void replica_get_info(const struct replica *r, struct replica_info *ret)
@@ -623,6 +738,7 @@ void replica_get_info(const struct replica *r, struct replica_info *ret)
                                  .elder = election_elder(r),
                                  .misses_journal = election_misses_journal(r),
                                  .is_foreign = has_foreign_history(r)};
+    describe_admission(r, ret);
     for (size_t i = 0; i < v->count; i++) {
         const struct replica_peer *m = peer_of(r, v->items[i].node);
         describe_member(r, v->items[i].node,

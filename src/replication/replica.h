@@ -36,12 +36,21 @@ struct replica_write {
     const struct entry *entries; /* entries to append */
 };
 
+/* Reads changes, by which the members compare their journals. */
+struct replica_reader {
+    /* If published entries are not applied, the host applies them and calls replica_applied(). */
+    struct journal_summary (*summarize)(void *context);
+    uint64_t (*checksum)(void *context, uint64_t revision); /* of an applied change, or 0 */
+    struct change_mark (*last_change)(const struct entry *e);
+};
+
 struct replica_host {
     /* Sends to all members, including this node. The host takes the buffer's contents. */
     void (*send)(void *context, struct buffer *message);
     void (*write)(void *context, const struct replica_write *w);
     /* Delivers committed entries in order, each once. The host applies, publishes and frees them. */
     void (*commit)(void *context, struct entry *e);
+    const struct replica_reader *reader; /* NULL compares nothing, like release 1.2.0 */
     void *context;
 };
 
@@ -65,6 +74,7 @@ int replica_message(struct replica *r, uint32_t from, const void *data, size_t s
 int replica_acknowledge(const struct replica_write *w, struct buffer *ret);
 /* Reports that the write is on disk. has_acknowledged: the host has sent that ACK. */
 int replica_written(struct replica *r, bool has_acknowledged);
+int replica_applied(struct replica *r); /* see struct replica_reader */
 /* Tells a node of two whether the other one's service is known to have ended since they last met. */
 int replica_set_peer_ended(struct replica *r, uint32_t node, bool has_ended);
 
@@ -96,6 +106,10 @@ static inline uint64_t replica_epoch_after(uint64_t promised)
     return ((promised >> RECOVERIES_SHIFT) + 1) << RECOVERIES_SHIFT;
 }
 
+/* A recovered history keeps these bits of the one that it replaces. So it wins in its own cluster,
+ * and in no other. */
+#define HISTORY_FAMILY UINT64_C(0xffffff)
+
 struct replica_member {
     uint32_t node;
     bool is_voter, is_member;
@@ -114,10 +128,16 @@ struct replica_info {
     size_t voter_count; /* voters in `members`; 0 if this journal has been in no cluster */
     size_t member_count;
     struct replica_member members[2 * MAX_VOTERS]; /* voters first */
-    uint32_t elder;      /* a present node with a better journal of another history, or 0 */
-    bool misses_journal; /* the present nodes wait for one that has the cluster's journal */
-    bool awaits_fencing; /* this node of two continues alone once the other is fenced */
-    bool is_foreign;     /* this node's journal has a different history from the cluster's */
+    uint32_t elder;            /* a present node with a better journal of another history, or 0 */
+    bool misses_journal;       /* the present nodes wait for one that has the cluster's journal */
+    bool awaits_fencing;       /* this node of two continues alone once the other is fenced */
+    bool is_foreign;           /* this node's journal has a different history from the cluster's */
+    bool is_usurped;           /* the primary is a newcomer of a release that does not stay out */
+    bool must_rejoin;          /* a delayed STATE counts, although this journal is kept out */
+    uint32_t rival;            /* the node to whose journal this one has yielded, or 0 */
+    uint64_t cluster_history;  /* the history that a restore replaces; 0 if unknown */
+    uint64_t cluster_promised; /* the highest promise of a member */
+    struct journal_summary own, other; /* this journal and the primary's or rival's, as they met */
 };
 void replica_get_info(const struct replica *r, struct replica_info *ret);
 

@@ -5,7 +5,8 @@
 #include "base/macro.h"
 #include "replication/replica.h"
 
-/* replica.c, which keeps the journal, shares this state with election.c, which decides who leads. */
+/* replica.c, which keeps the journal, shares this state with admission.c, which decides who takes
+ * part, and election.c, which decides who leads. */
 
 /* A peer is a member whose STATE has arrived in this membership. This node is one too. */
 struct replica_peer {
@@ -14,6 +15,25 @@ struct replica_peer {
     bool has_promised;
     bool has_acknowledged; /* it has acknowledged all entries up to `number` */
     uint64_t number;
+};
+
+enum agreement { JOURNALS_UNCOMPARED, JOURNALS_AGREE, JOURNALS_DIFFER };
+
+/* A candidate is a member whose HELLO has arrived in this membership. */
+struct candidate {
+    uint32_t node;
+    struct message hello;                /* up to release 1.2.0: its STATE */
+    enum agreement verdicts[MAX_VOTERS]; /* about the candidates with shorter journals */
+};
+
+enum standing { STANDING_OPEN, STANDING_ADMITTED, STANDING_KEPT_OUT };
+
+struct admission {
+    bool owes_hello;
+    struct candidate candidates[MAX_VOTERS];
+    size_t count;
+    enum standing standing; /* of this node's journal */
+    uint32_t rival; /* the node that it has yielded to, also in an earlier membership, or 0 */
 };
 
 struct replica {
@@ -49,6 +69,7 @@ struct replica {
 
     /* These fields are valid after the primary's FOLLOW. */
     bool is_following;
+    bool has_cut;                 /* the pending entries on disk are the primary's */
     uint64_t begins_after;        /* the last entry that the primary had published */
     uint64_t begins_after_epoch;  /* epoch in which that entry was made */
     uint64_t length;              /* the last entry of the primary's journal */
@@ -56,6 +77,10 @@ struct replica {
     uint64_t committed;           /* last entry committed by acknowledgements of this epoch */
     uint64_t proposed;            /* the last entry that this node has sent as the primary */
     bool has_own_commit;          /* an entry made in this epoch is committed */
+
+    struct admission admission;
+    bool has_served;                   /* this service has followed an epoch */
+    struct journal_summary own, other; /* see struct replica_info; they outlast the membership */
 
     uint32_t elder; /* the last node that was met with a cluster's journal, or 0 */
 
@@ -104,6 +129,25 @@ static inline bool belongs_to_history(const struct message *state, uint64_t hist
 {
     return !state->formed || state->history == history;
 }
+
+static inline bool was_always_alone(const struct voters *v)
+{
+    return v->count == 1 && v->since == 1;
+}
+
+/* replica.c */
+int replica_send(struct replica *r, const struct message *m); /* 0, -ENOMEM */
+
+/* admission.c */
+void admission_begin(struct replica *r); /* the members have changed */
+int admission_on_hello(struct replica *r, uint32_t from, const struct message *m); /* 0, -ENOMEM */
+void admission_on_verdict(struct replica *r, uint32_t from, const struct message *m);
+bool admission_decide(struct replica *r); /* returns whether this node may send its STATE */
+const struct candidate *candidate_of(const struct replica *r, uint32_t node); /* or NULL */
+enum agreement admission_compare(const struct replica *r, uint32_t node, uint32_t other);
+/* Returns whether this node has applied another change with that revision. */
+bool admission_contradicts(const struct replica *r, struct change_mark mark);
+bool admission_is_usurped(const struct replica *r); /* see struct replica_info */
 
 /* election.c */
 /* Elects an epoch and its primary, if the STATEs so far allow it. */

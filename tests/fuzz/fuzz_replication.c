@@ -17,7 +17,7 @@ static void check_message(const uint8_t *data, size_t size)
     CHECK(message_encode(&m, &once) == 0 && once.size <= size);
     CHECK(message_decode(once.data, once.size, &again) == 0);
     CHECK(message_encode(&again, &twice) == 0 && buffer_equal(&once, &twice));
-    if (m.type != MESSAGE_STATE) /* it alone has flags */
+    if (m.type != MESSAGE_STATE && m.type != MESSAGE_HELLO) /* only they have flags */
         CHECK(memcmp(once.data, data, once.size) == 0);
 }
 

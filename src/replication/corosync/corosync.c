@@ -112,6 +112,8 @@ static void on_group_message(void *context, uint32_t node, const void *data, siz
         replica_get_info(c->replica, &after);
         if (info.epoch && !after.epoch) /* a recovered history replaces this one */
             leader_end_epoch(c);
+        if (after.must_rejoin)
+            channel_rejoin(c->channel);
         break;
     }
     corosync_step(c);
@@ -240,8 +242,11 @@ static void corosync_free(struct replication *r)
 
 int corosync_create_replica(struct corosync_replication *c)
 {
-    const struct replica_host host = {
-        .send = send_to_group, .write = jobs_on_write, .commit = jobs_on_commit, .context = c};
+    const struct replica_host host = {.send = send_to_group,
+                                      .write = jobs_on_write,
+                                      .commit = jobs_on_commit,
+                                      .reader = &corosync_reader,
+                                      .context = c};
     struct replica_disk disk = {0};
     int r = corosync_read_disk(c->options.journal, &disk);
     disk.has_lost_journal = c->options.has_lost_journal;

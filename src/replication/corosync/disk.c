@@ -95,7 +95,7 @@ int corosync_read_disk(struct journal *j, struct replica_disk *ret)
 
 /* ---- recovery ---- */
 
-int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised)
+int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised, uint64_t replaced)
 {
     struct journal_place place = {0};
     _cleanup_(buffer_fini) struct buffer head = {0};
@@ -105,6 +105,7 @@ int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised)
         r = -EIO;
     if (r < 0)
         return r;
+    const uint64_t family = (replaced ? replaced : place.history) & HISTORY_FAMILY;
     const uint64_t number = place.last + 1,
                    epoch = replica_epoch_after(MAX(place.promised, promised));
     const struct entry_head h = {
@@ -121,7 +122,7 @@ int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised)
                                     .entry_count = 1,
                                     .promised = epoch,
                                     .followed = epoch,
-                                    .history = history,
+                                    .history = (history & ~HISTORY_FAMILY) | family,
                                     .sync = true};
     journal_place_fini(&place);
     return r < 0 ? r : journal_write(j, &w);

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <inttypes.h>
+#include <time.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/json_write.h"
 #include "base/quote.h"
@@ -28,7 +30,7 @@ static bool is_voter_here(const struct replica_member *m)
 static bool has_majority_here(const struct corosync_replication *c, const struct replica_info *info)
 {
     size_t here = 0;
-    if (info->misses_journal)
+    if (info->misses_journal || info->rival)
         return false;
     if (info->voter_count == 0)
         return 2 * c->membership.member_count > c->membership.configured_count;
@@ -120,6 +122,66 @@ static char *explain_stall(enum stall stall, const char *leader)
     }
 }
 
+#define WAY_BACK                                                                                   \
+    "stays in the state directory as set-aside-TIME.db; to get it back, copy it to "               \
+    "DIR/clusport.db and run 'clusport backup --restore --force DIR'"
+
+static void put_change_time(uint64_t ns, struct buffer *out)
+{
+    const time_t seconds = (time_t)(ns / NS_PER_S);
+    struct tm parts;
+    char text[32];
+    if (gmtime_r(&seconds, &parts) && strftime(text, sizeof(text), "%F %R", &parts) > 0)
+        buffer_printf(out, "%s", text);
+}
+
+static void put_age_and_size(const struct journal_summary *s, struct buffer *out)
+{
+    if (s->last.revision == 0) {
+        buffer_printf(out, "age and size unknown");
+        return;
+    }
+    buffer_printf(out, "%" PRIu64 " revisions, ", s->last.revision);
+    put_change_time(s->first_ns, out);
+    buffer_printf(out, " to ");
+    put_change_time(s->last_ns, out);
+    buffer_printf(out, " UTC");
+}
+
+static void put_both_journals(const struct replica_info *info, struct buffer *out)
+{
+    buffer_printf(out, "(this node's: ");
+    put_age_and_size(&info->own, out);
+    buffer_printf(out, "; the other: ");
+    put_age_and_size(&info->other, out);
+    buffer_printf(out, ")");
+}
+
+/* Only a journal that has a leader is worth joining. */
+static char *explain_other_journal(const struct corosync_replication *c,
+                                   const struct replica_info *info)
+{
+    _cleanup_(buffer_fini) struct buffer both = {0};
+    const bool is_ahead = c->membership.participation == NODE_OUT_AHEAD;
+    put_both_journals(info, &both);
+    buffer_append(&both, "", 1);
+    if (buffer_failed(&both))
+        return NULL;
+    if (info->is_usurped && info->primary)
+        return text_format("%s has brought another history, and leads because its ClusPort is "
+                           "older; keep this node's journal, and stop or upgrade clusportd there",
+                           configured_node_name(c, info->primary));
+    if (!is_ahead && !info->is_foreign)
+        return text_format("this node waits for %s, whose journal differs and seems to be the "
+                           "cluster's %s; see 'clusport status' there",
+                           configured_node_name(c, info->rival), (const char *)both.data);
+    return text_format("this node's journal %s %s; 'clusport recover --join' sets it aside and "
+                       "takes the cluster's. It " WAY_BACK,
+                       is_ahead ? "has changes that the cluster's lacks"
+                                : "belongs to another history, not the cluster's",
+                       (const char *)both.data);
+}
+
 char *corosync_explain_no_leader(const struct corosync_replication *c)
 {
     struct replica_info info = {0};
@@ -128,10 +190,10 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (participation == NODE_OUT_OUTDATED)
         return text_format("the other nodes have a newer version of ClusPort and write data that "
                            "this node cannot read; install the newer version here too");
+    if (c->replica)
+        replica_get_info(c->replica, &info);
     if (participation == NODE_OUT_AHEAD)
-        return text_format(
-            "this node's journal has changes that the cluster's lacks; 'clusport recover "
-            "--join' sets it aside and takes the cluster's");
+        return explain_other_journal(c, &info);
     if (participation != NODE_TAKES_PART)
         return text_format("the disk of this node cannot store the cluster's journal; free some "
                            "space there or repair it");
@@ -144,10 +206,8 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (is_corosync_waiting(c) && c->waiting.wait.is_overdue)
         return text_format("Corosync delivers no messages, and a new membership is overdue; check "
                            "Corosync on this node, and the network");
-    replica_get_info(c->replica, &info);
-    if (info.is_foreign)
-        return text_format("this node's journal belongs to another history, not the cluster's; "
-                           "'clusport recover --join' sets it aside and takes the cluster's");
+    if (info.is_foreign || info.rival)
+        return explain_other_journal(c, &info);
     const enum stall stall = heartbeat_lasting_stall(c);
     if (stall != STALL_NONE)
         return explain_stall(stall, configured_node_name(c, info.primary));
@@ -355,8 +415,10 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                                 "cluster's; there is nothing to do");
             return ERR_INVALID_STATE;
         }
-        buffer_printf(text, "This node sets its journal aside and takes the cluster's. Changes "
-                            "that only this node has are lost.");
+        buffer_printf(text, "This node sets its journal aside and takes the cluster's ");
+        put_both_journals(&info, text);
+        buffer_printf(text,
+                      ". Changes that only this node has are lost. Its journal " WAY_BACK ".");
         if (flags & RECOVER_DO_IT)
             c->host.ended(c->host.context, 0, END_AND_START_EMPTY);
         return ERR_SUCCESS;
@@ -398,9 +460,11 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     if (may_have_majority_elsewhere(c))
         buffer_printf(text, " Make sure that they are switched off: if only the network is down, "
                             "they may be working, and this splits the cluster.");
-    int e = flags & RECOVER_DO_IT ? corosync_begin_history(c->options.journal,
-                                                           channel_self(c->channel), info.promised)
-                                  : 0;
+    int e = flags & RECOVER_DO_IT
+                ? corosync_begin_history(c->options.journal, channel_self(c->channel),
+                                         MAX(info.promised, info.cluster_promised),
+                                         info.rival ? info.cluster_history : 0)
+                : 0;
     if (e < 0)
         return error_from_errno(e);
     if (flags & RECOVER_DO_IT)
@@ -424,6 +488,7 @@ uint32_t corosync_restore(struct replication *r, struct journal *restored, bool 
     }
     struct replica_info info;
     replica_get_info(c->replica, &info);
-    int e = corosync_begin_history(restored, channel_self(c->channel), info.promised);
+    int e = corosync_begin_history(restored, channel_self(c->channel),
+                                   MAX(info.promised, info.cluster_promised), info.cluster_history);
     return e < 0 ? error_from_errno(e) : ERR_SUCCESS;
 }

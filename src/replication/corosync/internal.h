@@ -317,9 +317,12 @@ void catch_up_cancel(struct corosync_replication *c); /* keeps only a part that 
 int corosync_write(struct journal *j, uint64_t apply, const struct replica_write *w);
 int corosync_read_disk(struct journal *j, struct replica_disk *ret); /* PRE: no job runs */
 int corosync_test_disk(struct journal *j);
-/* Makes the journal the only voter of a new history, whose epochs are above its own and above `promised`. PRE: no
- * job runs. */
-int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised);
+/* Makes the journal the only voter of a new history, whose epochs are above its own and above `promised`. It
+ * replaces the history `replaced`, or with 0 the journal's own. PRE: no job runs. */
+int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised, uint64_t replaced);
+
+/* marks.c */
+extern const struct replica_reader corosync_reader;
 
 /* explain.c */
 const char *configured_node_name(const struct corosync_replication *c, uint32_t node);

@@ -102,7 +102,8 @@ static int finish_write_job(struct corosync_replication *c, int result)
         return result;
     j->last_applied = j->job.apply_to;
     j->must_apply = j->must_apply && has_unapplied_entries(j);
-    return TAKE_PTR(j->job.write) ? replica_written(c->replica, j->job.has_acknowledged) : 0;
+    return TAKE_PTR(j->job.write) ? replica_written(c->replica, j->job.has_acknowledged)
+                                  : replica_applied(c->replica);
 }
 
 static void on_journal_job_done(struct worker_job *base)

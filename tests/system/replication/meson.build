@@ -15,9 +15,12 @@ test('replication-leaders', files('test_leaders.py'), args: meson.project_build_
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-trouble', files('test_trouble.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
-# The checker of promises would object to the journals that this test destroys.
+# The checker of promises would object to the journals that these two tests destroy.
 test('replication-damage', files('test_damage.py'), args: meson.project_build_root(), env: ['CLUSPORT_UNCHECKED=1'],
   depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group], suite: 'plain', timeout: 300)
+test('replication-newcomers', files('test_newcomers.py'), args: meson.project_build_root(),
+  env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 300,
+  depends: [clusapi_lib, clusport, clusportd, journal_dump, net_group])
 test('replication-upgrade', files('test_upgrade.py'), args: meson.project_build_root(),
   depends: [clusapi_lib, clusport, clusportd, clusportd_next, journal_dump, net_group], suite: 'plain', timeout: 300)
 test('replication-incidents', files('test_incidents.py'), args: meson.project_build_root(),

@@ -40,10 +40,11 @@ WRAP(bool, channel_reaches_corosync, const struct channel *channel)
     return reaches_corosync;
 }
 
-WRAP(int, corosync_begin_history, struct journal *j, uint32_t self, uint64_t promised)
+WRAP(int, corosync_begin_history, struct journal *j, uint32_t self, uint64_t promised,
+     uint64_t replaced)
 {
     (void)j;
-    assert_true(self == 1 && promised == 9);
+    assert_true(self == 1 && promised == 9 && replaced == 0);
     histories++;
     return history_error;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/macro.h"
 #include "replication/message.h"
 #include "replication/replica.h"
 #include "support/rounds.h"
@@ -10,7 +11,7 @@
 /* Random faults against the protocol: some nodes, a network that behaves as Corosync's groups were seen
  * to, and disks that may lose what was not synced. Checked throughout: what any node publishes is one
  * history, in which each request is once. At the end, with everything healed, all nodes have it all and
- * vote.
+ * vote. Then an administrator wipes, rolls back or clones disks, or brings a foreign journal.
  *
  * A "side" is a set of nodes that reach each other. Its members get the same events in the same order.
  * After a cut both sides continue with the old membership for a while, and may deliver what the other one
@@ -54,6 +55,10 @@ struct node {
     const struct replica_write *write; /* in hand */
     struct node *copied_from;          /* NULL: no copy is under way */
     uint64_t copied, copied_history;
+    bool is_old;    /* it compares no journals, like release 1.2.0 */
+    bool is_astray; /* what it publishes is not the cluster's history */
+    bool is_ahead;  /* it has reported entries that the cluster lacks */
+    bool must_apply;
     /* the disk */
     uint64_t journal, history, promised, followed;
     struct stored entries[MAX_ENTRIES];
@@ -74,6 +79,7 @@ static struct {
     bool may_replace;            /* a disk: all nodes have a vote */
     bool is_disk_lost;           /* one was replaced */
     bool may_configure;          /* the history has begun */
+    bool is_administered;        /* the random faults are over */
 } sim;
 
 static int below(int limit)
@@ -154,8 +160,10 @@ static void on_commit(void *context, struct entry *e)
     CHECK(number == n->published + 1 && number <= n->last, "node %ld: entry %lu after %lu",
           n - sim.nodes + 1, (unsigned long)number, (unsigned long)n->published);
     CHECK(n->entries[number].request == request, "it is not what is on disk");
-    CHECK(number <= sim.told_count + 1, "a gap in the history");
-    if (number <= sim.told_count) {
+    CHECK(n->is_astray || number <= sim.told_count + 1, "a gap in the history");
+    if (n->is_astray) {
+        n->in_tables = number;
+    } else if (number <= sim.told_count) {
         CHECK(sim.told[number] == request, "two histories: entry %lu", (unsigned long)number);
     } else {
         for (uint64_t i = 1; i <= sim.told_count && request; i++)
@@ -168,6 +176,34 @@ static void on_commit(void *context, struct entry *e)
     }
     n->published = number;
     entries_free(e);
+}
+
+/* A request is one change, whose revision is the number of its entry. */
+static uint64_t on_checksum(void *context, uint64_t revision)
+{
+    const struct node *n = context;
+    if (revision == 0 || revision > n->published)
+        return 0;
+    return n->entries[revision].request ? n->entries[revision].request : UINT64_MAX;
+}
+
+static struct change_mark on_last_change(const struct entry *e)
+{
+    return (struct change_mark){request_of(e) ? e->number : 0, request_of(e)};
+}
+
+static struct journal_summary on_summarize(void *context)
+{
+    struct node *n = context;
+    const uint64_t applied = MIN(n->in_tables, n->published);
+    n->must_apply = applied < n->published;
+    uint64_t revision = applied;
+    while (revision > 0 && !n->entries[revision].request)
+        revision--;
+    return (struct journal_summary){.applied = applied,
+                                    .last = {revision, on_checksum(context, revision)},
+                                    .first_ns = n->history,
+                                    .last_ns = UINT64_MAX};
 }
 
 static bool has_same_voters(const struct entry_head *a, const struct entry_head *b)
@@ -243,8 +279,12 @@ static void configure(struct node *n)
 
 static void start(struct node *n)
 {
-    struct replica_host host = {
-        .send = on_send, .write = on_write, .commit = on_commit, .context = n};
+    static const struct replica_reader reader = {on_summarize, on_checksum, on_last_change};
+    struct replica_host host = {.send = on_send,
+                                .write = on_write,
+                                .commit = on_commit,
+                                .reader = n->is_old ? NULL : &reader,
+                                .context = n};
     struct replica_disk disk = {.journal = n->journal,
                                 .history = n->history,
                                 .promised = n->promised,
@@ -333,8 +373,16 @@ static void deliver(struct node *n)
     int r = e->from < 0
                 ? replica_members(n->replica, e->members, e->member_count)
                 : replica_message(n->replica, (uint32_t)e->from + 1, e->data.data, e->data.size);
-    check_result(n, r);
     drop(e);
+    if (n->is_astray && r == -ENOTRECOVERABLE) {
+        n->is_ahead = true;
+        return;
+    }
+    check_result(n, r);
+    struct replica_info info;
+    replica_get_info(n->replica, &info);
+    if (info.must_rejoin && !n->in.first)
+        tell_members(n->side);
 }
 
 /* The next message that a node has sent gets its place in the order of its side. */
@@ -369,6 +417,8 @@ static void propose(struct node *n)
     if (!replica_may_propose(n->replica))
         return;
     uint64_t request = 1 + (uint64_t)below((int)sim.requests + 2);
+    if (sim.is_administered) /* like a change, which has its time */
+        request = sim.requests + 1;
     if (knows(n, request))
         return;
     sim.requests = request > sim.requests ? request : sim.requests;
@@ -397,6 +447,10 @@ static void work(struct node *n)
             finish_write(n);
             n->write = NULL;
             check_result(n, replica_written(n->replica, false));
+        } else if (n->must_apply) {
+            n->must_apply = false;
+            n->in_tables = n->published;
+            check_result(n, replica_applied(n->replica));
         }
         break;
     default:
@@ -460,6 +514,13 @@ static void change_configuration(void)
             configure(&sim.nodes[i]);
 }
 
+static void wipe(struct node *n)
+{
+    n->journal = ++sim.journals;
+    n->history = 100 + sim.journals;
+    n->promised = n->followed = n->last = n->published = n->published_synced = n->in_tables = 0;
+}
+
 /* A node comes back with an empty disk: its journal had a vote, and the new one has none. The others must be a majority. */
 static void replace_disk(struct node *n)
 {
@@ -467,9 +528,7 @@ static void replace_disk(struct node *n)
         return;
     sim.may_replace = false;
     sim.is_disk_lost = true;
-    n->journal = ++sim.journals;
-    n->history = 100 + sim.journals;
-    n->promised = n->followed = n->last = n->published = n->published_synced = n->in_tables = 0;
+    wipe(n);
     boot(n);
 }
 
@@ -577,6 +636,159 @@ static void heal(void)
     CHECK(false, "it does not continue after everything is healed");
 }
 
+/* ---- what administrators do ---- */
+
+static struct node snapshots[MAX_NODES];
+
+static void copy_disk(struct node *to, const struct node *from)
+{
+    to->journal = from->journal;
+    to->history = from->history;
+    to->promised = from->promised;
+    to->followed = from->followed;
+    to->last = from->last;
+    to->published = to->published_synced = to->in_tables = from->published;
+    memcpy(to->entries, from->entries, (from->last + 1) * sizeof(*from->entries));
+}
+
+static void take_snapshots(void)
+{
+    for (int i = 0; i < sim.count; i++)
+        copy_disk(&snapshots[i], &sim.nodes[i]);
+}
+
+/* The journal is from a single machine, or from a cluster that may have been recovered. */
+static void bring_foreign_journal(struct node *n)
+{
+    const int self = (int)(n - sim.nodes);
+    struct entry_head head = {.epoch = 1 + (uint64_t)below(200), .format = 1};
+    wipe(n);
+    head.voters.since = 1 + (uint64_t)below(2);
+    head.voters.count = below(2) ? 1 : (size_t)sim.count;
+    if (head.voters.since > 1 && below(2))
+        head.epoch = replica_epoch_after(head.epoch);
+    for (int i = 0; i < (int)head.voters.count; i++)
+        head.voters.items[i] = (struct voter){(uint32_t)((self + i) % sim.count) + 1, 1,
+                                              i == 0 ? n->journal : ++sim.journals};
+    n->promised = n->followed = head.epoch;
+    n->last = n->published = n->published_synced = n->in_tables = 2 + (uint64_t)below(200);
+    for (uint64_t i = 1; i <= n->last; i++)
+        n->entries[i] = (struct stored){++sim.requests, head};
+}
+
+static void await_entries(void)
+{
+    const uint64_t wanted = sim.told_count + 4 + (uint64_t)below(8);
+    for (int i = 0; sim.told_count < wanted; i++, sim.step++) {
+        CHECK(i < 200000, "the cluster does not continue");
+        work(&sim.nodes[below(sim.count)]);
+    }
+}
+
+static bool has_the_history(const struct node *n)
+{
+    for (uint64_t i = 1; i <= n->published; i++)
+        if (i > sim.told_count || n->entries[i].request != sim.told[i])
+            return false;
+    return true;
+}
+
+/* Only the newcomer may be told to join. Otherwise it must have the cluster's history. */
+static void let_in(struct node *newcomer)
+{
+    const uint64_t wanted = MAX(sim.told_count, newcomer->last) + 4;
+    newcomer->side = 0;
+    boot(newcomer);
+    for (int i = 0; newcomer->published < wanted; i++, sim.step++) {
+        struct node *n = &sim.nodes[below(sim.count)];
+        struct replica_info info;
+        CHECK(i < 200000, "the newcomer neither follows nor is told to join");
+        work(n);
+        replica_get_info(n->replica, &info);
+        if (!n->is_ahead && !(info.is_foreign && info.primary))
+            continue;
+        CHECK(n == newcomer, "node %ld is told to join the newcomer", n - sim.nodes + 1);
+        crash(n);
+        wipe(n);
+        break;
+    }
+    newcomer->is_astray = newcomer->is_ahead = false;
+    heal();
+    for (int i = 0; i < sim.count; i++)
+        CHECK(has_the_history(&sim.nodes[i]), "voter %d differs", i + 1);
+}
+
+static bool has_old_nodes(void)
+{
+    for (int i = 0; i < sim.count; i++)
+        if (sim.nodes[i].is_old)
+            return true;
+    return false;
+}
+
+static void replace_one_journal(void)
+{
+    const int chosen = below(sim.count);
+    struct node *n = &sim.nodes[chosen], *other = &sim.nodes[(chosen + 1) % sim.count];
+    crash(n);
+    tell_members(0);
+    while (other->in.first)
+        deliver(other);
+    fence_other(other);
+    await_entries();
+    n->is_old = false;
+    n->is_astray = true;
+    switch (below(4)) {
+    case 0:
+        wipe(n);
+        break;
+    case 1:
+        copy_disk(n, &snapshots[chosen]);
+        break;
+    case 2:
+        copy_disk(n, other);
+        break;
+    default:
+        bring_foreign_journal(n);
+        break;
+    }
+    if (!has_old_nodes() && below(2)) { /* it runs for a while before it finds the others */
+        n->side = 1;
+        boot(n);
+        for (int i = below(200); i > 0; i--)
+            work(n);
+    }
+    let_in(n);
+}
+
+/* The last node keeps what the others forget. */
+static void roll_back_majority(void)
+{
+    struct node *last = &sim.nodes[sim.count - 1];
+    const uint64_t remembered = sim.told_count;
+    take_snapshots();
+    heal();
+    for (int i = 0; i < sim.count; i++)
+        crash(&sim.nodes[i]);
+    sim.told_count = remembered;
+    for (int i = 0; i < sim.count - 1; i++) {
+        copy_disk(&sim.nodes[i], &snapshots[i]);
+        boot(&sim.nodes[i]);
+    }
+    await_entries();
+    last->is_astray = true;
+    let_in(last);
+}
+
+static void administer(void)
+{
+    sim.is_administered = sim.is_disk_lost = true;
+    if (sim.count > 2 && !has_old_nodes() && below(4) == 0)
+        roll_back_majority();
+    else
+        replace_one_journal();
+}
+
 static void run(uint64_t seed, int count)
 {
     memset(&sim, 0, sizeof(sim));
@@ -587,6 +799,7 @@ static void run(uint64_t seed, int count)
         sim.nodes[i].journal = ++sim.journals;
         sim.nodes[i].history = 100 + sim.journals;
         sim.nodes[i].side = below(2); /* some find each other only later */
+        sim.nodes[i].is_old = seed % 3 == 0 && below(2);
         start(&sim.nodes[i]);
     }
     tell_members(0);
@@ -600,11 +813,14 @@ static void run(uint64_t seed, int count)
             if (random_one_in(&sim.random, calm))
                 disturb();
         }
+        if (round == 1)
+            take_snapshots();
         heal();
         /* With fewer voters the loss of a disk may be one too many. */
         sim.may_replace = count > 2 && below(2);
         sim.may_configure = count > 2 && !sim.may_replace;
     }
+    administer();
     for (int i = 0; i < count; i++) {
         replica_destroy(sim.nodes[i].replica);
         empty(&sim.nodes[i].in);

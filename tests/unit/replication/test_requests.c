@@ -326,9 +326,9 @@ static void test_disk_has_what_was_written(void **state)
             corosync_write(the.journal, 1, &(struct replica_write){7, 7, true, &second}), -ENOMEM);
     }
 
-    assert_int_equal(corosync_begin_history(the.journal, 9, 2ull << RECOVERIES_SHIFT), 0);
+    assert_int_equal(corosync_begin_history(the.journal, 9, 2ull << RECOVERIES_SHIFT, 0), 0);
     assert_true(the.has_synced && journal_history(the.journal) != history);
-    assert_int_equal(corosync_begin_history(the.journal, 8, 0), 0);
+    assert_int_equal(corosync_begin_history(the.journal, 8, 0, 0), 0);
     assert_disk("40000000000/40000000000, entry 1 of 2, revision 7: 2 of 3 3 of 30000000000 by "
                 "node 9 since 3 in "
                 "format 1/1 4 of 40000000000 by node 8 since 4 in format 1/1");

@@ -1,0 +1,310 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/clock.h"
+#include "replication/replica_internal.h"
+
+/* Keeps a journal out of the election if the members have another one with a better claim to be
+ * the cluster's. Each node decides only about its own STATE, so all releases still elect alike. */
+
+#define INFANCY_NS (600 * NS_PER_S)
+
+const struct candidate *candidate_of(const struct replica *r, uint32_t node)
+{
+    for (size_t i = 0; i < r->admission.count; i++)
+        if (r->admission.candidates[i].node == node)
+            return &r->admission.candidates[i];
+    return NULL;
+}
+
+/* ---- whether two journals agree ---- */
+
+/* Nothing is committed without an only voter. So one that lacks applied entries was rolled back. */
+static bool has_continued_its_past(const struct message *a, const struct message *b)
+{
+    return a->voters.count == 1 && a->followed > b->followed && a->number < b->summary.applied;
+}
+
+static enum agreement compare_candidates(const struct replica *r, const struct candidate *a,
+                                         const struct candidate *b)
+{
+    const struct message *x = &a->hello, *y = &b->hello;
+    if (!x->formed || !y->formed)
+        return JOURNALS_AGREE;
+    if (x->history != y->history)
+        return JOURNALS_DIFFER;
+    if (has_continued_its_past(x, y) || has_continued_its_past(y, x))
+        return JOURNALS_DIFFER;
+    if (!x->summary.last.checksum || !y->summary.last.checksum)
+        return JOURNALS_AGREE;
+    if (x->summary.last.revision > y->summary.last.revision)
+        return a->verdicts[b - r->admission.candidates];
+    if (x->summary.last.revision < y->summary.last.revision)
+        return b->verdicts[a - r->admission.candidates];
+    return x->summary.last.checksum == y->summary.last.checksum ? JOURNALS_AGREE : JOURNALS_DIFFER;
+}
+
+enum agreement admission_compare(const struct replica *r, uint32_t node, uint32_t other)
+{
+    const struct candidate *a = candidate_of(r, node), *b = candidate_of(r, other);
+    if (!r->host.reader || node == other)
+        return JOURNALS_AGREE;
+    return a && b ? compare_candidates(r, a, b) : JOURNALS_UNCOMPARED;
+}
+
+bool admission_contradicts(const struct replica *r, struct change_mark mark)
+{
+    const uint64_t own =
+        mark.checksum ? r->host.reader->checksum(r->host.context, mark.revision) : 0;
+    return own != 0 && own != mark.checksum;
+}
+
+/* The longer journal of two looks up the last change of the shorter one. */
+static int send_verdict(struct replica *r, const struct candidate *own, const struct candidate *c)
+{
+    const struct change_mark last = c->hello.summary.last;
+    if (compare_candidates(r, own, c) != JOURNALS_UNCOMPARED ||
+        own->hello.summary.last.revision < last.revision)
+        return 0;
+    const struct message m = {.type =
+                                  admission_contradicts(r, last) ? MESSAGE_DIFFERS : MESSAGE_AGREES,
+                              .number = last.checksum};
+    return replica_send(r, &m);
+}
+
+int admission_on_hello(struct replica *r, uint32_t from, const struct message *m)
+{
+    struct admission *a = &r->admission;
+    if (!r->host.reader || candidate_of(r, from))
+        return 0;
+    struct candidate *added = &a->candidates[a->count++];
+    *added = (struct candidate){.node = from, .hello = *m};
+    added->hello.has_served = m->has_served || m->type == MESSAGE_STATE; /* a STATE does not tell */
+    const struct candidate *own = candidate_of(r, r->self);
+    if (own != added)
+        return own ? send_verdict(r, own, added) : 0;
+    int e = 0;
+    for (size_t i = 0; i < a->count && e == 0; i++)
+        e = send_verdict(r, own, &a->candidates[i]);
+    return e;
+}
+
+void admission_on_verdict(struct replica *r, uint32_t from, const struct message *m)
+{
+    struct candidate *sender = (struct candidate *)candidate_of(r, from);
+    for (size_t i = 0; sender && i < r->admission.count; i++)
+        if (r->admission.candidates[i].hello.summary.last.checksum == m->number &&
+            sender->verdicts[i] == JOURNALS_UNCOMPARED)
+            sender->verdicts[i] = m->type == MESSAGE_AGREES ? JOURNALS_AGREE : JOURNALS_DIFFER;
+}
+
+/* ---- which of two journals is the cluster's ---- */
+
+static bool has_own_vote(const struct candidate *c)
+{
+    return is_voter_in(&c->hello.voters, c->node, c->hello.journal);
+}
+
+/* Counts the members that share a journal. Clones of a single machine do not count. */
+static size_t count_supporters(const struct replica *r, const struct candidate *of)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < r->admission.count; i++) {
+        const struct candidate *c = &r->admission.candidates[i];
+        const bool is_clone = was_always_alone(&c->hello.voters) && !has_own_vote(c);
+        count += c->hello.formed && !is_clone && compare_candidates(r, of, c) == JOURNALS_AGREE;
+    }
+    return count;
+}
+
+static bool is_older_journal(const struct candidate *a, const struct candidate *b)
+{
+    return a->hello.summary.first_ns != 0 && a->hello.summary.first_ns < b->hello.summary.first_ns;
+}
+
+static bool is_larger_journal(const struct candidate *a, const struct candidate *b)
+{
+    return a->hello.summary.last.revision > b->hello.summary.last.revision;
+}
+
+static bool has_later_voters(const struct candidate *a, const struct candidate *b)
+{
+    return a->hello.history == b->hello.history && a->hello.voters.since > b->hello.voters.since;
+}
+
+/* Release 1.2.0 knows no families, but a journal keeps its number in a recovery. */
+static bool is_recovered_from(const struct candidate *a, const struct candidate *b)
+{
+    const bool is_related = ((a->hello.history ^ b->hello.history) & HISTORY_FAMILY) == 0 ||
+                            is_voter_in(&b->hello.voters, a->node, a->hello.journal);
+    return is_related && election_recoveries(&a->hello) > election_recoveries(&b->hello);
+}
+
+static bool has_just_begun_without(const struct candidate *c, uint32_t node)
+{
+    const struct journal_summary *s = &c->hello.summary;
+    return c->hello.type == MESSAGE_HELLO && is_voter_in(&c->hello.voters, node, 0) &&
+           s->last_ns < s->first_ns + INFANCY_NS;
+}
+
+/* When a cluster grows, its new nodes may be a majority that starts first. */
+static bool was_overtaken_by(const struct replica *r, const struct candidate *a,
+                             const struct candidate *b)
+{
+    const bool is_older = is_older_journal(a, b) || b->hello.summary.last.revision == 0;
+    return is_older && has_just_begun_without(b, a->node) && has_own_vote(a) &&
+           is_majority(count_supporters(r, a), a->hello.voters.count);
+}
+
+/* An installation leaves such a journal, if Corosync has run with its stock configuration. */
+static bool is_leftover_beside(const struct candidate *a, const struct candidate *b)
+{
+    if (!was_always_alone(&a->hello.voters))
+        return false;
+    if (was_always_alone(&b->hello.voters))
+        return is_older_journal(b, a);
+    return !is_older_journal(a, b) || !is_larger_journal(a, b);
+}
+
+static bool has_better_claim(const struct replica *r, const struct candidate *a,
+                             const struct candidate *b)
+{
+    const size_t for_a = count_supporters(r, a), for_b = count_supporters(r, b);
+    const bool reasons[][2] = {
+        /* for a, and for b; the first difference decides */
+        {is_recovered_from(a, b), is_recovered_from(b, a)},
+        {was_overtaken_by(r, a, b), was_overtaken_by(r, b, a)},
+        {for_a > for_b, for_b > for_a},
+        {!a->hello.has_yielded, !b->hello.has_yielded},
+        {is_leftover_beside(b, a), is_leftover_beside(a, b)},
+        {a->hello.has_served, b->hello.has_served},
+        {is_majority(for_a, a->hello.voters.count), is_majority(for_b, b->hello.voters.count)},
+        {has_later_voters(a, b), has_later_voters(b, a)},
+        {is_older_journal(a, b), is_older_journal(b, a)},
+        {is_larger_journal(a, b), is_larger_journal(b, a)},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
+        if (reasons[i][0] != reasons[i][1])
+            return reasons[i][0];
+    return a->node < b->node;
+}
+
+/* A first start that was interrupted leaves a history that any other one may replace. */
+static bool has_claim(const struct candidate *c)
+{
+    const bool is_unfinished =
+        c->hello.number <= 1 && c->hello.summary.applied == 0 && c->hello.voters.count > 1;
+    return c->hello.formed && !is_unfinished;
+}
+
+/* Returns a member whose journal differs and has the better claim, or 0. */
+static uint32_t find_rival(const struct replica *r, const struct candidate *of)
+{
+    const struct candidate *best = NULL;
+    for (size_t i = 0; i < r->admission.count; i++) {
+        const struct candidate *c = &r->admission.candidates[i];
+        if (!has_claim(c) || compare_candidates(r, of, c) != JOURNALS_DIFFER)
+            continue;
+        if (has_better_claim(r, c, of) && (!best || has_better_claim(r, c, best)))
+            best = c;
+    }
+    return best ? best->node : 0;
+}
+
+bool admission_is_usurped(const struct replica *r)
+{
+    const struct candidate *own = candidate_of(r, r->self), *p = candidate_of(r, r->primary);
+    return own && p && p->hello.type == MESSAGE_STATE && own->hello.history != p->hello.history &&
+           election_recoveries(&p->hello) == 0 && has_claim(own) && has_better_claim(r, own, p);
+}
+
+/* ---- whether this node takes part ---- */
+
+static bool are_all_compared(const struct replica *r)
+{
+    const struct admission *a = &r->admission;
+    for (size_t i = 0; i < a->count; i++)
+        for (size_t k = 0; k < i; k++)
+            if (compare_candidates(r, &a->candidates[i], &a->candidates[k]) == JOURNALS_UNCOMPARED)
+                return false;
+    return a->count == r->node_count;
+}
+
+/* Most members do not wait for the others, which may hang. */
+static bool has_most_supporters(const struct replica *r, const struct candidate *own)
+{
+    size_t possible = 0;
+    for (size_t i = 0; i < r->node_count; i++) {
+        const struct candidate *c = candidate_of(r, r->nodes[i]);
+        const bool may_differ = !c || compare_candidates(r, own, c) != JOURNALS_AGREE;
+        if (may_differ && has_just_begun_without(own, r->nodes[i]))
+            return false;
+        possible += may_differ;
+    }
+    return count_supporters(r, own) > possible;
+}
+
+/* A journal from a time with fewer voters could elect itself. Returns a member with later voters,
+ * whose STATE must come first, or 0. */
+static uint32_t find_successor(const struct replica *r, const struct candidate *own)
+{
+    const struct message *x = &own->hello;
+    if (is_majority(x->voters.count / 2 + 1, r->node_count))
+        return 0;
+    for (size_t i = 0; i < r->admission.count; i++) {
+        const struct candidate *c = &r->admission.candidates[i];
+        if (c->hello.followed >= x->followed && has_later_voters(c, own) &&
+            compare_candidates(r, own, c) == JOURNALS_AGREE && !find_rival(r, c))
+            return c->node;
+    }
+    return 0;
+}
+
+/* A newcomer does not take over while the cluster's node restarts. */
+static bool awaits_rival(const struct replica *r, size_t supporters)
+{
+    const uint32_t rival = r->admission.rival;
+    return has_node_id(r->configured, r->configured_count, rival) &&
+           !has_node_id(r->nodes, r->node_count, rival) &&
+           !is_majority(supporters, r->configured_count);
+}
+
+static enum standing judge_own_journal(struct replica *r)
+{
+    const struct candidate *own = candidate_of(r, r->self);
+    if (!r->host.reader || r->last_head.voters.count == 0)
+        return STANDING_ADMITTED;
+    if (r->node_count == 1)
+        return awaits_rival(r, 1) ? STANDING_KEPT_OUT : STANDING_ADMITTED;
+    if (!own)
+        return STANDING_OPEN;
+    if (!has_claim(own))
+        return STANDING_ADMITTED;
+    const uint32_t rival = find_rival(r, own);
+    const bool yields = rival || awaits_rival(r, count_supporters(r, own));
+    if ((yields || !has_most_supporters(r, own)) && !are_all_compared(r))
+        return STANDING_OPEN;
+    if (rival)
+        r->admission.rival = rival;
+    if (yields)
+        return STANDING_KEPT_OUT;
+    const uint32_t successor = find_successor(r, own);
+    if (successor && r->primary == r->self)
+        return STANDING_KEPT_OUT;
+    return successor && !peer_of(r, successor) ? STANDING_OPEN : STANDING_ADMITTED;
+}
+
+bool admission_decide(struct replica *r)
+{
+    struct admission *a = &r->admission;
+    if (a->standing == STANDING_OPEN)
+        a->standing = judge_own_journal(r);
+    if (a->standing == STANDING_ADMITTED)
+        a->rival = 0;
+    return a->standing == STANDING_ADMITTED;
+}
+
+void admission_begin(struct replica *r)
+{
+    r->admission.count = 0;
+    r->admission.standing = STANDING_OPEN;
+    r->admission.owes_hello = r->host.reader && r->node_count > 1;
+}

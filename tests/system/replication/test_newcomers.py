@@ -1,0 +1,89 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""Nodes bring other journals into a cluster of real services: test_newcomers.py BUILD"""
+
+import glob
+import os
+import shutil
+
+from harness import main, until
+from replicated import ClusterTest
+
+
+class NewcomerTest(ClusterTest):
+    def run_alone(self, node, value):
+        """Gives the node the journal of a cluster of one."""
+        node.variables["TEST_NODES"] = "1"
+        node.start()
+        until(lambda: node.set_value(value))
+        node.stop()
+        node.variables["TEST_NODES"] = str(self.count)
+
+    def expect_joins(self, nodes, value):
+        """Only these nodes are told to join, and then all have the value."""
+        for node in nodes:
+            node.await_away("recover --join")
+            self.assertRegex(node.away(), r"node's: \d+ revisions, 2.*other: \d+ revisions, 2")
+        for node in set(self.nodes) - set(nodes):
+            self.assertNotIn("--join", node.away())
+        for node in nodes:
+            until(lambda: node.run("recover", "--join", "--yes").returncode == 0)
+        self.wait_until_well()
+        self.compare_journals()
+        for node in self.nodes:
+            self.assertIn(value, node.get_value())
+
+
+class ThreeNodes(NewcomerTest):
+    def test_reinstalled_node_and_the_way_back(self):
+        first, *others = self.nodes
+        self.start_all()
+        until(lambda: first.set_value("precious"))
+        for node in self.nodes:
+            node.stop()
+        shutil.rmtree(first.state)
+        self.run_alone(first, "stock")
+        for node in self.nodes:
+            node.start()
+        self.expect_joins([first], "precious")
+
+        os.mkdir(backup := f"{self.folder}/backup", 0o700)
+        aside, = glob.glob(f"{first.state}/set-aside-*.db")
+        shutil.copy(aside, f"{backup}/clusport.db")
+        done = first.run("backup", "--restore", "--force", backup)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.expect_joins(others, "stock")
+
+    def test_new_nodes_start_before_the_only_old_one(self):
+        first, *others = self.nodes
+        self.run_alone(first, "precious")
+        for node in others:
+            node.start()
+        for node in others:
+            until(lambda: "node3" in node.run("node", "list").stdout)
+        first.start()
+        self.expect_joins(others, "precious")
+
+    def test_majority_is_rolled_back(self):
+        *others, third = self.nodes
+        self.start_all()
+        for node in others:
+            node.stop()
+            shutil.copytree(node.state, f"{node.state}.snapshot")
+        self.start_all()
+        until(lambda: third.set_value("forgotten"))
+        until(lambda: b"Test" in third.dump())
+        for node in self.nodes:
+            node.stop()
+        for node in others:
+            # Like a disk image, this keeps the inodes, and so the journal's vote.
+            shutil.copytree(f"{node.state}.snapshot", node.state, dirs_exist_ok=True)
+            node.start()
+        for number in range(5):
+            until(lambda: others[0].set_value(f"after {number}"))
+        third.start()
+        self.expect_joins([third], "after 4")
+
+
+if __name__ == "__main__":
+    main()
