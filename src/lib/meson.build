@@ -16,6 +16,7 @@ lib_sources = windows_sources + files(
   'notify_clusport.c',
   'notify_event.c',
   'notify_port.c',
+  'notify_rollback.c',
   'notify_session.c',
   'object.c',
   'registry.c',

@@ -70,7 +70,7 @@ struct new_port {
     struct api_object **objects; /* own the ids in the registrations; an element may be NULL */
     size_t count;
     uint64_t from;                      /* first revision, or 0 for the next change */
-    bool is_replaced;                   /* another history has replaced the requested one */
+    bool is_replaced;                   /* the requested history is gone, or rolled back */
     uint64_t reached, restore_revision; /* in the requested history, and in that other one */
     struct buffer snapshot;
 };
@@ -140,8 +140,8 @@ static uint32_t read_snapshot(struct session *s, struct new_port *p)
 }
 
 /* Reads the revision after which the port begins. If this node does not have it, only other nodes may have it,
- * or it may not exist yet in the whole cluster, which is an error. While the cluster cannot be asked, the port
- * waits for the revision. */
+ * or the whole cluster may lack it. That is an error for a bare revision, and a rollback for a
+ * position. If the cluster cannot be asked now, notify_rollback.c does that later. */
 static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct new_port *new)
 {
     _cleanup_(feed_unrefp) struct feed *feed = NULL;
@@ -152,8 +152,8 @@ static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct 
     uint32_t error = session_feed(s, &feed, NULL);
     if (error != 0)
         return error;
-    new->is_replaced =
-        o->pszHistory && * o->pszHistory &&strcmp(o->pszHistory, session_history(s)) != 0;
+    const bool has_history = o->pszHistory && o->pszHistory[0];
+    new->is_replaced = has_history &&strcmp(o->pszHistory, session_history(s)) != 0;
     if (new->is_replaced) {
         struct private_FindRestore restore = {0};
         if (session_ask(s, &private_op_FindRestore, &restore, &arena) == 0) /* 1.1.0 lacks it */
@@ -165,7 +165,13 @@ static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct 
     if (o->ullSince <= feed_head_revision(feed) ||
         session_ask(s, &private_op_Sync, &a, &arena) != 0)
         return 0;
-    return o->ullSince <= (ULONGLONG)a.revision ? 0 : ERR_INVALID_PARAMETER;
+    if (o->ullSince <= (ULONGLONG)a.revision)
+        return 0;
+    if (!has_history)
+        return ERR_INVALID_PARAMETER;
+    new->is_replaced = true;
+    new->from = 0;
+    return 0;
 }
 
 static uint32_t read_options(const CLUSPORT_OPTIONS *given, struct session *s, struct new_port *new)

@@ -188,6 +188,7 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
         return;
     INVARIANT(p->session);
     const char *history = session_history_of(p->session->session, generation);
+    notify_rollback_note_locked(p);
     const uint64_t next = feed_head_revision(feed) + 1, before = port_reader_end(&p->reader);
     if (history == p->history) {
         port_reconnected(p->port, before);
@@ -195,9 +196,12 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
                             MAX(MIN(feed_incarnation_revision(feed), next), before),
                             MAX(next, before));
         port_reader_set_feed(&p->reader, feed);
+        /* After a failure on_connection_back() repeats this. */
+        notify_rollback_check_locked(p, MIN(feed_incarnation_revision(feed), next));
         return;
     }
     p->history = history;
+    p->doubt = (struct notify_doubt){0};
     const uint64_t start = start_in_new_history(
         before - 1, session_restore_revision(p->session->session, generation), next);
     port_begin_history(p->port, start);
@@ -315,8 +319,13 @@ static uint32_t notify_port_register_locked(struct notify_port *p, struct notify
         return error_from_errno(r);
     if (snapshot && snapshot->size > 0)
         port_set_snapshot(p->port, snapshot);
+    const uint64_t end = port_reader_end(&p->reader);
+    if (count > 0 && registrations[0].from > end) { /* a new port, at a stored position */
+        notify_rollback_note_locked(p);
+        error = notify_rollback_check_locked(p, end);
+    }
     notify_port_changed_locked(p); /* waiting threads do not know the new bits yet */
-    return 0;
+    return error;
 }
 
 uint32_t notify_port_register(struct notify_port *p, struct api_object *o,

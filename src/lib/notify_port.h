@@ -26,6 +26,14 @@ struct notify_name_buffer {
     bool is_too_small; /* `left` is the length of a name that got ERROR_MORE_DATA */
 };
 
+/* The last change that a port knows of, until its node has that too: see notify_rollback.c. */
+struct notify_doubt {
+    uint64_t revision; /* 0 if there is no doubt */
+    int64_t time_ns;   /* 0 if it is unknown */
+    uint64_t restart;  /* the port continues with this revision after a rollback */
+    bool is_asked;     /* the doubt is older than the running sync */
+};
+
 struct notify_port {
     struct handle_object handle; /* the first field */
     void *api_handle;
@@ -42,6 +50,7 @@ struct notify_port {
     struct port_reader reader;
     uint64_t generation; /* generation of the connection of reader.feed */
     const char *history; /* history of the same connection; owned by the session */
+    struct notify_doubt doubt;
     struct port_table_slot *slot;
     int64_t retry_ns;                 /* after FETCH_FAILED: time of the next attempt */
     struct notify_port *next, **link; /* the list of ports, under its lock */
@@ -83,11 +92,20 @@ void notify_port_unlock(struct notify_port *p, bool consume);
 
 bool notify_port_ready_locked(struct notify_port *p); /* returns whether a call would not wait */
 /* Switches to the feed of a newer connection. The port reports RECONNECT after all changes of the old feed. If
- * the new node lacks changes that the old one had, the port waits for it. */
+ * the new node lacks changes that the old one had, the port waits for it, unless the whole
+ * cluster lacks them. */
 void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, uint64_t generation);
 /* Makes waiting threads check the port again after a change outside the feed. It releases the lock in the
  * meantime. */
 void notify_port_changed_locked(struct notify_port *p);
+
+/* ---- notify_rollback.c: tells a cluster that was rolled back from a node that lags ---- */
+
+/* Notes the last change that the port knows of. */
+void notify_rollback_note_locked(struct notify_port *p);
+/* Makes the port report a loss and continue at `restart`, now or later, if the cluster lacks the
+ * noted change. Returns 0 or ERROR_NOT_ENOUGH_MEMORY. */
+uint32_t notify_rollback_check_locked(struct notify_port *p, uint64_t restart);
 
 /* ---- notify_session.c: common data of the ports of one session ---- */
 

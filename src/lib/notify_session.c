@@ -83,6 +83,7 @@ static bool on_connection_back(struct session *s)
 {
     _cleanup_(feed_unrefp) struct feed *feed = NULL;
     uint64_t generation = 0;
+    bool is_done = true;
 
     if (session_feed(s, &feed, &generation) != 0)
         return false;
@@ -91,11 +92,13 @@ static bool on_connection_back(struct session *s)
         pthread_mutex_lock(&p->lock);
         if (p->state == NOTIFY_BOUND && p->session->session == s) {
             notify_port_switch_feed_locked(p, feed, generation);
+            if (notify_rollback_check_locked(p, p->doubt.restart) != 0)
+                is_done = false;
             notify_port_changed_locked(p);
         }
         pthread_mutex_unlock(&p->lock);
     }
-    return true;
+    return is_done;
 }
 
 /* ---- sessions ---- */

@@ -167,9 +167,9 @@ static struct session *session_create(char *target)
     pthread_condattr_init(&attributes);
     pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
     pthread_cond_init(&s->settled, &attributes);
+    pthread_cond_init(&s->read_wanted, &attributes);
     pthread_condattr_destroy(&attributes);
     pthread_mutex_init(&s->lock, NULL);
-    pthread_cond_init(&s->read_wanted, NULL);
     s->reads_end = &s->reads;
     s->timeout_ms = call_timeout_ms();
     s->references = 1;

@@ -160,6 +160,11 @@ struct session_read {
  * request. */
 uint32_t session_read_journal(struct session *s, struct session_read *r);
 
+/* Makes the thread that reads the journal call `task` at once, and then every SESSION_RETRY_STEP_MS
+ * until it returns true. A session has one task. Returns 0 or ERROR_NOT_ENOUGH_MEMORY. */
+typedef bool session_task(struct session *s);
+uint32_t session_repeat(struct session *s, session_task *task);
+
 /* Callbacks for the state of the connection. The session's watch thread calls them one after the other, and
  * holds no lock. They may call all functions here except session_unref(). */
 struct session_watch {

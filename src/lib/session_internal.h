@@ -74,7 +74,9 @@ struct session {
     pthread_t reader;
     bool reader_runs;
     struct session_read *reads, **reads_end;
-    pthread_cond_t read_wanted;
+    session_task *task; /* see session_repeat(); NULL while it runs */
+    int64_t task_due_ms;
+    pthread_cond_t read_wanted; /* uses CLOCK_MONOTONIC */
 };
 
 /* Returns the current connection, or makes one attempt to connect. If another thread has begun an attempt after

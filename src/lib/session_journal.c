@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <signal.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "lib/session_internal.h"
@@ -43,12 +44,35 @@ static void add_read_locked(struct session *s, struct session_read *r)
     s->reads_end = &r->next;
 }
 
+/* Releases the lock while the task runs. */
+static void run_due_task_locked(struct session *s)
+{
+    session_task *task = s->task;
+    if (!task || s->ending || clock_now_ms(CLOCK_MONOTONIC) < s->task_due_ms)
+        return;
+    s->task = NULL;
+    pthread_mutex_unlock(&s->lock);
+    const bool is_done = task(s);
+    pthread_mutex_lock(&s->lock);
+    if (is_done || s->task)
+        return;
+    s->task = task;
+    s->task_due_ms = clock_now_ms(CLOCK_MONOTONIC) + SESSION_RETRY_STEP_MS;
+}
+
 /* Waits for the next request. Returns NULL when the session ends and no request remains. The caller holds the
  * session's lock. */
 static struct session_read *next_read_locked(struct session *s)
 {
-    while (!s->reads && !s->ending)
-        pthread_cond_wait(&s->read_wanted, &s->lock);
+    run_due_task_locked(s);
+    while (!s->reads && !s->ending) {
+        const struct timespec due = {s->task_due_ms / 1000, s->task_due_ms % 1000 * NS_PER_MS};
+        if (s->task)
+            pthread_cond_timedwait(&s->read_wanted, &s->lock, &due);
+        else
+            pthread_cond_wait(&s->read_wanted, &s->lock);
+        run_due_task_locked(s);
+    }
     struct session_read *r = s->reads;
     if (r) {
         s->reads = r->next;
@@ -96,6 +120,19 @@ uint32_t session_read_journal(struct session *s, struct session_read *r)
     bool taken = s->reader_runs || start_reader_locked(s);
     if (taken) {
         add_read_locked(s, r);
+        pthread_cond_signal(&s->read_wanted);
+    }
+    pthread_mutex_unlock(&s->lock);
+    return taken ? 0 : ERR_NOT_ENOUGH_MEMORY;
+}
+
+uint32_t session_repeat(struct session *s, session_task *task)
+{
+    pthread_mutex_lock(&s->lock);
+    const bool taken = s->reader_runs || start_reader_locked(s);
+    if (taken) {
+        s->task = task;
+        s->task_due_ms = 0;
         pthread_cond_signal(&s->read_wanted);
     }
     pthread_mutex_unlock(&s->lock);

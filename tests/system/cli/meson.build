@@ -18,7 +18,8 @@ cli_tests = {
 }
 foreach name, test : cli_tests
   test(name, files(test[0]), args: meson.project_build_root(),
-    depends: [clusport, clusportd, count_handles, events_page, shipped_agents], suite: test[1], timeout: 180,
+    depends: [clusport, clusportd, count_handles, events_page, net_group, shipped_agents],
+    suite: test[1], timeout: 180,
     priority: name == 'cli' ? 1 : 0) # under a sanitizer it takes longest: it is to start first
 endforeach
 

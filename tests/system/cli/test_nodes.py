@@ -14,9 +14,11 @@ import subprocess
 from commands import CliTest, run
 from files import read, write
 from harness import BUILD, CLUSPORTD, LIMIT, main, until
+from replicated import Cluster
 
 INVALID_HANDLE = ctypes.c_void_p(-1)
 GROUP_ADDED, RECONNECT = 0x4000, 0x80000
+ALL_VALUES = 0x40 | 0x80
 WAIT_TIMEOUT = 258
 
 
@@ -61,16 +63,61 @@ class Nodes(CliTest):
 
     def test_the_next_node_is_behind(self):
         """Nothing is missed and nothing comes twice: from the feed, and through forwarded sockets."""
+        with Cluster() as cluster:
+            first, second, third = cluster.nodes
+            cluster.start_all()
+            cluster.network.cut([0, 0, 1])
+            cluster.network.tell()
+            third.await_away()
+            until(lambda: first.set_value("a"))
+            local = f"{first.socket}:{third.socket}"
+            remote = f"{self.forwarded(first)}:{self.forwarded(third)}"
+            next_event, _ = self.port(local, ALL_VALUES | RECONNECT)
+            watches = [self.watch("--since", "0", socket=each) for each in (local, remote)]
+            self.assertTrue(first.set_value("b"))
+            self.assertEqual(next_event()[1], "Test")
+            reached = self.revision_at(first)
+            for watch in watches:
+                self.assert_delivers(watch, 1, reached)
+
+            first.kill()
+            self.assertEqual(next_event()[0], RECONNECT)
+            watches.append(self.watch("--since", str(reached), socket=third.socket))
+            cluster.network.merge()
+            until(lambda: second.set_value("c"))
+            self.assertEqual(next_event()[1], "Test")
+            last = self.revision_at(second)
+            for watch in watches:
+                self.assert_delivers(watch, reached + 1, last)
+            self.assertIsNone(next_event(0))
+
+    @staticmethod
+    def revision_at(node):
+        return json.loads(node.run("status", "--format", "json").stdout)["revision"]
+
+    def assert_delivers(self, watch, first, last):
+        while first <= last:
+            event = json.loads(watch.stdout.readline())
+            self.assertNotEqual(event["kind"], "port.lost")
+            if not event["kind"].startswith("port."):
+                self.assertEqual(event["revision"], first)
+                first += 1
+
+    def test_the_whole_cluster_is_behind(self):
+        """The second service leads, so it is the first one after a rollback."""
         remote = f"{self.forwarded(self.first)}:{self.forwarded(self.second)}"
-        reached = self.make(self.first, "a", "b", "c")
-        watches = [self.watch("--since", "0"), self.watch("--since", "0", socket=remote)]
+        since = str(self.make(self.first, "a", "b"))
+        watches = [self.watch("--filter", "group.added", "--since", since, socket=each)
+                   for each in (self.both, remote)]
+        self.make(self.first, "c")
         for watch in watches:
-            self.assertEqual(self.read_revisions(watch, reached), list(range(1, reached + 1)))
+            self.assertEqual(json.loads(watch.stdout.readline())["name"], "c")
         self.first.end(signal.SIGKILL)
-        self.assertEqual(self.make(self.second, "a", "b", "c"), reached)
-        last = self.make(self.second, "d")
         for watch in watches:
-            self.assertEqual(self.read_revisions(watch, last), list(range(reached + 1, last + 1)))
+            self.assertEqual(json.loads(watch.stdout.readline())["kind"], "port.lost")
+        self.make(self.second, "d")
+        for watch in watches:
+            self.assertEqual(json.loads(watch.stdout.readline())["name"], "d")
 
     def assert_only_outages_end(self, watch):
         watch.kill()
@@ -114,13 +161,14 @@ class Nodes(CliTest):
 
         return next_event, lambda: lib.GetClusterGroupState(group, None, None)
 
-    def test_version_1(self):
+    def test_a_cluster_has_used_the_revisions_again(self):
         next_event, _ = self.port(self.both, GROUP_ADDED)
         self.make(self.first, "a", "b")
         self.assertEqual([next_event(), next_event()], [(GROUP_ADDED, "a"), (GROUP_ADDED, "b")])
+        self.make(self.second, "x", "y", "z")
         self.first.end(signal.SIGKILL)
-        self.make(self.second, "a", "b", "c")
-        self.assertEqual(next_event(), (GROUP_ADDED, "c"))
+        for name in "x", "y", "z":
+            self.assertEqual(next_event(), (GROUP_ADDED, name))
 
     # ---- another history ----
 

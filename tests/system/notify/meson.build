@@ -32,6 +32,11 @@ foreach name, suites : {
     depends: {'loop': [sample_example], 'quorum': [lone_group]}.get(name, []), suite: suites, timeout: 180)
 endforeach
 
+# The checker of promises would object to revisions that are used twice.
+test('notify-rollback',
+  executable('test_notify_rollback', 'test_rollback.c', dependencies: api_test_deps['']),
+  env: ['CLUSPORT_UNCHECKED=1'], suite: ['system', 'threads'], timeout: 180)
+
 # The program that the manual page shows, compiled as a reader of it would.
 example_cc = meson.get_compiler('c').cmd_array()
 if get_option('b_sanitize') != 'none'
