@@ -158,7 +158,8 @@ static json_t *gap_row(const json_t *gap)
     char *end = parse_json_time(json_text_field(gap, "ended"), &ended_ms)
                     ? local_moment_text(ended_ms)
                     : NULL;
-    char *why = formatted_text("no record until %s: %s",
+    char *why = formatted_text("no %srecord until %s: %s",
+                               json_has_text(gap, "reason", "discarded") ? "complete " : "",
                                end                ? end
                                : reconstruction() ? "the end"
                                                   : "now",

@@ -9,6 +9,7 @@
 #include "base/json_write.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "incident/internal.h"
 #include "model/json_text.h"
 
 char *archive_note_key(bool is_outage, int64_t id)
@@ -117,11 +118,50 @@ static void store_archive_row(struct model *m, bool is_outage, enum archive_row 
     model_record_archive_row(m, key, json);
 }
 
+/* A long incident has a note whose key is this prefix and its id. It holds [the newest id at the
+ * incident's end]. */
+static const char *long_note_prefix(bool is_outage)
+{
+    return is_outage ? "long outage " : "long incident ";
+}
+
+static void long_note_key(bool is_outage, int64_t id, char ret[ARCHIVE_KEY_SIZE])
+{
+    snprintf(ret, ARCHIVE_KEY_SIZE, "%s%" PRId64, long_note_prefix(is_outage), id);
+}
+
+static bool has_long_note(const struct model *m, bool is_outage, int64_t id)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    long_note_key(is_outage, id, key);
+    return map_get(model_notes(m), key);
+}
+
+static void store_long_note(struct model *m, bool is_outage, int64_t id, int64_t last_id)
+{
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    char key[ARCHIVE_KEY_SIZE];
+    long_note_key(is_outage, id, key);
+    buffer_printf(&json, "[%" PRId64 "]", last_id);
+    model_record_note(m, key, &json);
+}
+
+static bool has_open_note(struct model *m, bool is_outage, int64_t id)
+{
+    _cleanup_free_ char *key = archive_note_key(is_outage, id);
+    if (!key)
+        model_fail(m);
+    return !key || map_get(model_notes(m), key);
+}
+
 void archive_store(struct model *m, const struct incident *i, int64_t last_id)
 {
     _cleanup_(buffer_fini) struct buffer json = {0};
     _cleanup_(buffer_fini) struct buffer index = {0};
-    if (i->id + ARCHIVE_KEEPS <= last_id)
+    const int64_t newer = last_id - i->id;
+    if (newer >= ARCHIVE_LONG && (incident_is_open(i) || has_open_note(m, i->is_outage, i->id)))
+        store_long_note(m, i->is_outage, i->id, last_id);
+    if (newer >= ARCHIVE_KEEPS && !has_long_note(m, i->is_outage, i->id))
         return;
     incident_encode(i, &json);
     store_archive_row(m, i->is_outage, ARCHIVE_WHOLE, i->id, &json);
@@ -131,10 +171,54 @@ void archive_store(struct model *m, const struct incident *i, int64_t last_id)
     store_archive_row(m, i->is_outage, ARCHIVE_INDEX, i->id, &index);
 }
 
+static void discard_incident(struct model *m, bool is_outage, int64_t id)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    long_note_key(is_outage, id, key);
+    model_record_note(m, key, NULL);
+    for (enum archive_row row = 0; row < ARCHIVE_ROW_COUNT; row++)
+        store_archive_row(m, is_outage, row, id, NULL);
+}
+
+/* Returns the id of a long incident that was over before the one after `old_id` began, or 0. */
+static int64_t find_expired_incident(struct model *m, bool is_outage, int64_t old_id)
+{
+    const struct map *notes = model_notes(m);
+    const char *prefix = long_note_prefix(is_outage);
+    for (struct map_entry *e = map_first(notes); e; e = map_next(notes, e)) {
+        const char *json = e->value;
+        if (strncmp(e->key, prefix, strlen(prefix)) != 0 || json[0] != '[')
+            continue;
+        if (strtoll(json + 1, NULL, 10) > old_id)
+            continue;
+        const int64_t id = archive_id_of_key(e->key);
+        if (has_long_note(m, is_outage, id) && !has_open_note(m, is_outage, id))
+            return id;
+    }
+    return 0;
+}
+
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id)
 {
-    for (enum archive_row row = 0; new_id > ARCHIVE_KEEPS && row < ARCHIVE_ROW_COUNT; row++)
-        store_archive_row(m, is_outage, row, new_id - ARCHIVE_KEEPS, NULL);
+    const int64_t old_id = new_id - ARCHIVE_KEEPS;
+    if (old_id <= 0)
+        return;
+    if (has_open_note(m, is_outage, old_id))
+        store_long_note(m, is_outage, old_id, new_id);
+    else if (!has_long_note(m, is_outage, old_id))
+        discard_incident(m, is_outage, old_id);
+    for (int64_t id; (id = find_expired_incident(m, is_outage, old_id)) > 0;)
+        discard_incident(m, is_outage, id);
+}
+
+int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id)
+{
+    json_auto_t *counters = NULL;
+    const int r = model_parse_note(m, NOTE_COUNTERS, &counters);
+    const int64_t last_id =
+        json_integer_value(json_array_get(counters, is_outage ? LAST_OUTAGE : LAST_INCIDENT));
+    *ret_id = last_id > ARCHIVE_KEEPS ? last_id - ARCHIVE_KEEPS + ARCHIVE_LONG : 0;
+    return r;
 }
 
 /* The steps are the last field. Within a string their quotes would be escaped. */
@@ -261,13 +345,23 @@ struct archive_gap archive_read_gap(const json_t *gaps, size_t index)
                                 .node = json_string_value(json_array_get(gap, 4))};
 }
 
-int archive_encode_gaps(const struct model *m, const struct archive_filter *f,
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f, int64_t discarded_ns,
                         const struct archive_gap *open, struct buffer *out)
 {
     json_auto_t *gaps = NULL;
     if (model_parse_note(m, NOTE_GAPS, &gaps) < 0)
         return -ENOMEM;
+    struct archive_gap discarded = {
+        .ended_ns = discarded_ns, .text = "older incidents were discarded", .reason = "discarded"};
+    const int64_t oldest_gap_ns = archive_read_gap(gaps, 0).began_ns;
+    if (json_array_size(gaps) >= KEPT_IN_LIST && oldest_gap_ns > discarded_ns) {
+        discarded.ended_ns = oldest_gap_ns;
+        discarded.text =
+            discarded_ns ? "older incidents and gaps were discarded" : "older gaps were discarded";
+    }
     buffer_append(out, "[", 1);
+    if (discarded.ended_ns > 0)
+        put_matching_gap(f, &discarded, out);
     for (size_t k = 0; k < json_array_size(gaps); k++) {
         const struct archive_gap gap = archive_read_gap(gaps, k);
         put_matching_gap(f, &gap, out);

@@ -10,17 +10,27 @@
  *   "incident brief 00000000000000000017"  the same without the steps, because SQLite finds long rows slowly
  *   "incident index 00000000000000000017"  [began_ms, ended_ms or 0, cause_id, "name", ...], with the names in folded case
  *
- * Outages have the keys "outage ...". A search reads the whole index, and then one row of each match. */
+ * Outages have the keys "outage ...". A search reads the whole index, and then one row of each match.
+ *
+ * An incident is removed when ARCHIVE_KEEPS newer ones have begun. For one that has outlasted
+ * ARCHIVE_LONG others they count from its end, so an open one stays. Hence all removed incidents
+ * were over when the one of archive_find_horizon() began. */
 
 #define ARCHIVE_KEEPS 10000
+#define ARCHIVE_LONG 1000
 #define ARCHIVE_KEY_SIZE 48
 #define NOTE_INCIDENT "open " /* beginning of the keys of the incidents' notes */
 #define NOTE_GAPS "gaps"
+#define NOTE_COUNTERS "counters" /* an array in the order of enum tracker_counter */
+#define KEPT_IN_LIST 100         /* a note with a list, such as the gaps, drops older items */
 
 /* Stores the rows of an incident, unless it is too old to be kept. */
 void archive_store(struct model *m, const struct incident *i, int64_t last_id);
-/* Removes the incident that a new one replaces. */
+/* Removes the incidents that a new one replaces. */
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
+/* Finds the id of the incident since whose beginning nothing is missing, or 0 if none was removed.
+ * Returns 0 or -ENOMEM. */
+int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id);
 /* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
 char *archive_note_key(bool is_outage, int64_t id);
 
@@ -60,8 +70,9 @@ struct archive_gap {
     const char *text, *reason, *node;
 };
 struct archive_gap archive_read_gap(const struct json_t *gaps, size_t index);
-/* Appends the array of the gaps that match: the stored ones, and `open` unless it is NULL. Returns 0 or -ENOMEM. */
-int archive_encode_gaps(const struct model *m, const struct archive_filter *f,
+/* Appends the array of the gaps that match: the time until `discarded_ns` unless that is 0, the
+ * stored ones, and `open` unless it is NULL. Returns 0 or -ENOMEM. */
+int archive_encode_gaps(const struct model *m, const struct archive_filter *f, int64_t discarded_ns,
                         const struct archive_gap *open, struct buffer *out);
 
 #endif

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
+#include "incident/archive.h"
 #include "incident/internal.h"
 
 /* Reads and writes the notes that outlast single incidents. */
-
-#define NOTE_COUNTERS "counters" /* an array in the order of enum tracker_counter */
-#define KEPT_IN_LIST 100
 
 json_t *ledger_read(struct incidents *t, const char *prefix, const char *name)
 {

@@ -111,8 +111,12 @@ static void commit_incident(struct incidents *t, struct incident *i)
         record_incident_event(t, i, CHANGE_INCIDENT_BEGAN);
     if (i->phase == PHASE_ANNOUNCED && !incident_is_open(i) && !i->setback.is_pending && !may_recur)
         record_incident_event(t, i, CHANGE_INCIDENT_ENDED);
+    const int64_t last_id = t->counters[i->is_outage ? LAST_OUTAGE : LAST_INCIDENT];
+    /* Releases up to 1.2.0 remove the rows of open incidents too. */
+    if (tracker_is_resuming(t) && last_id - i->id >= ARCHIVE_KEEPS)
+        i->is_row_outdated = true;
     if (i->id > 0 && (begins || !incident_is_open(i) || i->is_row_outdated))
-        archive_store(t->model, i, t->counters[i->is_outage ? LAST_OUTAGE : LAST_INCIDENT]);
+        archive_store(t->model, i, last_id);
     i->is_row_outdated = false;
     store_note(t, i);
     t->deadline_ms = MIN(t->deadline_ms, incident_deadline(i));

@@ -92,7 +92,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         play_line(&l, strsep(&rest, "\n"));
     if (archive_encode_open(l.model, false, 1, &l.clock, model_time(l.model), -1, &open) == 0)
         check_json(open.data, open.size);
-    CHECK(archive_encode_gaps(l.model, &(struct archive_filter){0}, NULL, &gaps) == 0);
+    CHECK(archive_encode_gaps(l.model, &(struct archive_filter){0}, 0, NULL, &gaps) == 0);
     check_json(gaps.data, gaps.size);
     json_auto_t *forecast = forecast_describe(l.model, "n1", NULL);
     CHECK(forecast);

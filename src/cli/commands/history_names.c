@@ -10,6 +10,7 @@
 #include "cli/object.h"
 #include "cli/suggest.h"
 #include "cli/text.h"
+#include "cli/times.h"
 
 #define SUGGESTED_INCIDENTS 1000 /* the groups of this many are candidates for a suggestion */
 
@@ -49,6 +50,27 @@ static void suggest_history_name(struct cli *cli, struct suggestion *s)
     json_decref(names);
 }
 
+json_t *fetch_discarded_gap(HCLUSTER cluster, bool is_of_nodes)
+{
+    /* Each answer has the gaps, and the search for an id is the quickest. */
+    const CLUSPORT_INCIDENT_FILTER filter = {.dwFlags = is_of_nodes ? CLUSPORT_INCIDENTS_NODES : 0,
+                                             .ullId = 1};
+    DWORD error;
+    json_auto_t *history = fetch_history(cluster, filter, NULL, &error);
+    json_t *first = json_array_get(json_object_get(history, "gaps"), 0);
+    return json_has_text(first, "reason", "discarded") ? json_incref(first) : NULL;
+}
+
+char *describe_discarded_time(HCLUSTER cluster, bool is_of_nodes)
+{
+    json_auto_t *gap = fetch_discarded_gap(cluster, is_of_nodes);
+    int64_t ended_ms;
+    if (!gap || !parse_json_time(json_text_field(gap, "ended"), &ended_ms))
+        return formatted_text("%s", "");
+    _cleanup_free_ char *end = local_moment_text(ended_ms);
+    return formatted_text(" since %s (%s)", end, json_text_field(gap, "text"));
+}
+
 int check_history_name(struct cli *cli, const char *name)
 {
     if (is_present_name(cli->cluster, name) || is_past_name(cli->cluster, name, 0) ||
@@ -57,9 +79,11 @@ int check_history_name(struct cli *cli, const char *name)
     struct suggestion s = {.given = name};
     suggest_history_name(cli, &s);
     char *suggested = suggestion_text(&s);
-    const int exit_code = cli_fail(
-        cli, ERROR_SUCCESS, "there is no group, resource or node '%s', and the history has none%s",
-        name, suggested);
+    _cleanup_free_ char *since = describe_discarded_time(cli->cluster, false);
+    const int exit_code =
+        cli_fail(cli, ERROR_SUCCESS,
+                 "there is no group, resource or node '%s', and the history has none%s%s", name,
+                 since, suggested);
     free(suggested);
     return exit_code;
 }

@@ -2,10 +2,17 @@
 #ifndef CLI_COMMANDS_HISTORY_NAMES_H
 #define CLI_COMMANDS_HISTORY_NAMES_H
 
+#include <jansson.h>
+
 #include "cli/cli.h"
 
 /* Checks that the cluster has a group, resource or node with this name, or had one in an incident or outage. Returns 0, or an
  * exit code after printing the error. */
 int check_history_name(struct cli *cli, const char *name);
+
+/* Returns the gap of the time whose records were discarded, or NULL. The caller releases it. */
+json_t *fetch_discarded_gap(HCLUSTER cluster, bool is_of_nodes);
+/* Returns a malloc'ed remark on that time, for the end of a sentence. It is "" if there is none. */
+char *describe_discarded_time(HCLUSTER cluster, bool is_of_nodes);
 
 #endif

@@ -221,6 +221,8 @@ static void print_lack_of_incidents(struct cli *cli, const struct explanation *e
     const char *before = find_open_gap(e->gaps) ? " recorded before that" : "";
     char *text = formatted_text("%s%sno %s%s", subject ? subject : "", subject ? " has " : "",
                                 e->is_about_node ? "outages" : "incidents", before);
+    _cleanup_free_ char *since = describe_discarded_time(cli->cluster, e->is_about_node);
+    append_piece(&text, "", since);
     qualify_lack_of_incidents(&text);
     _cleanup_free_ char *more = NULL;
     if (e->is_about_node)
@@ -238,14 +240,19 @@ static void print_lack_of_incidents(struct cli *cli, const struct explanation *e
     free(text);
 }
 
+static int refuse_unknown_id(struct cli *cli, bool is_outage, const char *id)
+{
+    _cleanup_free_ char *since = describe_discarded_time(cli->cluster, is_outage);
+    return cli_fail(cli, ERROR_SUCCESS, "there is no %s %s%s; `clusport history%s` lists them",
+                    is_outage ? "outage" : "incident", id, since, same_files());
+}
+
 /* Returns 0 if a subject without incidents is a known name, or else an exit code. */
 static int check_why_subject(struct cli *cli, const char *subject)
 {
     uint64_t id;
     if (parse_unsigned(subject, &id))
-        return cli_fail(cli, ERROR_SUCCESS,
-                        "there is no incident %s; `clusport history%s` lists them", subject,
-                        same_files());
+        return refuse_unknown_id(cli, false, subject);
     return check_history_name(cli, subject);
 }
 
@@ -321,9 +328,7 @@ static int verb_why(struct cli *cli, int argc, char **argv)
     if (subject && !e.incident && check_why_subject(cli, subject) != 0)
         return EXIT_ERROR;
     if (outage && !e.incident)
-        return cli_fail(cli, ERROR_SUCCESS,
-                        "there is no outage %s; `clusport history%s` lists them", outage,
-                        same_files());
+        return refuse_unknown_id(cli, true, outage);
     warn_if_unsupervised(cli);
     json_auto_t *topic = e.incident ? json_incref(e.incident) : latest_recorded_failures();
     json_auto_t *evidence = wants_logs && topic ? fetch_evidence(cli, topic) : NULL;

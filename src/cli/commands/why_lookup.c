@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "cli/answer.h"
+#include "cli/commands/history_names.h"
 #include "cli/object.h"
 #include "cli/properties.h"
 #include "cli/quantity.h"
@@ -116,12 +117,16 @@ static DWORD read_succession(struct explanation *e, HCLUSTER cluster)
 
 /* ---- the present ---- */
 
-static DWORD read_open_gap(struct explanation *e, HCLUSTER cluster)
+static DWORD read_relevant_gaps(struct explanation *e, HCLUSTER cluster)
 {
     const CLUSPORT_INCIDENT_FILTER endless = {
         .dwFlags = CLUSPORT_INCIDENTS_NODES, .llSince = INT64_MAX, .dwNewest = 1};
     DWORD r = ERROR_SUCCESS;
     json_auto_t *history = fetch_history(cluster, endless, NULL, &r);
+    json_t *discarded =
+        history && !e->incident ? fetch_discarded_gap(cluster, e->is_about_node) : NULL;
+    if (discarded)
+        json_array_append_new(e->gaps, discarded);
     json_array_extend(e->gaps, json_object_get(history, "gaps"));
     return r;
 }
@@ -192,7 +197,7 @@ DWORD explanation_read(struct explanation *e, HCLUSTER cluster, const char *subj
     if (r == ERROR_SUCCESS && e->incident && !e->is_about_node)
         r = read_succession(e, cluster);
     if (r == ERROR_SUCCESS)
-        r = read_open_gap(e, cluster);
+        r = read_relevant_gaps(e, cluster);
     if (r == ERROR_SUCCESS && !e->is_about_node && !find_open_gap(e->gaps))
         read_down_groups(e, cluster, subject);
     return r;

@@ -14,7 +14,7 @@ struct explanation {
     json_t *incident; /* incident or outage with its steps; NULL if there is none */
     json_t *related;  /* the other incidents of the same cause, or those that the outage caused */
     json_t *earlier, *later; /* the incidents that it supersedes and that supersede it, or NULL */
-    json_t *gaps;            /* the gap in which this node is now, or an empty array */
+    json_t *gaps;            /* the discarded time if there is no incident, and the present gap */
     json_t *down;            /* the forecast's entries of the concerned groups that are down now */
     char *doubt;             /* why the forecast may lack such an entry, or NULL */
 };

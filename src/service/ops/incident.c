@@ -30,6 +30,8 @@ struct incident_search {
         size_t end; /* end of its JSON in job.records */
     } matches[PAGE_COUNT];
     size_t count, max_count;
+    int64_t incident_horizon, outage_horizon; /* see archive_find_horizon() */
+    int64_t discarded_ms;                     /* incidents may be missing until then; or 0 */
     struct outage_effects effects; /* has one outage for each match, or none for incidents */
     struct journal *journal;       /* only for the reader's thread */
 };
@@ -74,6 +76,26 @@ static int on_index_row(void *context, _unused_ enum object_type type, const cha
     return r < 0 ? r : is_page_full(s);
 }
 
+static int on_horizon_row(void *context, _unused_ enum object_type type, _unused_ const char *key,
+                          const char *json, size_t size)
+{
+    int64_t *until_ms = context;
+    *until_ms = MIN(archive_read_period(json, size).began_ms, *until_ms);
+    return 0;
+}
+
+static int read_discarded_time(struct incident_search *s, bool is_outage, int64_t horizon)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    if (horizon == 0)
+        return 0;
+    int64_t until_ms = clock_now_ms(CLOCK_REALTIME); /* stays if the row is damaged */
+    archive_row_key(is_outage, ARCHIVE_INDEX, horizon, key);
+    const int r = journal_read_archive(s->journal, key, on_horizon_row, &until_ms);
+    s->discarded_ms = MAX(s->discarded_ms, until_ms);
+    return r;
+}
+
 static int search_archive(struct journal_reader_job *job, struct journal *j)
 {
     struct incident_search *s = container_of(job, struct incident_search, job);
@@ -86,7 +108,11 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
     const struct journal_archive_scan scan = {first_key, last_key, is_index_row_wanted,
                                               on_index_row, s};
     s->journal = j;
-    const int r = journal_scan_archive(j, &scan);
+    int r = read_discarded_time(s, false, s->incident_horizon);
+    if (r == 0)
+        r = read_discarded_time(s, true, s->outage_horizon);
+    if (r == 0)
+        r = journal_scan_archive(j, &scan);
     return r < 0 ? r : outage_effects_search(&s->effects, j);
 }
 
@@ -177,7 +203,7 @@ static int append_gaps(const struct incident_search *s, struct buffer *out)
         open.text = "this node has no ClusPort leader";
         open.reason = blind_reason_name(BLIND_ELECTION);
     }
-    return archive_encode_gaps(request_model(s->request), &s->filter,
+    return archive_encode_gaps(request_model(s->request), &s->filter, s->discarded_ms * NS_PER_MS,
                                pipeline_knows_states(p) ? NULL : &open, out);
 }
 
@@ -234,6 +260,12 @@ PRIVATE_OPERATION(ReadIncidents)
         code = set_filter_name(r, g->o.id, &s->filter.names[1]);
     if (code)
         return code;
+    /* The gaps of the incidents are those of the whole history, with its outages. */
+    if (archive_find_horizon(request_model(r), true, &s->outage_horizon) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (!(a->flags & OF_NODES) &&
+        archive_find_horizon(request_model(r), false, &s->incident_horizon) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
     journal_reader_query(r->service->reader, &s->job);
     return REQUEST_PENDING;
 }

@@ -22,7 +22,11 @@ foreach suffix, api : api_test_deps
       env: {'GLIBC_TUNABLES': 'glibc.malloc.tcache_count=0'}) # then mallinfo2() is exact
   endforeach
 endforeach
-test('lib-archive', files('test_archive.py'), args: meson.project_build_root(),
+test('lib-archive', files('test_archive.py'), args: [meson.project_build_root(), 'Kept', 'Pages'],
   depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 120)
+# The checker of promises would take long for 10,000 incidents.
+test('lib-retention', files('test_archive.py'), args: [meson.project_build_root(), 'Discarded'],
+  depends: [clusport, clusportd, lone_group], env: ['CLUSPORT_UNCHECKED=1'],
+  suite: ['plain', 'long'], timeout: 400)
 test('lib-container', files('test_container.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd], suite: 'plain', timeout: 120)

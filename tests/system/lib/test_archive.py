@@ -85,5 +85,38 @@ class Pages(PacemakerTest):
         self.assertEqual([(i["id"], i["group"]) for i in self.json("history")["incidents"]], list(enumerate(names, 1)))
 
 
+class Discarded(PacemakerTest):
+    def set_state(self, name, state):
+        self.report(groups=[group(name, state)], resources=[resource(f"{name}0", name, state)])
+
+    def wait_for_incident(self, number):
+        until(lambda: self.service.run("why", str(number)).returncode == 0)
+
+    def test_noise_hides_no_outage(self):
+        self.start()
+        noise = [f"g{i:03}" for i in range(500)]
+        self.causes = {guid(name): {"cause": "time"} for name in ["db", "ml", *noise]}
+        for name in "db", "ml":
+            self.set_state(name, "Online")
+            self.set_state(name, "Offline")
+        self.wait_for_incident(2)
+        self.set_state("db", "Online")
+        for last in range(502, 10502, 500):
+            for state in "Online", "Offline":
+                self.report(groups=[group(name, state) for name in noise],
+                            resources=[resource(f"r{name[1:]}", name, state) for name in noise])
+            self.wait_for_incident(last)
+
+        self.assertEqual(self.json("why", "ml")["incident"]["id"], 2)
+        for command in "history", "why":
+            self.assertIn("discarded", self.done(command, "db"))
+            gap = self.json(command, "db")["gaps"][0]
+            self.assertEqual((gap["began"], gap["reason"]), (None, "discarded"))
+        self.assertIn("discarded", self.refused(1, "why", "1"))
+        self.assertEqual(gap["ended"], self.json("why", "1002")["incident"]["began"])
+        self.set_state("ml", "Online")
+        until(lambda: self.json("why", "ml")["incident"]["ended"])
+
+
 if __name__ == "__main__":
     main()

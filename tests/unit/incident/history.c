@@ -113,7 +113,7 @@ static void report_gaps(const struct model *m, history_printer *print)
     _cleanup_(buffer_fini) struct buffer text = {0};
     const json_t *gap;
     size_t k;
-    assert_int_equal(archive_encode_gaps(m, &(struct archive_filter){0}, NULL, &text), 0);
+    assert_int_equal(archive_encode_gaps(m, &(struct archive_filter){0}, 0, NULL, &text), 0);
     json_auto_t *gaps = parse_object(text.data, text.size);
     json_array_foreach(gaps, k, gap)
         print("gap from %s to %s (%s): %s", text_of(gap, "began"), text_of(gap, "ended"),
