@@ -63,7 +63,11 @@ bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision)
     if (!p->reader)
         return true;
     WCHAR *name = wide_from_text(p->reader);
-    p->is_lost = ClusportClaimReader(cli->cluster, name, p->at.ullRevision, &done) != ERROR_SUCCESS;
+    DWORD r = ClusportClaimReader(cli->cluster, name, p->at.ullRevision, &done);
+    /* After a rollback the position lies ahead, and the port's report of that must be handled. */
+    if (r == ERROR_INVALID_PARAMETER && ClusportGetRevision(cli->cluster, &done) == ERROR_SUCCESS)
+        r = ClusportClaimReader(cli->cluster, name, done, &done);
+    p->is_lost = r != ERROR_SUCCESS;
     free(name);
     return !p->is_lost && (revision == 0 || revision > done);
 }
