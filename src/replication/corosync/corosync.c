@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <string.h>
 
 #include "base/error.h"
 #include "replication/corosync/internal.h"
@@ -237,6 +238,7 @@ static void corosync_free(struct replication *r)
     sd_event_source_disable_unref(c->heartbeat.tick);
     sd_event_source_disable_unref(c->jobs.apply_soon);
     sd_event_source_disable_unref(c->waiting.timer);
+    free(c->journal_path);
     free(c);
 }
 
@@ -279,7 +281,8 @@ static int corosync_create_parts(struct corosync_replication *c, const struct gr
                                         .context = c,
                                         .question_type = MESSAGE_QUESTION,
                                         .answer_type = MESSAGE_ANSWER};
-    int r = catch_up_init(c);
+    c->journal_path = strdup(c->options.journal_path);
+    int r = c->journal_path ? catch_up_init(c) : -ENOMEM;
     if (r == 0)
         r = requests_create(&requests, &c->requests);
     if (r == 0)

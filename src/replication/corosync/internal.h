@@ -189,6 +189,7 @@ struct catch_up {
 struct corosync_replication {
     struct replication r;
     struct replication_corosync_options options;
+    char *journal_path; /* that of the options is valid only during the creation */
     struct replication_host host;
     struct channel *channel;
     struct requests *requests;

@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: MIT */
+#include <string.h>
+
+#include "base/log.h"
 #include "replication/corosync/internal.h"
 
 /* Reads the changes by which nodes compare their journals. A change has its time in nanoseconds, so
@@ -31,14 +34,20 @@ static struct change_mark read_change_mark(struct journal *j, uint64_t from, uin
     return mark_of_change(change.data);
 }
 
-/* A running job has the writer's journal. Returns NULL on failure. */
+/* A running job has the writer's journal. Returns NULL on failure, and then the node joins again
+ * without sending anything, because its answer would pass for agreement. */
 static struct journal *borrow_journal(const struct corosync_replication *c)
 {
     const struct journal_options options = {.read_only = true};
     struct journal *j = NULL;
     if (!has_running_job(c))
         return c->options.journal;
-    return journal_open(c->options.journal_path, &options, &j, NULL) < 0 ? NULL : j;
+    int r = journal_open(c->journal_path, &options, &j, NULL);
+    if (r == 0)
+        return j;
+    log_warning("replication_interrupted error=%s", log_quote(strerror(-r)));
+    channel_rejoin(c->channel);
+    return NULL;
 }
 
 static void return_journal(const struct corosync_replication *c, struct journal *j)

@@ -83,6 +83,8 @@ class ThreeNodes(NewcomerTest):
             until(lambda: others[0].set_value(f"after {number}"))
         third.start()
         self.expect_joins([third], "after 4")
+        for node in others:
+            self.assertNotIn("replication_interrupted", node.read_log())
 
 
 if __name__ == "__main__":
