@@ -22,6 +22,8 @@
  * request is answered when the model shows its effect. Data in which Pacemaker has no part, such as the registry, exists only
  * in the model. While the node leads, the adapter also reports the forecast, and the causes of incidents (causes.c). */
 
+#define NOTE_REPORTED_NAME "reported-name" /* the cluster's last name in corosync.conf */
+
 /* The adapter watches this node for its fencing. */
 struct watched_node {
     struct watched_node *next;
@@ -45,6 +47,26 @@ static void form_reported_cluster(struct pacemaker *p, const json_t *line)
                                                  .number = 1});
     if (types_report(p->options, apply_observation, p) < 0)
         log_error("types_not_read");
+}
+
+/* The cluster follows its name in corosync.conf, unless a program has given it another one. */
+static void follow_reported_name(struct model *m, const json_t *line)
+{
+    const char *name = reported_text(line, "cluster");
+    const struct cluster *cluster = model_cluster(m);
+    json_auto_t *former = NULL;
+    if (!*name || !cluster)
+        return;
+    json_auto_t *note = json_pack("{s:s}", "name", name);
+    if (!note || model_parse_note(m, NOTE_REPORTED_NAME, &former) < 0) {
+        model_fail(m);
+        return;
+    }
+    const struct model_command in = {.kind = COMMAND_SET_CLUSTER_NAME, .name = name};
+    const bool follows = strcmp(cluster->o.name, reported_text(former, "name")) == 0;
+    if (follows && model_apply(m, &in) != ERR_RESOURCE_PROPERTIES_STORED)
+        return;
+    model_record_json_note(m, NOTE_REPORTED_NAME, note);
 }
 
 static void announce_readiness(struct pacemaker *p)
@@ -113,6 +135,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     pacemaker_begin(p, &actor, &out);
     if (model_cluster(p->options->model))
         begin_to_record(p, line);
+    follow_reported_name(p->options->model, line);
     const bool is_renumbered = mismatch_remove_renumbered(p->options->model, line);
     mirror_apply(p->options->model, line);
     if (is_whole)

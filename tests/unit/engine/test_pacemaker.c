@@ -60,12 +60,29 @@ static void so_are_properties_of_nodes_and_the_clusters_name(void **state)
     assert_string_equal(model_cluster(f->model)->o.name, "shop");
 }
 
+static void the_name_follows_corosync_until_a_program_sets_it(void **state)
+{
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    report_and_wait(f, "{'report':'state','cluster':''}\n");
+    assert_string_equal(model_cluster(f->model)->o.name, "prod");
+    report_and_wait(f, "{'report':'state','cluster':'shop'}\n");
+    assert_string_equal(model_cluster(f->model)->o.name, "shop");
+    report_and_wait(f, "{'report':'state','cluster':'mall'}\n");
+    assert_string_equal(model_cluster(f->model)->o.name, "mall");
+    assert_int_equal(ASK(f, .kind = COMMAND_SET_CLUSTER_NAME, .name = "own"),
+                     ERR_RESOURCE_PROPERTIES_STORED);
+    report_and_wait(f, "{'report':'state','cluster':'shop'}\n");
+    assert_string_equal(model_cluster(f->model)->o.name, "own");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(the_registry_is_the_models),
         TEST(so_are_resource_types),
         TEST(so_are_properties_of_nodes_and_the_clusters_name),
+        TEST(the_name_follows_corosync_until_a_program_sets_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
