@@ -36,6 +36,38 @@ static bool keeps_journal_majority(const json_t *nodes, const char *lost)
            (left == 1 && json_array_size(nodes) == 2);
 }
 
+/* Appends a clause such as "; clusportd is missing on a, b", if any node is in that state. */
+static void append_nodes_in_state(struct buffer *text, const json_t *nodes, const char *state,
+                                  const char *words)
+{
+    const json_t *node;
+    size_t i;
+    json_array_foreach(nodes, i, node)
+    {
+        const char *name = json_string_value(json_object_get(node, "name"));
+        const char *found = json_string_value(json_object_get(node, "state"));
+        if (!name || !found || strcmp(found, state) != 0)
+            continue;
+        buffer_printf(text, "%s %s", words, name);
+        words = ",";
+    }
+}
+
+/* Returns NULL if out of memory. */
+static json_t *make_journal_warning(const json_t *nodes, const char *lost)
+{
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    buffer_printf(&text, "without this node too few nodes run clusportd, so ClusPort would "
+                         "record no events and accept no requests; Pacemaker does not need it");
+    append_nodes_in_state(&text, nodes, "absent", "; clusportd is missing on");
+    append_nodes_in_state(&text, nodes, "catching up", "; clusportd is catching up on");
+    append_nodes_in_state(&text, nodes, "other history", "; clusportd has another history on");
+    if (buffer_failed(&text))
+        return NULL;
+    return json_pack("{s:s, s:s, s:s%, s:n, s:n}", "kind", "journal", "node", lost, "text",
+                     (const char *)text.data, text.size, "time", "remedy");
+}
+
 /* Adds a warning for each node that runs groups, and without which the journal would stop. */
 static int add_journal_warnings(const struct request *r, json_t *forecast)
 {
@@ -53,12 +85,9 @@ static int add_journal_warnings(const struct request *r, json_t *forecast)
             continue;
         result = json_object_set_new(seen, node, json_true());
         if (result == 0 && !keeps_journal_majority(json_object_get(status, "nodes"), node))
-            result = json_array_append_new(
-                json_object_get(forecast, "warnings"),
-                json_pack("{s:s, s:s, s:s, s:n, s:n}", "kind", "journal", "node", node, "text",
-                          "without this node too few nodes run clusportd, so ClusPort would "
-                          "record no events and accept no requests; Pacemaker does not need it",
-                          "time", "remedy"));
+            result =
+                json_array_append_new(json_object_get(forecast, "warnings"),
+                                      make_journal_warning(json_object_get(status, "nodes"), node));
     }
     return result;
 }

@@ -10,6 +10,7 @@ from files import write
 from harness import BUILD, main, until
 from namespaces import enter_namespaces
 from replicated import ClusterTest
+from scripted_adapter import fate
 
 enter_namespaces("--mount")
 
@@ -118,6 +119,13 @@ class Survey(ClusterTest):
         self.expect()
         self.nodes[2].kill()
         self.expect("node3: its SBD devices were not checked: it does not run clusportd")
+
+    def test_missing_service_is_named(self):
+        for node in self.nodes:
+            node.variables["TEST_FATES"] = json.dumps(fate("g", "node1", "node2", id="g"))
+        self.start()
+        self.nodes[2].kill()
+        until(lambda: "; clusportd is missing on node3" in self.nodes[0].run("check").stdout)
 
 
 if __name__ == "__main__":
