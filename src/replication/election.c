@@ -30,6 +30,11 @@ static const struct replica_peer *find_best_peer(const struct replica *r, bool f
     return best;
 }
 
+const struct replica_peer *election_best_peer(const struct replica *r, uint64_t history)
+{
+    return find_best_peer(r, true, history);
+}
+
 static size_t count_votes(const struct replica *r, const struct voters *v, uint64_t history,
                           bool (*has)(const struct replica_peer *m))
 {

@@ -86,6 +86,10 @@ int replica_tend_voters(struct replica *r);
 /* Makes the next entry, with the contents of *batch. PRE: replica_may_propose(). */
 int replica_propose(struct replica *r, struct buffer *batch);
 
+/* Returns whether this node has to record that the voters have other node ids. The host then writes
+ * the entry *ret, with its epoch as promised and followed, and starts over from the disk. */
+bool replica_plan_renumbering(const struct replica *r, struct entry *ret);
+
 /* Returns whether the node lacks entries that only a copy of the primary's journal can bring. */
 bool replica_needs_copy(const struct replica *r);
 /* Keeps the replica from writing and from reporting its disk while a part of a copy is stored. Each hold ends with

@@ -152,6 +152,8 @@ bool admission_is_usurped(const struct replica *r); /* see struct replica_info *
 /* election.c */
 /* Elects an epoch and its primary, if the STATEs so far allow it. */
 void election_try(struct replica *r);
+/* Returns the peer with the best journal of that history, or NULL. */
+const struct replica_peer *election_best_peer(const struct replica *r, uint64_t history);
 /* Returns whether a majority of the voters has promised the epoch. */
 bool election_is_won(const struct replica *r);
 uint32_t election_elder(const struct replica *r);      /* see struct replica_info */

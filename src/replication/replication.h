@@ -168,6 +168,8 @@ struct replication_corosync_options {
     bool has_lost_journal; /* see struct replica_disk */
     /* Reports this node's name in corosync.conf each time that the configuration is read, before the node leads. May be NULL. */
     void (*named)(void *context, const char *name);
+    /* Reports each part of a copy. This node may wait for another node's too. May be NULL. */
+    void (*copying)(void *context);
     void *context;
 };
 int replication_corosync_create(const struct replication_corosync_options *options,

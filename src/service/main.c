@@ -82,6 +82,15 @@ static void on_pipeline_ready(void *context)
              log_quote(s->options->state_dir));
 }
 
+/* A new node is ready only after its copy. Each part extends the start by five minutes, which also
+ * cover the restart after the last one. */
+static void on_pipeline_copying(void *context)
+{
+    const struct service *s = context;
+    if (s->listen_fd >= 0)
+        sd_notify(0, "EXTEND_TIMEOUT_USEC=300000000\nSTATUS=Copying the cluster's journal.");
+}
+
 static void on_pipeline_published(void *context)
 {
     rpc_ports_published(context);
@@ -382,6 +391,7 @@ static int open_pipeline(struct service *s)
         .ready = on_pipeline_ready,
         .published = on_pipeline_published,
         .named = on_pipeline_named,
+        .copying = on_pipeline_copying,
         .stopped = on_pipeline_stopped,
         .restart = on_pipeline_restart,
         .serve = node_serve,

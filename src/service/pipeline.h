@@ -58,6 +58,7 @@ struct pipeline_options {
     void (*ready)(void *context); /* called once, when the node is up and accepts requests */
     void (*published)(void *context);
     void (*named)(void *context, const char *name); /* reports this node's name in corosync.conf */
+    void (*copying)(void *context);                 /* reports progress of a copy of the journal */
     /* Called when pipeline_stop() is done, or when the pipeline cannot continue: with -EUCLEAN if the journal is damaged. */
     void (*stopped)(void *context, int error);
     /* Serves another node's question, as replication_host.serve. pipeline_reply() answers it. */

@@ -53,6 +53,7 @@ static int open_replication(struct pipeline *p, char **ret_error)
                                                          .journal_path = p->options.journal_path,
                                                          .module = p->options.group_module,
                                                          .named = p->options.named,
+                                                         .copying = p->options.copying,
                                                          .context = p->options.context,
                                                          .has_lost_journal =
                                                              p->options.has_lost_journal};

@@ -24,6 +24,7 @@ void corosync_step(struct corosync_replication *c)
     if (!is_leader(c) && replica_may_propose(c->replica))
         leader_take_lead(c);
     catch_up_ask(c);
+    membership_renumber_voters(c);
 }
 
 int corosync_add_timer(struct corosync_replication *c, sd_event_time_handler_t handler,
@@ -100,6 +101,8 @@ static void on_group_message(void *context, uint32_t node, const void *data, siz
         handle_copy_wanted(c, &info, node, &in);
         break;
     case MESSAGE_COPY_PART:
+        if (c->options.copying)
+            c->options.copying(c->options.context);
         if (node == info.primary)
             leave_group_on_error(c, catch_up_receive(c, &in));
         break;

@@ -44,7 +44,8 @@ enum {
  *     │ └── the cluster's entries have a newer format ──► OUT_OUTDATED   until ClusPort is upgraded
  *     └──── it has published entries that the cluster lacks ──► OUT_AHEAD   until 'clusport recover --join'
  *
- *   CLOSING: from each of them, when the journal is damaged, and while corosync_free() waits for the disk
+ *   CLOSING: from each of them, when the journal is damaged or node ids have changed,
+ *   and while corosync_free() waits for the disk
  *
  * A full disk alone does not take a node out: the journal uses its reserve until a write fails. But a node that is out
  * returns only when its disk has room.
@@ -64,6 +65,7 @@ enum participation {
 
 struct membership {
     enum participation participation;
+    uint32_t own_id;                   /* this node's id at its first join, or 0 */
     uint32_t members[GROUP_MAX_NODES]; /* nodes whose service is in the group */
     size_t member_count;
     uint32_t ring[GROUP_MAX_NODES]; /* nodes that Corosync reaches */
@@ -248,6 +250,10 @@ int membership_init(struct corosync_replication *c);
 void membership_close(struct corosync_replication *c);
 bool membership_has_node(const struct corosync_replication *c, uint32_t node);
 void membership_read_configuration(struct corosync_replication *c);
+/* Reads the configured nodes again if the leader's batch adds or removes a node. */
+void membership_follow_batch(struct corosync_replication *c, const struct journal_batch *b);
+/* Records the voters' new node ids and restarts the service, if that is due. PRE: no job runs. */
+void membership_renumber_voters(struct corosync_replication *c);
 /* These two are callbacks of struct channel_events. */
 void membership_on_members(void *context, const uint32_t *nodes, size_t count,
                            const uint32_t *ended, size_t ended_count);

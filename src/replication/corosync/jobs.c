@@ -155,6 +155,7 @@ static int publish_entry(struct corosync_replication *c, const struct entry *e)
         c->host.committed(c->host.context, &b);
     if (r == 0) { /* otherwise the service gets the entry after the node has joined again */
         c->jobs.last_published = MAX(c->jobs.last_published, e->number);
+        membership_follow_batch(c, &b);
         r = requests_committed(c->requests, &b);
     }
     journal_batch_fini(&b);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/log.h"
@@ -74,6 +76,47 @@ static int on_membership_retry(sd_event_source *source, uint64_t usec, void *con
     return 0;
 }
 
+/* ---- other node ids ---- */
+
+static void restart_with_new_ids(struct corosync_replication *c)
+{
+    channel_set_on(c->channel, false);
+    c->membership.participation = NODE_CLOSING;
+    c->host.ended(c->host.context, 0, END_AND_START);
+}
+
+/* The replica and the requests keep the id with which they began. Returns whether it is valid. */
+static bool check_own_node_id(struct corosync_replication *c)
+{
+    const uint32_t id = channel_self(c->channel);
+    if (c->membership.own_id == 0)
+        c->membership.own_id = id;
+    if (c->membership.own_id == id)
+        return true;
+    log_info("node_renumbered id=%" PRIu32, id);
+    restart_with_new_ids(c);
+    return false;
+}
+
+void membership_renumber_voters(struct corosync_replication *c)
+{
+    struct entry entry;
+    if (!replica_plan_renumbering(c->replica, &entry))
+        return;
+    const struct replica_write w = {
+        .promised = entry.head.epoch, .followed = entry.head.epoch, .entries = &entry};
+    const int r = corosync_write(c->options.journal, c->jobs.last_published, &w);
+    if (r == -ENOTRECOVERABLE) { /* a sync has failed */
+        c->membership.participation = NODE_CLOSING;
+        c->host.ended(c->host.context, r, END_SERVICE);
+    } else if (r < 0) {
+        leave_group(c, r);
+    } else {
+        log_info("voters_renumbered");
+        restart_with_new_ids(c);
+    }
+}
+
 /* ---- the other nodes ---- */
 
 bool membership_has_node(const struct corosync_replication *c, uint32_t node)
@@ -102,11 +145,42 @@ void membership_read_configuration(struct corosync_replication *c)
     replica_set_configured(c->replica, ids, m->configured_count);
 }
 
+static bool is_configured_node_id(const struct membership *m, unsigned long id)
+{
+    for (size_t i = 0; i < m->configured_count; i++)
+        if (m->configured[i].id == id)
+            return true;
+    return false;
+}
+
+static bool changes_node_list(const struct membership *m, const struct journal_row *row)
+{
+    if (row->type != OBJECT_NODE)
+        return false;
+    if (!row->json)
+        return true;
+    const unsigned long id = strtoul(row->key, NULL, 10); /* a remote node has a name instead */
+    return id != 0 && !is_configured_node_id(m, id);
+}
+
+void membership_follow_batch(struct corosync_replication *c, const struct journal_batch *b)
+{
+    if (is_corosync_waiting(c)) /* a frozen Corosync would block the call */
+        return;
+    for (size_t i = 0; i < b->row_count; i++)
+        if (changes_node_list(&c->membership, &b->rows[i])) {
+            membership_read_configuration(c);
+            return;
+        }
+}
+
 void membership_on_members(void *context, const uint32_t *nodes, size_t count,
                            const uint32_t *ended, size_t ended_count)
 {
     struct corosync_replication *c = context;
     struct membership *m = &c->membership;
+    if (count > 0 && !check_own_node_id(c))
+        return;
     leader_end_epoch(c);
     for (size_t i = 0; i < count; i++)
         m->members[i] = nodes[i];
@@ -139,6 +213,9 @@ void membership_on_ring(void *context, const uint32_t *nodes, size_t count)
     c->membership.ring_count = MIN(count, (size_t)GROUP_MAX_NODES);
     for (size_t i = 0; i < c->membership.ring_count; i++)
         c->membership.ring[i] = nodes[i];
+    for (size_t i = 0; i < count && c->replica; i++)
+        if (!is_configured_node_id(&c->membership, nodes[i]))
+            membership_read_configuration(c);
     for (size_t i = 0; i < count && c->replica; i++)
         leave_group_on_error(c, replica_set_peer_ended(c->replica, nodes[i], true));
     corosync_step(c);

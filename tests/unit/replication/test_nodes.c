@@ -297,6 +297,20 @@ static void a_removed_node_loses_its_vote(void **state)
     AWAIT(!node_describes(leader, "absent"));
 }
 
+static void a_follower_reads_the_changed_node_list(void **state)
+{
+    (void)state;
+    struct test_node *leader = nodes_start(2), *follower = node_after(leader);
+    configured_count = 3;
+    node_report_ring(follower);
+    AWAIT(node_describes(follower, "node3"));
+    configured_count = 2;
+    leader->row_type = OBJECT_NODE;
+    leader->row_size = 10;
+    node_write(leader, 10);
+    AWAIT(!node_describes(follower, "node3"));
+}
+
 static void too_many_nodes_are_cut(void **state)
 {
     struct test_node *n = nodes_start(1);
@@ -558,6 +572,7 @@ int main(void)
         CASE(an_overdue_membership_is_a_fault),
         CASE(too_many_nodes_are_cut),
         CASE(a_removed_node_loses_its_vote),
+        CASE(a_follower_reads_the_changed_node_list),
         CASE(new_disks_wait_for_the_last_journal),
     };
     return cmocka_run_group_tests_name("replication-nodes", tests, NULL, NULL);
