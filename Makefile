@@ -98,6 +98,7 @@ check-cluster: setup build-tests ## with Pacemaker: its configurations beside cr
 	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_cluster.py $(abspath $(BUILD))
 	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
 	@tests/cluster/test_one_history.py $(abspath $(BUILD))
+	@tests/cluster/test_life.py $(abspath $(BUILD))
 	@tests/cluster/test_watch.py $(abspath $(BUILD))
 	@tests/cluster/test_hangs.py $(abspath $(BUILD))
 	@tests/cluster/test_harmless.py $(abspath $(BUILD))
