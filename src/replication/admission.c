@@ -302,7 +302,7 @@ bool admission_decide(struct replica *r)
     return a->standing == STANDING_ADMITTED;
 }
 
-void admission_begin(struct replica *r)
+void admission_on_members(struct replica *r)
 {
     r->admission.count = 0;
     r->admission.standing = STANDING_OPEN;

@@ -162,7 +162,7 @@ int replica_members(struct replica *r, const uint32_t *nodes, size_t count)
     r->node_count = count;
     for (size_t i = 0; i < count; i++)
         r->nodes[i] = nodes[i];
-    admission_begin(r);
+    admission_on_members(r);
     if (has_node_id(nodes, count, r->ended_peer))
         r->ended_peer = 0;
     if (count == 0) { /* no earlier message arrives after this */

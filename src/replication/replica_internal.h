@@ -139,7 +139,7 @@ static inline bool was_always_alone(const struct voters *v)
 int replica_send(struct replica *r, const struct message *m); /* 0, -ENOMEM */
 
 /* admission.c */
-void admission_begin(struct replica *r); /* the members have changed */
+void admission_on_members(struct replica *r); /* the members have changed */
 int admission_on_hello(struct replica *r, uint32_t from, const struct message *m); /* 0, -ENOMEM */
 void admission_on_verdict(struct replica *r, uint32_t from, const struct message *m);
 bool admission_decide(struct replica *r); /* returns whether this node may send its STATE */

@@ -99,7 +99,7 @@ int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised, 
 {
     struct journal_place place = {0};
     _cleanup_(buffer_fini) struct buffer head = {0};
-    uint64_t history;
+    uint64_t history = 0;
     int r = journal_get_place(j, &place);
     if (r == 0 && getrandom(&history, sizeof(history), 0) != sizeof(history))
         r = -EIO;
