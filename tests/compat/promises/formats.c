@@ -180,6 +180,14 @@ static void print_messages(void)
     print_message("message ENTRY", &m);
     m.type = MESSAGE_ACK;
     print_message("message ACK", &m);
+    m.type = MESSAGE_AGREES;
+    print_message("message AGREES", &m);
+    m.type = MESSAGE_DIFFERS;
+    print_message("message DIFFERS", &m);
+    m.type = MESSAGE_HELLO;
+    m.says_hello = m.has_served = m.has_yielded = true;
+    m.summary = (struct journal_summary){7, {8, 9}, 10, 11};
+    print_message("message HELLO", &m);
     head_encode(&entry.head, &b);
     print_buffer("entry's head", &b);
     buffer_fini(&entry.batch);
