@@ -78,7 +78,8 @@ typedef struct CLUSPORT_OPTIONS {
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or "" stands for the
      * current one. If the cluster has a different history by now, the port first reports "port.lost". It then delivers
-     * the changes since the last restore, if that has replaced ullSince, and otherwise begins with the next change. */
+     * the changes since the last restore, if that has replaced ullSince, and otherwise begins with the next change.
+     * It also reports "port.lost" if the named history was rolled back, and is behind ullSince. */
     const char *pszHistory;
 } CLUSPORT_OPTIONS;
 
@@ -165,7 +166,8 @@ typedef struct CLUSPORT_NOTIFICATION {
      * as "exit code 1: port 80 is in use; next start at 12:30:05". It may be "". */
     const WCHAR *pszDetail;
     /* This is the name of the new history if "port.lost" comes because the cluster's state was replaced, and otherwise
-     * "". It is then unknown what was lost, so ullLostCount is 0. Read the state again, using a port with fSnapshot. */
+     * "". It is then unknown what was lost, so ullLostCount is 0. Read the state again, using a port with fSnapshot.
+     * After a rollback the name is the same as before, and revisions are used again. */
     const char *pszHistory;
 } CLUSPORT_NOTIFICATION;
 
@@ -387,7 +389,8 @@ typedef struct CLUSPORT_INCIDENT_FILTER {
  *    "gaps": [{"began": "2026-12-01T08:00:00.000Z", "ended": "2026-12-01T08:05:00.000Z", "text": "no majority ..."}]}
  * "downtime_ms" is what is known, and "max_downtime_ms" the most that it can be. The outcome "superseded" is no recovery: a worse
  * incident began, whose "supersedes" has this one's id. Incidents that release 1.0 recorded lack both fields.
- * "gaps" are the last times without a record; "began" is null for the time before the first release that recorded incidents.
+ * "gaps" are the last times without a record; "began" is null for the time before the first release that recorded incidents,
+ * and for the time whose records were discarded.
  * While this node has no quorum, the last gap has an "ended" of null: nothing is known since its beginning.
  * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place of "group" and "group_id",
  * and the ids of outages are a series of their own. Its "affected" has the ids of the incidents that it caused.
