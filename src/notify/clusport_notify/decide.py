@@ -127,9 +127,17 @@ class Told(NamedTuple):
         return due
 
     def due_at(self, quiet_s: int) -> float:
-        """Returns the time of the next message, unless something changes."""
-        times = sorted(self.schedule(quiet_s).values())
-        return max(each for each in times if each <= times[0] + LONGEST_GATHER_S) if times and not self.is_silenced else math.inf
+        """Returns the time of the next message, unless something changes. The return of a node has
+        used up its time by waiting for a failback, so further news does not delay it."""
+        schedule = self.schedule(quiet_s)
+        if not schedule or self.is_silenced:
+            return math.inf
+        latest = min(schedule.values()) + LONGEST_GATHER_S
+        for key, at in schedule.items():
+            entry = self.entries[key]
+            if entry.item.kind == "node" and entry.item.ending and entry.told is not None:
+                latest = min(latest, at)
+        return max(at for at in schedule.values() if at <= latest)
 
 
 def update_entry(old: Entry, item: Item, now: float) -> Entry:

@@ -172,6 +172,18 @@ class Failures(Cluster):
         self.assertIn("- db runs on node1 again after 2.0 s: node3 came back", self.texts[2])
         self.assertEqual(self.told.entries, {})
 
+    def test_further_news_does_not_delay_the_return_of_a_node(self):
+        outage, _ = self.lose("node3")
+        self.assert_sent("warning: node3 is down: node3 was lost")
+        self.problem("cluster:disk", "a disk is full")
+        self.assert_sent("warning: a disk is full")
+        self.end(outage)
+        self.problem("cluster:disk", "a disk is full")
+        self.assert_silent(10)
+        del self.problems["cluster:disk"]
+        self.assert_sent("ok: node3 is back after 2.0 s: node3 was lost", within=1)
+        self.assertIn("resolved: a disk is full", self.texts[-1])
+
     def test_a_failed_fencing_is_told_until_it_has_worked(self):
         for groups in [], ["web"]:
             self.setUp()
