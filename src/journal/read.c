@@ -2,6 +2,7 @@
 #include "journal/internal.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -206,6 +207,13 @@ static int load_types(struct journal *j, bool is_protocol, journal_each_row each
 int journal_load(struct journal *j, journal_each_row each, void *context)
 {
     return load_types(j, false, each, context);
+}
+
+int journal_count_objects(struct journal *j, enum object_type type, uint64_t *ret)
+{
+    char sql[80];
+    snprintf(sql, sizeof(sql), "SELECT count(*) FROM object WHERE type = %d AND key > ''", type);
+    return journal_query_number(j, sql, ret);
 }
 
 int journal_load_protocol(struct journal *j, journal_each_row each, void *context)

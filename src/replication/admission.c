@@ -138,20 +138,42 @@ static bool is_recovered_from(const struct candidate *a, const struct candidate 
     return is_related && election_recoveries(&a->hello) > election_recoveries(&b->hello);
 }
 
+/* A mere copy of a recovered journal, as from a test system, could not lead. */
+static bool replaces_history_of(const struct replica *r, const struct candidate *a,
+                                const struct candidate *b)
+{
+    return is_recovered_from(a, b) && (has_own_vote(a) || count_supporters(r, a) > 1);
+}
+
+/* The longer branch of a history, which has also seen later voters, was not rolled back. */
+static bool has_outlived(const struct candidate *a, const struct candidate *b)
+{
+    return has_later_voters(a, b) && is_larger_journal(a, b);
+}
+
+static bool was_put_to_use(const struct candidate *c)
+{
+    return c->hello.summary.key_count > 0 || c->hello.summary.resource_count > 0;
+}
+
+/* Such a history has little to lose: Pacemaker has its resources. */
 static bool has_just_begun_without(const struct candidate *c, uint32_t node)
 {
     const struct journal_summary *s = &c->hello.summary;
     return c->hello.type == MESSAGE_HELLO && is_voter_in(&c->hello.voters, node, 0) &&
-           s->last_ns < s->first_ns + INFANCY_NS;
+           s->key_count == 0 && s->last_ns < s->first_ns + INFANCY_NS;
 }
 
-/* When a cluster grows, its new nodes may be a majority that starts first. */
+/* New or reinstalled nodes may be a majority that starts first. */
 static bool was_overtaken_by(const struct replica *r, const struct candidate *a,
                              const struct candidate *b)
 {
-    const bool is_older = is_older_journal(a, b) || b->hello.summary.last.revision == 0;
-    return is_older && has_just_begun_without(b, a->node) && has_own_vote(a) &&
-           is_majority(count_supporters(r, a), a->hello.voters.count);
+    if (!has_just_begun_without(b, a->node) || !has_own_vote(a))
+        return false;
+    const bool can_continue = is_majority(count_supporters(r, a), a->hello.voters.count);
+    if (!can_continue && a->hello.summary.key_count == 0)
+        return false;
+    return b->hello.summary.last.revision == 0 || (is_older_journal(a, b) && was_put_to_use(a));
 }
 
 /* An installation leaves such a journal, if Corosync has run with its stock configuration. */
@@ -159,8 +181,10 @@ static bool is_leftover_beside(const struct candidate *a, const struct candidate
 {
     if (!was_always_alone(&a->hello.voters))
         return false;
+    if (!was_put_to_use(a) && was_put_to_use(b))
+        return true;
     if (was_always_alone(&b->hello.voters))
-        return is_older_journal(b, a);
+        return was_put_to_use(a) == was_put_to_use(b) && is_older_journal(b, a);
     return !is_older_journal(a, b) || !is_larger_journal(a, b);
 }
 
@@ -170,11 +194,12 @@ static bool has_better_claim(const struct replica *r, const struct candidate *a,
     const size_t for_a = count_supporters(r, a), for_b = count_supporters(r, b);
     const bool reasons[][2] = {
         /* for a, and for b; the first difference decides */
-        {is_recovered_from(a, b), is_recovered_from(b, a)},
+        {replaces_history_of(r, a, b), replaces_history_of(r, b, a)},
         {was_overtaken_by(r, a, b), was_overtaken_by(r, b, a)},
         {for_a > for_b, for_b > for_a},
         {!a->hello.has_yielded, !b->hello.has_yielded},
         {is_leftover_beside(b, a), is_leftover_beside(a, b)},
+        {has_outlived(a, b), has_outlived(b, a)},
         {a->hello.has_served, b->hello.has_served},
         {is_majority(for_a, a->hello.voters.count), is_majority(for_b, b->hello.voters.count)},
         {has_later_voters(a, b), has_later_voters(b, a)},

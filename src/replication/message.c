@@ -118,6 +118,8 @@ static void encode_summary(struct buffer *out, const struct journal_summary *s)
     buffer_append_u64(out, s->last.checksum);
     buffer_append_u64(out, s->first_ns);
     buffer_append_u64(out, s->last_ns);
+    buffer_append_u64(out, s->key_count);
+    buffer_append_u64(out, s->resource_count);
 }
 
 static void decode_summary(struct reader *r, struct journal_summary *ret)
@@ -127,6 +129,8 @@ static void decode_summary(struct reader *r, struct journal_summary *ret)
     ret->last.checksum = reader_u64(r);
     ret->first_ns = reader_u64(r);
     ret->last_ns = reader_u64(r);
+    ret->key_count = reader_u64(r);
+    ret->resource_count = reader_u64(r);
 }
 
 int message_encode(const struct message *m, struct buffer *out)

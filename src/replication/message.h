@@ -55,6 +55,7 @@ struct journal_summary {
     uint64_t applied; /* the last entry */
     struct change_mark last;
     uint64_t first_ns, last_ns; /* times of the oldest kept change and of the last one, or 0 */
+    uint64_t key_count, resource_count; /* registry keys and resources */
 };
 
 enum message_type {

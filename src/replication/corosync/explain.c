@@ -145,7 +145,8 @@ static void put_age_and_size(const struct journal_summary *s, struct buffer *out
     put_change_time(s->first_ns, out);
     buffer_printf(out, " to ");
     put_change_time(s->last_ns, out);
-    buffer_printf(out, " UTC");
+    buffer_printf(out, " UTC, %" PRIu64 " registry key%s", s->key_count,
+                  s->key_count == 1 ? "" : "s");
 }
 
 static void put_both_journals(const struct replica_info *info, struct buffer *out)

@@ -34,8 +34,14 @@ static struct change_mark read_change_mark(struct journal *j, uint64_t from, uin
     return mark_of_change(change.data);
 }
 
-/* A running job has the writer's journal. Returns NULL on failure, and then the node joins again
- * without sending anything, because its answer would pass for agreement. */
+/* The node joins again without sending anything, because the others would trust its answer. */
+static void withhold_answer(const struct corosync_replication *c, int error)
+{
+    log_warning("replication_interrupted error=%s", log_quote(strerror(-error)));
+    channel_rejoin(c->channel);
+}
+
+/* A running job has the writer's journal. On failure, withholds the answer and returns NULL. */
 static struct journal *borrow_journal(const struct corosync_replication *c)
 {
     const struct journal_options options = {.read_only = true};
@@ -45,8 +51,7 @@ static struct journal *borrow_journal(const struct corosync_replication *c)
     int r = journal_open(c->journal_path, &options, &j, NULL);
     if (r == 0)
         return j;
-    log_warning("replication_interrupted error=%s", log_quote(strerror(-r)));
-    channel_rejoin(c->channel);
+    withhold_answer(c, r);
     return NULL;
 }
 
@@ -69,6 +74,11 @@ static struct journal_summary summarize_journal(void *context)
         return s;
     read_change_mark(j, 0, &s.first_ns);
     s.last = read_change_mark(j, journal_last_revision(j), &s.last_ns);
+    int r = journal_count_objects(j, OBJECT_REGISTRY, &s.key_count);
+    if (r == 0)
+        r = journal_count_objects(j, OBJECT_RESOURCE, &s.resource_count);
+    if (r < 0 && r != -EUCLEAN) /* damage would last, and has its own repair */
+        withhold_answer(c, r);
     return_journal(c, j);
     return s;
 }

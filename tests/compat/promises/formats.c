@@ -186,7 +186,7 @@ static void print_messages(void)
     print_message("message DIFFERS", &m);
     m.type = MESSAGE_HELLO;
     m.says_hello = m.has_served = m.has_yielded = true;
-    m.summary = (struct journal_summary){7, {8, 9}, 10, 11};
+    m.summary = (struct journal_summary){7, {8, 9}, 10, 11, 12, 13};
     print_message("message HELLO", &m);
     head_encode(&entry.head, &b);
     print_buffer("entry's head", &b);

@@ -11,11 +11,14 @@ from replicated import ClusterTest
 
 
 class NewcomerTest(ClusterTest):
-    def run_alone(self, node, value):
+    def run_alone(self, node, value=None):
         """Gives the node the journal of a cluster of one."""
         node.variables["TEST_NODES"] = "1"
         node.start()
-        until(lambda: node.set_value(value))
+        until(lambda: node.name in node.run("node", "list").stdout)
+        if value:
+            until(lambda: node.set_value(value))
+        until(lambda: (b"Test" if value else node.name.encode()) in node.dump())  # it is applied
         node.stop()
         node.variables["TEST_NODES"] = str(self.count)
 
@@ -64,6 +67,62 @@ class ThreeNodes(NewcomerTest):
         first.start()
         self.expect_joins(others, "precious")
 
+    def test_older_journal_meets_a_young_cluster_with_a_registry(self):
+        first, *others = self.nodes
+        self.run_alone(first, "stock")
+        for node in others:
+            node.start()
+        until(lambda: others[0].set_value("precious"))
+        first.start()
+        self.expect_joins([first], "precious")
+
+    def test_unused_journal_meets_a_young_cluster(self):
+        first, *others = self.nodes
+        self.run_alone(first)
+        for node in others:
+            node.start()
+        for node in others:
+            until(lambda: "node3" in node.run("node", "list").stdout)
+        first.start()
+        first.await_away("recover --join")
+        until(lambda: others[0].set_value("precious"))
+        self.expect_joins([first], "precious")
+
+    def test_reinstalled_majority_starts_before_the_survivor(self):
+        *others, third = self.nodes
+        self.start_all()
+        until(lambda: third.set_value("precious"))
+        until(lambda: b"Test" in third.dump())
+        for node in self.nodes:
+            node.stop()
+        for node in others:
+            shutil.rmtree(node.state)
+            node.start()
+        for node in others:
+            until(lambda: "node3" in node.run("node", "list").stdout)
+        third.start()
+        others[0].await_away("waits for node3")
+        third.await_away("clusport recover")
+        self.assertNotIn("--join", third.away())
+        until(lambda: third.run("recover", "--yes").returncode == 0)
+        self.expect_joins(others, "precious")
+
+    def test_copy_of_a_recovered_journal(self):
+        first = self.nodes[0]
+        self.start_all()
+        until(lambda: first.set_value("precious"))
+        for node in self.nodes:
+            node.stop()
+        first.start()
+        until(lambda: first.run("recover", "--yes").returncode == 0)
+        until(lambda: first.set_value("staging"))
+        first.stop()
+        os.rename(first.state, staging := f"{first.state}.staging")
+        shutil.copytree(staging, first.state)
+        for node in self.nodes:
+            node.start()
+        self.expect_joins([first], "precious")
+
     def test_majority_is_rolled_back(self):
         *others, third = self.nodes
         self.start_all()
@@ -85,6 +144,28 @@ class ThreeNodes(NewcomerTest):
         self.expect_joins([third], "after 4")
         for node in others:
             self.assertNotIn("replication_interrupted", node.read_log())
+
+
+class TwoNodes(NewcomerTest):
+    count = 2
+
+    def test_node_is_rolled_back_and_starts_first(self):
+        first, second = self.nodes
+        self.start_all()
+        second.stop()
+        until(lambda: first.set_value("alone"))
+        first.stop()
+        shutil.copytree(first.state, snapshot := f"{first.state}.snapshot")
+        self.start_all()
+        for number in range(20):
+            until(lambda: second.set_value(f"precious {number}"))
+        for node in self.nodes:
+            node.stop()
+        shutil.copytree(snapshot, first.state, dirs_exist_ok=True)
+        first.start()
+        until(lambda: first.set_value("past"))
+        second.start()
+        self.expect_joins([first], "precious 19")
 
 
 if __name__ == "__main__":
