@@ -218,7 +218,7 @@ static void add_group_forecast(struct problem_list *list, const struct diagnosis
         add_group_risk(list, g);
 }
 
-/* Nobody has asked to stop such a group, so its incident goes on. */
+/* The incident of such a group stays open, because the stop was not requested. */
 static void add_group_left_stopped(struct problem_list *list, const struct diagnosis *d)
 {
     const struct view_group *g = d->group;

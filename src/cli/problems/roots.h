@@ -4,7 +4,7 @@
 
 #include "cli/problems/list.h"
 
-/* What is wrong with a group now. The pointers after the first may be NULL. */
+/* A diagnosis describes the current fault of a group. All pointers but `group` may be NULL. */
 struct diagnosis {
     const struct view_group *group;
     const struct view_record *incident, *origin; /* those of the group, if they explain it */
