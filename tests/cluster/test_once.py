@@ -78,9 +78,20 @@ class UnderLoad(Nodes):
         return json.loads(self.attempt(self.witness, "status", "--format", "json").stdout or "{}")
 
     def await_owners(self, *groups):
-        """A resource changes its group only if both groups are on one node."""
-        until(lambda: [each["owner"] for each in self.shown().get("groups", []) if each["name"] in groups] ==
-              [self.name_of("node1")] * len(groups), f"the owners of {groups}")
+        """A resource changes its group only if both groups are on one node, or one is new. A new
+        group is on the node that was asked, which is not node1 after its caller has failed over."""
+        cib = self.cib()
+
+        def has_arrived(group):
+            marks = cib.findall(
+                f".//primitive[@id='{group['name']}']//nvpair[@name='clusapi-created-on']")
+            return group["owner"] in [self.name_of("node1"), *(each.get("value") for each in marks)]
+
+        def have_all_arrived():
+            shown = [each for each in self.shown().get("groups", []) if each["name"] in groups]
+            return len(shown) == len(groups) and all(map(has_arrived, shown))
+
+        until(have_all_arrived, f"the owners of {groups}")
 
     def leader(self):
         return self.node_of(self.shown().get("journals", {}).get("leader") or None)
