@@ -124,8 +124,7 @@ static char *default_as_text(const json_t *j)
         return text_format("%" PRId64, (int64_t)json_integer_value(j));
     if (!json_is_array(j))
         return strdup("");
-    json_array_foreach(j, i, item)
-    {
+    json_array_foreach (j, i, item) {
         if (json_is_string(item))
             buffer_printf(&joined, "%s%s", joined.size ? " " : "", json_string_value(item));
     }
@@ -151,8 +150,7 @@ static int add_declared_parameters(struct parameters *to, const json_t *declared
     size_t i;
     int r;
 
-    json_array_foreach(declared, i, item)
-    {
+    json_array_foreach (declared, i, item) {
         const char *name = json_string_value(json_object_get(item, "name"));
         const char *parameter = json_string_value(json_object_get(item, "parameter"));
         const struct property *p;
@@ -223,8 +221,7 @@ static int mark_secret_parameters(struct parameters *p, const json_t *root)
     for (i = 0; i < p->count; i++)
         p->items[i].secret =
             name_is_secret(p->items[i].name) || property_find(&secrets, p->items[i].name);
-    json_array_foreach(json_object_get(root, "properties"), i, item)
-    {
+    json_array_foreach (json_object_get(root, "properties"), i, item) {
         const char *parameter = json_string_value(json_object_get(item, "parameter"));
         const char *name = json_string_value(json_object_get(item, "name"));
         bool secret = name && (name_is_secret(name) || property_find(&secrets, name));
@@ -283,8 +280,7 @@ const json_t *definition_find_property(const json_t *definition, const char *fie
 {
     const json_t *o;
     size_t i;
-    json_array_foreach(json_object_get(definition, "properties"), i, o)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, o) {
         if (text_equal(json_string_value(json_object_get(o, field)), value))
             return o;
     }

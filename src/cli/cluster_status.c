@@ -115,8 +115,7 @@ static json_t *names_of_objects(const json_t *objects)
 {
     json_t *by_type = or_exit(json_object()), *o;
     size_t i;
-    json_array_foreach(objects, i, o)
-    {
+    json_array_foreach (objects, i, o) {
         json_t *by_id = json_object_get(by_type, json_text_field(o, "type"));
         if (!by_id) {
             by_id = or_exit(json_object());
@@ -162,8 +161,9 @@ static json_t *status_rows(const json_t *objects, const json_t *names, const cha
     json_t *rows = or_exit(json_array());
     size_t i;
     json_t *o;
-    json_array_foreach(objects, i, o) if (strcmp(json_text_field(o, "type"), type) == 0)
-        json_array_append_new(rows, status_row(names, o, type));
+    json_array_foreach (objects, i, o)
+        if (strcmp(json_text_field(o, "type"), type) == 0)
+            json_array_append_new(rows, status_row(names, o, type));
     return rows;
 }
 
@@ -176,8 +176,7 @@ static json_t *build_status(const json_t *objects, bool stale, json_t *quorate, 
     const char *cluster = "", *warning = "";
     size_t i;
     json_t *o;
-    json_array_foreach(objects, i, o)
-    {
+    json_array_foreach (objects, i, o) {
         if (strcmp(json_text_field(o, "type"), "cluster") != 0)
             continue;
         cluster = json_text_field(o, "name");
@@ -390,8 +389,7 @@ size_t status_count_members(const json_t *status, const char *group, bool are_de
 {
     size_t count = 0, i;
     const json_t *row;
-    json_array_foreach(json_object_get(status, "resources"), i, row)
-    {
+    json_array_foreach (json_object_get(status, "resources"), i, row) {
         count += strcmp(json_text_field(row, "group"), group) == 0 &&
                  status_is_fence_device(row) == are_devices;
     }
@@ -416,10 +414,10 @@ void mark_stale_states(json_t *summary)
     size_t i;
     if (!json_is_true(json_object_get(summary, "stale")))
         return;
-    json_object_foreach(summary, key, rows) json_array_foreach(rows, i, row)
-    {
-        char *state = join_two(json_text_field(row, "state"), "?", "");
-        json_object_set_new(row, "state", or_exit(json_string(state)));
-        free(state);
-    }
+    json_object_foreach (summary, key, rows)
+        json_array_foreach (rows, i, row) {
+            char *state = join_two(json_text_field(row, "state"), "?", "");
+            json_object_set_new(row, "state", or_exit(json_string(state)));
+            free(state);
+        }
 }

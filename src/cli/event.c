@@ -239,8 +239,7 @@ static char *property_changes(const json_t *from, const json_t *to, bool are_com
     json_t *value;
     if (json_object_update(all, (json_t *)to) < 0)
         or_exit(NULL);
-    json_object_foreach(all, name, value)
-    {
+    json_object_foreach (all, name, value) {
         const json_t *before = json_object_get(from, name), *after = json_object_get(to, name);
         bool is_secret = before && after && json_equal(before, after);
         char *from_text = plain_property_text(name, before, are_common),

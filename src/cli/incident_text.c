@@ -193,8 +193,7 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
     json_t *by_cause = or_exit(json_object()), *rows = or_exit(json_array()), *each;
     const char *key;
     size_t i, next_gap = 0;
-    json_array_foreach(incidents, i, each)
-    {
+    json_array_foreach (incidents, i, each) {
         char *cause = formatted_text("%lld", (long long)json_number_field(each, "cause_id"));
         if (!json_object_get(by_cause, cause))
             add_gap_rows(by_cause, gaps, &next_gap, incident_began_ms(each));
@@ -202,7 +201,8 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
     }
     add_gap_rows(by_cause, gaps, &next_gap, INT64_MAX);
     /* An object keeps the order in which its keys were added. */
-    json_object_foreach(by_cause, key, each) json_array_extend(rows, each);
+    json_object_foreach (by_cause, key, each)
+        json_array_extend(rows, each);
     json_decref(by_cause);
     return rows;
 }
@@ -214,8 +214,7 @@ static json_t *merge_incidents(const json_t *alike)
     int64_t least_ms = INT64_MAX, most_ms = 0;
     const json_t *each;
     size_t i;
-    json_array_foreach(alike, i, each)
-    {
+    json_array_foreach (alike, i, each) {
         least_ms = MIN(least_ms, json_number_field(each, "downtime_ms"));
         most_ms = MAX(most_ms, incident_max_downtime_ms(each));
         if (json_is_true(json_object_get(each, "has_gap")))
@@ -236,16 +235,14 @@ json_t *fold_incidents(const json_t *incidents)
     json_t *folded = or_exit(json_array()), *each;
     const char *key;
     size_t i;
-    json_array_foreach(incidents, i, each)
-    {
+    json_array_foreach (incidents, i, each) {
         _cleanup_free_ char *what = incident_what(each);
         add_row_under(kinds,
                       formatted_text("%lld %s %s", (long long)json_number_field(each, "cause_id"),
                                      json_text_field(each, "cause"), what),
                       json_incref(each));
     }
-    json_object_foreach(kinds, key, each)
-    {
+    json_object_foreach (kinds, key, each) {
         if (json_array_size(each) > MAX_UNFOLDED)
             json_array_append_new(folded, merge_incidents(each));
         else
@@ -266,8 +263,7 @@ json_t *outage_rows(const json_t *outages)
     json_t *rows = or_exit(json_array());
     const json_t *outage;
     size_t i;
-    json_array_foreach(outages, i, outage)
-    {
+    json_array_foreach (outages, i, outage) {
         const json_t *affected = json_object_get(outage, "affected");
         json_t *row = incident_row(outage);
         json_object_set_new(row, "node", json_string(json_text_field(outage, "node")));
@@ -301,8 +297,7 @@ static json_t *sum_downtime_by_group(const json_t *incidents)
     json_t *sums = or_exit(json_object());
     const json_t *each;
     size_t i;
-    json_array_foreach(incidents, i, each)
-    {
+    json_array_foreach (incidents, i, each) {
         const char *id = json_text_field(each, "group_id");
         const json_t *sum = json_object_get(sums, id);
         json_object_set_new(
@@ -321,8 +316,7 @@ static const char *find_longest_downtime(json_t *sums)
     const char *id, *longest = NULL;
     const json_t *sum;
     int64_t longest_ms = -1;
-    json_object_foreach(sums, id, sum)
-    {
+    json_object_foreach (sums, id, sum) {
         if (json_number_field(sum, "downtime_ms") > longest_ms) {
             longest_ms = json_number_field(sum, "downtime_ms");
             longest = id;
@@ -402,8 +396,7 @@ static bool has_several_nodes(const json_t *incident)
     const char *first = json_text_field(incident, "from");
     const json_t *step;
     size_t i;
-    json_array_foreach(json_object_get(incident, "steps"), i, step)
-    {
+    json_array_foreach (json_object_get(incident, "steps"), i, step) {
         const char *node = json_text_field(step, "node");
         if (*node && strcmp(node, first) != 0)
             return true;
@@ -434,8 +427,7 @@ json_t *incident_timeline(const json_t *incident)
     const bool needs_nodes = has_several_nodes(incident);
     int64_t covered_ms = 0; /* end of the latest step so far; steps may overlap */
     size_t i;
-    json_array_foreach(json_object_get(incident, "steps"), i, step)
-    {
+    json_array_foreach (json_object_get(incident, "steps"), i, step) {
         const int64_t offset_ms = json_number_field(step, "offset_ms");
         const int64_t duration_ms = json_number_field(step, "duration_ms");
         /* A step that a node has recorded ends no wait, and follows the row of that wait. */

@@ -82,8 +82,7 @@ static void find_absent_names(struct known_names *k)
     const char *id;
     json_decref(k->absent);
     k->absent = or_exit(json_array());
-    json_object_foreach(k->by_id, id, name)
-    {
+    json_object_foreach (k->by_id, id, name) {
         if (json_object_size(present) > 0 &&
             !json_object_get(present, id)) /* a cluster that answers has a node */
             json_array_append_new(k->absent, json_string(id));

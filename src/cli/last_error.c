@@ -43,7 +43,8 @@ static char *suggest_name(struct cli *cli, DWORD type, const char *given)
     const bool is_agent = type == CLUSTER_ENUM_RESTYPE && strncmp(given, "ocf:", 4) == 0;
     json_t *names = type && cli->cluster && !is_agent ? cluster_names(cli, type) : NULL, *each;
     size_t i;
-    json_array_foreach(names, i, each) suggestion_consider(&s, json_string_value(each));
+    json_array_foreach (names, i, each)
+        suggestion_consider(&s, json_string_value(each));
     json_decref(names);
     if (type == CLUSTER_ENUM_RESTYPE && !*s.best && !cli_is_elsewhere(cli))
         suggest_agent(&s);

@@ -59,8 +59,7 @@ void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
     json_t *names = cluster_names(cli, type), *each;
     char *look = name_appearance(name);
     size_t i;
-    json_array_foreach(names, i, each)
-    {
+    json_array_foreach (names, i, each) {
         const char *other = json_string_value(each);
         char *other_look = name_appearance(other);
         if (strcmp(look, other_look) == 0 && strcmp(name, other) != 0)
@@ -79,8 +78,7 @@ json_t *names_that_look_alike(struct cli *cli, DWORD type)
     json_t *names = cluster_names(cli, type), *each;
     json_t *first_of_look = or_exit(json_object()), *alike = or_exit(json_object());
     size_t i;
-    json_array_foreach(names, i, each)
-    {
+    json_array_foreach (names, i, each) {
         char *look = name_appearance(json_string_value(each));
         const json_t *first = json_object_get(first_of_look, look);
         if (first) {

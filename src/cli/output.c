@@ -234,14 +234,14 @@ static void print_table(const struct cli *cli, const json_t *array, const struct
         widths[count] = widest_field(array, columns[count].key, columns[count].title);
     }
     bool last_is_empty = json_array_size(array) > 0;
-    json_array_foreach(array, i, row)
-    {
+    json_array_foreach (array, i, row) {
         last_is_empty = last_is_empty && is_cell_empty(row, &columns[count - 1]);
     }
     if (last_is_empty)
         count--;
     print_row(cli, titles, columns, widths, count);
-    json_array_foreach(array, i, row) print_row(cli, row, columns, widths, count);
+    json_array_foreach (array, i, row)
+        print_row(cli, row, columns, widths, count);
     json_decref(titles);
 }
 
@@ -265,8 +265,7 @@ static void print_fields(const struct cli *cli, const json_t *object, const json
 {
     const char *key;
     json_t *value;
-    json_object_foreach((json_t *)object, key, value)
-    {
+    json_object_foreach ((json_t *)object, key, value) {
         if (is_digits_key(key))
             continue;
         char *name = escape_controls(key, "");

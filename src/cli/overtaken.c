@@ -74,7 +74,7 @@ struct sent_request sent_request_begin(const struct cli_object *o, bool wants_on
     }
     json_t *names = cli_object_resource_names(o), *name;
     size_t i;
-    json_array_foreach(names, i, name)
+    json_array_foreach (names, i, name)
         json_object_set_new(r.members, json_string_value(name), json_true());
     json_decref(names);
     r.has_instances = o->type == CLI_GROUP && runs_on_several_nodes(o->group);

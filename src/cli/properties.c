@@ -70,8 +70,7 @@ const char *property_text(const json_t *properties, const char *name)
 {
     const char *key;
     json_t *value;
-    json_object_foreach((json_t *)properties, key, value)
-    {
+    json_object_foreach ((json_t *)properties, key, value) {
         if (strcasecmp(key, name) == 0 && json_is_string(value))
             return json_string_value(value);
     }
@@ -271,8 +270,7 @@ bool has_property_of(const json_t *properties, const char *item)
     const size_t length = strcspn(item, "=");
     const char *name;
     json_t *value;
-    json_object_foreach((json_t *)properties, name, value)
-    {
+    json_object_foreach ((json_t *)properties, name, value) {
         if (strlen(name) == length && strncasecmp(name, item, length) == 0)
             return true;
     }
@@ -524,8 +522,7 @@ static void hint_at_properties(const struct cli *cli, char **pairs, int count, c
         char *given = or_exit(strndup(pairs[i], strcspn(pairs[i], "=")));
         struct suggestion s = {.given = given};
         bool is_known = false;
-        json_object_foreach(known, name, ignored)
-        {
+        json_object_foreach (known, name, ignored) {
             is_known = is_known || strcasecmp(name, given) == 0;
             suggestion_consider(&s, name);
         }

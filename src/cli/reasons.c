@@ -47,8 +47,7 @@ static json_t *collect_reasons(struct cli *cli, enum cli_object_type type, const
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
     json_t *names = cli_object_resource_names(&o), *each, *reasons = or_exit(json_array());
     size_t i;
-    json_array_foreach(names, i, each)
-    {
+    json_array_foreach (names, i, each) {
         char *reason = resource_reason(cli, json_string_value(each), has_failed);
         if (reason)
             json_array_append_new(reasons, json_string(reason));
@@ -63,7 +62,7 @@ static bool print_reasons(struct cli *cli, json_t *reasons)
     const bool is_printed = json_array_size(reasons) > 0;
     size_t i;
     json_t *each;
-    json_array_foreach(reasons, i, each)
+    json_array_foreach (reasons, i, each)
         cli_fail(cli, ERROR_SUCCESS, "%s", json_string_value(each));
     json_decref(reasons);
     return is_printed;
@@ -93,7 +92,7 @@ static bool print_reasons_with_providers(struct cli *cli, const char *resource, 
         return false;
     json_t *providers = provider_names(cli, resource), *each;
     size_t i;
-    json_array_foreach(providers, i, each)
+    json_array_foreach (providers, i, each)
         print_reasons_with_providers(cli, json_string_value(each), seen);
     json_decref(providers);
     return true;
@@ -167,8 +166,8 @@ static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_
         return false;
     json_t *providers = cli_object_related_names(o, CLUSTER_RESOURCE_ENUM_DEPENDS), *each;
     size_t i, lacking = 0;
-    json_array_foreach(providers, i, each) lacking +=
-        is_provider_lost(cli, json_string_value(each), known);
+    json_array_foreach (providers, i, each)
+        lacking += is_provider_lost(cli, json_string_value(each), known);
     const bool lacks =
         lacking > 0 && (lacking == json_array_size(providers) || !has_alternatives(o->resource));
     json_decref(providers);

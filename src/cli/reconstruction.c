@@ -185,8 +185,7 @@ void print_reconstruction(const struct cli *cli, bool shows_past)
         print_time_zone();
         if (has_scheduler_inputs())
             print_missing_files();
-        json_array_foreach(json_object_get(replay_answer, "notes"), i, note)
-        {
+        json_array_foreach (json_object_get(replay_answer, "notes"), i, note) {
             print_taken_sentence(formatted_text("note: %s", json_string_value(note)));
         }
         if (shows_past)
@@ -327,9 +326,9 @@ void drop_live_advice(json_t *answer)
     size_t i;
     if (!replay_answer)
         return;
-    json_array_foreach(answer, i, value) drop_live_advice(value);
-    json_object_foreach(answer, key, value)
-    {
+    json_array_foreach (answer, i, value)
+        drop_live_advice(value);
+    json_object_foreach (answer, key, value) {
         const bool is_note = strcmp(key, "detail") == 0; /* which is never null */
         if (json_is_string(value) &&
             (is_note || strcmp(key, "advice") == 0 || strcmp(key, "remedy") == 0))

@@ -121,8 +121,7 @@ static char *describe_unasked_actions(const json_t *actions)
     char *all = or_exit(strdup(""));
     const json_t *action;
     size_t i, count = 0;
-    json_array_foreach(actions, i, action)
-    {
+    json_array_foreach (actions, i, action) {
         if (!is_action_unasked(action) || ++count > MAX_NAMED)
             continue;
         char *one = describe_unasked_action(action);
@@ -145,8 +144,7 @@ static int print_actions(struct cli *cli, json_t *actions)
         puts("nothing would start, stop or move");
         return EXIT_DONE;
     }
-    json_array_foreach(actions, i, action)
-    {
+    json_array_foreach (actions, i, action) {
         json_object_set_new(action, "note",
                             json_string(*json_text_field(action, "old_data") ? "OLD DATA"
                                         : *json_text_field(action, "disk")   ? "LOSES ITS DISK"
@@ -175,8 +173,7 @@ static int print_preview(struct cli *cli, json_t *preview)
         return print_object(cli, whole);
     }
     const int exit_code = print_actions(cli, json_object_get(preview, "actions"));
-    json_array_foreach(json_object_get(preview, "cleanups"), i, each)
-    {
+    json_array_foreach (json_object_get(preview, "cleanups"), i, each) {
         _cleanup_free_ char *line =
             formatted_text("would clear the failures of '%s' on %s",
                            json_text_field(each, "resource"), json_text_field(each, "node"));

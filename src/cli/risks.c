@@ -18,13 +18,11 @@ static void add_group_risks(json_t *rows, const json_t *forecast)
     json_t *entries = json_index_by(json_object_get(forecast, "groups"), "id"), *group;
     size_t i;
     json_t *stopped = or_exit(json_object()), *id;
-    json_array_foreach(json_object_get(forecast, "stopped_by_design"), i, id)
-    {
+    json_array_foreach (json_object_get(forecast, "stopped_by_design"), i, id) {
         json_object_set_new(stopped, json_string_value(id), json_true());
     }
     json_auto_t *healths = json_index_by(json_object_get(forecast, "health"), "id");
-    json_array_foreach(rows, i, group)
-    {
+    json_array_foreach (rows, i, group) {
         const json_t *health = json_object_get(healths, json_text_field(group, "id"));
         json_object_set(group, "waits_for_node", json_object_get(health, "waits_for_node"));
         json_object_set(group, "stopped_by_design",
@@ -49,8 +47,7 @@ static json_t *forecast_health_by_id(const json_t *forecast)
 {
     json_t *by_id = or_exit(json_object()), *entry;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "health"), i, entry)
-    {
+    json_array_foreach (json_object_get(forecast, "health"), i, entry) {
         json_object_set(by_id, json_text_field(entry, "id"), json_object_get(entry, "health"));
     }
     return by_id;
@@ -62,8 +59,7 @@ void status_add_health(json_t *status, const json_t *forecast)
     json_t *by_id = forecast_health_by_id(is_stale ? NULL : forecast), *group;
     json_auto_t *entries = json_index_by(json_object_get(forecast, "health"), "id");
     size_t i;
-    json_array_foreach(json_object_get(status, "groups"), i, group)
-    {
+    json_array_foreach (json_object_get(status, "groups"), i, group) {
         const char *health = json_text_field(by_id, json_text_field(group, "id"));
         json_object_set_new(group, "health", json_string(*health ? health : "unknown"));
         const json_t *entry = json_object_get(entries, json_text_field(group, "id"));
@@ -81,8 +77,7 @@ void note_present_health(HCLUSTER cluster, const json_t *incidents)
 {
     json_t *by_id = NULL, *incident;
     size_t i;
-    json_array_foreach(incidents, i, incident)
-    {
+    json_array_foreach (incidents, i, incident) {
         if (!by_id && json_is_null(json_object_get(incident, "ended"))) {
             DWORD error;
             json_auto_t *forecast = fetch_forecast(cluster, 0, &error);

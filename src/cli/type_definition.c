@@ -52,8 +52,7 @@ const json_t *find_type_property(const json_t *definition, const char *item)
     const size_t length = strcspn(item, "=");
     size_t i;
     json_t *p;
-    json_array_foreach(json_object_get(definition, "properties"), i, p)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, p) {
         const char *known = json_text_field(p, "name");
         if (strlen(known) == length && strncasecmp(known, item, length) == 0)
             return p;
@@ -66,8 +65,7 @@ static char *property_names(const json_t *properties)
     char *all = or_exit(strdup(""));
     size_t i;
     json_t *p;
-    json_array_foreach(properties, i, p)
-    {
+    json_array_foreach (properties, i, p) {
         append_piece(&all, ", ", json_text_field(p, "name"));
     }
     return all;
@@ -140,8 +138,7 @@ json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t
                                                                : or_exit(json_object());
     const char *name;
     void *next;
-    json_object_foreach_safe(common, next, name, value)
-    {
+    json_object_foreach_safe (common, next, name, value) {
         if (find_type_property(definition, name) || has_property_of(own, name))
             json_object_del(common, name);
     }
@@ -172,10 +169,10 @@ static char *refuse_property(struct cli *cli, const char *type, const json_t *pr
     json_t *common = common_properties(cli, type), *p;
     const char *key;
     size_t i;
-    json_array_foreach(properties, i, p) suggestion_consider(&s, json_text_field(p, "name"));
+    json_array_foreach (properties, i, p)
+        suggestion_consider(&s, json_text_field(p, "name"));
     bool is_common = false;
-    json_object_foreach(common, key, p)
-    {
+    json_object_foreach (common, key, p) {
         is_common = is_common || strcasecmp(key, name) == 0;
         suggestion_consider(&s, key);
     }

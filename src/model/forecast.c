@@ -112,8 +112,7 @@ void forecast_record_risks(struct model *m)
     size_t i;
     check_result(m, read_stored_forecast(m, &stored));
     check_result(m, model_parse_note(m, NOTE_RISKS, &before));
-    json_array_foreach(json_object_get(stored, "groups"), i, entry)
-    {
+    json_array_foreach (json_object_get(stored, "groups"), i, entry) {
         const struct group *g = group_of_entry(m, entry);
         const bool is_at_risk = is_entry_at_risk(g, entry);
         if (g && is_at_risk != (json_object_del(before, g->o.id) == 0))
@@ -121,8 +120,7 @@ void forecast_record_risks(struct model *m)
         if (is_at_risk)
             check_result(m, json_object_set_new(now, g->o.id, json_true()));
     }
-    json_object_foreach(before, id, entry)
-    {
+    json_object_foreach (before, id, entry) {
         const struct object *gone = model_object(m, OBJECT_GROUP, id);
         if (gone)
             emit_risk(m, (const struct group *)gone, NULL);
@@ -175,8 +173,7 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
     const json_t *replicas;
     const char *primitive;
     const int r = forecast_read_memory(m, &memory);
-    json_object_foreach(json_object_get(memory, "replicas"), primitive, replicas)
-    {
+    json_object_foreach (json_object_get(memory, "replicas"), primitive, replicas) {
         if (strcmp(forecast_text(replicas, "group"), g->o.id) == 0 &&
             json_object_get(json_object_get(replicas, "behind"), n->o.name))
             return 1;
@@ -221,16 +218,15 @@ static int add_stored_entries(const struct model *m, json_t *list, json_t *warni
     json_t *entry;
     size_t i;
     int r = read_stored_forecast(m, &stored);
-    json_array_foreach(json_object_get(stored, "groups"), i, entry)
-    {
+    json_array_foreach (json_object_get(stored, "groups"), i, entry) {
         const struct group *g = group_of_entry(m, entry);
         if (g && r == 0)
             r = add_forecast_entry(list, g, entry);
     }
-    json_array_foreach(json_object_get(stored, "warnings"), i, entry) r =
-        r < 0 ? r : json_array_append(warnings, entry);
-    json_array_foreach(json_object_get(stored, "stopped_by_design"), i, entry) r =
-        r < 0 ? r : json_array_append(stopped, entry);
+    json_array_foreach (json_object_get(stored, "warnings"), i, entry)
+        r = r < 0 ? r : json_array_append(warnings, entry);
+    json_array_foreach (json_object_get(stored, "stopped_by_design"), i, entry)
+        r = r < 0 ? r : json_array_append(stopped, entry);
     return r;
 }
 
@@ -297,8 +293,7 @@ static json_t *list_stuck_groups(const json_t *stored)
     json_auto_t *ids = json_array();
     const json_t *entry;
     size_t i;
-    json_array_foreach(json_object_get(stored, "groups"), i, entry)
-    {
+    json_array_foreach (json_object_get(stored, "groups"), i, entry) {
         if (strcmp(forecast_text(entry, "outcome"), "down") == 0 &&
             json_array_append_new(ids, json_string(forecast_text(entry, "id"))) < 0)
             return NULL;

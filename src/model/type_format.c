@@ -106,8 +106,7 @@ static int find_secrets(json_t *value, bool is_marked, struct property_table *na
 
     for (size_t i = 0; r == 0 && i < json_array_size(value); i++)
         r = find_secrets(json_array_get(value, i), is_marked, names);
-    json_object_foreach(value, key, item)
-    {
+    json_object_foreach (value, key, item) {
         if (!is_secret_key(key))
             continue;
         /* Beside the list of properties a text names one of them, or is a comment. */
@@ -116,8 +115,7 @@ static int find_secrets(json_t *value, bool is_marked, struct property_table *na
         is_marked |= !json_is_array(item) && !is_name && !is_false_value(item);
         r = r == 0 ? add_secret_names(item, names) : r;
     }
-    json_object_foreach(value, key, item)
-    {
+    json_object_foreach (value, key, item) {
         if (r == 0 && is_marked &&
             (resembles_word(key, "name") || resembles_word(key, "parameter")))
             r = add_secret_names(item, names);
@@ -243,8 +241,7 @@ static const json_t *find_field(const json_t *object, const char *name)
 {
     const char *key;
     json_t *value, *found = json_object_get(object, name);
-    json_object_foreach((json_t *)object, key, value)
-    {
+    json_object_foreach ((json_t *)object, key, value) {
         found = !found && strcasecmp(key, name) == 0 ? value : found;
     }
     return found;
@@ -325,8 +322,7 @@ static void check_fields(const struct type_check *c, const json_t *object,
     json_t *value;
     size_t index = 0;
 
-    json_object_foreach((json_t *)object, name, value)
-    {
+    json_object_foreach ((json_t *)object, name, value) {
         const unsigned line = json_text_line(c->lines, object, index++);
         const struct type_field *f = fields;
         while (f->name && strcmp(f->name, name) != 0)
@@ -372,8 +368,7 @@ void type_format_check(const json_t *definition, const struct json_text_lines *l
     size_t i;
 
     check_fields(&c, definition, type_fields);
-    json_array_foreach(json_object_get(definition, "properties"), i, property)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, property) {
         check_fields(&c, property, property_fields);
         check_property_entry(&c, json_object_get(definition, "properties"), i);
     }
@@ -450,8 +445,7 @@ static int correct_field(json_t *object, const struct type_field *f)
     const char *name;
     json_t *value;
     void *next;
-    json_object_foreach_safe(object, next, name, value)
-    {
+    json_object_foreach_safe (object, next, name, value) {
         const bool is_exact = strcmp(name, f->name) == 0;
         if (!is_exact && (strcasecmp(name, f->name) != 0 || json_object_get(object, f->name)))
             continue;
@@ -480,8 +474,7 @@ int type_format_correct(json_t *definition)
     json_t *property;
     size_t i;
     int r = correct_fields(definition, type_fields);
-    json_array_foreach(json_object_get(definition, "properties"), i, property)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, property) {
         r = r == 0 ? correct_fields(property, property_fields) : r;
     }
     return r;

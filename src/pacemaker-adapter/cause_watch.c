@@ -128,8 +128,7 @@ static void add_connection_monitor(const struct timeline *t, const struct outage
 {
     for (uint64_t n = timeline_last(t); timeline_get(t, n); n--) {
         const struct timeline_entry *e = timeline_get(t, n);
-        TIMELINE_FOREACH_OPERATION(op, e)
-        {
+        TIMELINE_FOREACH_OPERATION (op, e) {
             if (e->at_ms > o->began_ms || strcmp(op->resource, o->node) != 0 ||
                 op->kind == TIMELINE_STOP)
                 continue;
@@ -162,8 +161,7 @@ static int64_t estimate_unnoticed_ms(const struct cluster_snapshot *snapshot, co
     int64_t longest_ms = 0;
     if (!o || !o->group)
         return 0;
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->in != o->group || r->failed_interval_ms <= 0)
             continue;
         g_autofree char *id = g_strndup(r->id, strcspn(r->id, ":"));
@@ -193,8 +191,7 @@ static void date_loss_of_quorum(const struct cause_watch *w, const struct distur
     const int64_t silence_ms = estimate_silence_ms(w, false);
     for (uint64_t n = d->since + 1; !d->is_of_clone && timeline_get(t, n); n++) {
         const struct timeline_entry *e = timeline_get(t, n);
-        TIMELINE_FOREACH_OPERATION(o, e)
-        {
+        TIMELINE_FOREACH_OPERATION (o, e) {
             if (o->kind != TIMELINE_STOP || !g_hash_table_contains(d->members, o->resource))
                 continue;
             json_set_value(answer, "began_ago_ms", json_integer(adapter_now_ms() - e->at_ms));
@@ -220,7 +217,7 @@ static json_t *date_answer(const struct cause_watch *w, struct inquiry_result re
     } else {
         const int64_t ago_ms = adapter_now_ms() - d->began_ms;
         json_set_value(answer, "began_ago_ms", json_integer(ago_ms));
-        json_array_foreach(json_object_get(answer, "steps"), i, step)
+        json_array_foreach (json_object_get(answer, "steps"), i, step)
             json_set_value(step, "ago_ms", json_integer(ago_ms));
     }
     if (cause_answer_is(answer, CAUSE_QUORUM_LOST) && !result.outage)
@@ -470,8 +467,7 @@ static void add_ended_outages(const struct cause_watch *w, json_t *report, int64
     json_auto_t *list = json_must(json_array());
     const json_t *node;
     size_t i;
-    json_array_foreach(json_object_get(report, "nodes"), i, node)
-    {
+    json_array_foreach (json_object_get(report, "nodes"), i, node) {
         const char *id = json_field_text(node, "id");
         const struct outage *o = outages_find(w->past.outages, id);
         const bool is_joining = strcmp(json_field_text(node, "state"), "Joining") == 0;

@@ -130,12 +130,10 @@ static void publish_links(const struct corosync_monitor *c, json_t *networks, js
 {
     json_t *network, *o;
     size_t i, k;
-    json_array_foreach(networks, i, network)
-    {
+    json_array_foreach (networks, i, network) {
         json_t *own = NULL;
         unsigned others = 0, reached = 0;
-        json_array_foreach(interfaces, k, o)
-        {
+        json_array_foreach (interfaces, k, o) {
             if (!json_equal(json_object_get(o, "network"), json_object_get(network, "id")))
                 continue;
             own = strcmp(json_field_text(o, "node"), c->external->local) == 0 ? o : own;

@@ -41,8 +41,7 @@ static void copy_with_prefix(json_t *to, const char *field, const char *prefix, 
 {
     const char *name;
     json_t *value;
-    json_object_foreach(values, name, value)
-    {
+    json_object_foreach (values, name, value) {
         g_autofree char *key = g_strconcat(prefix, name, NULL);
         json_set_value(object_in_field(to, field), key, json_incref(value));
     }
@@ -84,8 +83,7 @@ static bool changes_property(const json_t *request, const char *property)
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(request, "common"), name, value)
-    {
+    json_object_foreach (json_object_get(request, "common"), name, value) {
         if (text_equal(name, property))
             return true;
     }
@@ -182,8 +180,7 @@ static void request_restarts(json_t *request)
     json_auto_t *after = restart_options(request, value_after);
     const char *name;
     json_t *value;
-    json_object_foreach(after, name, value)
-    {
+    json_object_foreach (after, name, value) {
         if (!json_equal(value, json_object_get(before, name)))
             request_meta(request, name, json_string_value(value));
     }
@@ -286,8 +283,7 @@ void properties_place_unread(json_t *request, const json_t *parameters)
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(request, "unread"), name, value)
-    {
+    json_object_foreach (json_object_get(request, "unread"), name, value) {
         if (json_object_get(parameters, name))
             continue;
         json_object_del(json_object_get(request, "parameters"), name);

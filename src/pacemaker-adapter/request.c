@@ -384,15 +384,13 @@ static bool is_switched(const struct adapter_request *r, enum cib_condition want
 {
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(r->in, "groups"), i, id)
-    {
+    json_array_foreach (json_object_get(r->in, "groups"), i, id) {
         const struct cib_object *o =
             cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
         if (o && o->group && !o->group->has_anchor && o->group->condition != wanted)
             return false;
     }
-    json_array_foreach(json_object_get(r->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(r->in, "objects"), i, id) {
         const struct cib_object *o =
             cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
         if (!o && wanted == CIB_ONLINE) /* it was deleted meanwhile */
@@ -458,8 +456,7 @@ static void refuse_move(struct adapter_request *r)
     const struct cib_object *o = cluster_snapshot_find(
         r->runner->snapshot, json_string_value(json_object_get(r->in, "group")));
     const struct cib_resource *failed = NULL;
-    RESOURCES_FOREACH(one, r->runner->snapshot)
-    {
+    RESOURCES_FOREACH (one, r->runner->snapshot) {
         if (o && o->group && one->in == o->group && one->failed_operation &&
             one->failed_time >= r->progress.begun)
             failed = one;
@@ -638,10 +635,8 @@ static bool share_an_id(const json_t *one, const json_t *other, const char *list
 {
     const json_t *a, *b;
     size_t i, k;
-    json_array_foreach(json_object_get(one, list), i, a)
-    {
-        json_array_foreach(json_object_get(other, list), k, b)
-        {
+    json_array_foreach (json_object_get(one, list), i, a) {
+        json_array_foreach (json_object_get(other, list), k, b) {
             if (json_equal(a, b))
                 return true;
         }

@@ -99,8 +99,7 @@ static void take_requests_over(struct request_runner *runner, const json_t *open
     size_t i;
     runner->stores_intents = runner->knows_all_requests = true;
     drop_unnamed_requests(runner, open);
-    json_array_foreach(open, i, each)
-    {
+    json_array_foreach (open, i, each) {
         take_request_over(runner, json_integer_value(json_object_get(each, "request")),
                           json_object_get(each, "intent"));
     }

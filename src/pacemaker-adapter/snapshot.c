@@ -117,8 +117,7 @@ static void note_last_primaries(struct cluster_snapshot *snapshot)
     if (!s->has_quorum || !has_joined)
         return;
     json_t *all = snapshot->last_primaries = json_must(json_object());
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (!has_completed_promotion(r))
             continue;
         if (!json_object_get(all, r->group))

@@ -26,8 +26,7 @@ static void correct_digests(xmlNode *record, const json_t *then, json_t *now, co
     bool has_mask = false, has_changed = json_object_size(then) != json_object_size(now);
     const char *name;
     json_t *value;
-    json_object_foreach(now, name, value)
-    {
+    json_object_foreach (now, name, value) {
         const bool is_mask = cib_is_mask(json_string_value(value));
         has_mask |= is_mask;
         has_changed |= !is_mask && !json_equal(value, json_object_get(then, name));

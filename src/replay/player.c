@@ -146,7 +146,7 @@ static void mark_inferred(const json_t *report)
 {
     json_t *operation;
     size_t i;
-    json_array_foreach(json_object_get(report, "operations"), i, operation)
+    json_array_foreach (json_object_get(report, "operations"), i, operation)
         json_set_value(operation, "unanswered", json_true());
 }
 
@@ -165,8 +165,7 @@ static void note_unsettled_groups(struct player *p, const json_t *report)
     size_t i;
     p->first_ms = is_first ? p->now_ms : p->first_ms;
     p->unsettled = is_first ? json_must(json_object()) : p->unsettled;
-    json_array_foreach(json_object_get(report, "groups"), i, group)
-    {
+    json_array_foreach (json_object_get(report, "groups"), i, group) {
         const char *id = json_field_text(group, "id");
         if (strcmp(json_field_text(group, "state"), "Online") == 0 ||
             !json_is_true(json_object_get(group, "wanted"))) {

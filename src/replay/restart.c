@@ -19,8 +19,7 @@ static unsigned count_witnesses(const struct cluster_snapshot *snapshot, const s
                                 const xmlNode *history)
 {
     unsigned count = 0;
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         count += is_witness(r, n) && (!history || cib_has(history, "id", r->id));
     }
     return count;

@@ -364,8 +364,7 @@ static bool needs_fencing(const struct search_for_results *s, const struct resul
     const char *id = r->record ? cib_attribute(r->record->parent, "id") : NULL;
     if (phase != START && phase != PROMOTE)
         return false;
-    RESOURCES_FOREACH(each, s->earlier)
-    {
+    RESOURCES_FOREACH (each, s->earlier) {
         if (each->owner == n && strcmp(each->id, id) == 0 &&
             !g_str_has_prefix(each->type, "stonith:") &&
             (each->is_instance ? each->role == CIB_PROMOTED && phase == PROMOTE : true))
@@ -487,8 +486,7 @@ static void add_erased_stops(struct search_for_results *s, const struct cib_node
     const bool has_left = n->stopping && n->kind == CIB_NODE_MEMBER &&
                           (!later || (later->is_dismissed && !cib_has(node, "join", "member")) ||
                            !(later->has_history || later->is_stopping));
-    RESOURCES_FOREACH(r, s->earlier)
-    {
+    RESOURCES_FOREACH (r, s->earlier) {
         CIB_FOREACH (history,
                      r->owner == n && r->managed && (has_left || r->orphan)
                          ? histories_of_node(n->state)

@@ -31,8 +31,7 @@ static void add_marks_of_type(struct secrets *s, const json_t *definition)
         abort();
     for (i = 0; i < names.count; i++)
         add_secret_mark(s, agent, names.items[i].name);
-    json_array_foreach(json_object_get(definition, "properties"), i, p)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, p) {
         const char *name = json_field_text(p, "name");
         if (name_is_secret(name) || property_find(&names, name))
             add_secret_mark(s, agent, json_field_text(p, "parameter"));

@@ -58,8 +58,7 @@ static void note_unsettled(json_t *notes, const json_t *unsettled)
     const char *name;
     const json_t *until;
     size_t count = 0;
-    json_object_foreach((json_t *)unsettled, name, until)
-    {
+    json_object_foreach ((json_t *)unsettled, name, until) {
         g_autofree char *text = json_is_null(until)
                                     ? g_strdup("the end")
                                     : format_local_time(json_integer_value(until) / 1000);
@@ -78,9 +77,10 @@ static json_t *format_unsettled(const json_t *unsettled)
     json_t *all = json_must(json_object());
     const char *name;
     const json_t *until;
-    json_object_foreach((json_t *)unsettled, name, until) json_set_value(
-        all, name,
-        json_is_null(until) ? json_null() : format_source_time(json_integer_value(until)));
+    json_object_foreach ((json_t *)unsettled, name, until)
+        json_set_value(all, name,
+                       json_is_null(until) ? json_null()
+                                           : format_source_time(json_integer_value(until)));
     return all;
 }
 

@@ -101,8 +101,7 @@ static bool play_record(const struct file_step *s, const struct result *r)
 
 static bool hosts_managed_resource(const struct file_step *s, const struct cib_node *n)
 {
-    RESOURCES_FOREACH(r, player_snapshot(s->player))
-    {
+    RESOURCES_FOREACH (r, player_snapshot(s->player)) {
         if (r->owner == n && r->managed && r->node_count > 0)
             return true;
     }

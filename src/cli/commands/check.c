@@ -66,8 +66,7 @@ static int find_remedy_column(const json_t *reasons, int indent)
     int column = 0, widest_remedy = 0;
     const json_t *reason;
     size_t i;
-    json_array_foreach(reasons, i, reason)
-    {
+    json_array_foreach (reasons, i, reason) {
         char *text = describe_risk_reason(reason);
         if (*json_text_field(reason, "remedy"))
             column = MAX(column, indent + text_width(text) + 4);
@@ -83,8 +82,7 @@ void print_risk_reasons(const json_t *reasons, int indent, const char *prefix)
     const int remedy_column = find_remedy_column(reasons, indent + text_width(prefix));
     const json_t *reason;
     size_t i;
-    json_array_foreach(reasons, i, reason)
-    {
+    json_array_foreach (reasons, i, reason) {
         char *text = describe_risk_reason(reason);
         char *remedy = escape_controls(json_text_field(reason, "remedy"), "");
         const int column = print_wrapped(text, printf("%*s%s", indent, "", prefix), indent + 2);
@@ -249,8 +247,7 @@ static bool is_listed_as_down(const json_t *forecast, const json_t *id)
 {
     const json_t *group;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "groups"), i, group)
-    {
+    json_array_foreach (json_object_get(forecast, "groups"), i, group) {
         if (forecast_has_outcome(group, "down") && json_equal(json_object_get(group, "id"), id))
             return true;
     }
@@ -262,8 +259,7 @@ static json_t *list_groups_with_health(const json_t *forecast, const char *healt
 {
     json_t *names = or_exit(json_array()), *group;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "health"), i, group)
-    {
+    json_array_foreach (json_object_get(forecast, "health"), i, group) {
         if (group_has_health(group, health) &&
             !is_listed_as_down(forecast, json_object_get(group, "id")))
             json_array_append(names, json_object_get(group, "name"));
@@ -299,8 +295,7 @@ static void print_other_stops(const json_t *by_node)
 {
     const char *node;
     const json_t *groups;
-    json_object_foreach((json_t *)by_node, node, groups)
-    {
+    json_object_foreach ((json_t *)by_node, node, groups) {
         char *names = join_some(groups, MAX_NAMED);
         char *text = formatted_text("if %s fails, groups on other nodes STOP too: %s", node, names);
         print_sentence(text, 0, 2);

@@ -15,8 +15,7 @@ static json_t *list_other_stops(const json_t *groups, const char *only)
     json_t *by_node = or_exit(json_object());
     const json_t *group;
     size_t i;
-    json_array_foreach(groups, i, group)
-    {
+    json_array_foreach (groups, i, group) {
         json_t *names = json_object_get(group, "would_stop");
         bool is_shown = !only || strcmp(json_text_field(group, "name"), only) == 0;
         for (size_t k = 0; k < json_array_size(names) && !is_shown; k++)

@@ -39,8 +39,7 @@ static bool is_promotable_clone(const json_t *forecast, const char *name)
 {
     const json_t *entry;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "groups"), i, entry)
-    {
+    json_array_foreach (json_object_get(forecast, "groups"), i, entry) {
         if (strcmp(json_text_field(entry, "name"), name) == 0)
             return json_is_true(json_object_get(entry, "promoted"));
     }
@@ -58,8 +57,7 @@ json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const
     const bool is_default = shell_words_split(selection, &words) < 0 || words.size == 0;
     json_t *known = or_exit(json_object());
     size_t i;
-    json_array_foreach(json_object_get(status, "resources"), i, row)
-    {
+    json_array_foreach (json_object_get(status, "resources"), i, row) {
         const char *own_group = json_text_field(row, "group");
         if ((group && strcmp(group, own_group) != 0) ||
             strcmp(json_text_field(row, "state"), "Online") != 0 || status_is_fence_device(row) ||

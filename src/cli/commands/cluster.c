@@ -77,7 +77,8 @@ static int refuse_cluster_property(struct cli *cli, json_t *common, const char *
     json_t *value;
     suggestion_consider(&s, WATCH_RESOURCES);
     suggestion_consider(&s, SHOW_PHYSICAL_DISKS);
-    json_object_foreach(common, name, value) suggestion_consider(&s, name);
+    json_object_foreach (common, name, value)
+        suggestion_consider(&s, name);
     char *suggested = suggestion_text(&s);
     const int exit_code = cli_usage(
         cli, "there is no property '%s'; `clusport cluster show` lists them%s", given, suggested);

@@ -59,7 +59,8 @@ static void end_command(struct script *s, const json_t *words)
 {
     size_t i;
     json_t *word;
-    json_array_foreach(words, i, word) put_script_word(s, " ", json_string_value(word));
+    json_array_foreach (words, i, word)
+        put_script_word(s, " ", json_string_value(word));
     fputs(" #\n", s->commands);
 }
 
@@ -136,7 +137,7 @@ static void put_resource_dependencies(struct script *s, const json_t *r)
     if (*expression)
         put_dependency(s, command, name, expression);
     else
-        json_array_foreach(json_object_get(r, "depends_on"), i, provider)
+        json_array_foreach (json_object_get(r, "depends_on"), i, provider)
             put_dependency(s, command, name, json_string_value(provider));
 }
 
@@ -145,14 +146,14 @@ static bool put_resources(struct script *s, const char *group, const json_t *nam
 {
     json_t *resources = or_exit(json_array()), *r;
     size_t i;
-    json_array_foreach(names, i, r)
-    {
+    json_array_foreach (names, i, r) {
         json_t *details = resource_details(s->cli, json_string_value(r));
         if (details && put_resource(s, group, details))
             json_array_append(resources, details);
         json_decref(details);
     }
-    json_array_foreach(resources, i, r) put_resource_dependencies(s, r);
+    json_array_foreach (resources, i, r)
+        put_resource_dependencies(s, r);
     const bool has_all = json_array_size(resources) == json_array_size(names);
     json_decref(resources);
     return has_all;
@@ -207,15 +208,16 @@ static void export_order(struct script *s, const char *name, const json_t *expor
     json_t *before = group_provider_groups(o.group), *sets = group_provider_sets(o.group), *one,
            *other;
     size_t i, k;
-    json_array_foreach(sets, i, one) cli_note(cli,
-                                              "left out of '%s': it starts after the set of groups "
-                                              "'%s', which can only be created through the API",
-                                              name, json_string_value(one));
+    json_array_foreach (sets, i, one)
+        cli_note(cli,
+                 "left out of '%s': it starts after the set of groups "
+                 "'%s', which can only be created through the API",
+                 name, json_string_value(one));
     json_decref(sets);
-    json_array_foreach(before, i, one)
-    {
+    json_array_foreach (before, i, one) {
         bool is_there = false;
-        json_array_foreach(exported, k, other) is_there = is_there || json_equal(one, other);
+        json_array_foreach (exported, k, other)
+            is_there = is_there || json_equal(one, other);
         if (!is_there) {
             cli_note(cli, "left out of '%s': it starts after '%s'", name, json_string_value(one));
             continue;
@@ -231,8 +233,7 @@ static int export_groups(struct script *s, const json_t *names, bool are_all)
     json_t *exported = or_exit(json_array()), *name;
     int exit_code = EXIT_DONE;
     size_t i;
-    json_array_foreach(names, i, name)
-    {
+    json_array_foreach (names, i, name) {
         /* Every cluster has this group. */
         const bool is_implied = are_all && strcmp(json_string_value(name), CORE_GROUP) == 0;
         int r = export_group(s, json_string_value(name), is_implied);
@@ -242,7 +243,8 @@ static int export_groups(struct script *s, const json_t *names, bool are_all)
             json_array_append(exported, name);
         exit_code = exit_code ? exit_code : r;
     }
-    json_array_foreach(exported, i, name) export_order(s, json_string_value(name), exported);
+    json_array_foreach (exported, i, name)
+        export_order(s, json_string_value(name), exported);
     json_decref(exported);
     return exit_code;
 }

@@ -36,8 +36,7 @@ static void append_assignment(json_t *pairs, const char *name, const json_t *val
                                         : or_exit(json_dumps(value, JSON_ENCODE_ANY));
     size_t i;
     json_t *item;
-    json_array_foreach(value, i, item)
-    {
+    json_array_foreach (value, i, item) {
         char *word = quoted_word(json_string_value(item));
         append_piece(&text, " ", word);
         free(word);
@@ -98,8 +97,7 @@ json_t *export_common_values(struct cli *cli, const struct cli_object *o, const 
     json_object_del(values, "Type");
     json_object_del(values, "PersistentState");
     json_object_del(values, "DefaultOwner");
-    json_object_foreach(values, name, value)
-    {
+    json_object_foreach (values, name, value) {
         const json_t *usual = json_object_get(defaults, name);
         if (!(usual ? json_equal(value, usual) : is_empty_value(value)) &&
             check_settable(cli, o->name, formats, name))
@@ -123,8 +121,7 @@ void export_report_settings(struct cli *cli, const char *owner, const json_t *pr
 {
     const char *name;
     json_t *value;
-    json_object_foreach((json_t *)properties, name, value)
-    {
+    json_object_foreach ((json_t *)properties, name, value) {
         if (is_pacemaker_property(name) && strcmp(name, "Pacemaker.id") != 0)
             cli_note(cli, "left out of '%s': %s=%s", owner, name,
                      json_is_string(value) ? json_string_value(value) : "...");
@@ -150,8 +147,7 @@ static bool is_secret_property(const json_t *definition, const char *name)
     bool is_secret = name_is_secret(name) || name_is_secret(parameter) ||
                      json_is_true(json_object_get(entry, "secret"));
     size_t i;
-    json_array_foreach(json_object_get(definition, "secrets"), i, listed)
-    {
+    json_array_foreach (json_object_get(definition, "secrets"), i, listed) {
         const char *secret = json_string_value(listed);
         is_secret =
             is_secret ||
@@ -178,8 +174,7 @@ json_t *export_private_values(struct cli *cli, const struct cli_object *o, const
     json_t *definition = read_type_definition(cli, type), *pairs = or_exit(json_array()), *value;
     const char *name;
     export_report_settings(cli, o->name, values);
-    json_object_foreach(values, name, value)
-    {
+    json_object_foreach (values, name, value) {
         const json_t *entry =
             has_property_of(declared, name) ? find_type_property(definition, name) : NULL;
         if (is_pacemaker_property(name) || is_private_default(entry, value) ||

@@ -31,8 +31,7 @@ static void print_history_totals(const json_t *incidents)
     size_t i, unplanned = 0, unknown = 0;
     bool has_gap = false;
     const json_t *incident;
-    json_array_foreach(incidents, i, incident)
-    {
+    json_array_foreach (incidents, i, incident) {
         if (*json_text_field(reconstruction(), "scheduler") &&
             json_has_text(incident, "cause", "unknown"))
             unknown++;

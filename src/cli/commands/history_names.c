@@ -44,8 +44,10 @@ static void suggest_history_name(struct cli *cli, struct suggestion *s)
         cli->cluster, (CLUSPORT_INCIDENT_FILTER){.dwNewest = SUGGESTED_INCIDENTS}, NULL, &error);
     json_t *each;
     size_t i;
-    json_array_foreach(names, i, each) suggestion_consider(s, json_string_value(each));
-    json_array_foreach(incidents, i, each) suggestion_consider(s, json_text_field(each, "group"));
+    json_array_foreach (names, i, each)
+        suggestion_consider(s, json_string_value(each));
+    json_array_foreach (incidents, i, each)
+        suggestion_consider(s, json_text_field(each, "group"));
     json_decref(incidents);
     json_decref(names);
 }

@@ -35,8 +35,7 @@ static json_t *names_on_node(const json_t *rows, const char *node, const char *c
 {
     json_t *names = or_exit(json_array()), *row;
     size_t i;
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         /* A fence device runs on no node: a node only monitors it. */
         if (!status_is_fence_device(row) && strcmp(json_text_field(row, "owner"), node) == 0 &&
             is_one_of(status_actual_state(row), states))
@@ -119,8 +118,7 @@ static bool is_node_in_state(const json_t *status, const char *node, const char 
 {
     const json_t *row;
     size_t i;
-    json_array_foreach(json_object_get(status, "nodes"), i, row)
-    {
+    json_array_foreach (json_object_get(status, "nodes"), i, row) {
         if (strcmp(json_text_field(row, "name"), node) == 0)
             return strcmp(json_text_field(row, "state"), state) == 0;
     }
@@ -174,8 +172,7 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
     d->pending = or_exit(json_array());
     d->lost = or_exit(json_array());
     d->bound = or_exit(json_array());
-    json_array_foreach(json_object_get(status, "groups"), i, row)
-    {
+    json_array_foreach (json_object_get(status, "groups"), i, row) {
         const bool was_there = json_object_get(d->groups, json_text_field(row, "name"));
         json_t *into = was_there ? choose_drain_list(d, status, row) : NULL;
         if (into)
@@ -216,14 +213,12 @@ static int report_drain(struct cli *cli, const struct drain *d)
                  "'%s' went down during the drain, so its resources may not have stopped cleanly; "
                  "see `clusport why %s`",
                  d->node, shell_escaped_name(d->node));
-    json_array_foreach(d->failed, i, name)
-    {
+    json_array_foreach (d->failed, i, name) {
         cli_fail(cli, ERROR_SUCCESS,
                  "resource '%s' has failed on '%s' and may still run there; see `clusport status`",
                  json_string_value(name), d->node);
     }
-    json_array_foreach(d->lost, i, name)
-    {
+    json_array_foreach (d->lost, i, name) {
         const char *group = json_string_value(name);
         cli_fail(cli, ERROR_SUCCESS, "group '%s' has left '%s' and runs nowhere", group, d->node);
         if (!print_failure_reasons(cli, CLI_GROUP, group))

@@ -401,10 +401,9 @@ static char *added_names(json_t *before, json_t *after)
     char *text = or_exit(strdup(""));
     size_t i;
     json_t *name, *old = or_exit(json_object());
-    json_array_foreach(before, i, name)
+    json_array_foreach (before, i, name)
         json_object_set_new(old, json_string_value(name), json_true());
-    json_array_foreach(after, i, name)
-    {
+    json_array_foreach (after, i, name) {
         if (!json_object_get(old, json_string_value(name)))
             append_piece(&text, ", ", json_string_value(name));
     }
@@ -547,8 +546,7 @@ static int verb_resource_owners(struct cli *cli, int argc, char **argv)
     size_t i;
     for (int k = 2; k < argc && r == ERROR_SUCCESS; k++)
         r = allow_node(cli, o.resource, argv[k], true);
-    json_array_foreach(others, i, name)
-    {
+    json_array_foreach (others, i, name) {
         if (r != ERROR_SUCCESS)
             break; /* another call would clear the reason */
         bool is_listed = false;

@@ -82,9 +82,9 @@ static void print_journals(struct cli *cli, const json_t *summary)
     json_t *nodes = json_object_get(journals, "nodes");
     bool any_behind = false;
     size_t i;
-    json_array_foreach(nodes, i, node) any_behind =
-        any_behind || strcmp(json_text_field(node, "state"), "voter") != 0 ||
-        json_integer_value(json_object_get(node, "behind")) > 0;
+    json_array_foreach (nodes, i, node)
+        any_behind = any_behind || strcmp(json_text_field(node, "state"), "voter") != 0 ||
+                     json_integer_value(json_object_get(node, "behind")) > 0;
     if (*json_text_field(journals, "away")) {
         char *away = escape_controls(json_text_field(journals, "away"), "");
         printf("away: %s\n", away);
@@ -156,13 +156,11 @@ static void hide_empty_core_group(json_t *summary)
 {
     json_t *groups = json_object_get(summary, "groups"), *row;
     size_t i;
-    json_array_foreach(json_object_get(summary, "resources"), i, row)
-    {
+    json_array_foreach (json_object_get(summary, "resources"), i, row) {
         if (strcmp(json_text_field(row, "group"), CORE_GROUP) == 0)
             return;
     }
-    json_array_foreach(groups, i, row)
-    {
+    json_array_foreach (groups, i, row) {
         if (strcmp(json_text_field(row, "name"), CORE_GROUP) == 0)
             json_array_remove(groups, i);
     }

@@ -26,8 +26,8 @@ char *status_counts(const json_t *status)
     for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
         size_t i, count = 0;
         json_t *row;
-        json_array_foreach(json_object_get(status, "resources"), i, row) count +=
-            json_has_text(row, "state", states[k][0]);
+        json_array_foreach (json_object_get(status, "resources"), i, row)
+            count += json_has_text(row, "state", states[k][0]);
         char *piece = formatted_text("%zu %s", count, states[k][1]);
         if (count > 0)
             append_piece(&text, ", ", piece);

@@ -192,7 +192,8 @@ static bool has_failures(const json_t *group, const json_t *resources)
     size_t i;
     json_t *r;
     bool found = row_has_failed(group);
-    json_array_foreach(resources, i, r) found = found || row_has_failed(r);
+    json_array_foreach (resources, i, r)
+        found = found || row_has_failed(r);
     return found;
 }
 
@@ -225,8 +226,8 @@ static int widest_name(const json_t *rows, int indent)
     int widest = 0;
     size_t i;
     json_t *row;
-    json_array_foreach(rows, i, row) widest =
-        MAX(widest, indent + text_width(json_text_field(row, "name")));
+    json_array_foreach (rows, i, row)
+        widest = MAX(widest, indent + text_width(json_text_field(row, "name")));
     return widest;
 }
 
@@ -241,16 +242,16 @@ static void add_tree(const struct top *t, struct picture *p)
     size_t i, k;
     json_t *row, *resource, *by_group = json_group_by(resources, "group");
     add_titles(p, "NODE", width, "");
-    json_array_foreach(nodes, i, row) add_row(t, p, row, 0, width, "");
+    json_array_foreach (nodes, i, row)
+        add_row(t, p, row, 0, width, "");
     add_titles(p, "GROUP, RESOURCE", width, "OWNER, TYPE");
     for (int pass = 0; pass < 2; pass++)
-        json_array_foreach(groups, i, row)
-        {
+        json_array_foreach (groups, i, row) {
             const json_t *own = json_object_get(by_group, json_text_field(row, "name"));
             if (has_failures(row, own) != (pass == 0))
                 continue;
             add_row(t, p, row, 0, width, json_text_field(row, "owner"));
-            json_array_foreach(own, k, resource)
+            json_array_foreach (own, k, resource)
                 add_row(t, p, resource, 2, width, json_text_field(resource, "type"));
         }
     json_decref(by_group);
@@ -319,16 +320,14 @@ static json_t *read_incident_rows(HCLUSTER cluster)
     json_auto_t *ended = or_exit(json_array());
     json_t *each;
     size_t i;
-    json_array_foreach(json_object_get(history, "incidents"), i, each)
-    {
+    json_array_foreach (json_object_get(history, "incidents"), i, each) {
         if (*json_text_field(each, "ended"))
             json_array_append(ended, each);
     }
     json_t *rows = incident_rows(ended, json_object_get(history, "gaps"));
     note_present_health(cluster, ongoing);
     json_auto_t *ongoing_rows = incident_rows(ongoing, NULL);
-    json_array_foreach(ongoing_rows, i, each)
-    {
+    json_array_foreach (ongoing_rows, i, each) {
         /* The downtime so far would be wrong a second later. */
         json_object_del(each, "down");
         json_object_set_new(each, "is_ongoing", json_true());

@@ -51,8 +51,7 @@ static int verb_type_show(struct cli *cli, int argc, char **argv)
                  or_exit(json_pack("{s:s, s:s, s:s}", "name", json_text_field(definition, "name"),
                                    "agent", json_text_field(definition, "agent"), "description",
                                    json_text_field(definition, "description"))));
-    json_array_foreach(properties, i, p)
-    {
+    json_array_foreach (properties, i, p) {
         json_t *standard = json_object_get(p, "default");
         json_object_set_new(p, "note",
                             json_string(json_is_true(json_object_get(p, "required")) && !standard
@@ -78,8 +77,7 @@ static int verb_type_show(struct cli *cli, int argc, char **argv)
     const json_t *mistakes = json_object_get(definition, "mistakes");
     if (json_array_size(mistakes) > 0)
         puts("\nTo correct in its file:");
-    json_array_foreach(mistakes, i, p)
-    {
+    json_array_foreach (mistakes, i, p) {
         char *safe = escape_controls(json_string_value(p), "");
         printf("  %s\n", safe);
         free(safe);

@@ -145,8 +145,7 @@ static void print_fencing_waits(const json_t *incident)
 {
     const json_t *wait;
     size_t i, count = 0;
-    json_array_foreach(json_object_get(reconstruction(), "unfenced"), i, wait)
-    {
+    json_array_foreach (json_object_get(reconstruction(), "unfenced"), i, wait) {
         char *text = describe_fencing_wait(wait, incident);
         if (text && count++ == 0)
             putchar('\n');
@@ -187,8 +186,7 @@ static void print_down_groups(const struct explanation *e)
     size_t i;
     if (json_array_size(e->down) > 0 || e->doubt)
         putchar('\n');
-    json_array_foreach(e->down, i, group)
-    {
+    json_array_foreach (e->down, i, group) {
         print_labeled("Now:", formatted_text("%s is down: %s", json_text_field(group, "name"),
                                              json_text_field(group, "summary")));
         print_risk_reasons(json_object_get(group, "reasons"), LABEL_WIDTH, "");

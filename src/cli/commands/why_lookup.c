@@ -85,8 +85,7 @@ static DWORD read_same_cause(struct explanation *e, HCLUSTER cluster)
     json_auto_t *found = fetch_incidents(cluster, filter, NULL, &r);
     json_t *other;
     size_t i;
-    json_array_foreach(found, i, other)
-    {
+    json_array_foreach (found, i, other) {
         if (json_number_field(other, "id") != json_number_field(e->incident, "id"))
             json_array_append(e->related, other);
     }
@@ -106,8 +105,7 @@ static DWORD read_succession(struct explanation *e, HCLUSTER cluster)
                         json_text_field(e->incident, "group_id"), &r);
     json_t *other;
     size_t i;
-    json_array_foreach(found, i, other)
-    {
+    json_array_foreach (found, i, other) {
         if (!e->later &&
             json_number_field(other, "supersedes") == json_number_field(e->incident, "id"))
             e->later = json_incref(other);
@@ -169,8 +167,7 @@ static void read_down_groups(struct explanation *e, HCLUSTER cluster, const char
     }
     json_t *group;
     size_t i;
-    json_array_foreach(json_object_get(forecast, "groups"), i, group)
-    {
+    json_array_foreach (json_object_get(forecast, "groups"), i, group) {
         const char *id = json_text_field(group, "id");
         if (forecast_has_outcome(group, "down") &&
             (!subject || (is_open && strcmp(id, json_text_field(e->incident, "group_id")) == 0) ||

@@ -39,7 +39,7 @@ static void put_state_metrics(const struct metrics_page *p, const char *object, 
         const char *name = state_name(object, state);
         if (strcmp(name, "Unknown") == 0)
             continue;
-        json_array_foreach(rows, i, row)
+        json_array_foreach (rows, i, row)
             metrics_put_sample(p, metric, strcmp(json_text_field(row, "state"), name) == 0, object,
                                json_text_field(row, "name"), "group", json_text_field(row, "group"),
                                "state", name, NULL);
@@ -55,7 +55,7 @@ static void put_health_metrics(const struct metrics_page *p, const json_t *rows)
     json_t *row;
     metrics_put_header(p, "clusport_group_health", "gauge", "Whether the group has this health.");
     for (size_t k = 0; k < ARRAY_SIZE(values); k++)
-        json_array_foreach(rows, i, row)
+        json_array_foreach (rows, i, row)
             metrics_put_sample(p, "clusport_group_health", group_has_health(row, values[k]),
                                "group", json_text_field(row, "name"), "health", values[k], NULL);
 }
@@ -69,13 +69,12 @@ static void put_group_metrics(const struct metrics_page *p, const json_t *proper
     put_health_metrics(p, rows);
     metrics_put_header(p, "clusport_group_owner", "gauge",
                        "The node that has the group: always 1.");
-    json_array_foreach(rows, i, row)
+    json_array_foreach (rows, i, row)
         metrics_put_sample(p, "clusport_group_owner", 1, "group", json_text_field(row, "name"),
                            "node", json_text_field(row, "owner"), NULL);
     metrics_put_header(p, "clusport_group_wanted_online", "gauge",
                        "Whether the group should be online (PersistentState).");
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         json_int_t wanted = number_of_row(properties, row, "PersistentState");
         if (wanted >= 0)
             metrics_put_sample(p, "clusport_group_wanted_online", (double)wanted, "group",
@@ -94,8 +93,7 @@ static void put_risk_metrics(const struct metrics_page *p, const json_t *status)
                            NULL);
     metrics_put_header(p, "clusport_group_at_risk", "gauge",
                        "Whether the group would not survive the loss of its node.");
-    json_array_foreach(json_object_get(status, "groups"), i, row)
-    {
+    json_array_foreach (json_object_get(status, "groups"), i, row) {
         const json_t *at_risk = json_object_get(row, "at_risk");
         if (json_is_boolean(at_risk))
             metrics_put_sample(p, "clusport_group_at_risk", json_is_true(at_risk), "group",
@@ -148,8 +146,7 @@ static void put_resource_metrics(const struct metrics_page *p, const json_t *pro
     metrics_put_failures(p, rows);
     metrics_put_header(p, "clusport_resource_last_check_timestamp_seconds", "gauge",
                        "When the resource was last checked.");
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         json_int_t checked_ms = number_of_row(properties, row, "LastCheck");
         if (checked_ms > 0)
             metrics_put_sample(p, "clusport_resource_last_check_timestamp_seconds",
@@ -165,8 +162,7 @@ static void put_promoted(const struct metrics_page *p, const json_t *properties,
     json_t *row;
     metrics_put_header(p, "clusport_resource_promoted", "gauge",
                        "The node where an instance of a promotable clone is promoted: always 1.");
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         const json_int_t status = number_of_row(properties, row, "StatusInformation");
         if (status > 0 && status & (json_int_t)CLUSPORT_STATUS_PROMOTED)
             metrics_put_sample(p, "clusport_resource_promoted", 1, "resource",

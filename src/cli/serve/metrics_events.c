@@ -174,11 +174,12 @@ static void put_resource_counter(const struct metrics_page *p, const json_t *row
     json_t *row;
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    json_array_foreach(rows, i, row) metrics_put_sample(
-        p, metric,
-        (double)json_integer_value(
-            json_object_get(json_object_get(resources, json_text_field(row, "id")), key)),
-        "resource", json_text_field(row, "name"), "group", json_text_field(row, "group"), NULL);
+    json_array_foreach (rows, i, row)
+        metrics_put_sample(p, metric,
+                           (double)json_integer_value(json_object_get(
+                               json_object_get(resources, json_text_field(row, "id")), key)),
+                           "resource", json_text_field(row, "name"), "group",
+                           json_text_field(row, "group"), NULL);
     pthread_mutex_unlock(&lock);
 }
 
@@ -197,8 +198,7 @@ static void put_node_counter(const struct metrics_page *p, const json_t *rows, c
     json_t *row;
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         const json_int_t count = json_number_field(counters, json_text_field(row, "id"));
         metrics_put_sample(p, metric, (double)count, "node", json_text_field(row, "name"), NULL);
     }
@@ -220,8 +220,9 @@ void metrics_put_events(const struct metrics_page *p)
     uint64_t total = 0;
     pthread_mutex_lock(&lock);
     metrics_put_header(p, "clusport_events_total", "counter", "Events since this program started.");
-    json_object_foreach(events, kind, number) metrics_put_sample(
-        p, "clusport_events_total", (double)json_integer_value(number), "kind", kind, NULL);
+    json_object_foreach (events, kind, number)
+        metrics_put_sample(p, "clusport_events_total", (double)json_integer_value(number), "kind",
+                           kind, NULL);
     metrics_put_header(p, "clusport_delivery_delay_seconds", "histogram",
                        "Time from an event until this program received it.");
     for (size_t i = 0; i < ARRAY_SIZE(delays); i++) {

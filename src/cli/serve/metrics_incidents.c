@@ -111,8 +111,7 @@ void metrics_incidents_begin(HCLUSTER cluster)
                 c->downtime_ms[b] = MAX(c->downtime_ms[b], c->shown_ms[b]);
         }
     }
-    json_array_foreach(incidents, i, incident)
-    {
+    json_array_foreach (incidents, i, incident) {
         struct group_tally *t = ensure_group_tally(json_text_field(incident, "group_id"));
         t->last_id = json_number_field(incident, "id");
         for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++)
@@ -175,8 +174,7 @@ static json_t *fetch_ongoing_incidents(HCLUSTER cluster)
     json_t *incidents = fetch_recent_incidents(cluster, 0), *incident;
     json_t *by_group = incidents ? or_exit(json_object()) : NULL;
     size_t i;
-    json_array_foreach(incidents, i, incident)
-    {
+    json_array_foreach (incidents, i, incident) {
         if (json_is_null(json_object_get(incident, "ended")))
             json_object_set(by_group, json_text_field(incident, "group_id"), incident);
     }
@@ -227,8 +225,7 @@ static void put_group_counter(const struct metrics_page *p, const json_t *rows, 
     size_t i;
     json_t *row;
     metrics_put_header(p, metric, "counter", help);
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         const struct group_tally *t = tallies ? map_get(tallies, json_text_field(row, "id")) : NULL;
         for (size_t planned = 0; planned < 2; planned++)
             metrics_put_sample(p, metric, t ? read(&t->by_planned[planned]) : 0, "group",
@@ -254,8 +251,7 @@ static void put_ongoing_incidents(const struct metrics_page *p, const json_t *ro
     json_t *row;
     metrics_put_header(p, "clusport_group_in_incident", "gauge",
                        "Whether the group has an ongoing incident.");
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         const json_t *incident = json_object_get(ongoing, json_text_field(row, "id"));
         for (size_t planned = 0; planned < 2; planned++)
             metrics_put_sample(p, "clusport_group_in_incident",
@@ -276,12 +272,10 @@ void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster, const j
                        "Whether the node is down without having been stopped cleanly.");
     if (!outages)
         return;
-    json_array_foreach(node_rows, i, row)
-    {
+    json_array_foreach (node_rows, i, row) {
         const char *name = json_text_field(row, "name");
         bool is_lost = false;
-        json_array_foreach(outages, k, outage)
-        {
+        json_array_foreach (outages, k, outage) {
             is_lost |= strcmp(json_text_field(outage, "node"), name) == 0 &&
                        json_is_null(json_object_get(outage, "ended")) &&
                        !is_incident_planned(outage);
@@ -299,8 +293,7 @@ void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const
     if (ongoing)
         put_ongoing_incidents(p, group_rows, ongoing);
     pthread_mutex_lock(&lock);
-    json_array_foreach(group_rows, i, row)
-    {
+    json_array_foreach (group_rows, i, row) {
         const char *id = json_text_field(row, "id");
         const json_t *incident = json_object_get(ongoing, id);
         if (tallies && (incident || map_get(tallies, id)))

@@ -70,7 +70,7 @@ static void take_present_names_locked(const struct known_names *present, const c
     }
     const char *id;
     json_t *name;
-    json_object_foreach(present->by_id, id, name)
+    json_object_foreach (present->by_id, id, name)
         add_shared_name_locked(id, json_string_value(name), present->absent_at);
     names.read_at = present->absent_at;
 }

@@ -236,9 +236,10 @@ static const char *read_link_kind(const struct nlattr *info)
 {
     const struct nlattr *a;
 
-    mnl_attr_for_each_nested(a, info) if (mnl_attr_get_type(a) == IFLA_INFO_KIND &&
-                                          mnl_attr_validate(a, MNL_TYPE_NUL_STRING) >=
-                                              0) return mnl_attr_get_str(a);
+    mnl_attr_for_each_nested (a, info)
+        if (mnl_attr_get_type(a) == IFLA_INFO_KIND &&
+            mnl_attr_validate(a, MNL_TYPE_NUL_STRING) >= 0)
+            return mnl_attr_get_str(a);
     return "";
 }
 
@@ -252,8 +253,7 @@ static void on_link_changed(struct links *l, const struct nlmsghdr *h)
     /* Bridges repeat the messages of their ports, without the ports' kinds. */
     if (info->ifi_family != AF_UNSPEC)
         return;
-    mnl_attr_for_each(a, h, sizeof(*info))
-    {
+    mnl_attr_for_each (a, h, sizeof(*info)) {
         if (mnl_attr_get_type(a) == IFLA_IFNAME && mnl_attr_validate(a, MNL_TYPE_NUL_STRING) >= 0)
             link.name = mnl_attr_get_str(a);
         if (mnl_attr_get_type(a) == IFLA_OPERSTATE && mnl_attr_validate(a, MNL_TYPE_U8) >= 0)
@@ -309,8 +309,7 @@ static bool read_link_address(const struct nlmsghdr *h, struct address *ret)
 
     if (info->ifa_family != AF_INET && info->ifa_family != AF_INET6)
         return false;
-    mnl_attr_for_each(a, h, sizeof(*info))
-    {
+    mnl_attr_for_each (a, h, sizeof(*info)) {
         if (mnl_attr_get_payload_len(a) != size)
             continue;
         if (mnl_attr_get_type(a) == IFA_LOCAL)

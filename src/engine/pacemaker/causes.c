@@ -89,8 +89,10 @@ void causes_apply_state(struct incidents *t, const json_t *report)
     const json_t *o;
     size_t i;
     incidents_set_report(t, reported_number(report, "number"));
-    json_array_foreach(json_object_get(report, "operations"), i, o) incidents_add_operation(
-        t, &(struct operation_fact){.id = reported_number(o, "id"),
+    json_array_foreach (json_object_get(report, "operations"), i, o)
+        incidents_add_operation(t,
+                                &(struct operation_fact){
+                                    .id = reported_number(o, "id"),
                                     .kind = step_kind_of_name(reported_text(o, "kind")),
                                     .resource_id = reported_text(o, "resource"),
                                     .node_id = reported_text(o, "node"),

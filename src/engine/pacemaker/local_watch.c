@@ -222,8 +222,7 @@ static void handle_running_report(struct local_watch *w, const char *instance, c
     if (!r)
         return;
     r->stay = json_integer_value(json_object_get(report, "stay"));
-    json_object_foreach(given, name, value)
-    {
+    json_object_foreach (given, name, value) {
         /* The watch copies the parameters and does not change them. */
         if (json_is_string(value))
             items[parameters.count++] =

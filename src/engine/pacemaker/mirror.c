@@ -82,8 +82,8 @@ static struct map *index_reported(const struct mirror *c, const char *list)
     const json_t *o;
     size_t i;
     bool failed = !by_id;
-    json_array_foreach(json_object_get(c->report, list), i, o) failed =
-        failed || map_put(by_id, reported_text(o, "id"), (void *)o) == -ENOMEM;
+    json_array_foreach (json_object_get(c->report, list), i, o)
+        failed = failed || map_put(by_id, reported_text(o, "id"), (void *)o) == -ENOMEM;
     if (failed)
         model_fail(c->m);
     return failed ? NULL : TAKE_PTR(by_id);
@@ -269,12 +269,12 @@ static void mirror_dependencies(struct mirror *c, const json_t *o)
     size_t i, k;
     if (!r)
         return;
-    json_array_foreach(json_object_get(o, "depends"), i, each)
-    {
+    json_array_foreach (json_object_get(o, "depends"), i, each) {
         const size_t first = d.providers.count;
         if (!json_is_array(each))
             add_reported_provider(c, &d, each, false);
-        json_array_foreach(each, k, id) add_reported_provider(c, &d, id, d.providers.count > first);
+        json_array_foreach (each, k, id)
+            add_reported_provider(c, &d, id, d.providers.count > first);
     }
     model_record_dependencies(c->m, r, &d);
 }
@@ -286,8 +286,7 @@ static void join_reported_texts(const struct mirror *c, const json_t *list, stru
 {
     const json_t *text;
     size_t i;
-    json_array_foreach(list, i, text)
-    {
+    json_array_foreach (list, i, text) {
         const char *value = json_string_value(text);
         if (value && buffer_append(ret, value, strlen(value) + 1) < 0)
             model_fail(c->m);
@@ -388,8 +387,7 @@ static void mirror_fail_counts(const struct mirror *c, const struct resource *r,
     _cleanup_(buffer_fini) struct buffer counts = {0};
     const char *node;
     const json_t *count;
-    json_object_foreach(json_object_get(o, "fail_counts"), node, count)
-    {
+    json_object_foreach (json_object_get(o, "fail_counts"), node, count) {
         if (json_is_string(count))
             buffer_printf(&counts, "%s%s=%s", counts.size > 0 ? " " : "", node,
                           json_string_value(count));
@@ -473,7 +471,7 @@ static void mirror_resource_states(struct mirror *c)
     size_t i;
     if (!waiting)
         return;
-    json_array_foreach(json_object_get(c->report, "resources"), i, o)
+    json_array_foreach (json_object_get(c->report, "resources"), i, o)
         mirror_state_in_turn(c, waiting, model_resource(c->m, reported_text(o, "id")));
 }
 
@@ -526,8 +524,7 @@ static void remove_named(const struct mirror *c, enum object_type type)
     const struct map *objects = model_objects(c->m, type);
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(c->report, "gone"), i, id)
-    {
+    json_array_foreach (json_object_get(c->report, "gone"), i, id) {
         const struct object *o =
             json_is_string(id) ? map_get(objects, json_string_value(id)) : NULL;
         if (o)
@@ -568,7 +565,8 @@ static void mirror_steps(struct mirror *c, const struct mirror_step *steps, size
     const json_t *o;
     size_t i;
     for (size_t s = 0; s < count; s++)
-        json_array_foreach(json_object_get(c->report, steps[s].list), i, o) steps[s].show(c, o);
+        json_array_foreach (json_object_get(c->report, steps[s].list), i, o)
+            steps[s].show(c, o);
 }
 
 void mirror_apply(struct model *m, const json_t *report)

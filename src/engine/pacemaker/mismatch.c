@@ -23,13 +23,11 @@ static bool keeps_its_name(const json_t *report, const char *list, const struct 
 {
     const json_t *o;
     size_t i;
-    json_array_foreach(json_object_get(report, list), i, o)
-    {
+    json_array_foreach (json_object_get(report, list), i, o) {
         if (text_equal(reported_text(o, "id"), present->id))
             return text_equal(reported_text(o, "name"), present->name);
     }
-    json_array_foreach(json_object_get(report, "gone"), i, o)
-    {
+    json_array_foreach (json_object_get(report, "gone"), i, o) {
         if (text_equal(json_string_value(o), present->id))
             return false;
     }
@@ -59,8 +57,7 @@ bool mismatch_remove_renumbered(struct model *m, const json_t *report)
     const json_t *o;
     size_t i;
     bool has_removed = false;
-    json_array_foreach(json_object_get(report, "nodes"), i, o)
-    {
+    json_array_foreach (json_object_get(report, "nodes"), i, o) {
         const struct node *n = model_node(m, reported_text(o, "name"));
         if (n && !text_equal(n->o.id, reported_text(o, "id")) &&
             !keeps_its_name(report, "nodes", &n->o)) {
@@ -68,8 +65,7 @@ bool mismatch_remove_renumbered(struct model *m, const json_t *report)
             has_removed = true;
         }
     }
-    json_array_foreach(json_object_get(report, "interfaces"), i, o)
-    {
+    json_array_foreach (json_object_get(report, "interfaces"), i, o) {
         const struct netinterface *n = model_netinterface(m, reported_text(o, "name"));
         if (n && !text_equal(n->o.id, reported_text(o, "id")) &&
             !keeps_its_name(report, "interfaces", &n->o)) {
@@ -121,8 +117,7 @@ bool mismatch_record(struct model *m, const json_t *report)
     if (!is_whole_report(report) && model_parse_note(m, NOTE_MISMATCHES, &found) < 0)
         model_fail(m);
     for (size_t k = 0; k < ARRAY_SIZE(lists); k++) {
-        json_array_foreach(json_object_get(report, lists[k].name), i, o)
-        {
+        json_array_foreach (json_object_get(report, lists[k].name), i, o) {
             if (is_shown_as_reported(m, lists[k].type, o))
                 continue;
             found = found ? found : json_object();
@@ -142,8 +137,7 @@ int mismatch_describe(const struct model *m, const struct model_command *in, cha
     const json_t *what;
     const char *id;
     const int r = model_parse_note(m, NOTE_MISMATCHES, &found);
-    json_object_foreach(found, id, what)
-    {
+    json_object_foreach (found, id, what) {
         if (!json_is_string(what) ||
             (in && !text_equal(id, in->object_id) && !text_equal(id, in->parent_id)))
             continue;

@@ -101,10 +101,9 @@ static void read_own_links(struct own_record *o, const json_t *report)
     size_t k;
     if (*reported_text(report, "local"))
         snprintf(o->local, sizeof(o->local), "%s", reported_text(report, "local"));
-    json_array_foreach(json_object_get(report, "gone"), k, each)
+    json_array_foreach (json_object_get(report, "gone"), k, each)
         forget_own_link(o, find_own_link(o, json_string_value(each)));
-    json_array_foreach(interfaces, k, each)
-    {
+    json_array_foreach (interfaces, k, each) {
         if (strcmp(reported_text(each, "node"), o->local) == 0)
             read_own_interface(o, each);
     }
@@ -124,8 +123,7 @@ static bool note_node_states(struct own_record *o, const json_t *report)
     size_t k;
     bool has_changed = false;
     o->nodes = o->nodes ? o->nodes : json_object();
-    json_array_foreach(json_object_get(report, "nodes"), k, each)
-    {
+    json_array_foreach (json_object_get(report, "nodes"), k, each) {
         const char *id = reported_text(each, "id");
         json_t *now =
             json_pack("[ss]", reported_text(each, "state"), reported_text(each, "detail"));

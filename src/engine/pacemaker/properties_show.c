@@ -68,8 +68,7 @@ static void want_private(struct wanted_properties *w, const struct property_tabl
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(reported, "private"), name, value)
-    {
+    json_object_foreach (json_object_get(reported, "private"), name, value) {
         const struct property *known = property_find(schema, name);
         const char *text = text_in_value(value);
         keep_memory_error(w, known
@@ -82,8 +81,7 @@ static void want_settings(struct wanted_properties *w, const json_t *reported)
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(reported, "settings"), name, value)
-    {
+    json_object_foreach (json_object_get(reported, "settings"), name, value) {
         _cleanup_free_ char *property = text_format(SETTING "%s", name);
         keep_memory_error(
             w, property ? property_set_text(&w->values, property, text_in_value(value)) : -ENOMEM);
@@ -112,8 +110,7 @@ static void want_parameters(struct wanted_properties *w, const struct resource_t
     const char *name;
     json_t *value;
     keep_memory_error(w, json_text_parse(t->definition, strlen(t->definition), NULL, &definition));
-    json_object_foreach(json_object_get(reported, "parameters"), name, value)
-    {
+    json_object_foreach (json_object_get(reported, "parameters"), name, value) {
         const json_t *d = definition_find_property(definition, "parameter", name);
         const char *property = d ? text_in(d, "name") : name;
         const struct property *schema = property_find(&t->schema, property);
@@ -156,8 +153,7 @@ static void want_common(struct wanted_properties *w, const struct model *m, cons
     const char *name;
     json_t *value;
     keep_memory_error(w, model_properties(m, o, PROPERTIES_COMMON, &known));
-    json_object_foreach(json_object_get(reported, "common"), name, value)
-    {
+    json_object_foreach (json_object_get(reported, "common"), name, value) {
         const struct property *schema = property_find(&known, name);
         const char *text = text_in_value(value);
         if (schema && !is_usual_interval(o, name, text))

@@ -466,7 +466,8 @@ uint32_t request_start_order(const struct model *m, uint64_t number, struct buff
     int r = orders && list ? 0 : -ENOMEM;
     for (struct map_entry *e = map_first(groups); e && r == 0; e = map_next(groups, e))
         r = put_order(m, e->value, orders);
-    json_object_foreach(orders, name, each) r = r < 0 ? r : json_array_append(list, each);
+    json_object_foreach (orders, name, each)
+        r = r < 0 ? r : json_array_append(list, each);
     if (r < 0) {
         json_decref(list);
         return ERR_NOT_ENOUGH_MEMORY;
@@ -499,8 +500,7 @@ uint32_t request_hold(const struct model *m, uint64_t number, const json_t *repo
     const json_t *each;
     size_t i;
     uint32_t code = ERR_SUCCESS;
-    json_array_foreach(json_object_get(report, "groups"), i, each)
-    {
+    json_array_foreach (json_object_get(report, "groups"), i, each) {
         const char *id = json_string_value(json_object_get(each, "id"));
         const struct group *g = id ? model_group(m, id) : NULL;
         const char *held = json_string_value(json_object_get(each, "held"));

@@ -16,8 +16,7 @@ static void add_node_departure(struct comparison *c, const struct cib_node *n, b
     json_set_text(answer, "node", n->id);
     cause_answer_set_author(answer, c->author);
     bool has_replica = false;
-    SCOPE_FOREACH_RESOURCE(r, c->before)
-    {
+    SCOPE_FOREACH_RESOURCE (r, c->before) {
         has_replica =
             has_replica || (r->awaits_promotion && r->owner && strcmp(r->owner->id, n->id) == 0);
     }

@@ -85,8 +85,7 @@ static void begin_disturbance(const struct disturbances *all,
     d->members = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     add_configured_members(d->members, g->xml);
     note_outage_of_host(d, snapshot, outages, node);
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->in != g)
             continue;
         d->is_of_clone = d->is_of_clone || r->is_instance;
@@ -105,8 +104,7 @@ static void begin_disturbance(const struct disturbances *all,
 static bool is_group_at_rest(const struct cluster_snapshot *snapshot, const struct cib_group *g)
 {
     bool has_resources = false;
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->in != g || r->part != CIB_PART_RESOURCE)
             continue;
         has_resources = true;
@@ -209,24 +207,23 @@ void disturbances_note_state(struct disturbances *all, const struct cluster_snap
     const json_t *operations = json_object_get(report, "operations");
     const json_t *each;
     size_t i;
-    json_array_foreach(groups, i, each)
+    json_array_foreach (groups, i, each)
         note_reported_object(all, snapshot, each, true, outages, now);
-    json_array_foreach(resources, i, each)
+    json_array_foreach (resources, i, each)
         note_reported_object(all, snapshot, each, false, outages, now);
-    json_array_foreach(operations, i, each)
+    json_array_foreach (operations, i, each)
         note_reported_operation(all, snapshot, each, outages, now);
-    json_array_foreach(groups, i, each)
+    json_array_foreach (groups, i, each)
         note_group_recovery(all, snapshot, json_field_text(each, "id"), now->began_ms);
-    json_array_foreach(resources, i, each)
+    json_array_foreach (resources, i, each)
         note_group_recovery(all, snapshot, json_field_text(each, "group"), now->began_ms);
-    json_array_foreach(operations, i, each)
-    {
+    json_array_foreach (operations, i, each) {
         const struct followed_object *f =
             g_hash_table_lookup(all->objects, json_field_text(each, "resource"));
         if (f)
             note_group_recovery(all, snapshot, f->group, now->began_ms);
     }
-    json_array_foreach(json_object_get(report, "gone"), i, each)
+    json_array_foreach (json_object_get(report, "gone"), i, each)
         g_hash_table_remove(all->objects, json_string_value(each));
 }
 

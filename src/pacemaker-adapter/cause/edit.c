@@ -76,8 +76,7 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
         cause_answer_set(answer, "summary", "%s (constraint %s)",
                          json_field_text(answer, "summary"), id);
     bool is_replica = false;
-    SCOPE_FOREACH_RESOURCE(r, c->before)
-    {
+    SCOPE_FOREACH_RESOURCE (r, c->before) {
         is_replica = is_replica || (r->awaits_promotion && (g_strcmp0(r->group, resource) == 0 ||
                                                             g_strcmp0(r->id, resource) == 0));
     }

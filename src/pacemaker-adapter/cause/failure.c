@@ -22,8 +22,7 @@ static const struct cib_resource *find_failed_instance(const struct scope *s, co
                                                        const struct cib_node *n)
 {
     const struct cib_resource *found = NULL;
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         if (is_instance_of(r, id) && (!found || (r->failed_node == n && found->failed_node != n)))
             found = r;
     }
@@ -79,8 +78,7 @@ static struct finding *add_lost_guest(struct comparison *c, const struct cib_res
     if (!guest || guest->kind != CIB_NODE_GUEST || !finding_add_outage(c, guest->id))
         return NULL;
     struct finding *f = c->findings->pdata[c->findings->len - 1];
-    SCOPE_FOREACH_RESOURCE(r, c->after)
-    {
+    SCOPE_FOREACH_RESOURCE (r, c->after) {
         if (g_strcmp0(cib_plain_meta(r->xml, "remote-node"), guest->name) == 0)
             g_hash_table_add(f->groups, (char *)r->group);
     }
@@ -110,8 +108,7 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
 static const struct cib_resource *find_running_instance(const struct scope *s, const char *id,
                                                         const struct cib_node *n)
 {
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         if (is_instance_of(r, id) && r->condition == CIB_ONLINE && !r->pending_operation &&
             r->node_count == 1 && r->nodes[0] == n)
             return r;
@@ -152,8 +149,7 @@ static bool has_ended_with_node(const struct comparison *c,
          outage->ended_ms && (e = timeline_get(c->past->timeline, n)) &&
          e->at_ms >= outage->ended_ms;
          n--) {
-        TIMELINE_FOREACH_OPERATION(o, e)
-        {
+        TIMELINE_FOREACH_OPERATION (o, e) {
             if (o->kind == TIMELINE_START && strcmp(o->node, erasure->node) == 0 &&
                 strcmp(o->resource, erasure->resource) == 0)
                 return false;
@@ -182,8 +178,7 @@ void findings_add_failed_operations(struct comparison *c)
 {
     if (c->from.position == c->to.position)
         return;
-    TIMELINE_FOREACH_OPERATION(o, timeline_get(c->past->timeline, c->to.position))
-    {
+    TIMELINE_FOREACH_OPERATION (o, timeline_get(c->past->timeline, c->to.position)) {
         if (add_unmanaged_stop(c, o))
             continue;
         if (o->has_failed)
@@ -195,8 +190,7 @@ void findings_add_failed_operations(struct comparison *c)
 
 static size_t count_active_nodes(const struct scope *s, const char *name)
 {
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         if (strcmp(r->name, name) == 0)
             return r->node_count;
     }
@@ -207,8 +201,7 @@ static size_t count_active_nodes(const struct scope *s, const char *name)
 static const struct cib_resource *find_primary(const struct scope *s, const struct cib_resource *r,
                                                bool is_elsewhere)
 {
-    SCOPE_FOREACH_RESOURCE(other, s)
-    {
+    SCOPE_FOREACH_RESOURCE (other, s) {
         if (other->role == CIB_PROMOTED && other->owner && is_instance_of(other, r->id) &&
             (strcmp(other->owner->id, r->owner->id) != 0) == is_elsewhere)
             return other;
@@ -232,8 +225,7 @@ static void add_second_primary(struct comparison *c, const struct cib_resource *
 
 void findings_add_second_copies(struct comparison *c)
 {
-    SCOPE_FOREACH_RESOURCE(r, c->after)
-    {
+    SCOPE_FOREACH_RESOURCE (r, c->after) {
         add_second_primary(c, r);
         /* The instances of a deleted clone become one orphan on several nodes. */
         if (r->node_count < 2 || r->pending_operation || r->orphan ||
@@ -266,8 +258,7 @@ static void add_expired_failure(struct comparison *c, const struct cib_resource 
 void findings_add_expired_failures(struct comparison *c)
 {
     const struct cluster_state *s = c->before->state;
-    SCOPE_FOREACH_RESOURCE(r, c->before)
-    {
+    SCOPE_FOREACH_RESOURCE (r, c->before) {
         for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
             const int64_t expiry = find_failure_expiry(r, n);
             if (c->from.time <= expiry && expiry <= c->to.time)

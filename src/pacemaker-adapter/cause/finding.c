@@ -48,8 +48,7 @@ bool finding_add_outage(struct comparison *c, const char *node_id)
 static int64_t estimate_attribute_delay_ms(const struct scope *s)
 {
     int64_t longest_ms = 0;
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         CIB_FOREACH (op, cib_first(r->awaits_promotion ? r->xml : NULL, "operations"), "op") {
             const char *time =
                 cib_attribute(op, cib_has(op, "name", "notify") ? "timeout" : "interval");
@@ -68,8 +67,7 @@ bool finding_is_in_response(const struct comparison *c, struct response r)
     for (uint64_t n = timeline_first(t); n <= timeline_last(t); n++) {
         const struct timeline_entry *e = timeline_get(t, n);
         bool is_other_event = n == timeline_first(t) || (e->is_input && !e->is_attribute);
-        TIMELINE_FOREACH_OPERATION(o, e)
-        {
+        TIMELINE_FOREACH_OPERATION (o, e) {
             is_other_event |= o->kind == TIMELINE_STOP && !o->is_pending;
             if (o->kind != r.kind || e->at_ms - o->duration_ms >= interrupted_ms ||
                 (r.node && strcmp(o->node, r.node) != 0) ||

@@ -143,8 +143,7 @@ static struct moment find_transition_start(const struct timeline *t, uint64_t nu
 {
     uint64_t first = number;
     for (uint64_t n = number - 1; transition && timeline_get(t, n); n--) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(t, n)) {
             if (o->kind != TIMELINE_ABSENCE && g_strcmp0(o->transition, transition) == 0)
                 first = n;
         }
@@ -160,8 +159,7 @@ static const struct comparison *find_first_operation(const struct recollection *
                                                      struct search_goal *goal)
 {
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(past->timeline, n)) {
             if (!g_hash_table_contains(d->members, o->resource) ||
                 o->kind & (TIMELINE_ERASURE | TIMELINE_ABSENCE))
                 continue;
@@ -343,8 +341,7 @@ static const struct comparison *find_own_death(const struct recollection *past,
                                                const struct disturbance *d)
 {
     for (uint64_t n = d->position; (n = timeline_find_death(past->timeline, n, d->since)); n--) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(past->timeline, n)) {
             if (g_hash_table_contains(d->members, o->resource) &&
                 timeline_find_proof_of_death(past->timeline, n, o) > d->since &&
                 find_direct_finding(compare_entry(past, cache, n), d->group))
@@ -357,8 +354,7 @@ static const struct comparison *find_own_death(const struct recollection *past,
 /* A resource that was started by hand has no start in the timeline, but the scheduler knows that it runs. */
 static bool awaits_start(const struct timeline_entry *e, const struct transition *t)
 {
-    TIMELINE_FOREACH_OPERATION(o, e)
-    {
+    TIMELINE_FOREACH_OPERATION (o, e) {
         if (o->kind == TIMELINE_ERASURE && t && g_hash_table_contains(t->starting, o->resource) &&
             !g_hash_table_contains(t->stopping, o->resource))
             return true;
@@ -410,8 +406,7 @@ static bool is_own_write(const struct timeline_entry *e)
 /* Returns whether Pacemaker has acted on the group, so that earlier changes are spent. */
 static bool has_action_on_group(const struct timeline_entry *e, const struct disturbance *d)
 {
-    TIMELINE_FOREACH_OPERATION(o, e)
-    {
+    TIMELINE_FOREACH_OPERATION (o, e) {
         const bool is_action = o->kind == TIMELINE_START || o->kind == TIMELINE_STOP;
         if (is_action && g_hash_table_contains(d->members, o->resource))
             return true;
@@ -646,8 +641,7 @@ static bool has_several_dates(const struct recollection *past, struct inquiry_ca
 static bool was_started_since(const struct timeline *t, const struct disturbance *d, uint64_t turn)
 {
     for (uint64_t n = turn + 1; n <= d->since; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(t, n)) {
             if (o->kind == TIMELINE_START && g_hash_table_contains(d->members, o->resource))
                 return true;
         }
@@ -750,8 +744,7 @@ struct inquiry_result inquiry_explain_failure(const struct recollection *past,
 {
     int64_t unnoticed_ms = 0;
     for (uint64_t n = MAX(d->since + 1, timeline_first(past->timeline)); n <= d->position; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(past->timeline, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(past->timeline, n)) {
             if (!o->has_failed || !g_hash_table_contains(d->members, o->resource))
                 continue;
             if (find_direct_finding(compare_entry(past, cache, n), d->group))

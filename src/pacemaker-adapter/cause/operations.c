@@ -48,12 +48,11 @@ void operations_note_state(struct operations *all, const struct cluster_snapshot
     g_autoptr(GHashTable) gone = g_hash_table_new(g_str_hash, g_str_equal);
     const json_t *each;
     size_t i;
-    json_array_foreach(json_object_get(report, "gone"), i, each)
+    json_array_foreach (json_object_get(report, "gone"), i, each)
         g_hash_table_add(gone, (char *)json_string_value(each));
     if (g_hash_table_size(gone) > 0)
         g_hash_table_foreach_remove(all->ids, is_gone, gone);
-    json_array_foreach(json_object_get(report, "resources"), i, each)
-    {
+    json_array_foreach (json_object_get(report, "resources"), i, each) {
         const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(each, "id"));
         if (o && o->resource)
             note_resource_id(all, o->resource, o->id);
@@ -77,8 +76,7 @@ static int64_t find_operation_end(const struct timeline *t, uint64_t number,
     const int64_t arrived_ms = timeline_get(t, number)->at_ms;
     for (const struct timeline_entry *e;
          !o->has_failed && (e = timeline_get(t, --number)) && !e->is_gap;) {
-        TIMELINE_FOREACH_OPERATION(pending, e)
-        {
+        TIMELINE_FOREACH_OPERATION (pending, e) {
             if (!pending->is_pending || pending->id != o->id)
                 continue;
             const int64_t ended_ms = e->at_ms + o->duration_ms;
@@ -96,8 +94,7 @@ static bool is_end_of_migration(const struct timeline *t, uint64_t number,
 {
     for (const struct timeline_entry *e;
          strcmp(o->result, "stop") == 0 && (e = timeline_get(t, --number)) && !e->is_gap;) {
-        TIMELINE_FOREACH_OPERATION(earlier, e)
-        {
+        TIMELINE_FOREACH_OPERATION (earlier, e) {
             if (earlier->result && strcmp(earlier->history, o->history) == 0)
                 return earlier->is_migration && strcmp(earlier->node, o->node) != 0;
         }
@@ -114,8 +111,7 @@ json_t *operations_list(const struct operations *all, const struct timeline *t, 
         first--;
     for (uint64_t n = first; n <= timeline_last(t); n++) {
         const struct timeline_entry *e = timeline_get(t, n);
-        TIMELINE_FOREACH_OPERATION(o, e)
-        {
+        TIMELINE_FOREACH_OPERATION (o, e) {
             const char *resource = o->result ? find_resource_id(all, o) : NULL;
             if (resource && !is_end_of_migration(t, n, o) &&
                 json_array_append_new(

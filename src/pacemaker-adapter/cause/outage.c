@@ -78,8 +78,7 @@ static json_t *describe_fencing_for_failure(const struct cluster_snapshot *snaps
                                             const struct cib_node *n)
 {
     const char *operation = "an operation";
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->failed_node == n && r->failed_operation && strcmp(r->id, n->failed_resource) == 0)
             operation =
                 strcmp(r->failed_operation, "asyncmon") == 0 ? "monitor" : r->failed_operation;
@@ -119,8 +118,7 @@ static bool has_working_link(const struct external_state *external, const struct
 {
     size_t i;
     const json_t *interface;
-    json_array_foreach(external->interfaces, i, interface)
-    {
+    json_array_foreach (external->interfaces, i, interface) {
         if (strcmp(json_field_text(interface, "node"), n->id) == 0 &&
             strcmp(json_field_text(interface, "state"), "Up") == 0)
             return true;
@@ -144,8 +142,7 @@ static bool is_fenced_on_request(const struct followed_node *f, int64_t now_ms)
 static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
                                       const struct cib_node *n)
 {
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         for (size_t i = 0; r->managed && i < r->node_count; i++)
             if (r->nodes[i] == n)
                 return true;
@@ -276,8 +273,7 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
 {
     size_t i;
     const json_t *reported;
-    json_array_foreach(nodes, i, reported)
-    {
+    json_array_foreach (nodes, i, reported) {
         const struct cib_object *o =
             cluster_snapshot_find(snapshot, json_field_text(reported, "id"));
         const char *state = json_field_text(reported, "state");

@@ -45,8 +45,7 @@ static void index_nested_resources(struct scope *s, const xmlNode *n, const char
 
 static void index_scope(struct scope *s)
 {
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         index_group(s, r->id, r->group);
         index_group(s, cib_attribute(r->template_, "id"), r->group);
     }
@@ -159,8 +158,7 @@ void scope_add_configured(const struct scope *s, const xmlNode *element, GHashTa
 
 void scope_add_hosted(const struct scope *s, const char *node_id, GHashTable *set)
 {
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         for (size_t i = 0; i < r->node_count; i++)
             if (strcmp(r->nodes[i]->id, node_id) == 0)
                 g_hash_table_add(set, (char *)r->group);
@@ -234,12 +232,10 @@ static void extend_by_guest_nodes(const struct scope *s, struct tie_search *sear
                                   struct tie chain)
 {
     g_autoptr(GHashTable) hosts = g_hash_table_new(g_str_hash, g_str_equal);
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         if (strcmp(r->group, chain.root) != 0 || !r->owner || r->owner->kind != CIB_NODE_GUEST)
             continue;
-        SCOPE_FOREACH_RESOURCE(host, s)
-        {
+        SCOPE_FOREACH_RESOURCE (host, s) {
             if (g_strcmp0(cib_plain_meta(host->xml, "remote-node"), r->owner->name) == 0)
                 g_hash_table_add(hosts, (char *)host->group);
         }
@@ -273,8 +269,7 @@ bool scope_needs_capacity(const struct scope *s, const char *group)
                    "placement-strategy", NULL, &(struct cib_subject){.now = s->state->now});
     if (!strategy || strcmp(strategy, "default") == 0)
         return false;
-    SCOPE_FOREACH_RESOURCE(r, s)
-    {
+    SCOPE_FOREACH_RESOURCE (r, s) {
         if (strcmp(r->group, group) == 0 &&
             (cib_first(r->xml, "utilization") || cib_first(r->template_, "utilization")))
             return true;

@@ -44,8 +44,7 @@ static void add_candidate(struct search *s, uint64_t position, int64_t time, boo
 /* A disturbance has no stop if its node was fenced, so a start shows it too. */
 static bool has_earlier_action(const struct timeline_entry *e, const struct search_goal *goal)
 {
-    TIMELINE_FOREACH_OPERATION(o, e)
-    {
+    TIMELINE_FOREACH_OPERATION (o, e) {
         if ((o->kind == TIMELINE_START || (o->kind == goal->kind && !o->is_pending)) &&
             g_hash_table_contains(goal->resources, o->resource))
             return true;

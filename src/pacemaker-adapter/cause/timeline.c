@@ -452,8 +452,7 @@ uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
 {
     for (const struct timeline_entry *e;
          o->kind == TIMELINE_ERASURE && (e = timeline_get(t, ++number)) && !e->is_gap;) {
-        TIMELINE_FOREACH_OPERATION(next, e)
-        {
+        TIMELINE_FOREACH_OPERATION (next, e) {
             if (strcmp(next->resource, o->resource) == 0 && strcmp(next->node, o->node) == 0)
                 return next->kind == TIMELINE_ABSENCE ? number : 0;
         }
@@ -464,8 +463,7 @@ uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
 static bool was_started(const struct timeline *t, const char *resource, uint64_t from, uint64_t to)
 {
     for (uint64_t n = from; n <= to; n++) {
-        TIMELINE_FOREACH_OPERATION(o, timeline_get(t, n))
-        {
+        TIMELINE_FOREACH_OPERATION (o, timeline_get(t, n)) {
             if (o->kind == TIMELINE_START && !o->is_pending && strcmp(o->resource, resource) == 0)
                 return true;
         }
@@ -476,8 +474,7 @@ static bool was_started(const struct timeline *t, const char *resource, uint64_t
 uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t started_by)
 {
     for (const struct timeline_entry *e; (e = timeline_get(t, last)) && !e->is_gap; last--) {
-        TIMELINE_FOREACH_OPERATION(o, e)
-        {
+        TIMELINE_FOREACH_OPERATION (o, e) {
             if (timeline_find_proof_of_death(t, last, o) &&
                 !was_started(t, o->resource, last, started_by))
                 return last;
@@ -493,8 +490,7 @@ int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
     const struct timeline_entry *failure = timeline_get(t, number), *last = failure;
     for (const struct timeline_entry *e; o->is_first_run && (e = timeline_get(t, --number));
          last = e) {
-        TIMELINE_FOREACH_OPERATION(earlier, e)
-        {
+        TIMELINE_FOREACH_OPERATION (earlier, e) {
             if (strcmp(earlier->resource, o->resource) == 0 && strcmp(earlier->node, o->node) == 0)
                 return earlier->kind == TIMELINE_ERASURE ? failure->at_ms - e->at_ms : 0;
         }

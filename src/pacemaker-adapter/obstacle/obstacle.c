@@ -189,8 +189,7 @@ static struct obstacle check_tie(const struct obstacle_search *s, const struct t
 static struct obstacle find_colocation_obstacle(const struct obstacle_search *s)
 {
     struct obstacle found = {0};
-    TIES_FOREACH(t, s)
-    {
+    TIES_FOREACH (t, s) {
         const struct obstacle o = check_tie(s, t);
         if (o.kind && (!found.kind || (found.may_pass && !o.may_pass)))
             found = o;

@@ -45,8 +45,7 @@ void obstacle_add_partners(const struct cluster_state *state, const xmlNode *cib
         struct obstacle_search s = obstacle_search_for(state, cib, &r);
         g_autoptr(GArray) ties = obstacle_find_ties(&s);
         s.ties = ties;
-        TIES_FOREACH(t, &s)
-        {
+        TIES_FOREACH (t, &s) {
             const bool runs = obstacle_count_partners(&s, t, NULL) > 0;
             const struct obstacle_need need = {.is_promoted = t->role == CIB_PROMOTED,
                                                .needed_by =

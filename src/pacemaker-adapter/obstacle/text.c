@@ -247,8 +247,7 @@ static char *explain_hindered_partner(const struct obstacle_search *s)
     const struct cib_group *g = s->r->in;
     if (g && g->has_anchor && !g->owner && obstacle_is_switched_off(s, g->xml))
         return text_format("must run with '%s', which does not run", obstacle_element_name(g->xml));
-    TIES_FOREACH(t, s)
-    {
+    TIES_FOREACH (t, s) {
         const struct tie any_role = {.kind = TIE_WITH, .other = t->other, .role = CIB_STARTED};
         if (t->kind == TIE_WITH && obstacle_count_partners(s, &any_role, NULL) == 0 &&
             is_hindered_everywhere(s, t->other))
@@ -290,8 +289,7 @@ static char *explain_order(const struct obstacle_search *s, const struct tie *t)
 static char *explain_choice(const struct obstacle_search *s, const struct tie *one)
 {
     g_autoptr(GString) names = g_string_new(NULL);
-    TIES_FOREACH(t, s)
-    {
+    TIES_FOREACH (t, s) {
         if (t->choice != one->choice)
             continue;
         if (obstacle_count_partners(s, t, NULL) > 0)
@@ -307,8 +305,7 @@ static char *explain_choice(const struct obstacle_search *s, const struct tie *o
 static char *explain_awaited_partner(const struct obstacle_search *s)
 {
     char *text = NULL;
-    TIES_FOREACH(t, s)
-    {
+    TIES_FOREACH (t, s) {
         if (text)
             break;
         if (t->kind == TIE_AFTER)

@@ -246,8 +246,7 @@ void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
     struct obstacle_search s = obstacle_search_for(state, cib, r);
     g_autoptr(GArray) ties = read_ties(&s, true);
     s.ties = ties;
-    TIES_FOREACH(t, &s)
-    {
+    TIES_FOREACH (t, &s) {
         const xmlNode *top = obstacle_outermost(t->other);
         const char *id = cib_attribute(top, "id");
         if (!id || !t->has_influence || obstacle_has_instances(top))
@@ -333,8 +332,7 @@ static bool stops_before(struct obstacle_search s, const struct cib_resource *pr
         if (r->is_instance && s.r->is_instance && r->owner != s.r->owner)
             continue;
         is_seen[i] = r->xml == before;
-        TIES_FOREACH(t, &s)
-        {
+        TIES_FOREACH (t, &s) {
             is_seen[i] = is_seen[i] ||
                          (t->is_symmetrical && !t->choice && obstacle_is_within(&other, t->other));
         }

@@ -10,8 +10,7 @@
 
 enum recovery cleanup_recovery_of(const struct cluster_snapshot *snapshot, const char *resource)
 {
-    RESOURCES_FOREACH(one, snapshot)
-    {
+    RESOURCES_FOREACH (one, snapshot) {
         if (strcmp(one->id, resource) != 0)
             continue;
         if (one->condition == CIB_PENDING && !plan_is_stopping(one))
@@ -57,8 +56,7 @@ bool cleanup_is_needed(const struct cib_resource *r, const struct cib_node *n)
 bool cleanup_finds_failure(const struct cluster_snapshot *snapshot, const char *resource,
                            const struct cib_node *n)
 {
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->failed_node == n && strcmp(r->id, resource) == 0)
             return cleanup_is_needed(r, n);
     }
@@ -83,8 +81,7 @@ static struct failure_mark read_failures_except(const struct cluster_snapshot *s
         if (snapshot->state->nodes[i].online &&
             !json_object_get(spared, snapshot->state->nodes[i].name))
             mark.count += cib_read_failures(snapshot->state->nodes[i].state, resource).count;
-    RESOURCES_FOREACH(one, snapshot)
-    {
+    RESOURCES_FOREACH (one, snapshot) {
         if (one->failed_operation && one->failed_node->online && strcmp(one->id, resource) == 0 &&
             !json_object_get(spared, one->failed_node->name))
             mark.last_time = MAX(mark.last_time, one->failed_time);
@@ -110,8 +107,7 @@ const char *cleanup_pending(const struct cluster_snapshot *snapshot, json_t *cle
 {
     const char *resource;
     json_t *before;
-    json_object_foreach(cleaned, resource, before)
-    {
+    json_object_foreach (cleaned, resource, before) {
         /* After a newer failure the count is a new one too. */
         const struct failure_mark now = read_failures_except(snapshot, resource, spared);
         if (now.last_time == NO_FAILURE ? now.count > 0

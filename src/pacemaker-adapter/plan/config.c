@@ -414,8 +414,7 @@ static void put_choice(struct plan *p, const char *id, const json_t *providers, 
     xmlNode *first = cib_edit_new(&p->edit, order, "resource_set", "clusapi-dep-%s-of", id);
     cib_edit_attribute(&p->edit, first, "sequential", "false");
     cib_edit_attribute(&p->edit, first, "require-all", "false");
-    json_array_foreach(providers, i, each)
-    {
+    json_array_foreach (providers, i, each) {
         const char *provider = provider_named(p, each, group);
         if (provider)
             plan_put_reference(p, first, provider);
@@ -438,8 +437,7 @@ void plan_set_dependencies(struct plan *p)
         return;
     }
     json_auto_t *stay = json_object();
-    json_array_foreach(json_object_get(p->in, "on"), i, each)
-    {
+    json_array_foreach (json_object_get(p->in, "on"), i, each) {
         if (json_is_array(each)) {
             put_choice(p, id, each, group);
             continue;

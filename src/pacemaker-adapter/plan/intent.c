@@ -36,8 +36,7 @@ static void add_named_resources(json_t *footprint, const struct plan *p)
 {
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(p->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "objects"), i, id) {
         const struct cib_object *o = plan_named(p, id);
         if (!o || !o->resource || !o->resource->xml)
             continue;

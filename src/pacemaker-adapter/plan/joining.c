@@ -95,8 +95,7 @@ void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_grou
     cib_edit_attribute(&p->edit, with, "with-rsc", g->id);
     cib_edit_attribute(&p->edit, with, "score", "INFINITY");
     order_joining_member(p, g->id, id);
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (r->is_joining && r->in == g)
             order_joining_member(p, r->id, id);
     }
@@ -121,8 +120,7 @@ static bool can_enter_group(const struct cluster_snapshot *snapshot,
 {
     if (!runs_steadily(member))
         return false;
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->in != member->in)
             continue;
         if (r->is_joining && r < member)
@@ -135,8 +133,7 @@ static bool can_enter_group(const struct cluster_snapshot *snapshot,
 
 const struct cib_resource *joining_find_ready(const struct cluster_snapshot *snapshot)
 {
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->is_joining && can_enter_group(snapshot, r))
             return r;
     }
@@ -239,8 +236,7 @@ xmlDoc *joining_create_patch(const struct cluster_snapshot *snapshot,
 const xmlNode *joining_find_leftover(const struct cluster_snapshot *snapshot)
 {
     const xmlNode *configuration = cib_first(snapshot->tree, "configuration");
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         const bool is_inside = r->xml && cib_is(r->xml->parent, "group");
         const xmlNode *mark = is_inside ? find_joining_mark(r->xml) : NULL;
         if (!mark)

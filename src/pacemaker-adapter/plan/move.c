@@ -39,8 +39,7 @@ static struct obstacle find_obstacle_of_group(const struct plan *p, const char *
                                               const struct cib_resource **ret)
 {
     struct obstacle o = {0};
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (o.kind || !moves_along(p, group, r))
             continue;
         o = obstacle_on_node(p->snapshot->state, p->snapshot->tree, r, to);
@@ -200,8 +199,7 @@ void plan_move(struct plan *p)
     const struct cib_group *g = o->group;
     if (!plan_is_resource(plan_xml(p, o))) {
         bool has_promoted = false;
-        RESOURCES_FOREACH(r, p->snapshot)
-        {
+        RESOURCES_FOREACH (r, p->snapshot) {
             has_promoted = has_promoted || (r->in == g && r->role == CIB_PROMOTED);
         }
         /* pcs 0.11.5 moves no bundle. */
@@ -228,8 +226,7 @@ void plan_move(struct plan *p)
         return;
     }
     check_destination(p, g, to ? to->node : NULL);
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (!plan_contains(p, g->id, r))
             continue;
         if (!plan_is_managed(p, r))
@@ -395,8 +392,7 @@ bool plan_has_arrived(struct plan *p)
         return false;
     if (config_is_unplaced(o->group))
         return plan_is_anchor_online(p, o->group);
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (!plan_contains(p, o->group->id, r))
             continue;
         if (r->condition == CIB_PENDING || (r->owner && r->owner != owner))

@@ -19,8 +19,7 @@ void plan_place_group(struct plan *p, const struct cib_group *g)
 
 bool plan_is_anchor_online(const struct plan *p, const struct cib_group *g)
 {
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (r->in == g && r->part == CIB_PART_ANCHOR)
             return r->condition == CIB_ONLINE;
     }

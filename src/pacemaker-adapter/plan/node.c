@@ -44,8 +44,7 @@ static bool has_reference_to(const xmlNode *set, const char *id)
 static size_t count_active(const struct plan *p, const struct cib_group *g)
 {
     size_t count = 0;
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         count +=
             r->role != CIB_STOPPED && r->condition != CIB_PENDING && plan_contains(p, g->id, r);
     }
@@ -65,8 +64,7 @@ static bool can_drain(struct plan *p, const struct cib_node *node)
     bool has_other = false;
     for (size_t i = 0; i < s->node_count; i++)
         has_other = has_other || (&s->nodes[i] != node && takes_groups(&s->nodes[i]));
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (r->role == CIB_STOPPED || r->owner != node || !r->in ||
             g_str_has_prefix(r->type, "stonith:"))
             continue;
@@ -134,8 +132,7 @@ static bool has_standby_on_failure(const xmlNode *n)
 static void clean_up_standby(struct plan *p, const struct cib_node *node)
 {
     const bool is_default = has_standby_on_failure(cib_first(p->edit.configuration, "op_defaults"));
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (!cleanup_is_needed(r, node) ||
             !(is_default || has_standby_on_failure(r->xml) || has_standby_on_failure(r->template_)))
             continue;

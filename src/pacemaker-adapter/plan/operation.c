@@ -173,8 +173,7 @@ void plan_put_operations(struct plan *p, xmlNode *primitive)
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(p->in, "operations"), name, value)
-    {
+    json_object_foreach (json_object_get(p->in, "operations"), name, value) {
         int64_t ms = json_integer_value(value);
         bool is_interval = strcmp(name, "monitor-interval") == 0;
         if (!json_is_integer(value) || ms < 0 || ms > UINT32_MAX ||

@@ -22,8 +22,7 @@ static json_t *resources_of_groups(struct plan *p, const json_t *groups)
     json_t *ids = json_array();
     const json_t *each;
     size_t i;
-    json_array_foreach(groups, i, each)
-    {
+    json_array_foreach (groups, i, each) {
         const struct cib_object *o = plan_named(p, each);
         if (o && o->group && json_object_set_new(wanted, o->group->id, json_true()) < 0)
             cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
@@ -63,7 +62,8 @@ static void put_set(struct plan *p, xmlNode *order, const char *name, const json
     const json_t *id;
     size_t i;
     cib_edit_attribute(&p->edit, set, "sequential", "false");
-    json_array_foreach(ids, i, id) plan_put_reference(p, set, json_string_value(id));
+    json_array_foreach (ids, i, id)
+        plan_put_reference(p, set, json_string_value(id));
 }
 
 static void create_order(struct plan *p, const json_t *first, const json_t *then)
@@ -81,8 +81,7 @@ void plan_start_order(struct plan *p)
     const json_t *each;
     size_t i;
     json_auto_t *stay = json_object();
-    json_array_foreach(json_object_get(p->in, "orders"), i, each)
-    {
+    json_array_foreach (json_object_get(p->in, "orders"), i, each) {
         json_auto_t *first = resources_of_groups(p, json_object_get(each, "first"));
         json_auto_t *then = resources_of_groups(p, json_object_get(each, "then"));
         if (json_array_size(first) == 0 || json_array_size(then) == 0)

@@ -109,8 +109,7 @@ static void put_counterweights(struct plan *p, const struct cib_node *node, cons
     json_auto_t *pulls = json_must(json_object());
     const bool may_pull = has_optional_colocation(plan_constraints(p));
     const char *last = "";
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (may_pull && r->wanted && strcmp(r->id, last) != 0 && !is_listed(list, r->group))
             obstacle_add_pulls(p->snapshot->state, p->snapshot->tree, r, pulls);
         last = r->id; /* the instances of a clone follow each other */
@@ -155,8 +154,7 @@ static char *list_kept_resources(const struct plan *p, const struct cib_node *no
         if (g->xml && (before ? is_listed(before, g->id) && !has_left(p, g, node)
                               : plan_group_runs_on(p, g, node)))
             add_to_list(list, g->id);
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         const bool is_tied = r->is_joining || (r->in && r->in->has_anchor);
         /* A ban of a member would drive its anchor away. A node does not use a fence device that is banned from it. A connection
          * to a guest node must be where the guest is. */

@@ -102,8 +102,7 @@ bool plan_group_runs_on(const struct plan *p, const struct cib_group *g,
                         const struct cib_node *node)
 {
     bool found = g->owner == node;
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         for (size_t i = 0; i < r->node_count && !found; i++)
             found = r->nodes[i] == node && plan_contains(p, g->id, r);
     }
@@ -189,8 +188,7 @@ void plan_add_tool(struct plan *p, const char *action, const char *resource, con
                             node ? "--node" : NULL, node);
     size_t i;
     const json_t *other;
-    json_array_foreach(p->tools, i, other)
-    {
+    json_array_foreach (p->tools, i, other) {
         if (json_equal(other, run)) { /* another instance of the same clone */
             json_decref(run);
             return;

@@ -68,8 +68,7 @@ static void write_groups_apart(struct plan *p, const char *id, const json_t *gro
     size_t i;
     if (!groups)
         return;
-    json_array_foreach(groups, i, each)
-    {
+    json_array_foreach (groups, i, each) {
         const struct cib_object *o = plan_named(p, each);
         if (!o || !o->group || !o->group->has_anchor)
             continue;

@@ -9,8 +9,7 @@
 static const char *find_promotable_parent(const struct cluster_snapshot *snapshot, const char *id)
 {
     const xmlNode *resources = cib_first(cib_first(snapshot->tree, "configuration"), "resources");
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (strcmp(r->id, id) == 0)
             return obstacle_is_replica(snapshot->state, snapshot->tree, r) ? r->group : NULL;
     }
@@ -30,13 +29,11 @@ static bool keeps_its_resources(const struct cluster_snapshot *snapshot, const s
 
 static bool has_healthy_primary(const struct cluster_snapshot *snapshot, const char *clone)
 {
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (r->role != CIB_PROMOTED || strcmp(r->group, clone) != 0)
             continue;
         bool is_healthy = r->wanted && keeps_its_resources(snapshot, r->owner);
-        RESOURCES_FOREACH(part, snapshot)
-        {
+        RESOURCES_FOREACH (part, snapshot) {
             if (part->in == r->in && part->owner == r->owner)
                 is_healthy = is_healthy && part->condition == CIB_ONLINE && !part->failed &&
                              !part->has_response;
@@ -90,8 +87,7 @@ bool plan_keep_failures_of_replicas(struct plan *p)
     json_auto_t *planned = TAKE_PTR(p->tools);
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
     size_t i;
-    json_array_foreach(planned, i, run)
-    {
+    json_array_foreach (planned, i, run) {
         add_harmless_cleanups(p, json_string_value(json_array_get(run, 3)),
                               json_string_value(json_array_get(run, 5)));
     }

@@ -25,8 +25,7 @@
 /* Returns whether the request names all resources of a <group>, clone or bundle. */
 static bool names_whole_group(const struct plan *p, const char *id)
 {
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (r->part == CIB_PART_RESOURCE && strcmp(r->group, id) == 0 &&
             !plan_lists_resource(p, "objects", r))
             return false;
@@ -82,8 +81,7 @@ static void switch_whole(struct plan *p, const xmlNode *n, const char *role)
 /* Prepares a stopped <group> for the start of some of its resources: each of the others gets its own role "Stopped". */
 static void divide_group(struct plan *p, const xmlNode *group)
 {
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         const xmlNode *n = cib_resource_xml(&p->edit, r->id);
         if (n && n->parent == group && !plan_lists_resource(p, "objects", r))
             set_role(p, n, "Stopped");
@@ -131,8 +129,7 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
     }
     for (size_t i = 0; stopped.id && i < s->node_count; i++) {
         bool is_listed = false;
-        RESOURCES_FOREACH(r, p->snapshot)
-        {
+        RESOURCES_FOREACH (r, p->snapshot) {
             is_listed = is_listed || (r->xml == parent && (!r->owner || r->owner == &s->nodes[i]));
         }
         if (!is_listed && cleanup_is_needed(&stopped, &s->nodes[i]))
@@ -183,8 +180,7 @@ static void switch_stopped_instance(struct plan *p, const json_t *id, const char
         refuse_instance(p, ERR_RESOURCE_NOT_FOUND, name, g->xml, at + 1, false);
     } else {
         prepare_stopped_instances(p, g->xml);
-        RESOURCES_FOREACH(r, p->snapshot)
-        {
+        RESOURCES_FOREACH (r, p->snapshot) {
             if (r->in == g && r->on_fail == ON_FAIL_STOP)
                 prepare_start(p, r);
         }
@@ -256,8 +252,7 @@ static const xmlNode *whole_named(const struct plan *p, const json_t *id)
 
 static void write_group_role(struct plan *p, const xmlNode *group, const char *role)
 {
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (!plan_contains(p, cib_attribute(group, "id"), r))
             continue;
         if (!plan_is_managed(p, r))
@@ -278,8 +273,7 @@ static bool is_in_whole(const struct plan *p, const struct cib_object *o)
     const json_t *id;
     size_t i;
     bool found = false;
-    json_array_foreach(json_object_get(p->in, "groups"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "groups"), i, id) {
         const xmlNode *n = whole_named(p, id);
         found = found || (n && (!o || (o->resource && cib_has(n, "id", o->resource->group))));
     }
@@ -290,14 +284,12 @@ static void switch_resources(struct plan *p, const char *role)
 {
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(p->in, "groups"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "groups"), i, id) {
         const xmlNode *whole = whole_named(p, id);
         if (whole)
             write_group_role(p, whole, role);
     }
-    json_array_foreach(json_object_get(p->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "objects"), i, id) {
         const struct cib_object *o = plan_named(p, id);
         if (is_in_whole(p, o))
             continue;
@@ -320,8 +312,7 @@ static bool keep_stopped_for_cleanup(struct plan *p)
 {
     json_auto_t *failures = config_failures(p->snapshot->tree);
     bool found = false;
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (!r->wanted || r->role != CIB_STOPPED || r->is_instance || !r->xml ||
             json_object_size(json_object_get(failures, r->id)) < 2 ||
             !plan_lists_resource(p, "objects", r))
@@ -356,8 +347,7 @@ static void check_blocked_dependents(struct plan *p)
 {
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(p->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "objects"), i, id) {
         const struct cib_object *o = plan_named(p, id);
         const struct cib_resource *blocked =
             o && o->resource
@@ -389,8 +379,7 @@ bool plan_keeps_interim_stop(struct plan *p)
 {
     const json_t *id;
     size_t i;
-    json_array_foreach(json_object_get(p->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "objects"), i, id) {
         const struct cib_object *o = plan_named(p, id);
         const xmlNode *own = o && o->resource ? cib_resource_xml(&p->edit, o->resource->id) : NULL;
         const char *role = NULL;
@@ -420,8 +409,7 @@ bool plan_has_stopped(struct plan *p)
     size_t i;
     if (!plan_keeps_interim_stop(p))
         return false;
-    json_array_foreach(json_object_get(p->in, "objects"), i, id)
-    {
+    json_array_foreach (json_object_get(p->in, "objects"), i, id) {
         const struct cib_object *o = plan_named(p, id);
         const struct cib_resource *r = o ? o->resource : NULL;
         if (!r)
@@ -474,8 +462,7 @@ void plan_prefer(struct plan *p)
     size_t i;
     if (!group)
         return;
-    json_array_foreach(nodes, i, id)
-    {
+    json_array_foreach (nodes, i, id) {
         const struct cib_object *o = plan_named(p, id);
         if (!o || o->kind != OBJECT_NODE) {
             cib_edit_refuse(&p->edit, ERR_CLUSTER_NODE_NOT_FOUND,
@@ -488,8 +475,8 @@ void plan_prefer(struct plan *p)
         const char *own = cib_attribute(old, "id"), *node = cib_attribute(old, "node");
         bool stays = !own || !node || strncmp(own, "clusapi-prefer-", 15) != 0 ||
                      !cib_has(old, "rsc", g->group->id);
-        json_array_foreach(nodes, i, id) stays =
-            stays || strcmp(plan_named(p, id)->node->name, node) == 0;
+        json_array_foreach (nodes, i, id)
+            stays = stays || strcmp(plan_named(p, id)->node->name, node) == 0;
         if (!stays)
             cib_edit_remove(&p->edit, old);
     }
@@ -590,8 +577,7 @@ void plan_cleanup(struct plan *p)
     }
     const struct cib_object *o = plan_any(p, "object");
     p->named_node = o && o->resource ? copy_node_of_instance(o->resource->name) : NULL;
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         if (o && (o->resource == r || (o->group && plan_contains(p, o->group->id, r))))
             clean_up_everywhere(p, r);
     }

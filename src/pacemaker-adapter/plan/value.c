@@ -61,8 +61,7 @@ void plan_put_parameters(struct plan *p, xmlNode *primitive)
     const char *name;
     json_t *value;
     p->edit.node = o && o->resource ? o->resource->owner : NULL;
-    json_object_foreach(json_object_get(p->in, "parameters"), name, value)
-    {
+    json_object_foreach (json_object_get(p->in, "parameters"), name, value) {
         const char *text = text_of_option(p, name, value);
         remove_outdated_copy(p, primitive, name);
         if (!text) {
@@ -115,8 +114,7 @@ void plan_put_meta(struct plan *p, xmlNode *owner)
 {
     const char *name;
     json_t *value;
-    json_object_foreach(json_object_get(p->in, "meta"), name, value)
-    {
+    json_object_foreach (json_object_get(p->in, "meta"), name, value) {
         const char *text = text_of_option(p, name, value);
         const bool is_ours = g_str_has_prefix(name, COMMON_PREFIX);
         if (is_ours && json_object_get(json_object_get(p->in, "settings"), name))

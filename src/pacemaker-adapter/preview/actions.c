@@ -60,8 +60,7 @@ void request_intent_init(struct request_intent *intent, const struct cluster_sna
     note_named(intent, snapshot, json_object_get(in, "object"));
     /* The service lists the dependents of a resource after the one that the user has named. */
     note_named(intent, snapshot, json_array_get(json_object_get(in, "objects"), 0));
-    json_array_foreach(json_object_get(in, "groups"), i, id)
-    {
+    json_array_foreach (json_object_get(in, "groups"), i, id) {
         note_named(intent, snapshot, id);
     }
 }
@@ -212,8 +211,7 @@ bool preview_has_unasked(const json_t *actions)
 {
     const json_t *action;
     size_t i;
-    json_array_foreach(actions, i, action)
-    {
+    json_array_foreach (actions, i, action) {
         if (json_is_true(json_object_get(action, "unasked")))
             return true;
     }

@@ -50,8 +50,7 @@ static void erase_fail_counts(xmlNode *state, const char *resource)
 
 static bool runs_well_on(const struct plan *p, const char *resource, const struct cib_node *n)
 {
-    RESOURCES_FOREACH(r, p->snapshot)
-    {
+    RESOURCES_FOREACH (r, p->snapshot) {
         for (size_t i = 0; i < r->node_count; i++)
             if (r->nodes[i] == n && r->condition != CIB_FAILED && strcmp(r->id, resource) == 0)
                 return true;
@@ -139,8 +138,7 @@ static void rehearse_cleanups(const struct plan *p, xmlNode *cib, json_t *cleare
 {
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */
     size_t i;
-    json_array_foreach(p->tools, i, run)
-    {
+    json_array_foreach (p->tools, i, run) {
         rehearse_cleanup(p, cib, json_string_value(json_array_get(run, 3)),
                          json_string_value(json_array_get(run, 5)), cleared);
     }

@@ -176,7 +176,7 @@ json_t *config_parameters(const struct cib_resource *r, const struct cib_node *n
     for (const xmlNode *each = r->xml; each; each = cib_parent_resource(each))
         collect_names(names, each, "instance_attributes");
     collect_names(names, r->template_, "instance_attributes");
-    json_object_foreach(names, name, unused)
+    json_object_foreach (names, name, unused)
         put_if_set(parameters, name, cib_parameter(r, n, name));
     return parameters;
 }
@@ -222,8 +222,7 @@ json_t *config_node_settings(const struct cib_node *n)
     const char *name;
     collect_names(names, cib_first(n->state, "transient_attributes"), "instance_attributes");
     collect_names(names, n->xml, "instance_attributes");
-    json_object_foreach(names, name, unused)
-    {
+    json_object_foreach (names, name, unused) {
         bool is_internal = false;
         for (size_t k = 0; k < G_N_ELEMENTS(internal) && !is_internal; k++)
             is_internal = g_str_has_prefix(name, internal[k]);
@@ -262,8 +261,7 @@ json_t *config_cluster_settings(const xmlNode *cib, int64_t now)
     collect_names(names, config, "cluster_property_set");
     for (size_t i = 0; i < G_N_ELEMENTS(internal); i++)
         json_object_del(names, internal[i]);
-    json_object_foreach(names, name, unused)
-    {
+    json_object_foreach (names, name, unused) {
         put_if_set(settings, name,
                    cib_option(config, "cluster_property_set", name, NULL,
                               &(struct cib_subject){.now = now}));

@@ -254,7 +254,7 @@ static void report_list(struct report_builder *b, const char *list, enum object_
 {
     size_t i;
     json_t *value;
-    json_array_foreach(values, i, value)
+    json_array_foreach (values, i, value)
         report_show(b, list, (struct cib_object){.kind = kind}, json_incref(value));
 }
 

@@ -349,8 +349,7 @@ static void note_failures(const struct report_builder *b, const struct cib_resou
 {
     const char *node;
     json_t *count;
-    json_object_foreach(json_object_get(b->failures, r->id), node, count)
-    {
+    json_object_foreach (json_object_get(b->failures, r->id), node, count) {
         if (!r->is_critical || json_integer_value(count) < r->max_failures)
             continue;
         if (!json_object_get(b->failed, r->in->id))

@@ -88,8 +88,7 @@ static void end_simulation(struct risk_view *view)
 static bool do_all_survive(const struct assessment *a, const struct cluster_state *after,
                            const struct cib_node *lost)
 {
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         if (risk_group_find_lost(g, after, lost))
             return false;
     }
@@ -314,8 +313,7 @@ static bool loses_prerequisite(const struct outcome *o, const struct risk_group 
     g_autoptr(GArray) needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     obstacle_add_need(after->state, after->cib, own, g->is_promoted, needs);
     obstacle_add_partners(after->state, after->cib, needs);
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         if (need->needed_by)
             return true;
     }
@@ -326,8 +324,7 @@ static bool loses_prerequisite(const struct outcome *o, const struct risk_group 
 static void judge_loss(const struct assessment *a, const struct outcome *o)
 {
     bool has_groups = false, has_failover = false;
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         const bool is_there =
             risk_group_is_on(g, o->lost) && a->entries[g - a->groups].fate != FATE_DOWN;
         has_groups = has_groups || is_there;
@@ -338,8 +335,7 @@ static void judge_loss(const struct assessment *a, const struct outcome *o)
             abort();
     }
     const bool counts_stops = !has_failover || (o->no_quorum && needs_quorum(a));
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         if (a->entries[g - a->groups].fate < FATE_STAYS_DOWN &&
             (risk_group_is_on(g, o->lost) ||
              (stops_elsewhere(o, g) && (counts_stops || loses_prerequisite(o, g)))))
@@ -403,8 +399,7 @@ static bool assess_missing(const struct assessment *a, const xmlNode *base)
 {
     struct risk_view settled = {0};
     bool is_known = true;
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         if (g->missing->len > 0 && !settled.cib) {
             settled = begin_simulation(a, base);
             is_known = follow_transitions(a, &settled, NULL);
@@ -423,8 +418,7 @@ static bool assess_missing(const struct assessment *a, const xmlNode *base)
 /* A guest is lost with its host. A node that is lost already counts while groups wait for its fencing. */
 static bool can_be_lost(const struct assessment *a, const struct cib_node *n)
 {
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         if (g->members->len > 0 &&
             ((n->online && n->kind != CIB_NODE_GUEST) || risk_group_is_on(g, n)))
             return true;
@@ -435,8 +429,7 @@ static bool can_be_lost(const struct assessment *a, const struct cib_node *n)
 /* The scheduler takes such a resource for sound, and would promote a dead standby. */
 static void add_overlooked_failures(const struct assessment *a)
 {
-    RESOURCES_FOREACH(r, a->q->snapshot)
-    {
+    RESOURCES_FOREACH (r, a->q->snapshot) {
         if (r->is_failure_overlooked)
             reason_add(a->warnings,
                        (struct risk_reason){.kind = "failures",
@@ -489,8 +482,7 @@ static json_t *build_assessment(const struct assessment *a, json_t *entries)
     const struct cluster_snapshot *s = a->q->snapshot;
     json_t *stopped = json_must(json_array()), *unpromoted = json_must(json_array()),
            *complete = json_must(json_array());
-    GROUPS_FOREACH(g, a)
-    {
+    GROUPS_FOREACH (g, a) {
         const char *id = objects_group_id(s->objects, s->state, g->group);
         append_id_if(stopped, id, g->is_stopped_by_design);
         append_id_if(unpromoted, id, g->is_unpromoted_by_design);

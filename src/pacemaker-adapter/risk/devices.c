@@ -51,8 +51,7 @@ static const struct stock_agent *find_fence_agent(const struct cib_resource *dev
 /* An id of NULL accepts any device. */
 static bool has_device_with(const struct device_search *s, enum fence_method method, const char *id)
 {
-    NEEDS_FOREACH(device, s->devices)
-    {
+    NEEDS_FOREACH (device, s->devices) {
         if (find_fence_agent(&device->resource)->fence_method == method &&
             (!id || strcmp(device->resource.id, id) == 0))
             return true;

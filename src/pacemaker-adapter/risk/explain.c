@@ -63,8 +63,7 @@ static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
 {
     const struct risk_view *after = loss->after;
     bool is_ruled_out = false;
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         g_autoptr(GArray) own = obstacle_list_own(after->state, after->cib, need, n);
         for (guint i = 0; i < own->len; i++) {
             const struct obstacle *o = &g_array_index(own, struct obstacle, i);
@@ -73,8 +72,7 @@ static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
         }
     }
     const size_t known = json_array_size(reasons);
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         const struct cib_resource *r = &need->resource;
         if (is_ruled_out || json_array_size(reasons) > known)
             return;
@@ -112,8 +110,7 @@ static void explain_stale_data(const struct risk_loss *loss, const GArray *needs
                                const struct cib_node *n, json_t *reasons, size_t first)
 {
     const struct cluster_state *s = loss->before->state;
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         if (!obstacle_is_replica(loss->after->state, loss->after->cib, &need->resource))
             continue;
         const char *id = cib_attribute(need->resource.xml, "id");
@@ -177,8 +174,7 @@ static GArray *list_group_needs(const struct risk_loss *loss, const GPtrArray *m
 
 static bool is_among_needs(const GArray *needs, const struct cib_resource *r)
 {
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         if (need->resource.xml == r->xml)
             return true;
     }
@@ -242,8 +238,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
             (struct risk_reason){.kind = "maintenance",
                                  .remedy = "crm_attribute --name stop-all-resources --delete"},
             "the cluster's property stop-all-resources is set");
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         if (!loss->node && !need->resource.managed && !need->resource.blocked)
             reason_add_unmanaged(reasons, after, &need->resource);
         const char *ticket = loss->node ? NULL : obstacle_withdrawn_ticket(s, after->cib, need);
@@ -269,8 +264,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     }
     if (!has_other_node)
         reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         const bool is_open = json_array_size(reasons) == 0 && need->resource.role == CIB_STOPPED;
         _cleanup_free_ char *text =
             is_open ? obstacle_explain(s, after->cib, &need->resource) : NULL;

@@ -61,8 +61,7 @@ static bool add_if_missing(const struct risk_view *view, const struct obstacle_n
         return false;
     g_autoptr(GArray) needs = list_prerequisites(view, need);
     bool is_suspended = false;
-    NEEDS_FOREACH(each, needs)
-    {
+    NEEDS_FOREACH (each, needs) {
         const enum obstacle_design design =
             is_need_met(view->state, each) ? DESIGN_NONE
                                            : obstacle_find_design(view->state, view->cib, each);
@@ -80,8 +79,7 @@ static bool awaits_promotion_score(const struct risk_view *now, const struct clu
                                    const struct obstacle_need *need)
 {
     g_autoptr(GArray) needs = list_prerequisites(now, need);
-    NEEDS_FOREACH(each, needs)
-    {
+    NEEDS_FOREACH (each, needs) {
         if (each->is_promoted && !is_need_met(settled, each) &&
             count_serving(settled, &each->resource, false, true) >
                 count_serving(now->state, &each->resource, false, false))
@@ -94,8 +92,7 @@ const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
                                                   const struct risk_view *now,
                                                   const struct cluster_state *settled)
 {
-    NEEDS_FOREACH(need, g->missing)
-    {
+    NEEDS_FOREACH (need, g->missing) {
         if (!is_need_met(settled, need) && !awaits_promotion_score(now, settled, need))
             return need;
     }
@@ -135,8 +132,7 @@ const struct cib_node *risk_group_find_drained_node(const struct risk_group *g,
     obstacle_add_partners(s, now->cib, needs);
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
         enum node_fitness fitness = FITNESS_SOUND;
-        NEEDS_FOREACH(need, needs)
-        {
+        NEEDS_FOREACH (need, needs) {
             const enum node_fitness own = judge_node_fitness(now, need, n);
             fitness = MAX(fitness, own);
         }
@@ -170,8 +166,7 @@ static bool has_all_instances(const struct risk_view *view, const struct cib_res
 {
     const int64_t limit =
         cib_number(obstacle_read_meta(view->state, view->cib, instance, "clone-max"), CIB_INFINITY);
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         if ((int64_t)count_serving(view->state, &need->resource, false, false) < limit)
             return false;
     }
@@ -196,8 +191,7 @@ static void read_risk_group(const struct risk_view *view, struct risk_group *g)
     }
     const struct cib_resource *first = g->members->len > 0 ? g->members->pdata[0] : NULL;
     bool has_absent = false;
-    NEEDS_FOREACH(need, needs)
-    {
+    NEEDS_FOREACH (need, needs) {
         has_absent = add_if_missing(view, need, g) || has_absent;
     }
     /* The instances of a running clone may be missing for any reason. */

@@ -102,8 +102,7 @@ static json_t *copy_lasting_replicas(const json_t *memory, const struct cluster_
     json_t *replicas = json_must(json_object());
     const json_t *known;
     const char *id;
-    json_object_foreach(json_object_get(memory, "replicas"), id, known)
-    {
+    json_object_foreach (json_object_get(memory, "replicas"), id, known) {
         if (!cib_find_primitive(resources, id))
             continue;
         json_set_value(replicas, id, json_deep_copy(known));
@@ -135,8 +134,7 @@ bool old_data_update(json_t *memory, const struct cluster_snapshot *snapshot, in
     if (!snapshot->state || !snapshot->state->has_quorum)
         return false;
     json_auto_t *replicas = copy_lasting_replicas(memory, snapshot, now);
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (is_serving_primary(snapshot, r) && can_promote_old_data(r))
             note_serving_primary(replicas, snapshot, r, now);
         else if (r->role == CIB_UNPROMOTED && r->xml && r->owner)
@@ -149,8 +147,7 @@ bool old_data_is_remembered(const json_t *memory)
 {
     const json_t *known;
     const char *id;
-    json_object_foreach(json_object_get(memory, "replicas"), id, known)
-    {
+    json_object_foreach (json_object_get(memory, "replicas"), id, known) {
         if (json_object_get(known, "old_data"))
             return true;
     }
@@ -162,8 +159,7 @@ void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *
 {
     const json_t *known;
     const char *id;
-    json_object_foreach(json_object_get(memory, "replicas"), id, known)
-    {
+    json_object_foreach (json_object_get(memory, "replicas"), id, known) {
         const json_t *old_data = json_object_get(known, "old_data");
         if (!old_data)
             continue;

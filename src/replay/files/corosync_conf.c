@@ -137,8 +137,7 @@ static char *explain_conf_misfit(const struct corosync_conf *conf, const struct 
     if (!read_conf_text(conf, "quorum.provider") || conf->node_count > MAX_VOTERS ||
         (conf->node_count == 0 && read_conf_number(conf, "quorum.expected_votes", 0) == 0))
         return g_strdup("corosync.conf has no usable quorum settings");
-    MEMBERS_FOREACH(n, s)
-    {
+    MEMBERS_FOREACH (n, s) {
         if (has_conf_node(conf, n))
             has_match = true;
         else if (n->online && conf->node_count > 0)
@@ -157,8 +156,7 @@ static void add_voter(struct votes *v, const json_t *members, uint32_t id, uint3
 
 static bool list_cib_voters(const struct cluster_snapshot *snapshot, struct votes *v)
 {
-    MEMBERS_FOREACH(n, snapshot->state)
-    {
+    MEMBERS_FOREACH (n, snapshot->state) {
         const uint32_t id = parse_conf_number(n->id, UINT32_MAX, 0);
         if (id == 0 || v->count == MAX_VOTERS)
             return false;

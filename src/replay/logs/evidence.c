@@ -127,8 +127,7 @@ static void list_topics(struct inquiry *q)
     const char *failed = NULL;
     bool is_stopped = false; /* once the failed resource has stopped, a fencing has another cause */
     size_t i;
-    json_array_foreach(json_object_get(incident, "steps"), i, step)
-    {
+    json_array_foreach (json_object_get(incident, "steps"), i, step) {
         const char *kind = json_field_text(step, "kind");
         struct topic t = {strcmp(kind, "fail") == 0                   ? TOPIC_FAILURE
                           : strcmp(kind, "fence") == 0 && !is_stopped ? TOPIC_NODE

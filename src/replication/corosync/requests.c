@@ -159,8 +159,7 @@ static int decode_asker(const char *json, size_t size, struct asker *a)
     forget_answers(a, UINT64_MAX);
     a->run = strtoull(run, NULL, 16);
     a->floor = (uint64_t)json_integer_value(json_object_get(row, "floor"));
-    json_array_foreach(json_object_get(row, "answers"), i, answer)
-    {
+    json_array_foreach (json_object_get(row, "answers"), i, answer) {
         struct request_answer *added =
             asker_add_answer(a, (uint64_t)json_integer_value(json_array_get(answer, 0)));
         if (!added)

@@ -48,8 +48,7 @@ static int fill_disk_identities(const struct node_question *q, struct buffer *an
     const char *name;
     json_t *identities;
     int r = json_text_parse(q->input, q->input_size, NULL, &names);
-    json_object_foreach(names, name, identities)
-    {
+    json_object_foreach (names, name, identities) {
         if (r == 0)
             r = is_device_tag(name) ? identify_tagged_devices(&all, name, identities)
                                     : identify_single_device(name, identities);

@@ -64,8 +64,7 @@ static const struct resource *find_disk_of_property(const struct path_notes *n,
     const struct resource *found = NULL;
     const char *id, *innermost = "/";
     const json_t *value;
-    json_object_foreach(n->directories, id, value)
-    {
+    json_object_foreach (n->directories, id, value) {
         const char *directory = json_string_value(value);
         if (!is_property_on_disk(user, p, directory))
             continue;
@@ -226,8 +225,7 @@ int disk_paths_complete_preview(const struct model *m, const char *preview, stru
     }
     if (json_object_size(directories) == 0)
         return buffer_append(out, preview, strlen(preview));
-    json_object_foreach(directories, id, directory)
-    {
+    json_object_foreach (directories, id, directory) {
         if (add_disk_losses(m, model_resource(m, id), json_string_value(directory), &stopped,
                             actions) < 0)
             return -ENOMEM;

@@ -24,8 +24,7 @@ static bool keeps_journal_majority(const json_t *nodes, const char *lost)
     const json_t *node;
     size_t i, left = 0;
     bool is_member = false;
-    json_array_foreach(nodes, i, node)
-    {
+    json_array_foreach (nodes, i, node) {
         const char *name = json_string_value(json_object_get(node, "name"));
         const char *state = json_string_value(json_object_get(node, "state"));
         const bool is_lost = name && text_equal(name, lost);
@@ -42,8 +41,7 @@ static void append_nodes_in_state(struct buffer *text, const json_t *nodes, cons
 {
     const json_t *node;
     size_t i;
-    json_array_foreach(nodes, i, node)
-    {
+    json_array_foreach (nodes, i, node) {
         const char *name = json_string_value(json_object_get(node, "name"));
         const char *found = json_string_value(json_object_get(node, "state"));
         if (!name || !found || strcmp(found, state) != 0)
@@ -78,8 +76,7 @@ static int add_journal_warnings(const struct request *r, json_t *forecast)
     int result = pipeline_journal_status(r->service->pipeline, &text);
     if (result == 0)
         result = json_text_parse((const char *)text.data, text.size, NULL, &status);
-    json_array_foreach(json_object_get(forecast, "groups"), i, group)
-    {
+    json_array_foreach (json_object_get(forecast, "groups"), i, group) {
         const char *node = json_string_value(json_object_get(group, "node"));
         if (result < 0 || !node || json_object_get(seen, node))
             continue;

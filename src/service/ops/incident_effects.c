@@ -70,8 +70,7 @@ static bool has_step_on_node(const json_t *incident, const char *kind, const cha
 {
     const json_t *step;
     size_t k;
-    json_array_foreach(json_object_get(incident, "steps"), k, step)
-    {
+    json_array_foreach (json_object_get(incident, "steps"), k, step) {
         if (has_record_text(step, "kind", kind) && has_record_text(step, "node", node))
             return true;
     }

@@ -42,8 +42,7 @@ static int excuse_bound_groups(const struct model *m, const char *node_id, struc
     const int r = json_text_parse((const char *)preview->data, preview->size, NULL, &parsed);
     if (r < 0)
         return r;
-    json_array_foreach(json_object_get(parsed, "actions"), i, action)
-    {
+    json_array_foreach (json_object_get(parsed, "actions"), i, action) {
         if (is_stop_of_bound_group(m, action, node_id) &&
             json_object_set_new(action, "unasked", json_false()) < 0)
             return -ENOMEM;

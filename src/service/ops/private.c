@@ -347,8 +347,7 @@ static int blank_definition(json_t *definition)
 
     if (type_format_secrets(definition, &secrets) < 0)
         return -ENOMEM;
-    json_array_foreach(json_object_get(definition, "properties"), i, item)
-    {
+    json_array_foreach (json_object_get(definition, "properties"), i, item) {
         const char *parameter = json_string_value(json_object_get(item, "parameter"));
         name = json_string_value(json_object_get(item, "name"));
         if (name_is_secret(name) || name_is_secret(parameter) ||
@@ -358,8 +357,7 @@ static int blank_definition(json_t *definition)
         else if (mask_defined_value(json_object_get(item, "default")) < 0)
             return -ENOMEM;
     }
-    json_object_foreach(json_object_get(definition, "parameters"), name, item)
-    {
+    json_object_foreach (json_object_get(definition, "parameters"), name, item) {
         if (name_is_secret(name) || property_find(&secrets, name))
             json_object_set_new(json_object_get(definition, "parameters"), name, json_string(""));
         else if (mask_defined_value(item) < 0)

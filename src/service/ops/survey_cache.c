@@ -67,12 +67,10 @@ void survey_cache_store(struct survey *s)
     json_auto_t *all = json_deep_copy(s->conditions);
     json_t *each;
     size_t i;
-    json_array_foreach(all, i, each)
-    {
+    json_array_foreach (all, i, each) {
         survey_note_result(s, date_condition(each, find_same_condition(cache->conditions, each)));
     }
-    json_array_foreach(cache->conditions, i, each)
-    {
+    json_array_foreach (cache->conditions, i, each) {
         if (is_condition_unchecked(s, each) && !find_same_condition(all, each))
             survey_note_result(s, json_array_append(all, each));
     }

@@ -69,8 +69,7 @@ void survey_report_disks(struct survey *s)
         return;
     survey_report_owners(s, &all, true, &reported);
     survey_report_owners(s, &all, false, &reported);
-    json_object_foreach(s->disks, node, answer)
-    {
+    json_object_foreach (s->disks, node, answer) {
         const uint32_t code = (uint32_t)json_integer_value(answer);
         /* A warning about an older release would stop the very upgrade that ends it. */
         if (!code || code == ERR_INVALID_FUNCTION)

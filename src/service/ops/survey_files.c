@@ -93,8 +93,7 @@ static void survey_add_resources(struct survey *s)
     json_auto_t *standbys = json_object();
     const json_t *entry;
     size_t i;
-    json_array_foreach(json_object_get(s->forecast, "groups"), i, entry)
-    {
+    json_array_foreach (json_object_get(s->forecast, "groups"), i, entry) {
         const char *standby = survey_text(entry, "would_run_on");
         /* Where an instance runs already, it has its files. */
         if (*standby && survey_can_ask(model_node(survey_model(s), standby)) &&
@@ -133,8 +132,7 @@ void survey_report_files(struct survey *s)
     json_auto_t *doubted = json_object();
     const json_t *need;
     size_t i;
-    json_array_foreach(s->needs, i, need)
-    {
+    json_array_foreach (s->needs, i, need) {
         const char *active = survey_text(need, "active"), *standby = survey_text(need, "standby");
         const json_int_t here = survey_presence(s, active, survey_text(need, "name"));
         const json_int_t there = survey_presence(s, standby, survey_text(need, "name"));
@@ -164,7 +162,8 @@ static void on_files_found(struct survey *s, const struct survey_answer *a)
     const uint8_t *next = a->data;
     const char *name;
     if (!code)
-        json_object_foreach(names, name, presence) json_integer_set(presence, *next++);
+        json_object_foreach (names, name, presence)
+            json_integer_set(presence, *next++);
     survey_note_result(s, json_object_set_new(s->codes, a->node, json_integer(code)));
 }
 
@@ -174,8 +173,7 @@ static void survey_ask_for_names(struct survey *s, const char *node, json_t *nam
     _cleanup_(buffer_fini) struct buffer text = {0};
     const json_t *presence;
     const char *name;
-    json_object_foreach(names, name, presence)
-    {
+    json_object_foreach (names, name, presence) {
         survey_note_result(
             s, json_array_append_new(json_object_get(question, "names"), json_string(name)));
     }
@@ -194,5 +192,6 @@ void survey_ask_for_files(struct survey *s)
     s->codes = json_object();
     s->provided = json_array();
     survey_add_resources(s);
-    json_object_foreach(s->nodes, node, names) survey_ask_for_names(s, node, names);
+    json_object_foreach (s->nodes, node, names)
+        survey_ask_for_names(s, node, names);
 }

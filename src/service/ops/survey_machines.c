@@ -78,8 +78,7 @@ static void survey_ask_for_devices(struct survey *s, const char *node, const cha
     survey_split_paths(s, configured, SBD_SEPARATORS, paths);
     if (s->fence_devices)
         survey_note_result(s, json_object_update(paths, s->fence_devices));
-    json_object_foreach(paths, path, unused)
-    {
+    json_object_foreach (paths, path, unused) {
         survey_note_device(s, node, path, late, strlen(late));
         survey_ask(s, node, READ_SBD_DEVICE, path, on_sbd_device_read);
     }
@@ -90,10 +89,8 @@ static void survey_report_devices(struct survey *s)
     bool uses_sbd = s->fence_devices;
     const char *node, *path;
     json_t *devices, *value;
-    json_object_foreach(s->devices, node, devices)
-    {
-        json_object_foreach(devices, path, value)
-        {
+    json_object_foreach (s->devices, node, devices) {
+        json_object_foreach (devices, path, value) {
             uses_sbd = true;
             if (json_is_string(value))
                 survey_warn(s, (struct service_condition){.kind = "sbd-device",
@@ -104,8 +101,7 @@ static void survey_report_devices(struct survey *s)
     }
     if (!uses_sbd)
         return;
-    json_object_foreach(s->silent, node, value)
-    {
+    json_object_foreach (s->silent, node, value) {
         /* A warning about an older release would stop the very upgrade that ends it. */
         if (json_integer_value(value) == ERR_INVALID_FUNCTION)
             continue;
@@ -129,8 +125,7 @@ static void survey_report_clocks(struct survey *s)
 {
     const char *node, *ahead = NULL, *behind = NULL;
     const json_t *unused;
-    json_object_foreach(s->clocks, node, unused)
-    {
+    json_object_foreach (s->clocks, node, unused) {
         if (!ahead || survey_clock_bound(s, node, "least") > survey_clock_bound(s, ahead, "least"))
             ahead = node;
         if (!behind || survey_clock_bound(s, node, "most") < survey_clock_bound(s, behind, "most"))

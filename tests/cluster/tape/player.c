@@ -152,13 +152,11 @@ static bool renumber_answer(json_t *answer)
 {
     const json_t *each, *taped = NULL;
     size_t k;
-    json_array_foreach(taped_questions, k, each)
-    {
+    json_array_foreach (taped_questions, k, each) {
         if (taped_number(each, "question") == taped_number(answer, "question"))
             taped = each;
     }
-    json_array_foreach(open_questions, k, each)
-    {
+    json_array_foreach (open_questions, k, each) {
         if (!asks_the_same(each, taped))
             continue;
         json_object_set(answer, "question", json_object_get(each, "question"));
@@ -172,10 +170,10 @@ static void print_untaped_questions(void)
 {
     const json_t *open, *taped;
     size_t k, n;
-    json_array_foreach(open_questions, k, open)
-    {
+    json_array_foreach (open_questions, k, open) {
         bool is_taped = false;
-        json_array_foreach(taped_questions, n, taped) is_taped |= asks_the_same(open, taped);
+        json_array_foreach (taped_questions, n, taped)
+            is_taped |= asks_the_same(open, taped);
         if (!is_taped && json_dumpf(open, stdout, 0) == 0)
             putchar('\n');
     }
@@ -278,8 +276,7 @@ int main(int argc, char *argv[])
     need_success(load_model(journal, &options.model, &error), "load the model");
     need_success(sd_event_new(&options.loop), "make a loop");
     need_success(engine_pacemaker_create(&engine), "make the engine");
-    json_array_foreach(lines, k, line)
-    {
+    json_array_foreach (lines, k, line) {
         advance_to_line(line);
         play_taped_line(reported_text(line, "kind"), json_object_get(line, "value"));
     }

@@ -264,8 +264,7 @@ static json_t *named(json_t *list, const char *name)
 {
     size_t i;
     json_t *each;
-    json_array_foreach(list, i, each)
-    {
+    json_array_foreach (list, i, each) {
         const char *own = json_string_value(json_object_get(each, "name"));
         if (own && strcmp(own, name) == 0)
             return each;

@@ -28,11 +28,9 @@ static void assert_rows(json_t *(*convert)(const json_t *), const char *input, c
     char *all = strdup("");
     const char *key;
     size_t i;
-    json_array_foreach(rows, i, row)
-    {
+    json_array_foreach (rows, i, row) {
         char *line = strdup("");
-        json_object_foreach(row, key, value)
-        {
+        json_object_foreach (row, key, value) {
             if (json_is_string(value))
                 append_piece(&line, "|", json_string_value(value));
         }

@@ -367,7 +367,7 @@ static void on_previewed(struct engine_preview *p, uint32_t code, const char *te
     size_t i;
     (void)p;
     assert_true(code == 0 && json_text_parse(text, strlen(text), NULL, &preview) == 0);
-    json_array_foreach(json_object_get(preview, "actions"), i, a)
+    json_array_foreach (json_object_get(preview, "actions"), i, a)
         report("would %s %s%s", json_string_value(json_object_get(a, "action")),
                json_string_value(json_object_get(a, "resource")),
                json_is_true(json_object_get(a, "unasked")) ? ", unasked" : "");

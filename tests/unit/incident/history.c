@@ -91,8 +91,7 @@ static void report_incident(const json_t *i, bool of_nodes, history_printer *pri
           text_of(i, "to"), text_of(i, "began") + 11, number_of(i, "duration_ms"),
           number_of(i, "downtime_ms"), (const char *)rare.data);
     print("  %s: %s", text_of(i, "cause"), text_of(i, "summary"));
-    json_array_foreach(steps, k, s)
-    {
+    json_array_foreach (steps, k, s) {
         if (k < 8 || k + 2 >= json_array_size(steps))
             print("  %lld+%lld %s: %s", number_of(s, "offset_ms"), number_of(s, "duration_ms"),
                   text_of(s, "kind"), text_of(s, "text"));
@@ -115,7 +114,7 @@ static void report_gaps(const struct model *m, history_printer *print)
     size_t k;
     assert_int_equal(archive_encode_gaps(m, &(struct archive_filter){0}, 0, NULL, &text), 0);
     json_auto_t *gaps = parse_object(text.data, text.size);
-    json_array_foreach(gaps, k, gap)
+    json_array_foreach (gaps, k, gap)
         print("gap from %s to %s (%s): %s", text_of(gap, "began"), text_of(gap, "ended"),
               text_of(gap, "reason"), text_of(gap, "text"));
 }

@@ -307,10 +307,11 @@ static void report_forecast(const char *leader)
     size_t i;
     report("%s \"%s\", %zu warnings", reported_text(f, "state"), reported_text(f, "detail"),
            json_array_size(json_object_get(f, "warnings")));
-    json_array_foreach(json_object_get(f, "groups"), i, g) report(
-        "%s would run on \"%s\"%s%s", reported_text(g, "name"), reported_text(g, "would_run_on"),
-        json_is_true(json_object_get(g, "at_risk")) ? ", at risk" : "",
-        json_is_true(json_object_get(g, "single_node")) ? ", single node" : "");
+    json_array_foreach (json_object_get(f, "groups"), i, g)
+        report("%s would run on \"%s\"%s%s", reported_text(g, "name"),
+               reported_text(g, "would_run_on"),
+               json_is_true(json_object_get(g, "at_risk")) ? ", at risk" : "",
+               json_is_true(json_object_get(g, "single_node")) ? ", single node" : "");
 }
 
 /* Plays a step that has a name and then members of JSON. */

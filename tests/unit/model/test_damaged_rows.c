@@ -65,8 +65,7 @@ static void damage_each_value(const struct fixture *f, const char *row, const js
     const char *name;
     json_t *value;
     size_t index;
-    json_object_foreach(part, name, value)
-    {
+    json_object_foreach (part, name, value) {
         json_auto_t *kept = json_incref(value);
         damage_each_value(f, row, whole, kept);
         for (int negative = 0; negative <= (json_is_integer(kept) && strcmp(name, "number") != 0);
@@ -77,8 +76,7 @@ static void damage_each_value(const struct fixture *f, const char *row, const js
         }
         json_object_set(part, name, kept);
     }
-    json_array_foreach(part, index, value)
-    {
+    json_array_foreach (part, index, value) {
         json_auto_t *kept = json_incref(value);
         damage_each_value(f, row, whole, kept);
         json_array_set_new(part, index, json_real(0.5));

@@ -178,8 +178,7 @@ const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *sn
         if (strcmp(snapshot->state->groups[i].id, name) == 0)
             *o = (struct cib_object){
                 .kind = OBJECT_GROUP, .id = id, .group = &snapshot->state->groups[i]};
-    RESOURCES_FOREACH(r, snapshot)
-    {
+    RESOURCES_FOREACH (r, snapshot) {
         if (!is_group && strcmp(r->name, name) == 0)
             *o = (struct cib_object){.kind = OBJECT_RESOURCE, .id = id, .resource = r};
     }

@@ -14,8 +14,7 @@
 
 static const struct cib_resource *find_resource(const struct cluster *c, const char *id)
 {
-    RESOURCES_FOREACH(r, &c->snapshot)
-    {
+    RESOURCES_FOREACH (r, &c->snapshot) {
         if (strcmp(r->id, id) == 0)
             return r;
     }

@@ -36,8 +36,7 @@ static void expect_preview(struct cluster *c, const char *request, const char *w
     assert_true(g_file_get_contents(c->cib, &after, NULL, NULL));
     assert_string_equal(before, after);
     assert_true(json_is_array(json_object_get(c->result, "actions")));
-    json_array_foreach(json_object_get(c->result, "actions"), i, a)
-    {
+    json_array_foreach (json_object_get(c->result, "actions"), i, a) {
         g_string_append_printf(
             found, "%s%s %s/%s %s>%s%s", i ? ", " : "", json_field_text(a, "action"),
             json_field_text(a, "group"), json_field_text(a, "resource"), json_field_text(a, "from"),

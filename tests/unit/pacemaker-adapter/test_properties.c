@@ -104,8 +104,7 @@ static void parse_properties(const char *text, struct property_table *ret)
     json_auto_t *all = parse(text);
     const char *name;
     json_t *value;
-    json_object_foreach(all, name, value)
-    {
+    json_object_foreach (all, name, value) {
         _cleanup_(buffer_fini) struct buffer texts = {0};
         for (size_t i = 0; i < json_array_size(value); i++) {
             const json_t *each = json_array_get(value, i);

@@ -53,8 +53,7 @@ static void show(struct fixture *f, const char *node1, const char *node2)
     for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
         const json_t *o;
         size_t k;
-        json_array_foreach(json_object_get(f->last, lists[i]), k, o)
-        {
+        json_array_foreach (json_object_get(f->last, lists[i]), k, o) {
             char key[64];
             snprintf(key, sizeof(key), "%s/%s", lists[i],
                      json_string_value(json_object_get(o, "name")));
