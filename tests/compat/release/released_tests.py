@@ -64,7 +64,9 @@ def run_tests(released, today, parts, names):
               *copies_without_endless_lines(released, logs)]
     script = "\n".join(["set -e", *(shlex.join(["mount", "--bind", new, old]) for new, old in mounts), 'exec "$@"'])
     # With today's PYTHONPATH the released tests would import today's helpers and today's package.
-    environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
+    # They run under their history checker, even if this program does not.
+    environment = {name: value for name, value in os.environ.items()
+                   if name not in ("PYTHONPATH", "CLUSPORT_UNCHECKED")}
     if LIBRARY not in parts:
         kinds = re.findall(r"^KIND\(", read(released.source_path("src/change/kinds.def")), re.M)
         environment["CLUSPORT_HISTORY_LAST_KIND"] = str(len(kinds))

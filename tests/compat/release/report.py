@@ -5,6 +5,8 @@ import os
 import re
 import textwrap
 
+from harness import skip
+
 HERE = os.path.dirname(os.path.realpath(__file__))
 
 
@@ -22,7 +24,8 @@ def read_changed(release):
 class Report:
     def __init__(self):
         self.release, self.changed, self.corrected = "", set(), []
-        self.counts = {"passed": 0, "failed": 0, "skipped": 0}
+        self.counts = {"passed": 0, "changed": 0, "failed": 0, "skipped": 0}
+        self.skips = []
         self.failures, self.title = [], ""
 
     def begin_release(self, name):
@@ -45,7 +48,8 @@ class Report:
         """cases: those of a test that failed, if they are known."""
         cases = [f"{name} {case}" for case in cases] or [re.sub(r"^\d+: ", "", name)]
         if self.changed.issuperset(cases):
-            self.skipped(name, "it changed on purpose, see tests/compat/release/changed")
+            self.count("changed")
+            print(f"  changed  {name}: on purpose, see tests/compat/release/changed", flush=True)
             return
         self.count("failed")
         unlisted = ", ".join(sorted(set(cases) - self.changed))
@@ -54,7 +58,9 @@ class Report:
         print(text, flush=True)
 
     def skipped(self, name, why):
+        """Notes something that could not be checked here. The run then does not pass."""
         self.count("skipped")
+        self.skips.append(f"{name}: {why}")
         print(f"  skipped  {name}: {why}", flush=True)
 
     def compared(self, name, differences):
@@ -66,8 +72,12 @@ class Report:
             self.passed(name)
 
     def end(self):
-        """Prints the failures again and the sum. Returns the exit code."""
+        """Prints the failures again and the sum. Returns the exit code, or exits as skipped."""
         if self.failures:
             print("== Failures", *self.failures, sep="\n")
         print(", ".join(f"{count} {result}" for result, count in self.counts.items()))
-        return 1 if self.counts["failed"] or not self.counts["passed"] else 0
+        if self.failures:
+            return 1
+        if self.skips:
+            skip("; ".join(dict.fromkeys(self.skips)))
+        return 0 if self.counts["passed"] else 1
