@@ -7,11 +7,10 @@ import json
 import os
 import re
 import shutil
-import unittest
 import xml.etree.ElementTree as ET
 
 import nodes
-from harness import SOURCE, until
+from harness import SOURCE, NoVerdict, until
 from nodes import Nodes, lab, primitive
 
 DUMMY, STATEFUL = "ocf:pacemaker:Dummy", "ocf:pacemaker:Stateful"
@@ -340,7 +339,8 @@ class QuorumDevice(Losses):
     @classmethod
     def setUpClass(cls):
         if not shutil.which("corosync-qnetd") or not shutil.which("corosync-qdevice"):
-            raise unittest.SkipTest("corosync-qnetd or corosync-qdevice is missing; 'tools/setup cluster' installs them")
+            raise NoVerdict("corosync-qnetd or corosync-qdevice is missing; "
+                            "'tools/setup cluster' installs them")
         super().setUpClass()
 
     def test_device_votes(self):

@@ -14,7 +14,7 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import LIMIT, SOURCE, until
+from harness import LIMIT, SOURCE, NoVerdict, until
 from nodes import NAME, lab, main, primitive
 
 AFTERWARDS_S = 60 if "CLUSPORT_LONG_RUN" in os.environ else 0
@@ -332,7 +332,7 @@ class Long(Comparison):
 
     def need(self, program):
         if not glob.glob(program):
-            self.skipTest(f"{program} is not installed: tools/setup cluster")
+            raise NoVerdict(f"{program} is not installed: tools/setup cluster")
 
     def test_promoted_redis_dies(self):
         def situation(side):

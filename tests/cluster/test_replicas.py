@@ -10,7 +10,7 @@ import subprocess
 import tempfile
 
 from files import read
-from harness import CLUSPORT, SOURCE, until
+from harness import CLUSPORT, SOURCE, NoVerdict, until
 from nodes import LAB, Nodes, lab, main, primitive
 
 MONITORS = 'interval="3s" role="Promoted"', 'interval="4s" role="Unpromoted"'
@@ -26,7 +26,7 @@ class Pair(Nodes):
 
     def need(self, program):
         if not glob.glob(program):
-            self.skipTest(f"{program} is not installed: tools/setup cluster")
+            raise NoVerdict(f"{program} is not installed: tools/setup cluster")
 
     def prepare(self, node, name):
         return json.loads(self.inside(node, "python3", SOURCE + "/bench/on_node.py", "prepare", name))

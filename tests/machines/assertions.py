@@ -7,6 +7,7 @@ import re
 import sys
 
 from evidence import read_record
+from harness import skip
 from judge import verdict
 from judge.case import Case
 from judge.presence import HEARTBEAT, Blindness
@@ -89,4 +90,6 @@ def report(folder):
 
 
 if __name__ == "__main__":
+    if not sys.argv[1:]:
+        skip("no run was named")
     sys.exit("\n".join(filter(None, map(report, sys.argv[1:]))) or 0)

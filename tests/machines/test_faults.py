@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
 """Faults that need a kernel, a clock, a watchdog or a disk, each on two new virtual machines: test_faults.py BUILD [-k NAME]...
-The evidence stays in BUILD/machines/NAME, or below CLUSPORT_KEEP."""
+The evidence stays in BUILD/machines/NAME, or below CLUSPORT_KEEP. `--list` prints the cases."""
 
 import contextlib
 import time
@@ -218,5 +218,6 @@ class Faults(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    harness.list_if_asked(harness.names_of(Faults))
     enter_network()
     harness.main()

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
 """The Physical Disk with udev, systemd and real devices: test_physical_disk.py BUILD [-k NAME]...
-The evidence stays in BUILD/machines/disk_*, or below CLUSPORT_KEEP."""
+The evidence stays in BUILD/machines/disk_*, or below CLUSPORT_KEEP. `--list` prints a name for each
+set of cases that share their guests."""
 
 import re
 import shlex
@@ -305,5 +306,6 @@ class Devices(unittest.TestCase):
 
 
 if __name__ == "__main__":
+    harness.list_if_asked([*harness.names_of(SharedDisk), Devices.__name__])
     enter_network()
     harness.main()

@@ -40,6 +40,68 @@ def need(*programs):
             skip(f"this test needs {program}; tools/setup installs it")
 
 
+class NoVerdict(Exception):
+    """A case could not judge the product. Unlike a skip, this keeps its program from passing."""
+
+
+class Result(unittest.TextTestResult):
+    """Shows NoVerdict as a skip, and notes whether anything has passed."""
+
+    def startTestRun(self):
+        self.has_passes = False
+        self.unjudged = []
+
+    def addSuccess(self, test):
+        self.has_passes = True
+        super().addSuccess(test)
+
+    def addError(self, test, err):
+        if isinstance(err[1], NoVerdict):
+            self.unjudged.append(str(err[1]))
+            self.addSkip(test, str(err[1]))
+        else:
+            super().addError(test, err)
+
+    def addSubTest(self, test, subtest, err):
+        if not err:
+            self.has_passes = True
+        elif isinstance(err[1], NoVerdict):
+            self.addError(subtest, err)
+        else:
+            super().addSubTest(test, subtest, err)
+
+    def reasons_against_pass(self) -> list[str]:
+        if self.has_passes or self.unjudged:
+            return self.unjudged
+        return [reason for _, reason in self.skipped] or ["no case was selected"]
+
+
+class Runner(unittest.TextTestRunner):
+    resultclass = Result
+
+
+def names_of(cases: type[unittest.TestCase]) -> list[str]:
+    """Returns the names by which the command line selects each case of a class."""
+    return [f"{cases.__name__}.{name}" for name in unittest.TestLoader().getTestCaseNames(cases)]
+
+
+def list_if_asked(names: list[str]) -> None:
+    """Prints the names and exits, if the program runs as `test_NAME.py --list`."""
+    if sys.argv[1:] == ["--list"]:
+        print(*names, sep="\n")
+        sys.exit(0)
+
+
 def main():
-    """Runs the tests that the command line names after the build directory, or all."""
-    unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2)
+    """Runs the tests that the command line names after the build directory, or all. Exits with 1
+    after a failure, and otherwise with SKIPPED if a case has no verdict or none has passed."""
+    result = unittest.main(argv=sys.argv[:1] + sys.argv[2:], verbosity=2, testRunner=Runner,
+                           exit=False).result
+    if not result.wasSuccessful():
+        sys.exit(1)
+    if reasons := result.reasons_against_pass():
+        # The reason must be the last line, so it follows unittest's summary on the same stream.
+        sys.stdout.flush()
+        print("skipped:", *"; ".join(dict.fromkeys(reasons)).split(), file=sys.stderr)
+        sys.exit(SKIPPED)
+    sys.exit(0)

@@ -52,3 +52,5 @@ play_args = ['--no-build', meson.project_build_root()]
 
 count_handles = shared_module('count-handles', 'count_handles.c', name_prefix: '', dependencies: dl_dep,
   override_options: ['b_sanitize=none'])
+
+test('support-harness', files('test_harness.py'), args: meson.project_build_root(), suite: 'plain')

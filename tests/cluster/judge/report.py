@@ -6,10 +6,12 @@ import json
 import statistics
 import sys
 
+from harness import skip
 from judge.accounts import count_own_accounts, fault_of
 from judge.alerts import messages_per_fault
 from judge.reconstruction import count_found_causes
-from judge.verdict import ASSERTIONS, OF_HISTORY, Case, judge, reconstructed_case
+from judge.verdict import (ASSERTIONS, OF_HISTORY, Case, judge, reasons_against_verdict,
+                           reconstructed_case)
 
 
 def describe_complaints(record):
@@ -72,10 +74,14 @@ def count_reconstructed_causes(records):
     return sum(found for found, _ in counts), sum(known for _, known in counts)
 
 
+def with_verdict(records):
+    return [record for record in records if not reasons_against_verdict(record)]
+
+
 def tally(records):
     """Returns the runs that have each kind of complaint, and the figures of those that have a verdict."""
     verdicts = [(record, {kind for kind, _ in judge(record)}) for record in records]
-    cases = [Case(record) for record, kinds in verdicts if not kinds & {"lab", "starved"}]
+    cases = [Case(record) for record in with_verdict(records)]
     wrong = sum(bool(kinds & OF_HISTORY.keys()) for _, kinds in verdicts)
     lines = [f"{len(records)} runs, {len(cases)} with a verdict, {wrong} with a complaint about the live history"]
     for kind in *ASSERTIONS, "starved", "lab":
@@ -100,8 +106,14 @@ def main():
         if "--all" in sys.argv or judge(records[-1]):
             print(path, (describe_complaints if "--brief" in sys.argv else describe)(records[-1]), sep="\n")
     print(tally(records))
-    return any(map(judge, records))
+    kinds = {kind for record in records for kind, _ in judge(record)}
+    if kinds - {"starved"}:
+        sys.exit(1)
+    if kinds:
+        skip("a starved run has no verdict")
+    if not records:
+        skip("no record was named")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()
