@@ -596,8 +596,9 @@ class LongCluster(Site):
 
     def test_random_faults(self):
         """Programs watch each node meanwhile. The recorder checks what they were told."""
-        seed = int(os.environ.get("SEED", random.randrange(1 << 32)))
-        print(f"SEED={seed}", flush=True)
+        is_long = "CLUSPORT_LONG_RUN" in os.environ
+        seed = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 1))
+        print(f"CLUSPORT_SEED={seed}", flush=True)
         chance = random.Random(seed)
         names = [self.dummy(f"steady-{i}") for i in range(3)]
         for node in NODES:

@@ -2,10 +2,21 @@
 # SPDX-License-Identifier: MIT
 """The history and the alerts are true when several things go wrong: test_incidents.py BUILD [TEST...]. judge/ says how that is decided.
 
-Seeds plays CLUSPORT_ROUNDS drawn plans, from CLUSPORT_SEED on, or the lines of CLUSPORT_PLAN: plans, or names of scenarios. Scenarios and
-SlowScenarios have the plans that once failed. Accounts plays plans with one fault, which the node itself should name.
+These classes decide a release, and `test_incidents.py --list` prints their cases, slow ones first:
 
-  CLUSPORT_TIMING=cloud    fast, default or cloud for all drawn plans; otherwise the seed decides
+  Scenarios, SlowScenarios  the plans that once failed, if their course is repeatable
+  FixedSeeds                the first drawn plans with such a course, and one with each fault
+
+These search for new failures:
+
+  RacingScenarios           the plans that once failed, if judge.plans.is_racing() holds
+  Seeds                     CLUSPORT_ROUNDS drawn plans from CLUSPORT_SEED on, or the lines of
+                            CLUSPORT_PLAN: plans, or names of scenarios
+  Accounts                  counts how often a node names the one fault of a plan
+
+These variables apply too:
+
+  CLUSPORT_TIMING=cloud    fast, default or cloud for the plans of Seeds; otherwise the seed decides
   CLUSPORT_JOBS=8          so many runs at once
   CLUSPORT_KEEP=DIRECTORY  keeps the record, the files and the logs of each run there; otherwise only a failure keeps them
   CLUSPORT_RECONSTRUCT=no  leaves out the histories from Pacemaker's files"""
@@ -16,6 +27,7 @@ import shutil
 import sys
 import unittest
 
+from harness import NoVerdict, list_if_asked, names_of
 from judge import accounts, batch, plans, report, verdict
 from judge.batch import Job
 from nodes import main
@@ -73,6 +85,8 @@ SLOW_SCENARIOS = {
     "move_waits_for_notifications": ("request", "two timing=default db.notify=12 failback=no: switch-over primary for 30; +2 move web"),
     "hang_between_rare_monitors": ("resource-failed", "two timing=default monitor=60: hang app web"),
 }
+FIXED_SEEDS = [seed for seed in range(1, 100) if not plans.is_racing(plans.draw(seed))][:12]
+QUICK_SEED = 51  # the first of those with the fast timing and without a quorum device
 
 
 def scenario_job(name):
@@ -80,18 +94,30 @@ def scenario_job(name):
     return Job(name, plan, expected_cause=cause)
 
 
+def seed_job(seed: int, timing: str | None = None) -> Job:
+    return Job(f"seed-{seed}", plans.draw(seed, timing), seed)
+
+
+def fault_job(seed: int) -> Job:
+    return Job(f"fault-{seed}", plans.draw_fault(seed))
+
+
 class Judged(unittest.TestCase):
     records = []
 
+    @classmethod
+    def add_case(cls, job: Job) -> None:
+        setattr(cls, f"test_{job.name.replace('-', '_')}", lambda self: self.play([job]))
+
     def play(self, jobs, at_once=1):
         if any(job.plan.startswith("qdevice") for job in jobs) and not shutil.which("corosync-qnetd"):
-            self.skipTest("corosync-qnetd is missing; 'tools/setup cluster' installs it")
+            raise NoVerdict("corosync-qnetd is missing; 'tools/setup cluster' installs it")
         for job, record in batch.play_all(jobs, at_once):
             self.records.append(record)
             with self.subTest(job.name):
                 complaints = dict(verdict.judge(record))
                 if "starved" in complaints:
-                    self.skipTest(complaints["starved"])
+                    raise NoVerdict(f"{job.name}: {complaints['starved']}")
                 if complaints:
                     print(report.describe(record), file=sys.stderr)
                     self.fail(f"{report.describe_complaints(record)}\nThe record and the nodes' logs are in {batch.folder_of(job)}")
@@ -103,13 +129,27 @@ class Scenarios(Judged):
     pass
 
 
-for scenario in SCENARIOS:
-    setattr(Scenarios, f"test_{scenario}", lambda self, name=scenario: self.play([scenario_job(name)]))
-
-
 class SlowScenarios(Judged):
-    def test_all(self):
-        self.play(list(map(scenario_job, SLOW_SCENARIOS)), at_once=6)
+    pass
+
+
+class RacingScenarios(Judged):
+    pass
+
+
+class FixedSeeds(Judged):
+    pass
+
+
+for scenario in map(scenario_job, SCENARIOS | SLOW_SCENARIOS):
+    if plans.is_racing(scenario.plan):
+        RacingScenarios.add_case(scenario)
+    elif scenario.name in SLOW_SCENARIOS:
+        SlowScenarios.add_case(scenario)
+    else:
+        Scenarios.add_case(scenario)
+for drawn in *map(seed_job, FIXED_SEEDS), *map(fault_job, range(len(plans.FAULTS))):
+    FixedSeeds.add_case(drawn)
 
 
 class Seeds(Judged):
@@ -119,10 +159,11 @@ class Seeds(Judged):
                        for i, line in enumerate(os.environ["CLUSPORT_PLAN"].splitlines())])
             return
         is_long = "CLUSPORT_LONG_RUN" in os.environ
-        first = int(os.environ.get("CLUSPORT_SEED", random.randrange(1 << 32) if is_long else 3))
+        usual = random.randrange(1 << 32) if is_long else QUICK_SEED
+        first = int(os.environ.get("CLUSPORT_SEED", usual))
         seeds = range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", 75 if is_long else 1)))
-        self.play([Job(f"seed-{seed}", plans.draw(seed, os.environ.get("CLUSPORT_TIMING")), seed) for seed in seeds], at_once=4)
-        found, known = report.count_reconstructed_causes(self.records)
+        self.play([seed_job(seed, os.environ.get("CLUSPORT_TIMING")) for seed in seeds], at_once=4)
+        found, known = report.count_reconstructed_causes(report.with_verdict(self.records))
         if known >= 100:
             self.assertGreaterEqual(found, 0.9 * known, "the files must give nine in ten of the known causes")
 
@@ -131,8 +172,9 @@ class Accounts(Judged):
     def test_faults(self):
         first, earlier = int(os.environ.get("CLUSPORT_SEED", 0)), len(self.records)
         rounds = int(os.environ.get("CLUSPORT_ROUNDS", len(plans.FAULTS)))
-        self.play([Job(f"fault-{seed}", plans.draw_fault(seed)) for seed in range(first, first + rounds)])
-        for fault, (own, tries) in accounts.count_own_accounts(map(verdict.Case, self.records[earlier:])).items():
+        self.play([fault_job(seed) for seed in range(first, first + rounds)])
+        cases = map(verdict.Case, report.with_verdict(self.records[earlier:]))
+        for fault, (own, tries) in accounts.count_own_accounts(cases).items():
             self.assertLessEqual(tries - own, max(tries // 10, 1), f"{fault} has got its own account in {own} of {tries} tries")
 
 
@@ -141,4 +183,5 @@ def tearDownModule():
 
 
 if __name__ == "__main__":
+    list_if_asked([*names_of(SlowScenarios), *names_of(FixedSeeds), *names_of(Scenarios)])
     main()

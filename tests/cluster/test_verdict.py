@@ -3,10 +3,13 @@
 """Each assertion of the judge accepts a true history and refuses a false one, on a made-up run without nodes."""
 
 import datetime
+import json
 import unittest
+from unittest import mock
 
-from harness import main
-from judge import plans
+import test_incidents
+from harness import NoVerdict, main
+from judge import plans, report
 from judge.accounts import accounts_fit
 from judge.case import Case
 from judge.verdict import judge
@@ -127,6 +130,16 @@ class Verdict(unittest.TestCase):
                 self.record[key] = [[150, 150 + seconds]]
                 self.assert_fails(kind)
 
+    def test_a_starved_run_does_not_pass(self):
+        self.record.update(plan="two: idle", stalls=[[150, 153]])
+        with (mock.patch("judge.batch.play", return_value=self.record),
+              self.assertRaisesRegex(NoVerdict, "power_fails: the site got no CPU")):
+            test_incidents.Scenarios("test_power_fails").debug()
+        with (mock.patch("sys.argv", ["report", "--brief", "record.json"]),
+              mock.patch("builtins.open", mock.mock_open(read_data=json.dumps(self.record))),
+              self.assertRaisesRegex(SystemExit, "^77$")):
+            report.main()
+
     def test_a_freeze_that_corosync_tolerates(self):
         self.record["memberships"] = []
         self.record["steps"].append({**step("pause", None, "node2", 150), "undoing": 170, "undone": 170})
@@ -153,6 +166,18 @@ class Plans(unittest.TestCase):
     def test_a_seed_gives_one_plan_that_can_be_read(self):
         for seed in range(300):
             self.assertEqual(plans.Plan(plans.draw(seed)).text, plans.draw(seed))
+
+    def test_which_plans_race(self):
+        for racing, repeatable in [
+            ("two: crash app web; +1 power web", "two: crash app web; +9 power web"),
+            ("two timing=cloud: power web; +9 crash db primary",
+             "two timing=cloud: pause web for 5; +9 crash db primary"),
+            ("two: pause web for 2", "two: pause web for 9"),
+            ("two: cut web", "two fencing-delay=5: cut web"),
+            ("two: kill pacemaker-based web", "two: fail-start app web; restart app"),
+        ]:
+            self.assertTrue(plans.is_racing(racing), racing)
+            self.assertFalse(plans.is_racing(repeatable), repeatable)
 
 
 if __name__ == "__main__":

@@ -281,10 +281,11 @@ class Watch(Nodes):
         self.create('<group id="moving">' + primitive("block", "ocf:pacemaker:Dummy", ip="10.0.0.100") +
                     primitive("address", "ocf:heartbeat:IPaddr2", ip="10.0.0.100", cidr_netmask=24) +
                     application_xml("unmonitored", monitors=[]) + application_xml("monitored") + "</group>", "group")
+        dice = random.Random(None if IS_LONG else 1)
         for _ in range(300 if IS_LONG else 10):
             here = self.watched("monitored")[0]
-            self.clusport("node1", "group", "move", "moving", "--node", random.choice(self.others(here)), "--wait",
-                          "--timeout", f"{LIMIT}s")
+            self.clusport("node1", "group", "move", "moving", "--node", dice.choice(self.others(here)),
+                          "--wait", "--timeout", f"{LIMIT}s")
         for name in "block", "address", "unmonitored", "monitored":
             self.assertEqual((self.notes(name), self.failures(name)), ([], 0), name)
 

@@ -54,6 +54,31 @@ class Plan:
             self.steps.append(Step(None if then else float(delay or 0), name, arguments, seconds and float(seconds)))
 
 
+def is_racing(text: str) -> bool:
+    """Returns whether a race decides the course of a plan, so that two runs can differ:
+
+    - A step follows after +SECONDS, before Pacemaker must have noticed the previous one.
+    - A cut or a pause ends while Corosync forms the membership without its node.
+    - Two nodes fence each other, and neither has a delay.
+    - pacemaker-based is killed. The other daemons then exit while it is being respawned."""
+    plan = Plan(text)
+    times = plan.timing
+    detection = max(times.membership, times.monitor + times.monitor_timeout)
+    silences = [step for step in plan.steps if step.name in ("cut", "unplug", "pause")]
+    tolerated = [step for step in silences if step.seconds and step.seconds < times.token]
+    noticed = [step for step in silences if step not in tolerated]
+
+    for previous, step in zip(plan.steps, plan.steps[1:]):
+        if step.delay and step.delay < detection and previous not in tolerated:
+            return True
+    if any(step.seconds and step.seconds <= times.membership for step in noticed):
+        return True
+    is_split = any(step.name != "pause" for step in noticed)
+    if is_split and plan.site == "two" and "fencing-delay" not in plan.options:
+        return True
+    return any("pacemaker-based" in step.arguments for step in plan.steps)
+
+
 def draw_times(dice, timing, site):
     """Returns the options that set the times of a site."""
     options = {"timing": timing}
