@@ -3,12 +3,23 @@
 """The README's program, and the commands of docs/FIRST-STEPS.md that need no root, work as they are printed."""
 
 import os
+import re
 import subprocess
 import tempfile
 import unittest
 
 from files import code_blocks, compile_example, read, shell
 from harness import BUILD, LIMIT, SOURCE, main
+
+
+def readme_commands() -> list[str]:
+    """Returns the commands of all blocks, in the order in which they are printed."""
+    commands = []
+    blocks = re.findall(r"```(sh|console)\n(.*?)```", read(f"{SOURCE}/README.md"), re.S)
+    for language, block in blocks:
+        prompt = "$ " if language == "console" else ""
+        commands += re.findall(rf"^{re.escape(prompt)}(.+)", block, re.M)
+    return commands
 
 
 class Readme(unittest.TestCase):
@@ -55,16 +66,38 @@ class Readme(unittest.TestCase):
                               "clusport resource delete gone\nkill -CONT $!\nuntil grep -q type printed; do :; done\n")
         self.assertIn("skipped gone", read(f"{self.folder}/printed"))
 
+    def test_each_command_follows_what_it_needs(self):
+        needs = [(r"apt install \./build-deb", "make deb"),
+                 ("^systemctl", "apt install .*{clusport,"),
+                 ("^cc ", "apt install .*libclusapi-dev"),
+                 (r"^\./program", "^cc program.c"),
+                 (r"^\./program|^clusport ", "enable --now clusportd"),
+                 ("--from", "apt install .*clusport-replay"),
+                 ("--from", "tools/setup replay"),
+                 ("apt install .*pacemaker", "tools/setup pacemaker"),  # or apt would start it
+                 ("clusport-lab", "apt install .*{lab,"),
+                 ("-m pytest", "apt install .*python3-pytest")]
+        script = "\n".join(readme_commands())
+        for command, needed in needs:
+            with self.subTest(command):
+                self.assertRegex(script[:re.search(command, script, re.M).start()], f"(?m){needed}")
+
     def test_program(self):
-        """The program also prints names outside ASCII when no locale is set."""
-        prepare = self.block("README.md", "sh", "cc program.c").splitlines()[-1]
-        start, create, *output = (line.removeprefix("$ ") for line in self.block("README.md", "console", "./program &").splitlines())
-        said = self.run_without_root(f"{prepare} >/dev/null\nLC_ALL=C >>printed {start}\n"
-                                     "until clusport ports | grep program >/dev/null; do :; done\n"
-                                     "clusport resource create other --group storage --type ocf:heartbeat:Dummy\n"
-                                     f"{create} >>printed\n{create.replace('data', 'Büro')}\n"
-                                     "until grep -q 'Disk: B' printed; do :; done\n")
-        self.assertCountEqual(read(f"{self.folder}/printed").splitlines(), [*output, "new Physical Disk: Büro"], said)
+        """Runs all commands that use the service, in the README's order. The program also prints
+        names outside ASCII when no locale is set."""
+        start, *requests = (command for command in readme_commands()
+                            if re.match(r"\./program|clusport (?!.*--from)", command))
+        block = self.block("README.md", "console", "new Physical Disk")
+        output = [line for line in block.splitlines() if not line.startswith("$ ")]
+        said = self.run_without_root("\n".join([
+            f"LC_ALL=C >>printed {start}",
+            "until clusport ports | grep program >/dev/null; do :; done",
+            *(f"{request} >>printed" for request in requests),
+            "clusport resource create other --group storage --type ocf:heartbeat:Dummy",
+            requests[-1].replace("data", "Büro"),
+            "until grep -q 'Disk: B' printed; do :; done"]))
+        printed = read(f"{self.folder}/printed").splitlines()
+        self.assertCountEqual(printed, [*output, "new Physical Disk: Büro"], said)
 
 
 if __name__ == "__main__":

@@ -417,8 +417,11 @@ class Scheduler(FromTest):
         def lines(text):
             return [re.sub(r" +", " ", re.sub(r"(Dec |2026-12-)29", "DAY", line)) for line in text.splitlines()]
         said = lines(shell(f"{SOURCE}/tools/demo-report {BUILD}", 3 * LIMIT))
-        quoted = next(block for block in code_blocks("README.md", "console") if "--from report.tar.bz2" in block)
-        self.assertEqual([line for line in lines(quoted) if line not in said], [])
+        quoted = next(block for block in code_blocks("README.md", "console") if "--from" in block)
+        command, *output = lines(quoted)
+        self.assertEqual([line for line in output if line not in said], [])
+        printed = shell(f"cd {SOURCE}; {BUILD}/src/cli/{command.removeprefix('$ ')}")
+        self.assertEqual(lines(printed)[:len(output)], output)
 
     def test_causes(self):
         history = self.json("history", "--from", "report")
