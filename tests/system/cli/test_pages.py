@@ -62,6 +62,14 @@ class Pages(unittest.TestCase):
         help_text = subprocess.run([CLUSPORTD, "--help"], capture_output=True, text=True, check=True).stdout
         self.assertEqual(set(re.findall(OPTION, described)), set(re.findall(OPTION, help_text)))
 
+    def test_format_of_type_definitions(self):
+        """The page names each field and word in the parser's tables."""
+        known = set(re.findall(r'{"([a-z_-]+)", \w', read(f"{SOURCE}/src/model/type_format.c")))
+        self.assertIn("check_level", known)
+        page = read(f"{PAGES}/clusport-type.1").split(".SH DEFINITION FILES")[1].split(".SH")[0]
+        described = re.findall(r"[a-z_-]+", page.replace("\\-", "-"))
+        self.assertEqual(known - set(described), set())
+
     def test_help_fits_a_terminal(self):
         for name in ["", *commands()]:
             text = run(name, "--help").stdout if name else run("--help").stdout
