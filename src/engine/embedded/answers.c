@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <string.h>
 
+#include "base/exit_note.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
@@ -13,9 +14,9 @@ static void record_agent_failure(struct failover *f, const struct managed_resour
 {
     bool says_more = exit_code != AGENT_TIMED_OUT && exit_code != AGENT_NOT_RUN &&
                      exit_code != AGENT_GENERIC && exit_code != AGENT_NOT_RUNNING;
-    _cleanup_free_ char *reason =
-        says_more ? text_format("%s: %s (exit code %d)", what, detail, exit_code)
-                  : text_format("%s: %s", what, detail);
+    char buffer[EXIT_NOTE_SIZE];
+    const char *note = says_more ? exit_note_format(detail, exit_code, buffer) : "";
+    _cleanup_free_ char *reason = text_format("%s: %s%s", what, detail, note);
     if (reason)
         model_record_failure(f->model, m->r, reason, 0);
     else

@@ -342,6 +342,13 @@ static void mirror_wanted(const struct mirror *c, const struct object *o, const 
         model_record_wanted(c->m, o, is_reported_wanted(reported));
 }
 
+/* Returns whether both texts begin with the same "start on node1 failed" or "... timed out". */
+static bool name_same_operation(const char *stored, const char *reported)
+{
+    const size_t length = strcspn(stored, ":");
+    return memmem(stored, length, " on ", strlen(" on ")) && strncmp(stored, reported, length) == 0;
+}
+
 /* Returns whether the model has this failure already, in its own words or without its secrets. A
  * password that has been changed since could not be masked again. */
 static bool is_failure_reworded(const struct resource *r, const json_t *o, int64_t failed_ns)
@@ -351,6 +358,8 @@ static bool is_failure_reworded(const struct resource *r, const json_t *o, int64
     if (json_is_true(json_object_get(o, "simulated")))
         return true;
     const char *mark = strchr(r->failure, '*'), *reported = reported_text(o, "failure");
+    if (name_same_operation(r->failure, reported))
+        return true; /* an earlier release may have worded the rest differently */
     return mark && *reported && strncmp(r->failure, reported, (size_t)(mark - r->failure)) == 0;
 }
 

@@ -19,7 +19,7 @@ const char *obstacle_exit_text(int result)
                                         [6] = "not configured",
                                         [7] = "not running",
                                         [8] = "promoted",
-                                        [9] = "failed while promoted"};
+                                        [9] = "error in the primary"};
     return result > 0 && result < (int)ARRAY_SIZE(texts) ? texts[result] : "error";
 }
 

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/exit_note.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
@@ -25,6 +26,16 @@ bool failure_is_simulated(const struct cib_resource *r)
            strcmp(r->failed_reason, "Simulated failure") == 0;
 }
 
+/* Describes a timeout. Pacemaker's own reason for it adds only the limit. */
+static char *text_of_timeout(const char *operation, const char *node, const char *reason)
+{
+    static const char words[] = " agent did not complete within ";
+    const char *at = strstr(reason, words);
+    if (at)
+        return g_strdup_printf("%s on %s timed out after %s", operation, node, at + strlen(words));
+    return g_strdup_printf("%s on %s timed out%s%s", operation, node, *reason ? ": " : "", reason);
+}
+
 char *text_of_failure(const struct cib_resource *r)
 {
     if (!has_failure(r))
@@ -33,15 +44,15 @@ char *text_of_failure(const struct cib_resource *r)
     if (failure_is_simulated(r))
         return g_strdup_printf("failure simulated on %s", where);
     if (r->failed_status == 2)
-        return g_strdup_printf("%s on %s timed out%s%s", r->failed_operation, where,
-                               *r->failed_reason ? ": " : "", r->failed_reason);
+        return text_of_timeout(r->failed_operation, where, r->failed_reason);
     if (r->failed_status == 0 && r->failed_result == 0)
         return g_strdup_printf("%s on %s failed: it runs, but not in the expected role",
                                r->failed_operation, where);
-    return g_strdup_printf("%s on %s failed: %s (exit code %d)", r->failed_operation, where,
-                           *r->failed_reason ? r->failed_reason
-                                             : obstacle_exit_text(r->failed_result),
-                           r->failed_result);
+    const char *reason =
+        *r->failed_reason ? r->failed_reason : obstacle_exit_text(r->failed_result);
+    char buffer[EXIT_NOTE_SIZE];
+    return g_strdup_printf("%s on %s failed: %s%s", r->failed_operation, where, reason,
+                           exit_note_format(reason, r->failed_result, buffer));
 }
 
 char *text_of_overlooked_failure(const struct cib_resource *r)

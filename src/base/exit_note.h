@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_EXIT_NOTE_H
+#define BASE_EXIT_NOTE_H
+
+#define EXIT_NOTE_SIZE 40
+
+/* Returns the text that follows an agent's reason, such as " (exit code 5)", or "" if it would add
+ * nothing. Together they always name an exit code: `clusport watch` gives the first one to alert
+ * agents. */
+const char *exit_note_format(const char *reason, int exit_code, char buffer[EXIT_NOTE_SIZE]);
+
+#endif
