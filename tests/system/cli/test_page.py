@@ -332,6 +332,21 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for("$('problem-list').children.length === 1")
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
 
+    def test_the_record_fills_the_timeline(self):
+        self.start(groups=[group("web")], resources=[resource("web-r", "web")])
+        self.open()
+        chosen = "$('ranges').querySelector('[aria-current]')?.innerText ?? ''"
+        for minutes, button in (30000, "Day"), (300, ""), (10, ""):
+            self.browser.run(f"now = () => Date.now() + {minutes * MINUTE_MS}; showAll()")
+            self.wait_for_look("web", 50, "online")  # that is a sixth from the bar's left end
+            self.assertEqual(self.browser.run(chosen), button)
+            self.assertGreater(self.browser.run("$('group-axis').children.length"), 3)
+        self.browser.run("location.hash = addressWith({}); followAddress()")  # as a dialog closes
+        self.assertEqual(self.browser.run(chosen), "")
+        self.browser.click("#ranges a:nth-child(2)")
+        self.wait_for_look("web", 5, "unknown")
+        self.assertEqual(self.browser.run(chosen), "Day")
+
     def test_keys(self):
         self.start(groups=[group("web"), group("db")], resources=[resource("web-r", "web"), resource("db-r", "db")])
         self.report(groups=[group("web", "Offline", wanted=False)], resources=[resource("web-r", "web", "Offline", wanted=False)])

@@ -7,12 +7,13 @@ const $ = id => document.getElementById(id);
 /* ---- the view: #range=week&search=web&incident=17 ---- */
 
 const RANGES = new Map([["hour", HOUR], ["day", DAY], ["week", 7 * DAY], ["month", 30 * DAY]]);
-const view = {range: "day", words: []};
+const view = {range: "day", isRangeChosen: false, words: []};
 const addressParameters = () => new URLSearchParams(location.hash.slice(1));
 
 function readView() {
     const parameters = addressParameters();
-    view.range = RANGES.has(parameters.get("range")) ? parameters.get("range") : "day";
+    view.isRangeChosen = RANGES.has(parameters.get("range"));
+    view.range = view.isRangeChosen ? parameters.get("range") : "day";
     view.words = (parameters.get("search") ?? "").toLowerCase().split(/\s+/).filter(Boolean);
 }
 
@@ -25,7 +26,7 @@ function addressWith(changes) {
         else
             parameters.delete(name);
     }
-    return `#${parameters.toString() || "range=" + view.range}`; // an empty fragment would scroll to the top
+    return `#${parameters.toString() || "range=auto"}`; // an empty fragment would scroll to the top
 }
 
 /* Returns whether the strings have all words of the search. */

@@ -4,15 +4,26 @@
 
 const PAUSE = 200, RETRY = 2 * SECOND, CHECK = 10 * SECOND;
 const REST = 5; // the pause after a refresh is this many times its duration, so a large cluster leaves the CPU idle
+const SHORTEST_PERIOD = 2 * MINUTE;
+const MARGIN = 1.03; // a bar begins a little before the record, to show that nothing is cut off
 
 let lastStatus = null, record = null, isConnected = false;
 let lastAnswer = null, lastTrusted = null; // times of the last status, and of the last one with quorum
 
 /* ---- drawing ---- */
 
+/* Returns the time that is shown. Unless the user has chosen a range, a short record fills it. */
+function choosePeriod() {
+    const to = now(), whole = {from: to - RANGES.get(view.range), to};
+    if (view.isRangeChosen)
+        return whole;
+    const length = Math.max((to - record.knownFrom(whole.from)) * MARGIN, SHORTEST_PERIOD);
+    return {from: Math.max(whole.from, to - length), to};
+}
+
 /* Returns all that the parts of the page show, for the time that is chosen. */
 function describeCluster() {
-    const period = {from: now() - RANGES.get(view.range), to: now()};
+    const period = choosePeriod();
     const incidents = record.since("incident", period.from), isStale = lastStatus.stale || !isConnected;
     const lastKnown = lastTrusted ?? (Date.parse(record.events.at(-1)?.time) || 0);
     return {

@@ -55,6 +55,14 @@ class ClusterRecord {
         return [...this.incidents[kind].values()].filter(i => i.time.to >= from).sort((a, b) => a.time.from - b.time.from);
     }
 
+    /* Returns when the part of the record after a time begins, or that time until it is read. */
+    knownFrom(from) {
+        if (this.changesFrom === Infinity || !this.hasIncidents)
+            return from;
+        const oldest = Object.keys(this.incidents).map(kind => this.since(kind, from)[0]);
+        return Math.min(this.changesFrom, ...oldest.filter(Boolean).map(i => i.time.from));
+    }
+
     async #runOnce(name, read) {
         if (this.#running.has(name))
             return;

@@ -4,7 +4,10 @@
 
 const MARK_WIDTH = 30, TICK_WIDTH = 70; // least distances in pixels
 const FIRST_GROUPS = 20;
-const TICK_STEPS = [10 * MINUTE, 20 * MINUTE, 3 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 5 * DAY, 10 * DAY];
+const TICK_STEPS = [
+    MINUTE, 2 * MINUTE, 5 * MINUTE, 10 * MINUTE, 20 * MINUTE, HOUR, 3 * HOUR, 6 * HOUR, 12 * HOUR,
+    DAY, 2 * DAY, 5 * DAY, 10 * DAY,
+];
 
 const percentOf = position => `${100 * position / BAR_UNITS}%`;
 
@@ -107,7 +110,9 @@ function showTimeline({status, record, period, gaps, incidents, outages, resourc
         wantedGroups.sort((a, b) => lastIncidentOf(b) - lastIncidentOf(a));
     const groups = byUrgency(wantedGroups, g => ongoingOf(incidentsOf.get(g.id)));
 
-    draw("ranges", [...RANGES.keys()], rangeElement);
+    const shown = period.to - period.from;
+    const ranges = [...RANGES].map(([range, length]) => ({range, isShown: length === shown}));
+    draw("ranges", ranges, rangeElement);
     for (const id of ["node-axis", "group-axis"])
         draw(id, ticksOf(period, width), tickElement);
     draw("node-states", firstOf("node states", byUrgency(status.nodes), 8, ({name, state}) => ({name, state, isStale})),
@@ -131,9 +136,9 @@ function timelineNote(record, laneCount, incidentCount) {
     return incidentCount >= 10000 ? "The cluster keeps the newest 10,000 incidents; older ones have no mark." : "";
 }
 
-function rangeElement(range) {
+function rangeElement({range, isShown}) {
     const a = link({range}, "", range[0].toUpperCase() + range.slice(1));
-    if (range === view.range)
+    if (isShown)
         a.ariaCurrent = "true";
     return a;
 }
