@@ -205,7 +205,8 @@ struct users {
 
 struct users users_find(const struct unmounts *mounts, dev_t block);
 bool users_include(const struct users *all, const struct user *u);
-char *users_format(const struct users *all); /* returns the malloc'ed "bash (4711), less (4712)" */
+/* Returns the malloc'ed "bash (4711), less (4712)". Of many it names a few, and logs all. */
+char *users_summarize(const struct users *all);
 void users_fini(struct users *all);
 /* Sends the named signals, and `fallback` in place of an unknown one. */
 void user_signal(const struct user *u, const char *names, int fallback);

@@ -129,7 +129,7 @@ static void replace_mount_point(const struct disk_stop *s)
 static int explain_stop_failure(const struct disk_stop *s, const struct users *users)
 {
     _cleanup_(unmounts_fini) struct unmounts left = list_remaining_mounts(s, true);
-    _cleanup_free_ char *names = users_format(users);
+    _cleanup_free_ char *names = users_summarize(users);
     const struct unmount *first = left.items;
 
     if (users->count > 0)
@@ -214,7 +214,7 @@ int disk_stop(const struct disk *d)
     if (d->may_end_processes)
         unmount_if_alone(&s);
     const int code = unmount_until_offline(&s);
-    _cleanup_free_ char *names = users_format(&s.signalled);
+    _cleanup_free_ char *names = users_summarize(&s.signalled);
     users_fini(&s.signalled);
     if (code != OCF_SUCCESS)
         return code;

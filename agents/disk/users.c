@@ -16,6 +16,7 @@
 
 #define OPEN_SOCKET_FILE SIOCPROTOPRIVATE /* SIOCUNIXFILE, whose header conflicts with libc's */
 #define NO_USE (-1)
+#define MAX_NAMED_USERS 8
 
 /* The kernel keeps 15 bytes of a name. */
 #define CLUSTER_DAEMONS                                                                            \
@@ -171,16 +172,24 @@ bool users_include(const struct users *all, const struct user *u)
     return false;
 }
 
-char *users_format(const struct users *all)
+char *users_summarize(const struct users *all)
 {
     struct buffer text = {0};
 
-    for (size_t i = 0; i < all->count; i++)
-        buffer_printf(&text, "%s%s (%d)", i > 0 ? ", " : "", all->items[i].stat.name,
-                      all->items[i].pid);
-    for (size_t i = 0; i < text.size; i++) /* a process chooses its own name */
-        if (iscntrl(text.data[i]))
-            text.data[i] = '?';
+    for (size_t i = 0; i < all->count; i++) {
+        const struct user *u = &all->items[i];
+        char name[sizeof(u->stat.name)];
+        snprintf(name, sizeof(name), "%s", u->stat.name);
+        for (char *c = name; *c; c++) /* a process chooses its own name */
+            if (iscntrl((unsigned char)*c))
+                *c = '?';
+        if (i < MAX_NAMED_USERS)
+            buffer_printf(&text, "%s%s (%d)", i > 0 ? ", " : "", name, u->pid);
+        if (all->count > MAX_NAMED_USERS)
+            fprintf(stderr, "user of the disk: %s (%d)\n", name, u->pid);
+    }
+    if (all->count > MAX_NAMED_USERS)
+        buffer_printf(&text, " and %zu more", all->count - MAX_NAMED_USERS);
     return allocated(buffer_append(&text, "", 1) == 0 ? text.data : NULL);
 }
 

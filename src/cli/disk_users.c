@@ -56,7 +56,7 @@ static bool is_mount_point(const char *folder)
 
 static void warn_of_folder(const struct cli *cli, const char *folder)
 {
-    char *users = or_exit(strdup(""));
+    json_auto_t *names = or_exit(json_array());
     _cleanup_(proc_list_close) struct proc_list all = {0};
     struct proc_stat p;
     if (is_mount_point(folder))
@@ -65,9 +65,10 @@ static void warn_of_folder(const struct cli *cli, const char *folder)
         if (!proc_read_stat(pid, &p) || !p.has_terminal || !uses_folder(pid, folder))
             continue;
         char *user = formatted_text("%s (%d)", p.name, pid);
-        append_piece(&users, ", ", user);
+        json_push(names, json_string_nocheck(user)); /* the name need not be UTF-8 */
         free(user);
     }
+    char *users = join_some(names, FEW_NAMES);
     if (*users)
         cli_note(cli, "these programs use %s, and are terminated when it is unmounted: %s", folder,
                  users);

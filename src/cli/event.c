@@ -276,19 +276,35 @@ static bool values_are_ids(const CLUSPORT_NOTIFICATION *n)
 }
 
 /* Replaces an id or a list of ids by one text with their names, and releases `ids`. An unknown id stays. */
-static json_t *ids_to_names(json_t *ids, const json_t *names)
+static json_t *ids_to_names(json_t *ids, const json_t *names, size_t max)
 {
-    char *text = or_exit(strdup(""));
+    json_auto_t *all = or_exit(json_array());
     const size_t count = json_is_array(ids) ? json_array_size(ids) : 1;
     for (size_t i = 0; i < count; i++) {
         const char *id = json_string_value(json_is_array(ids) ? json_array_get(ids, i) : ids);
         const char *name = id ? json_string_value(json_object_get(names, id)) : "";
-        append_piece(&text, ", ", name ? name : id);
+        json_push(all, json_string(name ? name : id));
     }
     json_decref(ids);
-    json_t *all = or_exit(json_string(text));
-    free(text);
-    return all;
+    return json_take_text(join_some(all, max));
+}
+
+/* Moves the ids that `others` lacks to the front of a long list, where they are still shown. */
+static void put_changed_ids_first(json_t *ids, const json_t *others)
+{
+    if (json_array_size(ids) <= FEW_NAMES)
+        return;
+    json_auto_t *known = or_exit(json_object());
+    JSON_FOREACH (id, others)
+        json_object_set_new(known, json_string_value(id), json_true());
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        json_t *id = json_array_get(ids, i);
+        if (json_object_get(known, json_string_value(id)))
+            continue;
+        if (json_array_insert(ids, 0, id) < 0)
+            or_exit(NULL);
+        json_array_remove(ids, i + 1);
+    }
 }
 
 /* Returns the malloc'ed detail, with the id that `clusport why` takes. */
@@ -322,9 +338,15 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
         return describe_report_event(n);
     json_t *old_json = value_for_people(n->pszObject, n->dwOldState, &n->OldValue),
            *new_json = value_for_people(n->pszObject, n->dwNewState, &n->NewValue);
+    size_t max_names = SIZE_MAX; /* lists of nodes are short, and their order can matter */
+    if (strcmp(n->pszKind, "resource.dependents") == 0) {
+        max_names = FEW_NAMES;
+        put_changed_ids_first(old_json, new_json);
+        put_changed_ids_first(new_json, old_json);
+    }
     if (values_are_ids(n)) {
-        old_json = ids_to_names(old_json, names);
-        new_json = ids_to_names(new_json, names);
+        old_json = ids_to_names(old_json, names, max_names);
+        new_json = ids_to_names(new_json, names, max_names);
     }
     char *text = json_is_object(old_json) && json_is_object(new_json)
                      ? property_changes(old_json, new_json, strstr(n->pszKind, ".common-property"))

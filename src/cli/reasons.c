@@ -16,61 +16,84 @@
 
 /* This file explains why a resource or group has not reached the requested state. */
 
-/* Returns "resource 'data' failed: ...", or NULL if no reason of that kind is known. */
-static char *resource_reason(struct cli *cli, const char *resource, bool has_failed)
+#define MAX_REASONS_IN_LINE 2
+
+/* The kinds are in the order of how much they explain: an Offline resource mostly waits for one of
+ * the others. A list of reasons is an array of {"kind", "text"}. */
+enum reason_kind { KIND_FAILED, KIND_PENDING, KIND_OFFLINE };
+
+/* Adds a text such as "resource 'data' failed: ...". Returns whether there is such a reason. */
+static bool add_resource_reason(struct cli *cli, const char *resource, bool has_failed, json_t *all)
 {
+    static const char earlier[] = "last failure at ";
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
     HRESOURCE r = o.resource;
     if (!r)
-        return NULL;
+        return false;
     const CLUSTER_RESOURCE_STATE state = GetClusterResourceState(r, NULL, NULL, NULL, NULL);
-    json_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    json_auto_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
     const char *note = json_text_field(p, "ResourceSpecificStatus");
-    /* An Offline resource has a note too, if it waits or its stop left a message. An earlier failure is no reason. */
-    const bool fits =
-        has_failed ? state == ClusterResourceFailed
-                   : state > ClusterResourcePending ||
-                         (state == ClusterResourceOffline && *note &&
-                          strncmp(note, "last failure at ", strlen("last failure at ")) != 0);
-    char *text = NULL;
-    if (fits && asprintf(&text, "resource '%s' %s%s%s%s", resource, has_failed ? "" : "is ",
-                         has_failed ? "failed" : state_name("resource", (DWORD)state),
-                         *note ? ": " : "", note) < 0)
-        text = or_exit(NULL);
-    json_decref(p);
-    return text;
+    /* An Offline resource has a note too, if it waits or its stop left a message. An earlier
+     * failure is no reason. */
+    const bool has_current_note = *note && strncmp(note, earlier, strlen(earlier)) != 0;
+    enum reason_kind kind;
+    if (has_failed && state == ClusterResourceFailed)
+        kind = KIND_FAILED;
+    else if (!has_failed && state > ClusterResourcePending)
+        kind = KIND_PENDING;
+    else if (!has_failed && state == ClusterResourceOffline && has_current_note)
+        kind = KIND_OFFLINE;
+    else
+        return false;
+    char *text = formatted_text("resource '%s' %s%s%s%s", resource, has_failed ? "" : "is ",
+                                has_failed ? "failed" : state_name("resource", (DWORD)state),
+                                *note ? ": " : "", note);
+    json_push(all, json_pack("{s:i, s:o}", "kind", (int)kind, "text", json_take_text(text)));
+    return true;
 }
 
-static json_t *collect_reasons(struct cli *cli, enum cli_object_type type, const char *name,
-                               bool has_failed)
+static void collect_reasons(struct cli *cli, enum cli_object_type type, const char *name,
+                            bool has_failed, json_t *all)
 {
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
-    json_t *names = cli_object_resource_names(&o), *each, *reasons = or_exit(json_array());
-    size_t i;
-    json_array_foreach (names, i, each) {
-        char *reason = resource_reason(cli, json_string_value(each), has_failed);
-        if (reason)
-            json_array_append_new(reasons, json_string(reason));
-        free(reason);
-    }
-    json_decref(names);
-    return reasons;
+    json_auto_t *names = cli_object_resource_names(&o);
+    JSON_FOREACH (each, names)
+        add_resource_reason(cli, json_string_value(each), has_failed, all);
 }
 
-static bool print_reasons(struct cli *cli, json_t *reasons)
+/* Returns the texts. Of a long list it returns the `max` that explain most, and a count. */
+static json_t *choose_reason_texts(const json_t *all, size_t max)
 {
-    const bool is_printed = json_array_size(reasons) > 0;
-    size_t i;
-    json_t *each;
-    json_array_foreach (reasons, i, each)
+    json_t *texts = or_exit(json_array());
+    const size_t count = json_array_size(all);
+    if (count <= max) {
+        JSON_FOREACH (each, all)
+            json_array_append(texts, json_object_get(each, "text"));
+        return texts;
+    }
+    for (int kind = KIND_FAILED; kind <= KIND_OFFLINE; kind++) {
+        JSON_FOREACH (each, all) {
+            if (json_number_field(each, "kind") == kind && json_array_size(texts) < max)
+                json_array_append(texts, json_object_get(each, "text"));
+        }
+    }
+    json_push(texts, json_sprintf("and %zu more; see `clusport status`", count - max));
+    return texts;
+}
+
+static bool print_reasons(struct cli *cli, const json_t *all)
+{
+    json_auto_t *texts = choose_reason_texts(all, cli->json ? SIZE_MAX : FEW_NAMES);
+    JSON_FOREACH (each, texts)
         cli_fail(cli, ERROR_SUCCESS, "%s", json_string_value(each));
-    json_decref(reasons);
-    return is_printed;
+    return json_array_size(texts) > 0;
 }
 
 bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name)
 {
-    return print_reasons(cli, collect_reasons(cli, type, name, false));
+    json_auto_t *all = or_exit(json_array());
+    collect_reasons(cli, type, name, false, all);
+    return print_reasons(cli, all);
 }
 
 static json_t *provider_names(struct cli *cli, const char *resource)
@@ -79,44 +102,41 @@ static json_t *provider_names(struct cli *cli, const char *resource)
     return cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS);
 }
 
-/* Prints the reasons of a resource and, if it waits, those of its providers. Skips the resources in `seen`, because many
- * paths may lead to one provider. */
-static bool print_reasons_with_providers(struct cli *cli, const char *resource, json_t *seen)
+/* Adds the reason of a resource and, if it waits, those of its providers. Skips the resources in
+ * `seen`, because many paths may lead to one provider. */
+static void add_reasons_with_providers(struct cli *cli, const char *resource, json_t *seen,
+                                       json_t *all)
 {
     if (json_object_get(seen, resource))
-        return false;
+        return;
     json_object_set_new(seen, resource, json_true());
-    if (print_reasons(cli, collect_reasons(cli, CLI_RESOURCE, resource, true)))
-        return true;
-    if (!print_wait_reasons(cli, CLI_RESOURCE, resource))
-        return false;
-    json_t *providers = provider_names(cli, resource), *each;
-    size_t i;
-    json_array_foreach (providers, i, each)
-        print_reasons_with_providers(cli, json_string_value(each), seen);
-    json_decref(providers);
-    return true;
+    if (add_resource_reason(cli, resource, true, all))
+        return;
+    if (!add_resource_reason(cli, resource, false, all))
+        return;
+    json_auto_t *providers = provider_names(cli, resource);
+    JSON_FOREACH (each, providers)
+        add_reasons_with_providers(cli, json_string_value(each), seen, all);
 }
 
 bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name)
 {
-    if (type != CLI_RESOURCE)
-        return print_reasons(cli, collect_reasons(cli, type, name, true));
-    json_t *seen = or_exit(json_object());
-    const bool is_printed = print_reasons_with_providers(cli, name, seen);
-    json_decref(seen);
-    return is_printed;
+    json_auto_t *all = or_exit(json_array());
+    json_auto_t *seen = or_exit(json_object());
+    if (type == CLI_RESOURCE)
+        add_reasons_with_providers(cli, name, seen, all);
+    else
+        collect_reasons(cli, type, name, true, all);
+    return print_reasons(cli, all);
 }
 
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name)
 {
-    json_t *reasons = collect_reasons(cli, type, name, false),
-           *failures = collect_reasons(cli, type, name, true);
-    json_array_extend(reasons, failures);
-    char *text = join_texts(reasons, "; ");
-    json_decref(failures);
-    json_decref(reasons);
-    return text;
+    json_auto_t *all = or_exit(json_array());
+    collect_reasons(cli, type, name, false, all);
+    collect_reasons(cli, type, name, true, all);
+    json_auto_t *texts = choose_reason_texts(all, MAX_REASONS_IN_LINE);
+    return join_texts(texts, "; ");
 }
 
 /* Returns whether one of several providers is enough somewhere in its dependencies. */

@@ -21,6 +21,7 @@ void append_piece(char **text, const char *between, const char *piece);
 char *join_arguments(int count, char **texts); /* with ", " between them */
 char *join_texts(const json_t *array, const char *between);
 char *join_some(const json_t *names, size_t max); /* "a, b and 3 more" */
+#define FEW_NAMES 8                               /* the usual `max` in a line for people */
 char *formatted_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *vformatted_text(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
 /* Returns the result of quote_for_terminal(). All names, properties and messages are printed through

@@ -31,7 +31,6 @@
 #define TIMEOUT_NOT_GIVEN (INFINITE - 1)
 #define CHECK_AGAIN (-1)
 #define CHECK_AGAIN_MS 2000 /* no event announces the end of a warning */
-#define MAX_NAMED 8         /* JSON has the names of the other resources */
 #define MAX_UNFOLDED 3      /* more groups with one cause share a row */
 #define MAX_INDENT 24       /* with longer names the reasons begin further left than their column */
 #define LINE_WIDTH 100      /* longest line with a remedy, also if the output is not a terminal */
@@ -174,7 +173,7 @@ static void print_folded_groups(const json_t *alike)
     json_auto_t *names = or_exit(json_array());
     for (size_t i = 1; i < json_array_size(alike); i++)
         json_array_append(names, json_object_get(json_array_get(alike, i), "name"));
-    _cleanup_free_ char *some = join_some(names, MAX_NAMED);
+    _cleanup_free_ char *some = join_some(names, FEW_NAMES);
     print_sentence(some, printf("  likewise, for the same cause: "), 4);
 }
 
@@ -283,7 +282,7 @@ static json_t *find_failed_groups(const json_t *forecast, const json_t *names)
 static void print_groups_with_health(const json_t *forecast, const char *health, const char *label)
 {
     json_auto_t *groups = list_groups_with_health(forecast, health);
-    char *names = join_some(groups, MAX_NAMED);
+    char *names = join_some(groups, FEW_NAMES);
     char *text = formatted_text("%s: %s; see `clusport status%s`", label, names, same_files());
     if (*names)
         print_sentence(text, 0, 2);
@@ -296,7 +295,7 @@ static void print_other_stops(const json_t *by_node)
     const char *node;
     const json_t *groups;
     json_object_foreach ((json_t *)by_node, node, groups) {
-        char *names = join_some(groups, MAX_NAMED);
+        char *names = join_some(groups, FEW_NAMES);
         char *text = formatted_text("if %s fails, groups on other nodes STOP too: %s", node, names);
         print_sentence(text, 0, 2);
         free(text);
@@ -308,7 +307,7 @@ static void print_recovery_hint(const json_t *names)
 {
     if (json_array_size(names) == 0)
         return;
-    char *some = join_some(names, MAX_NAMED);
+    char *some = join_some(names, FEW_NAMES);
     char *text = formatted_text("Crashes of %s are only reported, if at all: Pacemaker acts at the "
                                 "next monitor. To enable immediate recovery (read "
                                 "clusport-cluster(1) first):",

@@ -257,10 +257,12 @@ static void print_script_head(const struct script *s)
     if (json_array_size(s->secrets) > 0) {
         char *names = join_texts(s->secrets, ", "), *safe = escape_controls(names, "");
         printf("# WARNING: this file contains secrets: %s\n", safe);
+        char *some = join_some(s->secrets, FEW_NAMES);
         cli_note(s->cli,
                  "warning: the script contains secrets: %s; remove them before you share "
                  "or commit it",
-                 names);
+                 some);
+        free(some);
         free(safe);
         free(names);
     }

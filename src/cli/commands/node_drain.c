@@ -81,7 +81,7 @@ int print_paused_node(struct cli *cli, const char *node)
     if (cli->json)
         return print_line(cli, or_exit(json_pack("{s:s, s:s, s:o}", "done", "paused", "name", node,
                                                  "running", names)));
-    char *text = join_texts(names, ", ");
+    char *text = join_some(names, FEW_NAMES);
     json_decref(names);
     if (*text)
         cli_note(NULL, "still running there: %s", text);
@@ -192,20 +192,51 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
 static char *describe_drain(const struct drain *d)
 {
     const bool is_empty = json_array_size(d->running) == 0;
-    char *names = join_texts(is_empty ? d->pending : d->running, ", ");
+    char *names = join_some(is_empty ? d->pending : d->running, FEW_NAMES);
     char *text =
         join_two(is_empty ? "not yet running elsewhere" : "still running there", ": ", names);
     free(names);
     return text;
 }
 
+/* Returns how many of the names get a message of their own. */
+static size_t count_reported_names(const struct cli *cli, const json_t *names)
+{
+    const size_t count = json_array_size(names);
+    return cli->json ? count : MIN(count, (size_t)FEW_NAMES);
+}
+
+static void report_failed_on_node(struct cli *cli, const struct drain *d)
+{
+    const size_t count = count_reported_names(cli, d->failed);
+    for (size_t i = 0; i < count; i++)
+        cli_fail(cli, ERROR_SUCCESS,
+                 "resource '%s' has failed on '%s' and may still run there; see `clusport status`",
+                 json_string_value(json_array_get(d->failed, i)), d->node);
+    if (count < json_array_size(d->failed))
+        cli_fail(cli, ERROR_SUCCESS, "in all, %zu resources have failed there",
+                 json_array_size(d->failed));
+}
+
+static void report_lost_groups(struct cli *cli, const struct drain *d)
+{
+    const size_t count = count_reported_names(cli, d->lost);
+    for (size_t i = 0; i < count; i++) {
+        const char *group = json_string_value(json_array_get(d->lost, i));
+        cli_fail(cli, ERROR_SUCCESS, "group '%s' has left '%s' and runs nowhere", group, d->node);
+        if (!print_failure_reasons(cli, CLI_GROUP, group))
+            print_wait_reasons(cli, CLI_GROUP, group);
+    }
+    if (count < json_array_size(d->lost))
+        cli_fail(cli, ERROR_SUCCESS, "in all, %zu groups run nowhere; see `clusport status`",
+                 json_array_size(d->lost));
+}
+
 /* Prints the result of a finished drain. Returns an exit code: EXIT_FALSE unless all went well, so that a script does not go on
  * to restart the node. */
 static int report_drain(struct cli *cli, const struct drain *d)
 {
-    size_t i;
-    json_t *name;
-    _cleanup_free_ char *bound = join_texts(d->bound, ", ");
+    _cleanup_free_ char *bound = join_some(d->bound, FEW_NAMES);
     if (*bound)
         cli_note(NULL, "stopped until the node is resumed (SingleNode): %s", bound);
     if (d->went_down)
@@ -213,17 +244,8 @@ static int report_drain(struct cli *cli, const struct drain *d)
                  "'%s' went down during the drain, so its resources may not have stopped cleanly; "
                  "see `clusport why %s`",
                  d->node, shell_escaped_name(d->node));
-    json_array_foreach (d->failed, i, name) {
-        cli_fail(cli, ERROR_SUCCESS,
-                 "resource '%s' has failed on '%s' and may still run there; see `clusport status`",
-                 json_string_value(name), d->node);
-    }
-    json_array_foreach (d->lost, i, name) {
-        const char *group = json_string_value(name);
-        cli_fail(cli, ERROR_SUCCESS, "group '%s' has left '%s' and runs nowhere", group, d->node);
-        if (!print_failure_reasons(cli, CLI_GROUP, group))
-            print_wait_reasons(cli, CLI_GROUP, group);
-    }
+    report_failed_on_node(cli, d);
+    report_lost_groups(cli, d);
     return d->went_down || json_array_size(d->failed) > 0 || json_array_size(d->lost) > 0
                ? EXIT_FALSE
                : print_done(cli, "drained", d->node);

@@ -396,20 +396,20 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
 }
 
 /* Returns the names in `after` that are not in `before`, as one malloc'ed text. Releases `after`. */
-static char *added_names(json_t *before, json_t *after)
+static char *added_names(const struct cli *cli, json_t *before, json_t *after)
 {
-    char *text = or_exit(strdup(""));
+    json_auto_t *added = or_exit(json_array());
     size_t i;
     json_t *name, *old = or_exit(json_object());
     json_array_foreach (before, i, name)
         json_object_set_new(old, json_string_value(name), json_true());
     json_array_foreach (after, i, name) {
         if (!json_object_get(old, json_string_value(name)))
-            append_piece(&text, ", ", json_string_value(name));
+            json_array_append(added, name);
     }
     json_decref(old);
     json_decref(after);
-    return text;
+    return join_some(added, cli->json ? SIZE_MAX : FEW_NAMES);
 }
 
 /* Moves the resource to another group. Its dependents and providers move with it. */
@@ -436,7 +436,7 @@ static int verb_resource_move(struct cli *cli, int argc, char **argv)
     json_t *before = cli_object_resource_names(&group);
     DWORD r = ChangeClusterResourceGroup(o.resource, group.group);
     char *moved =
-        r == ERROR_SUCCESS ? added_names(before, cli_object_resource_names(&group)) : NULL;
+        r == ERROR_SUCCESS ? added_names(cli, before, cli_object_resource_names(&group)) : NULL;
     json_decref(before);
     int exit_code = r == ERROR_SUCCESS ? print_done(cli, "moved", moved && *moved ? moved : name)
                                        : cli_fail(cli, r, "cannot move resource '%s' to group '%s'",

@@ -89,6 +89,27 @@ static void print_problem_advice(const char *text)
     }
 }
 
+/* Returns the text after the prefix, or all of it if it begins differently. */
+static const char *skip_optional_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : text;
+}
+
+/* Returns the malloc'ed text of an affected object, without the failure that the line above has as
+ * the cause. That is "db did not start" for the note "it did not start", or else "db: NOTE". */
+static char *describe_affected_once(const json_t *affected, const char *cause)
+{
+    const char *text = json_text_field(affected, "text");
+    const char *failure = skip_optional_prefix(cause, json_text_field(affected, "name"));
+    _cleanup_free_ char *repeated = join_two(*failure == ':' ? "" : ": it", "", failure);
+    const char *at = failure != cause ? strstr(text, repeated) : NULL;
+    const char *rest = at ? at + strlen(repeated) : NULL;
+    const bool is_whole_clause = rest && (*rest == '\0' || *rest == ';');
+    if (!is_whole_clause)
+        return or_exit(strdup(text));
+    return formatted_text("%.*s%s", (int)(at - text), text, rest);
+}
+
 /* The summary has named the groups. */
 static void print_problem(const json_t *problem)
 {
@@ -107,7 +128,8 @@ static void print_problem(const json_t *problem)
     print_problem_lines("", json_text_field(problem, "why"));
     print_further_conditions(problem);
     JSON_FOREACH (each, json_object_get(problem, "affects")) {
-        _cleanup_free_ char *text = with_local_times(json_text_field(each, "text"));
+        _cleanup_free_ char *once = describe_affected_once(each, json_text_field(problem, "cause"));
+        _cleanup_free_ char *text = with_local_times(once);
         if (!json_has_text(each, "type", "group") && count++ < MAX_EFFECTS)
             print_sentence(text, printf("  "), 4);
     }

@@ -317,6 +317,14 @@ class Offline(DiskTest):
             self.python("import os; os.chroot('data')"),
             self.python("import socket; s = socket.socket(socket.AF_UNIX); s.bind('data/socket')")])
 
+    def test_many_users_are_counted(self):
+        self.online()
+        users = [self.program("cd data") for _ in range(20)]
+        said = self.expect("stop", OK, ") and 12 more")
+        for user in users:
+            self.assertIn(f"({user.pid})", said)
+            self.assertLess(user.wait(LIMIT), 0)
+
     def test_user_ignores_the_first_signal(self):
         self.online()
         user = self.program("trap '' TERM; cd data")

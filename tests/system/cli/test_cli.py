@@ -67,6 +67,21 @@ class CommandLine(CommandTest):
         self.dummy("i")
         self.assertIn("still has: a, b, c, d, e, f, g, h, ...; to", self.refused(1, "group", "delete", self.group))
 
+    def test_an_event_of_many_dependents_names_the_new_one(self):
+        base = self.dummy("base")
+        for name in "abcdefghij":
+            self.done("resource", "depend", self.dummy(name), base)
+        self.assertIn("h and 1 more → j, a, b, c, d, e, f, g and 2 more",
+                      self.history_text("--filter", "resource.dependents"))
+
+    def test_a_problem_says_its_cause_once(self):
+        self.scripted("broken", "[ $1 != Online ]")
+        self.done("resource", "set", "broken", "--common", "RestartAction=0")
+        self.refused(3, "group", "online", self.group, "--wait")
+        head = self.done("status", self.group).split("\n\n")[0]
+        self.assertEqual(head.count("Online gave exit code 1"), 1, head)
+        self.assertIn("resource 'broken' is Failed; it will not restart automatically", head)
+
     def test_a_pending_group_is_waited_for(self):
         """Each action of the script waits until its file is there."""
         script = self.scripted("slow", "case $1 in Online | Offline) until [ -e $0.$1 ]; do sleep 0.1; done ;; esac")

@@ -41,6 +41,32 @@ class Pacemaker(PacemakerTest):
         self.report_web("Online", "2")
         self.assertEqual((drain.communicate(timeout=LIMIT), drain.returncode), (("node1 drained\n", ""), 0))
 
+    def test_waits_for_many_resources_name_a_few(self):
+        disks = [resource(f"d{n:03}", "web", "OnlinePending") for n in range(199)]
+        self.start(groups=[group("web", "Pending")],
+                   resources=[*disks, resource("last", "web", "Failed")])
+        wait = "wait", "--for", "state=online", "group", "web", "--timeout"
+        waiter = self.spawn(*wait, f"{LIMIT}s")
+        lines = self.refused(124, *wait, "10ms").splitlines()
+        self.assertEqual(lines[9:], ["clusport: wait: and 191 more; see `clusport status`"])
+        self.assertEqual(outcome(*wait, "10ms", "--format", "json")[2].count("OnlinePending"), 199)
+        self.assertEqual(len(set(re.findall(r"\bd\d{3}\b", self.done("status")))), 199)
+        self.assertRegex(self.begin_drain().stderr.readline(), r"there: .{46} and 191 more$")
+        self.assertRegex(waiter.stderr.readline(),
+                         "^clusport: still waiting: resource 'last' failed.{,200}; and 198 more")
+
+    def test_a_drain_counts_the_groups_that_it_has_lost(self):
+        def objects(state):
+            return {"groups": [group(f"g{n}", state) for n in range(20)],
+                    "resources": [resource(f"r{n}", f"g{n}", state) for n in range(20)]}
+
+        self.start(**objects("Online"))
+        drain = self.begin_drain()
+        self.report(**objects("Failed"))
+        errors = drain.communicate(timeout=LIMIT)[1]
+        self.assertEqual((errors.count("may still run"), errors.count("runs nowhere")), (8, 8))
+        self.assertRegex(errors, "(?s)20 resources have failed there.*20 groups run nowhere")
+
     def test_a_drain_that_does_not_end_in_time(self):
         self.start(**WEB)
         def leave(_):
