@@ -16,5 +16,6 @@ The others need no nodes:
   alerts.py          judges the messages of clusport-notify; receiver.py has logged them
   reconstruction.py  gets the histories from Pacemaker's files
   tapes.py           plays what has reached the engines again, for a new history
+  transcript.py      prints that history, for comparison with the accepted one
   forgeries.py       falsifies histories, to test the verdict
   report.py          prints records and their verdicts; `python3 -m judge.report RECORD...` judges kept ones again"""
