@@ -86,7 +86,8 @@ SLOW_SCENARIOS = {
     "hang_between_rare_monitors": ("resource-failed", "two timing=default monitor=60: hang app web"),
 }
 FIXED_SEEDS = [seed for seed in range(1, 100) if not plans.is_racing(plans.draw(seed))][:12]
-QUICK_SEED = 51  # the first of those with the fast timing and without a quorum device
+# CI plays the first fast, repeatable plan that needs no quorum device and names no elected node.
+QUICK_SEED = 71
 
 
 def scenario_job(name):
