@@ -20,12 +20,13 @@ if has_adapter and has_corosync
   foreach name : ['contract', 'engines']
     test('cluster-' + name, files('test_' + name + '.py'), args: [meson.project_build_root()],
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump],
-      suite: 'plain', timeout: 900)
+      suite: 'plain', timeout: 900, priority: 1)
   endforeach
   # `make check-cluster` has the other scenarios. These start when the shortest of the first set have ended, because more nodes
   # would starve each other.
   judged = {'planned': ['Scenarios.test_stop_times_out_in_standby', 'Scenarios.test_controller_is_killed'],
-    'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds']}
+    'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds'],
+    'cloud': ['SlowScenarios.test_node_is_lost_in_cloud']}
   foreach name, tests : judged
     test('cluster-incidents-' + name, files('test_incidents.py'), args: [meson.project_build_root(), tests],
       depends: [clusport, clusportd, taping_clusportd, pacemaker_adapter, corosync_module], suite: 'plain', timeout: 300, priority: 1)

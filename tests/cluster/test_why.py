@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """Disturbs groups on three real nodes in many ways, and checks the cause that the history gives for each: test_why.py BUILD
-[TEST...]. Unrelated changes happen all the time. The class Short is for CI."""
+[TEST...]. Unrelated changes happen all the time. The class Short is for `make check-all`."""
 
 import datetime
 import json
