@@ -8,11 +8,16 @@ DESTDIR ?=
 .DEFAULT_GOAL := build
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
-# Tests and benchmarks that run without meson find their helpers by this.
-check-cluster check-release check-page check-wine bench-agents bench-crowd bench-recovery promises: \
+# Programs that run without meson find their helpers by this.
+bench-agents bench-crowd bench-recovery promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
-check-machines check-kernel: export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/tests/cluster
-.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan check-tsan check-clang check-cluster check-release check-page check-wine check-machines check-kernel long-run bench bench-agents bench-cluster bench-crowd bench-recovery lint format install uninstall abi promises deb check-deb rpm check-rpm check-selinux check-debian-11 check-musl check-processors clean
+SUITES = check-costly check-release check-deb check-rpm check-page check-wine check-musl \
+	check-processors check-debian-11 check-debian-13 check-cluster check-cluster-13 \
+	check-machines check-kernel
+.PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan \
+	check-tsan check-clang check-selinux long-run bench bench-agents bench-cluster bench-crowd \
+	bench-recovery lint format install uninstall abi promises deb rpm clean \
+	release-check release-table $(SUITES)
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
@@ -44,7 +49,7 @@ check:           ## the quick tests: a few minutes, no servers, no root
 	@$(CHECK_COMMAND) quick
 
 check-all:       ## all tests, with real servers and nodes, then under the sanitizers (root)
-	@$(CHECK_COMMAND) quick slow sanitizers
+	@$(CHECK_COMMAND) quick slow costly sanitizers
 
 lint: setup build-tests ## formatting, licence lines, static checks, scripts
 	@tools/lint $(BUILD)
@@ -93,60 +98,8 @@ check-clang: setup ## all tests, built by clang
 	@$(MAKE) --no-print-directory BUILD=build-clang CC=clang build-tests
 	@tools/run-tests build-clang
 
-check-cluster: setup build-tests ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
-	@tools/check-cluster $(BUILD)
-	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_cluster.py $(abspath $(BUILD))
-	@tests/support/history/run $(abspath $(BUILD))/tests/support/history/librecorder.so tests/cluster/test_histories.py $(abspath $(BUILD))
-	@tests/cluster/test_one_history.py $(abspath $(BUILD))
-	@tests/cluster/test_life.py $(abspath $(BUILD))
-	@tests/cluster/test_watch.py $(abspath $(BUILD))
-	@tests/cluster/test_hangs.py $(abspath $(BUILD))
-	@tests/cluster/test_harmless.py $(abspath $(BUILD))
-	@CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py $(abspath $(BUILD))
-	@CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py $(abspath $(BUILD))
-	@tests/cluster/test_contract.py $(abspath $(BUILD))
-	@tests/cluster/test_reasons.py $(abspath $(BUILD))
-	@tests/cluster/test_requests.py $(abspath $(BUILD))
-	@CLUSPORT_ROUNDS=20 tests/cluster/test_once.py $(abspath $(BUILD)) Faults
-	@tests/cluster/test_check.py $(abspath $(BUILD))
-	@tests/cluster/test_preview.py $(abspath $(BUILD))
-	@tests/cluster/test_replicas.py $(abspath $(BUILD))
-	@tests/cluster/test_disk_owners.py $(abspath $(BUILD))
-	@tests/cluster/test_why.py $(abspath $(BUILD))
-	@CLUSPORT_SEED=1 CLUSPORT_ROUNDS=12 tests/cluster/test_incidents.py $(abspath $(BUILD))
-	@tests/cluster/test_on_call.py $(abspath $(BUILD)) Minute TwoNodes
-	@tests/cluster/test_paging.py $(abspath $(BUILD))
-	@tests/cluster/test_shown.py $(abspath $(BUILD))
-	@tests/cluster/test_site.py $(abspath $(BUILD))
-	@tests/cluster/test_remote.py $(abspath $(BUILD))
-	@tests/cluster/test_lab
-	@tests/install/test_lab.py $(abspath $(BUILD))
-	@tools/demo-cluster $(BUILD)
-
-check-release: setup build-tests ## programs, commands and stored data of released versions with today's (root)
-	@tests/compat/release/check $(abspath $(BUILD))
-
-check-machines: deb ## disks, and faults of DRBD, PostgreSQL and SBD, on virtual machines; FAULTS="panic sbd" for some only (root)
-	@tools/setup machines
-	@$(BUILD_COMMAND) src/cli/clusport examples/watch examples/physical_disk
-	@tests/machines/test_physical_disk.py $(abspath $(BUILD)) $(addprefix -k ,$(FAULTS))
-	@tests/machines/test_faults.py $(abspath $(BUILD)) $(addprefix -k ,$(FAULTS))
-
-check-kernel: build-tests ## the quick tests in a virtual machine, on Debian's kernel (root)
-	@tools/setup machines
-	@tests/machines/test_kernel.py $(abspath $(BUILD))
-
-long-run: setup build-tests ## the tests that take long: about 17 hours; PARTS="fuzz" for some only (tools/long-run --help)
+long-run: setup build-tests ## the tests that take long: about 14 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
-
-check-page: build ## the page of `clusport serve` in a browser
-	@tools/setup page
-	@tests/system/cli/test_page.py $(abspath $(BUILD))
-
-check-wine:      ## Windows programs, run by Wine
-	@tools/setup wine
-	@$(BUILD_COMMAND) src/service/clusportd src/cli/clusport shipped_agents clusapi-w16
-	@wine/test/test_wine.py $(abspath $(BUILD))
 
 bench-cluster: build-tests ## how soon a program knows what Pacemaker says, and what ClusPort costs a node (root)
 	@tools/setup bench
@@ -172,26 +125,36 @@ abi: setup build-tests ## accept a change of the library's interface that progra
 promises: build-tests ## add what is new to the interface that later releases keep
 	@tests/compat/promises/interface $(BUILD) --update
 
-check-deb: deb   ## installs, upgrades and purges them, also on a bare Debian (root)
-	@tools/setup check-deb
-	@lintian --allow-root --fail-on error,warning build-deb/*.deb
-	@tests/install/packages/run build-deb $(PREVIOUS)
-	@tests/install/packages/bare build-deb
-
 rpm:             ## packages for Fedora, RHEL and SUSE into ./build-rpm
 	@tools/rpm build-rpm
-
-check-rpm:       ## builds the RPM packages on Debian; installs, uses, upgrades and removes them (root)
-	@tests/install/packages/rpm
 
 check-selinux:   ## adds the SELinux module to the compiled policy POLICY=FILE, and asks what it allows
 	@tests/install/packages/selinux '$(POLICY)'
 
+# ---- Before a release ----
+
+release-check: setup ## says whether to release, after CI and all suites below: hours, and resumable (root)
+	@set -f; tests/release/verdict --only $(ONLY) --again $(AGAIN)
+
+release-table:   ## what has passed, failed or not run so far (root)
+	@set -f; tests/release/verdict --table --only $(ONLY)
+
+# ---- Its suites; ONLY="WORD WORD" selects checks by their names ----
+
+check-costly:    ## the tests of `make check-all` for which CI has no time (root)
+check-release:   ## programs, commands and stored data of released versions with today's (root)
+check-deb:       ## installs, upgrades and purges the Debian packages, also on a bare Debian (root)
+check-rpm:       ## builds the RPM packages on Debian; installs, uses, upgrades and removes them (root)
+check-page:      ## the page of `clusport serve` in a browser
+check-wine:      ## Windows programs, run by Wine
+check-musl:      ## the library and the command line with musl, as on Alpine
+check-processors: ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
 check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 and SLE 15 (root)
-	@tests/compat/portability/debian-11
+check-debian-13: ## the tests that depend on the distribution, on a bare Debian 13 (root)
+check-cluster:   ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
+check-cluster-13: ## the same with Pacemaker 3, on a bare Debian 13 (root)
+check-machines:  ## disks, and faults of DRBD, PostgreSQL and SBD, on virtual machines (root)
+check-kernel:    ## the quick tests in a virtual machine, on Debian's kernel (root)
 
-check-musl: setup build-tests ## the library and the command line with musl, as on Alpine
-	@tests/compat/portability/musl $(abspath $(BUILD))
-
-check-processors: build ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
-	@tests/compat/portability/processors $(abspath $(BUILD))
+$(SUITES): check-%:
+	@set -f; $(BUILD_SETTINGS) tools/check-suite $(BUILD) $* $(ONLY)

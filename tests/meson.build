@@ -11,3 +11,7 @@ foreach part : ['support', 'unit', 'system', 'support/history', 'cluster', 'comp
 endforeach
 
 test('layers', files('../tools/check-includes'), suite: 'headers')
+
+# release/ is a project of its own.
+test('release-verdict', files('release/test_verdict.py'), args: meson.project_build_root(),
+  env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 240)

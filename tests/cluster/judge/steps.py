@@ -143,7 +143,7 @@ class Run:
     def starve(self, _, what, nodes):
         """Moves Corosync or app into a cgroup without memory, and makes it need some. The kernel kills nothing outside that cgroup."""
         own = re.search(r"^\d+:memory:(.*)", read("/proc/self/cgroup"), re.M)
-        group = f"/sys/fs/cgroup/{f'memory{own[1]}/' if own else ''}clusport-judge-{os.getpid()}"
+        group = f"/sys/fs/cgroup/{f'memory{own[1]}/' if own else ''}clusport-judge-{os.urandom(4).hex()}"
         limits = ["memory.limit_in_bytes", "memory.swappiness"] if own else ["memory.max", "memory.swap.max"]
         pid, need = (("$(pidof corosync)", "timeout 2 corosync-cmapctl") if what == "corosync" else
                      (f"$(cat /run/{what}.pid)", "bash -c 'printf grow >/dev/udp/127.0.0.1/8000'"))

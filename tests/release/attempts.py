@@ -1,0 +1,93 @@
+# SPDX-License-Identifier: MIT
+"""The attempts at the checks of a release, and what follows from them. They are Meson's own logs,
+whose names are NUMBER-COMMIT-SUITE.json. No log is changed after its run."""
+
+import dataclasses
+import json
+import pathlib
+import re
+from typing import Any
+
+PASSED, FAILED, NOT_RUN = "passed", "FAILED", "did not run"
+
+
+@dataclasses.dataclass
+class Attempt:
+    commit: str
+    result: str
+    remark: str
+    is_current: bool  # whether its commit has the same files as the one that is checked
+
+
+@dataclasses.dataclass
+class Check:
+    name: str
+    attempts: list[Attempt] = dataclasses.field(default_factory=list)
+
+    @property
+    def suite(self) -> str:
+        return self.name.partition(".")[0]
+
+    @property
+    def standing(self) -> Attempt:
+        """The attempt that counts. A verdict on the current files is final."""
+        for attempt in self.attempts:
+            if attempt.is_current and attempt.result != NOT_RUN:
+                return attempt
+        return self.attempts[-1] if self.attempts else Attempt("", NOT_RUN, "", False)
+
+    @property
+    def is_due(self) -> bool:
+        if self.standing.result == FAILED:
+            return not self.standing.is_current
+        return self.standing.result == NOT_RUN
+
+
+def interpret(entry: dict[str, Any], log: pathlib.Path) -> tuple[str, str]:
+    """Returns the result of an entry in a log, and a remark on it."""
+    said = entry.get("stdout", "") + "\n" + entry.get("stderr", "")
+    text_log = log.with_suffix(".txt").name
+    if entry["result"] == "OK":
+        sums = re.findall(r"(?:^\d+ passed, 0 failed, |^OK \(skipped=)(\d+)", said, re.M)
+        skipped = int(sums[-1]) if sums else 0
+        return PASSED, f"skipped {skipped} of its cases" if skipped else ""
+    if entry["result"] == "SKIP":
+        reasons = re.findall(r"skipped: (.*)", said)
+        return NOT_RUN, reasons[-1] if reasons else f"skipped, see {text_log}"
+    if entry["result"] == "INTERRUPT":
+        return NOT_RUN, "interrupted"
+    return FAILED, f"see {text_log}"
+
+
+def list_logs(folder: pathlib.Path) -> list[pathlib.Path]:
+    return sorted(folder.glob("[0-9][0-9][0-9][0-9]-*-*.json"))
+
+
+def commit_of(log: pathlib.Path) -> str:
+    return log.name.split("-")[1]
+
+
+def name_next_log(folder: pathlib.Path, commit: str, suite: str) -> pathlib.Path:
+    last = max((int(log.name[:4]) for log in list_logs(folder)), default=0)
+    return folder / f"{last + 1:04}-{commit}-{suite}.json"
+
+
+def add_attempts(checks: list[Check], log: pathlib.Path, is_current: bool) -> None:
+    by_name = {check.name: check for check in checks}
+    for line in log.read_text(encoding="utf-8", errors="replace").split("\n"):
+        try:
+            entry = json.loads(line)
+        except ValueError:  # A killed Meson leaves half a line.
+            continue
+        check = by_name.get(entry["name"].rpartition(" / ")[2])
+        if check:
+            result, remark = interpret(entry, log)
+            check.attempts.append(Attempt(commit_of(log), result, remark, is_current))
+
+
+def record_no_run(checks: list[Check], log: pathlib.Path, reason: str) -> None:
+    """Writes a log in which these checks were skipped, so that they are due."""
+    with open(log, "w", encoding="utf-8") as file:
+        for check in checks:
+            entry = {"name": check.name, "result": "SKIP", "stdout": f"skipped: {reason}"}
+            print(json.dumps(entry), file=file)

@@ -1,0 +1,97 @@
+# The checks before a release. They are a Meson project of their own, so that `meson test` in a
+# build does not take hours. tools/check-suite runs one suite, and `verdict` all of them,
+# in this order. A check is a line for the shell: see `run`. What it needs first is in `prepare`.
+project('checks', meson_version: '>=0.61.0')
+
+run = find_program('run')
+time_limit = 7200 # seconds; it only tells a hang from a slow machine
+
+listed = {}
+foreach name, program : {
+  'parts': 'tests/compat/release/check',
+  'plans': 'tests/cluster/test_incidents.py',
+  'disks': 'tests/machines/test_physical_disk.py',
+  'faults': 'tests/machines/test_faults.py',
+}
+  lines = run_command(run, f'@program@ --list', check: true).stdout()
+  listed += {name: lines.strip().split('\n')}
+endforeach
+
+release = {}
+deb = {
+  'lintian': 'lintian --allow-root --fail-on error,warning build-deb/*.deb',
+  'bare': 'tests/install/packages/bare build-deb',
+}
+foreach line : listed['parts']
+  commit = line.split()[0]
+  part = line.split()[1]
+  release += {f'@commit@.@part@': f'RELEASE=@commit@ tests/compat/release/check "$BUILD" @part@'}
+  deb += {f'from-@commit@': f'tests/install/packages/run build-deb @commit@'}
+endforeach
+
+# The longest checks come first.
+recorded = 'tests/support/history/run "$BUILD/tests/support/history/librecorder.so"'
+cluster = {
+  'configurations': 'tools/check-cluster "$BUILD"',
+  'engines': 'CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py "$BUILD"',
+  'installers': 'CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py "$BUILD"',
+  'once': 'CLUSPORT_ROUNDS=20 tests/cluster/test_once.py "$BUILD" Faults',
+  'cluster': f'@recorded@ tests/cluster/test_cluster.py "$BUILD"',
+  'histories': f'@recorded@ tests/cluster/test_histories.py "$BUILD"',
+}
+foreach name : ['harmless', 'check', 'why', 'preview', 'one_history', 'life', 'watch', 'hangs',
+  'contract', 'reasons', 'requests', 'replicas', 'disk_owners', 'paging', 'shown', 'site', 'remote']
+  cluster += {name: f'tests/cluster/test_@name@.py "$BUILD"'}
+endforeach
+cluster += {
+  'on_call': 'tests/cluster/test_on_call.py "$BUILD" Minute TwoNodes',
+  'lab': 'tests/cluster/test_lab',
+  'installed-lab': 'tests/install/test_lab.py "$BUILD"',
+  'demo': 'tools/demo-cluster "$BUILD"',
+}
+foreach plan : listed['plans']
+  name = plan.split('.test_')[-1]
+  cluster += {f'plan.@name@': f'tests/cluster/test_incidents.py "$BUILD" @plan@'}
+endforeach
+
+cluster_13 = {}
+foreach name, command : cluster
+  cluster_13 += {name: 'tests/release/on-debian-13 \'' + command + '\''}
+endforeach
+
+machines = {}
+foreach kind, program : {'disks': 'test_physical_disk.py', 'faults': 'test_faults.py'}
+  foreach case : listed[kind]
+    name = case.split('.test_')[-1]
+    machines += {f'@kind@.@name@': f'tests/machines/@program@ "$BUILD" @case@'}
+  endforeach
+endforeach
+
+suites = {
+  'ci': {'run': 'tests/release/in-fresh-clone .ci/run'},
+  'costly': {'tests': 'tools/check "$BUILD" costly'},
+  'release': release,
+  'deb': deb,
+  'rpm': {'packages': 'tests/install/packages/rpm'},
+  'page': {'browser': 'tests/system/cli/test_page.py "$BUILD"'},
+  'wine': {'programs': 'wine/test/test_wine.py "$BUILD"'},
+  'musl': {'tests': 'tests/compat/portability/musl "$BUILD"'},
+  'processors': {
+    'arm64': 'tests/compat/portability/processors "$BUILD" arm64',
+    'ppc64el': 'tests/compat/portability/processors "$BUILD" ppc64el',
+  },
+  'debian-11': {'tests': 'tests/compat/portability/debian-11'},
+  'debian-13': {'tests': 'tests/release/on-debian-13 "tools/check build distribution"'},
+  'cluster': cluster,
+  'cluster-13': cluster_13,
+  'machines': machines,
+  'kernel': {'tests': 'tests/machines/test_kernel.py "$BUILD"'},
+}
+foreach suite, checks : suites
+  foreach name, command : checks
+    # Guests need the CPUs to themselves, and a release's own tests run many at once.
+    is_alone = suite == 'machines' or name.endswith('.released_tests')
+    test(f'@suite@.@name@', run, args: command, suite: suite, timeout: time_limit,
+      is_parallel: not is_alone)
+  endforeach
+endforeach

@@ -1,0 +1,140 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""`make release-check`, with Meson and git, in a project whose checks do what the test says."""
+
+import fcntl
+import json
+import os
+import re
+import shutil
+import signal
+import subprocess
+import tempfile
+import unittest
+
+from files import read, write
+from harness import LIMIT, SOURCE, main, need, skip, until
+
+CHECKS = ["one.a", "one.b", "two.c"]
+PROJECT = f"""project('checks')
+foreach name : {CHECKS}
+  test(name, find_program('run'), suite: name.split('.')[0],
+    args: f'cd $STAGE; echo @name@ >>ran; . ./@name@')
+endforeach
+"""
+
+
+class Verdict(unittest.TestCase):
+    def setUp(self):
+        self.stage = self.enterContext(tempfile.TemporaryDirectory(prefix="clusport-verdict-"))
+        self.source = f"{self.stage}/source"
+        shutil.copytree(f"{SOURCE}/tests/release", f"{self.source}/tests/release")
+        shutil.copytree(f"{SOURCE}/tools", f"{self.source}/tools", symlinks=True)
+        shutil.copy(f"{SOURCE}/Makefile", self.source)
+        write(f"{self.source}/tests/release/meson.build", PROJECT)
+        write(f"{self.source}/tests/release/prepare", '#!/bin/sh\n! test -e "$STAGE/no-$2"\n')
+        write(f"{self.source}/VERSION", "1.0\n")
+        for name in CHECKS:
+            self.let(name, "true")
+        self.git("init")
+        self.first = self.commit()
+
+    def let(self, name, script):
+        write(f"{self.stage}/{name}", script)
+
+    def git(self, *arguments):
+        return subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@localhost",
+                               *arguments], cwd=self.source, check=True, capture_output=True,
+                              text=True).stdout.strip()
+
+    def commit(self, file=None):
+        if file:
+            write(f"{self.source}/{file}", "1.1\n")
+        self.git("add", "--all")
+        self.git("commit", "--allow-empty", "--message", "change")
+        return self.git("rev-parse", "--short=8", "HEAD")
+
+    def start(self, *arguments):
+        write(f"{self.stage}/ran", "")
+        environment = {"PATH": os.environ["PATH"], "STAGE": self.stage, "JOBS": "1",
+                       "XDG_STATE_HOME": self.stage, "CLUSPORT_ROUNDS": "0"}
+        return subprocess.Popen(["make", *arguments], cwd=self.source, env=environment, text=True,
+                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                start_new_session=True)
+
+    def make(self, *arguments, runs, succeeds=False):
+        """Returns the output, without the padding of the table."""
+        process = self.start(*arguments)
+        said = process.communicate(timeout=LIMIT * 3)[0]
+        self.assertEqual(read(f"{self.stage}/ran").split(), runs, said)
+        self.assertEqual(process.returncode == 0, succeeds, said)
+        return "\n".join(" ".join(line.split()) for line in said.splitlines())
+
+    def test_a_failure_stands_until_something_changes(self):
+        self.let("one.a", "false")
+        self.let("one.b", 'test -z "$CLUSPORT_ROUNDS"')
+        said = self.make("release-check", runs=CHECKS)
+        self.assertIn(f"one.a FAILED {self.first} see 0001-{self.first}-one.txt", said)
+        self.assertIn("2 passed, 1 failed, 0 did not run\nDo not release", said)
+
+        self.let("one.a", "true")
+        self.commit()
+        self.make("release-check", "AGAIN=one", runs=[])
+        fix = self.commit("fix")
+        said = self.make("release-check", runs=["one.a"], succeeds=True)
+        self.assertIn(f"one.a passed {fix} failed on {self.first}\none.b passed {self.first}", said)
+        self.assertIn("can affect the 2 that passed on earlier ones", said)
+
+        said = self.make("release-check", "AGAIN=*", "ONLY=one", runs=["one.b"])
+        self.assertIn(f"two.c did not run {fix} to be repeated", said)
+        said = self.make("release-check", runs=["two.c"], succeeds=True)
+        self.assertIn(f"Release 1.0 at {fix}.", said)
+
+        self.commit("VERSION")
+        self.assertIn("one: 2 of 2 did not run", self.make("release-table", runs=[]))
+        self.git("checkout", self.first)
+        self.commit("other-branch")
+        self.assertIn("one.a FAILED", self.make("release-table", runs=[]))
+
+    def test_no_verdict_is_no_pass(self):
+        self.let("one.a", "echo skipped: starved >&2; exit 77")
+        self.let("no-two", "")
+        said = self.make("release-check", runs=["one.a", "one.b", "one.a"])
+        self.assertIn(f"one.a did not run {self.first} starved", said)
+        self.assertIn(f"two.c did not run {self.first} its suite could not be prepared", said)
+        said = self.make("check-one", "SUITES=check-one", f"LOG={self.stage}/log", runs=CHECKS[:2])
+        self.assertIn("one.a has no verdict: starved", said)
+
+    def test_interruption_leaves_nothing_running_and_resumes(self):
+        self.let("one.b", "setsid flock held sh -c 'touch up; exec sleep infinity' >/dev/null 2>&1 &"
+                          "wait")
+        process = self.start("release-check")
+        self.addCleanup(process.terminate)
+        until(lambda: os.path.exists(f"{self.stage}/up"))
+        self.assertIn("another run is under way", self.make("release-check", runs=[]))
+        os.killpg(process.pid, signal.SIGINT)
+        self.assertIn("1 passed, 0 failed, 2 did not run", process.communicate(timeout=LIMIT)[0])
+        with open(f"{self.stage}/held", "rb") as held:
+            fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        self.let("one.b", "true")
+        self.make("release-check", runs=CHECKS[1:], succeeds=True)
+
+    def test_mistakes_are_refused(self):
+        self.assertIn("no suite or check 'won'", self.make("release-check", "AGAIN=won", runs=[]))
+        write(f"{self.source}/VERSION", "2\n")
+        self.assertIn("commit or stash", self.make("release-check", runs=[]))
+
+    def test_real_suites_are_those_that_contributors_are_told(self):
+        subprocess.run(["meson", "setup", f"{self.stage}/real", f"{SOURCE}/tests/release"],
+                       check=True)
+        tests = json.loads(read(f"{self.stage}/real/meson-info/intro-tests.json"))
+        releases = read(f"{SOURCE}/CONTRIBUTING.md").partition("### The verdict")[2]
+        self.assertEqual(re.findall(r"^\| `([\w-]+)` \|", releases, re.M),
+                         list(dict.fromkeys(test["name"].split(".")[0] for test in tests)))
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0:
+        skip("the checks run in a namespace, which needs root")
+    need("tini")
+    main()
