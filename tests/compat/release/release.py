@@ -55,6 +55,10 @@ class Release(Version):
         source = os.path.join(self.folder, "source")
         super().__init__(commit[:7], source, os.path.join(source, "build"))
 
+    def is_older_than(self, name: str) -> bool:
+        names = [commit[:7] for commit in read_released()]
+        return names.index(self.name) > names.index(name)
+
     def prepare(self):
         """Builds it if that has not been done yet."""
         ready, log = os.path.join(self.folder, "ready"), os.path.join(self.folder, "log")

@@ -10,8 +10,10 @@ import shlex
 import shutil
 import subprocess
 import tempfile
+from typing import NamedTuple
 
-from files import read, write
+from edits import edit_harness, edit_tests, is_stale, read_edits
+from files import read
 
 # An upgrade replaces these parts together: today's paths in the build folder, and in the source folder.
 LIBRARY = ["src/lib/libclusapi.so.0", "src/lib/libclusapi-w16.so.0", "src/resutils/libresutils.so.0",
@@ -21,19 +23,43 @@ SERVICE = ["src/service/clusportd", "agents", "tests/support/lone-group.so", "te
            "tests/unit/journal/journal_dump", "tests/support/history/librecorder.so", "src/pacemaker-adapter/clusport-pacemaker",
            "src/replication/clusport-corosync.so"], ["agents/types", "tests/support/history"]
 TOOLS = ["src/cli/clusport"], ["python/clusport"]
+REPLAY = ["src/replay/clusport-replay", "src/service/clusport-replayd"], []
 
-C_PROGRAMS = "lib-.*|notify-.*|badinput-(table|registry|events|lists).*|resutils.*|stress"
-WIRE = "service-(life|notify|objects|registry)|badinput-wire-(calls|access)"
-SCRIPTS = "cli|cli-(hooks|nodes|remote|serve)|conformance|python|programs"
-SETS = {
-    "Released programs with today's library and the released service": ([LIBRARY], f"{C_PROGRAMS}|python|programs"),
-    "Released programs and library with today's service": ([SERVICE], f"{C_PROGRAMS}|{WIRE}|python"),
-    "Released scripts with everything of today": ([LIBRARY, SERVICE, TOOLS], SCRIPTS),
-}
-# Lines of released tests that would wait forever, and are left out. The 101st reader was refused, and now gets its stream.
-ENDLESS_LINES = {"tests/cli/test_serve.py": '        self.assertEqual(gateway.get("/events")[0], 503)\n'}
+# Each pattern must match a test of each release, from the one in FIRST_RELEASE on.
+C_PROGRAMS = ["lib-.*", "notify-.*", "badinput-table.*", "badinput-registry.*", "badinput-events.*",
+              "badinput-lists.*", "resutils.*", "stress"]
+WIRE = ["service-life", "service-notify", "service-objects", "service-registry",
+        "badinput-wire-calls", "badinput-wire-access"]
+SCRIPTS = ["cli", "cli-hooks", "cli-nodes", "cli-remote", "cli-serve", "conformance", "python",
+           "programs"]
+ANSWERS = ["cli-check", "cli-history", "cli-metrics", "cli-api", "cli-api_examples",
+           "cli-serve_access"]
+FIRST_RELEASE = {**dict.fromkeys(ANSWERS, "f77bf4c"), "cli-from.*": "1787413",
+                 "cli-logs": "3b0e8b2"}
+
+
+class TestSet(NamedTuple):
+    title: str
+    parts: list[tuple[list[str], list[str]]]
+    patterns: list[str]
+    accepts_any_wording: bool = False
+
+
+SETS = [
+    TestSet("Released programs with today's library and the released service",
+            [LIBRARY], [*C_PROGRAMS, "python", "programs"]),
+    TestSet("Released programs and library with today's service",
+            [SERVICE], [*C_PROGRAMS, *WIRE, "python"]),
+    TestSet("Released scripts with everything of today", [LIBRARY, SERVICE, TOOLS], SCRIPTS),
+    TestSet("Released tests of `check`, `history`, metrics and the API with everything of today",
+            [LIBRARY, SERVICE, TOOLS], ANSWERS, accepts_any_wording=True),
+    TestSet("Released tests of --from with everything of today",
+            [LIBRARY, SERVICE, TOOLS, REPLAY], ["cli-from.*", "cli-logs"],
+            accepts_any_wording=True),
+]
 
 FAILED_CASE = re.compile(r"^(?:\[  (?:FAILED|ERROR )  \] (\w+)$|(?:FAIL|ERROR): (\w+) \()", re.M)
+SKIPPED_CASE = re.compile(r" \.\.\. skipped ['\"](.*)['\"]$", re.M)
 NOISE = re.compile(r"\[ RUN |\[ +OK |\[=+\]|\[  PASSED|^\s*$")
 
 
@@ -44,30 +70,22 @@ def replacements(released, today, parts):
         yield from ((today.source_path(part), released.source_path(part)) for part in in_source)
 
 
-def copies_without_endless_lines(released, folder):
-    """Yields pairs of an edited copy in the folder, and the released test in whose place it comes."""
-    for name, line in ENDLESS_LINES.items():
-        original = f"{released.source}/{name}"
-        if not os.path.exists(original):  # This release has neither the line nor the old layout.
-            continue
-        copy = shutil.copy(original, folder)
-        yield write(copy, read(copy).replace("\n" + line, "\n")), original
-
-
-def run_tests(released, today, parts, names):
+def run_tests(released, today, test_set, names):
     """Returns the results of released tests, as meson writes them."""
     logs = tempfile.mkdtemp(prefix="clusport-release-")
     command = ["meson", "test", "-C", released.build, "--no-rebuild", "--num-processes", str(os.cpu_count() * 4),
                "--timeout-multiplier", "4"]
     # The released build itself stays as it is: the mounts end with the test runner.
-    mounts = [(logs, released.path("meson-logs")), *replacements(released, today, parts),
-              *copies_without_endless_lines(released, logs)]
+    mounts = [(logs, released.path("meson-logs")), *replacements(released, today, test_set.parts),
+              *edit_tests(released, logs)]
+    if test_set.accepts_any_wording:
+        mounts.append(edit_harness(released, logs))
     script = "\n".join(["set -e", *(shlex.join(["mount", "--bind", new, old]) for new, old in mounts), 'exec "$@"'])
     # With today's PYTHONPATH the released tests would import today's helpers and today's package.
     # They run under their history checker, even if this program does not.
     environment = {name: value for name, value in os.environ.items()
                    if name not in ("PYTHONPATH", "CLUSPORT_UNCHECKED")}
-    if LIBRARY not in parts:
+    if LIBRARY not in test_set.parts:
         kinds = re.findall(r"^KIND\(", read(released.source_path("src/change/kinds.def")), re.M)
         environment["CLUSPORT_HISTORY_LAST_KIND"] = str(len(kinds))
     try:
@@ -87,16 +105,36 @@ def last_lines(text):
     return "\n".join(line[:300] for line in lines[-15:])
 
 
-def check_set(released, today, report, parts, names):
-    tests = json.loads(subprocess.run(["meson", "introspect", "--tests", released.build], check=True, capture_output=True).stdout)
-    names = {test["name"] for test in tests if re.fullmatch(names, test["name"])}
-    for result in run_tests(released, today, parts, names):
-        name, said = result["name"].split(" / ")[-1], result.get("stdout", "") + "\n" + result.get("stderr", "")
+def select_tests(released, patterns: list[str]) -> set[str]:
+    listed = subprocess.check_output(["meson", "introspect", "--tests", released.build])
+    tests = [test["name"] for test in json.loads(listed)]
+    names = set()
+    for pattern in patterns:
+        matches = {test for test in tests if re.fullmatch(pattern, test)}
+        is_too_old = pattern in FIRST_RELEASE and released.is_older_than(FIRST_RELEASE[pattern])
+        if not matches and not is_too_old:
+            raise LookupError(f"no test of {released.name} matches '{pattern}'")
+        names |= matches
+    return names
+
+
+def check_set(released, today, report, test_set: TestSet) -> None:
+    names = select_tests(released, test_set.patterns)
+    if not names:
+        return
+    report.begin(test_set.title)
+    for result in run_tests(released, today, test_set, names):
+        name = result["name"].split(" / ")[-1]
+        said = result.get("stdout", "") + "\n" + result.get("stderr", "")
         names.discard(name)
+        for reason in SKIPPED_CASE.findall(said):
+            report.skipped(f"a case of {name}", reason)
         if result["result"] == "OK":
             report.count("passed")
         elif result["result"] == "SKIP":
             report.skipped(name, last_lines(said).rpartition("\n")[2])
+        elif result["result"] == "TIMEOUT":  # a listed case does not excuse those that did not run
+            report.failed(name, last_lines(said))
         else:
             report.failed(name, last_lines(said), {a or b for a, b in FAILED_CASE.findall(said)})
     for name in names:
@@ -104,6 +142,9 @@ def check_set(released, today, report, parts, names):
 
 
 def check(released, today, report):
-    for title, (parts, names) in SETS.items():
-        report.begin(title)
-        check_set(released, today, report, parts, names)
+    report.begin("Edits of released tests")
+    stale = [f"{edit.path} never had: {edit.old}" for edit in read_edits() if is_stale(edit)]
+    report.compared("tests/compat/release/edits", stale)
+    for test_set in SETS:
+        check_set(released, today, report, test_set)
+    report.check_listed_cases(select_tests(released, [".*"]))

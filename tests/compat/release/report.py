@@ -10,15 +10,19 @@ from harness import skip
 HERE = os.path.dirname(os.path.realpath(__file__))
 
 
+def parse_names(text: str) -> set[str]:
+    return {line.split(" # ")[0].strip() for line in text.splitlines() if not line.startswith("#")}
+
+
 def read_changed(release):
-    """Returns the names in the file `changed` that hold for a release: its own, and those of later releases."""
+    """Returns the names in the file `changed` of a release, and those of later releases."""
     with open(f"{HERE}/changed", encoding="utf-8") as file:
         _, *parts = re.split(r"^release (\w+)\n", file.read(), flags=re.M)
     releases, lists = parts[::2], parts[1::2]
     if release not in releases:
         raise LookupError(f"tests/compat/release/changed has no line 'release {release}'; add it above the other releases")
-    lines = "".join(lists[:releases.index(release) + 1]).splitlines()
-    return {line.split(" # ")[0].strip() for line in lines if not line.startswith("#")}
+    index = releases.index(release)
+    return parse_names(lists[index]), parse_names("".join(lists[:index]))
 
 
 class Report:
@@ -26,10 +30,12 @@ class Report:
         self.release, self.changed, self.corrected = "", set(), []
         self.counts = {"passed": 0, "changed": 0, "failed": 0, "skipped": 0}
         self.skips = []
+        self.unused = set()  # the release's own names in `changed` that have not failed so far
         self.failures, self.title = [], ""
 
     def begin_release(self, name):
-        self.release, self.changed = name, read_changed(name)
+        own, later = read_changed(name)
+        self.release, self.changed, self.unused = name, own | later, own
         self.corrected = [line.removeprefix("difference ") for line in self.changed if line.startswith("difference ")]
 
     def begin(self, title):
@@ -47,6 +53,7 @@ class Report:
     def failed(self, name, why, cases=()):
         """cases: those of a test that failed, if they are known."""
         cases = [f"{name} {case}" for case in cases] or [re.sub(r"^\d+: ", "", name)]
+        self.unused -= set(cases)
         if self.changed.issuperset(cases):
             self.count("changed")
             print(f"  changed  {name}: on purpose, see tests/compat/release/changed", flush=True)
@@ -70,6 +77,12 @@ class Report:
             self.failed(name, "\n".join(differences[:20]))
         else:
             self.passed(name)
+
+    def check_listed_cases(self, tests: set[str]) -> None:
+        """Fails if `changed` lists a case of these tests in vain, which could hide a break."""
+        stale = sorted(name for name in self.unused if name.partition(" ")[0] in tests)
+        if stale and not self.skips:
+            self.failed("stale lines", "\n".join(f"{name} did not fail" for name in stale))
 
     def end(self):
         """Prints the failures again and the sum. Returns the exit code, or exits as skipped."""
