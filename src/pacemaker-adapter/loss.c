@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/loss.h"
 
+#include <string.h>
+
 #include "base/log.h"
+#include "base/process_end.h"
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/recovery.h"
 
@@ -53,6 +56,19 @@ static bool has_loss_lasted(struct loss *l, int64_t ms)
     return left_ms <= 0;
 }
 
+/* Returns the loss with the agent's reason. If both say how a process has exited, only the agent's
+ * words stay, which can include its last output. */
+static char *add_reason_to_loss(const char *what, const char *reason)
+{
+    const char *how = g_str_has_prefix(what, "process ") ? strstr(what, " (") : NULL;
+    const bool is_repeated =
+        strstr(reason, " ended with exit code ") || strstr(reason, " ended by signal ");
+    if (!how || !is_repeated)
+        return g_strdup_printf("%s (%s)", what, reason);
+    const char *memory = strstr(how, "lack of memory") ? PROCESS_END_NO_MEMORY_TEXT : "";
+    return g_strdup_printf("%.*s%s (%s)", (int)(how - what), what, memory, reason);
+}
+
 static void on_loss_step_ended(void *loss, enum recovery_outcome outcome, const char *reason)
 {
     struct loss *l = loss;
@@ -64,7 +80,7 @@ static void on_loss_step_ended(void *loss, enum recovery_outcome outcome, const 
                                           : LOSS_REPORTED;
     /* Pacemaker takes no reason with a failure, so the service keeps the agent's. */
     if (was_check && outcome != RECOVERY_RUNS && *reason) {
-        g_autofree char *what = g_strdup_printf("%s (%s)", l->what, reason);
+        g_autofree char *what = add_reason_to_loss(l->what, reason);
         l->events.report(l->events.context, what);
     }
     l->events.wake(l->events.context);

@@ -26,6 +26,11 @@ bool failure_is_simulated(const struct cib_resource *r)
            strcmp(r->failed_reason, "Simulated failure") == 0;
 }
 
+static const char *reason_of_failure(const struct cib_resource *r)
+{
+    return *r->failed_reason ? r->failed_reason : obstacle_exit_text(r->failed_result);
+}
+
 /* Describes a timeout. Pacemaker's own reason for it adds only the limit. */
 static char *text_of_timeout(const char *operation, const char *node, const char *reason)
 {
@@ -48,8 +53,7 @@ char *text_of_failure(const struct cib_resource *r)
     if (r->failed_status == 0 && r->failed_result == 0)
         return g_strdup_printf("%s on %s failed: it runs, but not in the expected role",
                                r->failed_operation, where);
-    const char *reason =
-        *r->failed_reason ? r->failed_reason : obstacle_exit_text(r->failed_result);
+    const char *reason = reason_of_failure(r);
     char buffer[EXIT_NOTE_SIZE];
     return g_strdup_printf("%s on %s failed: %s%s", r->failed_operation, where, reason,
                            exit_note_format(reason, r->failed_result, buffer));
@@ -173,10 +177,23 @@ static const char *text_of_response(const struct cib_resource *r)
                                                                                : "";
 }
 
+/* Appends the failure. An earlier note "cannot run on node1: REASON" loses the same reason. */
+static void note_failure_once(GString *notes, const struct cib_resource *r)
+{
+    if (!has_failure(r))
+        return;
+    g_autofree char *failure = text_of_failure(r);
+    g_autofree char *repeated = g_strconcat(": ", reason_of_failure(r), NULL);
+    const size_t length = strlen(repeated);
+    const char *at = strstr(failure, repeated) ? strstr(notes->str, repeated) : NULL;
+    if (at && (at[length] == '\0' || at[length] == ';'))
+        g_string_erase(notes, at - notes->str, (gssize)length);
+    add_note(notes, failure);
+}
+
 char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence)
 {
     const char *response = text_of_response(r);
-    g_autofree char *failure = text_of_failure(r);
     GString *notes = g_string_new(NULL);
     if (resource_is_promoted(r))
         add_note(notes, "promoted");
@@ -194,7 +211,7 @@ char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *a
     }
     /* Running on two nodes is a reason of its own. */
     if (*response || (is_failed && r->node_count < 2))
-        add_note(notes, failure);
+        note_failure_once(notes, r);
     add_note(notes, response);
     return g_string_free(notes, FALSE);
 }

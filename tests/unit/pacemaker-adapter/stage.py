@@ -305,8 +305,9 @@ class Stage:
         self.request_number += 1
         self.do_tell(command, request=self.request_number, **fields)
 
-    def do_gone(self, instance, recover=True):
-        self.do_tell("lost", instance=instance, stay=self.stays.get(instance, 0), what="it-is-gone", recover=recover)
+    def do_gone(self, instance, recover=True, what="it-is-gone"):
+        self.do_tell("lost", instance=instance, stay=self.stays.get(instance, 0), what=what,
+                     recover=recover)
 
     # ---- leaders ----
 
