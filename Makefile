@@ -133,7 +133,7 @@ check-selinux:   ## adds the SELinux module to the compiled policy POLICY=FILE, 
 
 # ---- Before a release ----
 
-release-check: setup ## says whether to release, after CI and all suites below: hours, and resumable (root)
+release-check: setup ## says whether to release, after CI and all suites below: hours, resumable; ONLY=SUITE, AGAIN=SUITE (root)
 	@set -f; tests/release/verdict --only $(ONLY) --again $(AGAIN)
 
 release-table:   ## what has passed, failed or not run so far (root)

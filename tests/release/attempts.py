@@ -6,7 +6,7 @@ import dataclasses
 import json
 import pathlib
 import re
-from typing import Any
+from typing import Any, Iterator
 
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "did not run"
 
@@ -56,6 +56,8 @@ def interpret(entry: dict[str, Any], log: pathlib.Path) -> tuple[str, str]:
         return NOT_RUN, reasons[-1] if reasons else f"skipped, see {text_log}"
     if entry["result"] == "INTERRUPT":
         return NOT_RUN, "interrupted"
+    if entry["result"] == "TIMEOUT":
+        return FAILED, f"timed out, see {text_log}"
     return FAILED, f"see {text_log}"
 
 
@@ -72,17 +74,16 @@ def name_next_log(folder: pathlib.Path, commit: str, suite: str) -> pathlib.Path
     return folder / f"{last + 1:04}-{commit}-{suite}.json"
 
 
-def add_attempts(checks: list[Check], log: pathlib.Path, is_current: bool) -> None:
-    by_name = {check.name: check for check in checks}
+def read_log(log: pathlib.Path, is_current: bool) -> Iterator[tuple[str, Attempt]]:
+    """Yields each attempt with the name of its check."""
     for line in log.read_text(encoding="utf-8", errors="replace").split("\n"):
         try:
             entry = json.loads(line)
         except ValueError:  # A killed Meson leaves half a line.
             continue
-        check = by_name.get(entry["name"].rpartition(" / ")[2])
-        if check:
-            result, remark = interpret(entry, log)
-            check.attempts.append(Attempt(commit_of(log), result, remark, is_current))
+        name = entry["name"].rpartition(" / ")[2]
+        result, remark = interpret(entry, log)
+        yield name, Attempt(commit_of(log), result, remark, is_current)
 
 
 def record_no_run(checks: list[Check], log: pathlib.Path, reason: str) -> None:

@@ -67,9 +67,10 @@ foreach kind, program : {'disks': 'test_physical_disk.py', 'faults': 'test_fault
   endforeach
 endforeach
 
+strictly = 'tests/release/without-skips '
 suites = {
-  'ci': {'run': 'tests/release/in-fresh-clone .ci/run'},
-  'costly': {'tests': 'tools/check "$BUILD" costly'},
+  'ci': {'run': strictly + 'tests/release/in-fresh-clone .ci/run'},
+  'costly': {'tests': strictly + 'tools/check "$BUILD" costly'},
   'release': release,
   'deb': deb,
   'rpm': {'packages': 'tests/install/packages/rpm'},
@@ -81,7 +82,7 @@ suites = {
     'ppc64el': 'tests/compat/portability/processors "$BUILD" ppc64el',
   },
   'debian-11': {'tests': 'tests/compat/portability/debian-11'},
-  'debian-13': {'tests': 'tests/release/on-debian-13 "tools/check build distribution"'},
+  'debian-13': {'tests': strictly + 'tests/release/on-debian-13 "tools/check build distribution"'},
   'cluster': cluster,
   'cluster-13': cluster_13,
   'machines': machines,

@@ -96,8 +96,19 @@ class Verdict(unittest.TestCase):
         self.commit("other-branch")
         self.assertIn("one.a FAILED", self.make("release-table", runs=[]))
 
+    def test_failure_outlasts_a_closed_pipe_and_an_amend(self):
+        self.make("release-check", runs=CHECKS, succeeds=True)
+        broken = self.commit("change")
+        self.let("two.c", "false")
+        with self.start("release-check", "AGAIN=two") as process:
+            self.assertTrue(any(line.startswith("== two") for line in process.stdout))
+        self.git("reset", "--soft", self.first)
+        self.commit("amended")
+        self.assertIn(f"two.c FAILED {broken}", self.make("release-table", runs=[]))
+
     def test_no_verdict_is_no_pass(self):
-        self.let("one.a", "echo skipped: starved >&2; exit 77")
+        self.let("one.a", "source/tests/release/without-skips "
+                          "printf 'skipped: starved\n1 passed, 0 failed, 1 skipped\n'")
         self.let("no-two", "")
         said = self.make("release-check", runs=["one.a", "one.b", "one.a"])
         self.assertIn(f"one.a did not run {self.first} starved", said)
@@ -116,6 +127,13 @@ class Verdict(unittest.TestCase):
         self.assertIn("1 passed, 0 failed, 2 did not run", process.communicate(timeout=LIMIT)[0])
         with open(f"{self.stage}/held", "rb") as held:
             fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+
+        os.remove(f"{self.stage}/up")
+        with self.start("release-check") as process:
+            until(lambda: os.path.exists(f"{self.stage}/up"))
+            os.killpg(process.pid, signal.SIGHUP)
+        for lock in "held", "clusport/release-check/lock":
+            subprocess.run(["flock", f"{self.stage}/{lock}", "true"], check=True, timeout=LIMIT)
         self.let("one.b", "true")
         self.make("release-check", runs=CHECKS[1:], succeeds=True)
 
