@@ -291,6 +291,8 @@ static char *describe_state(const struct model *m, const struct object *o)
     if (!wait || !r->failure)
         return TAKE_PTR(wait);
     text_time(r->failure_time_ns, at);
+    if (r->obstacle && strstr(wait, r->obstacle) && strstr(r->failure, r->obstacle))
+        return text_format("%s; last failure at %s", wait, at);
     return text_format("%s%slast failure at %s: %s", wait, *wait ? "; " : "", at, r->failure);
 }
 

@@ -4,6 +4,7 @@
 has no log daemon, no systemd, and a network of its own: test_reasons.py BUILD. Root."""
 
 import os
+import re
 import subprocess
 import sys
 
@@ -124,6 +125,14 @@ class Reasons(CommandTest):
         os.chmod(agent, 0o755)
         self.await_state("offline", "a")
         self.assertFalse(os.path.exists(agent + ".on"))
+
+        os.rename(agent, agent + ".away")
+        self.addCleanup(os.rename, agent + ".away", agent)
+        self.done("resource", "set", "a", "--common", "RestartAction=1")
+        self.done("resource", "online", "a")
+        second_start = until(lambda: re.search(r'cannot be started: [^"]*last failure[^"]*',
+                                               self.done("resource", "show", "a", "--format", "json")))
+        self.assertEqual(second_start[0].count("is not installed"), 1)
 
 
 if __name__ == "__main__":
