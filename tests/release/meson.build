@@ -45,6 +45,7 @@ foreach name : ['harmless', 'check', 'why', 'preview', 'one_history', 'life', 'w
 endforeach
 cluster += {
   'on_call': 'tests/cluster/test_on_call.py "$BUILD" Minute TwoNodes',
+  'advice': 'tests/unit/pacemaker-adapter/test_advice.py',
   'lab': 'tests/cluster/test_lab',
   'installed-lab': 'tests/install/test_lab.py "$BUILD"',
   'demo': 'tools/demo-cluster "$BUILD"',
