@@ -333,12 +333,21 @@ class Eviction(Nodes):
         journals = self.status(node)["journals"]["nodes"]
         self.assertEqual({j["name"]: j["state"] for j in journals}, dict.fromkeys(self.nodes, "voter"))
 
+    def stop_service(self, node, observer):
+        """Waits for the election that follows. It would cancel the preview of an eviction."""
+        def has_left():
+            status = self.status(observer)
+            states = {each["name"]: each["state"] for each in status["journals"]["nodes"]}
+            return states[node] == "absent" and not status["stale"]
+        self.inside(node, "pkill", "-TERM", "-x", "clusportd")
+        until(has_left, f"the service of {node} to leave")
+
     def test_nodes_leave_for_good(self):
         lab("pcs", check=True)
         leader = self.status("node1")["journals"]["leader"]
         first, second, third = self.others(leader)
         self.refuse(first, leader, "its clusportd still runs")
-        self.inside(first, "pkill", "-TERM", "-x", "clusportd")
+        self.stop_service(first, leader)
         self.evict(leader, first)
 
         lab("kill", second, check=True)
@@ -347,7 +356,7 @@ class Eviction(Nodes):
         self.evict(leader, second, "pcs cluster destroy")
 
         self.refuse(leader, third, f"'systemctl disable --now clusportd' on {third}")
-        self.inside(third, "pkill", "-TERM", "-x", "clusportd")
+        self.stop_service(third, leader)
         self.evict(leader, third)
         self.refuse(leader, leader, "only one node")
 

@@ -196,7 +196,7 @@ class Replicas(Nodes):
         self.assertIn(kept, self.attempt(replica, "group", "online", "db-clone").stderr)
         self.assertEqual(until(lambda: self.primary("db")), primary)
 
-        lab("kill", primary, check=True)
+        lab("kill", "--wait", primary, check=True)  # Until the fencing, requests are refused.
         self.addCleanup(self.make_whole)
         until(lambda: "DOWN ALREADY" in self.attempt(replica, "check").stdout)
         for request in ("resource", "online", f"db@{replica}"), ("group", "online", "db-clone", "--safe"):
