@@ -48,20 +48,32 @@ static void note_absence(struct report_builder *b, struct reported_object *e,
     }
 }
 
-/* Returns whether a node that was up only waits for a new DC to admit it, or to begin its shutdown. */
-static bool waits_for_dc(const struct reported_object *e, const struct cib_node *n)
+/* When partitions merge, a DC that resigns calls itself unexpected, as at the end of a shutdown. */
+static bool may_have_resigned(const struct report_builder *b, const struct reported_object *e,
+                              const struct cib_node *n)
 {
+    const int64_t joined_ms = b->external->joined_ms;
+    const bool is_merging = joined_ms > 0 && b->now_ms - joined_ms < REBUILD_MS;
+    return is_merging && !n->is_idle && !e->is_stopping;
+}
+
+/* Returns whether a node that was up only waits for a new DC to admit it, or to begin its shutdown. */
+static bool waits_for_dc(const struct report_builder *b, const struct reported_object *e,
+                         const struct cib_node *n)
+{
+    if (!n->pending || n->unclean || !was_node_up(e))
+        return false;
     bool has_work = !n->is_dismissed;
-    for (size_t i = 0; n->pending && i < n->in->resource_count; i++)
+    for (size_t i = 0; i < n->in->resource_count; i++)
         has_work |= n->in->resources[i].owner == n && n->in->resources[i].managed;
-    return n->pending && !n->unclean && has_work && was_node_up(e);
+    return has_work || may_have_resigned(b, e, n);
 }
 
 /* Follows a clean shutdown. A node that is lost stays expected until it is fenced. */
 static void note_departure(const struct report_builder *b, struct reported_object *e,
                            const struct cib_node *n)
 {
-    const bool is_gone = !(n->online || waits_for_dc(e, n)) || report_is_lost(b, n);
+    const bool is_gone = !(n->online || waits_for_dc(b, e, n)) || report_is_lost(b, n);
     if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
         e->departure = DEPARTURE_NONE;
     else if (e->departure == DEPARTURE_LEAVING ||
@@ -75,9 +87,11 @@ static const char *reported_node_state(const struct report_builder *b,
 {
     if (report_is_lost(b, n) || n->is_idle || e->departure == DEPARTURE_LEAVING)
         return "Down";
-    if ((n->pending || n->connecting) && !waits_for_dc(e, n))
+    if ((n->pending || n->connecting) && !waits_for_dc(b, e, n))
         return "Joining";
-    return !n->online && !waits_for_dc(e, n) ? "Down" : n->standby || n->closed ? "Paused" : "Up";
+    return !n->online && !waits_for_dc(b, e, n) ? "Down"
+           : n->standby || n->closed            ? "Paused"
+                                                : "Up";
 }
 
 /* Notes whether the node was down and has not changed its history since. */
