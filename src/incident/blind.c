@@ -171,6 +171,21 @@ void incidents_note_pause(struct incidents *t, const char *node, int64_t began_n
     blind_add(t, (struct blind_period){reason, from_ms, until_ms + REPORT_MS, until_ms});
 }
 
+char *blind_name_woken_node(struct incidents *t, const struct incident *i)
+{
+    json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
+    for (size_t k = 0; k < json_array_size(gaps); k++) {
+        const struct archive_gap gap = archive_read_gap(gaps, k);
+        const int64_t from_ms = tracker_time_of(t, gap.began_ns);
+        const int64_t until_ms = tracker_time_of(t, gap.ended_ns);
+        if (!gap.node || until_ms - from_ms < t->timing.token_ms)
+            continue;
+        if (from_ms < i->began_ms && i->began_ms < until_ms + tracker_notice_ms(t))
+            return tracker_require(t, strdup(gap.node));
+    }
+    return NULL;
+}
+
 /* A leader that wakes up sees the other nodes leave and return, whether they have rebooted or not. A real reboot can also look like a
  * loss of quorum, or like a cleanup that finds resources stopped. */
 const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,

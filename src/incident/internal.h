@@ -271,6 +271,8 @@ void blind_add_gap(struct incidents *t, enum blind_reason reason, int64_t began_
 /* Tells of that gap that all nodes have `stopped`, and that all was quiet until that time. */
 void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t quiet_ns);
 void blind_add_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns);
+/* Returns the malloc'ed name of a node that woke from a long pause as the incident began, or NULL. */
+char *blind_name_woken_node(struct incidents *t, const struct incident *i);
 /* Returns the leader's pause that makes this cause of the incident doubtful, or NULL. */
 const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,
                                                 enum incident_cause cause);
@@ -297,6 +299,9 @@ bool witness_ask(struct incidents *t, const char *node);
 const char *witness_awaited_by(const struct incident *i);
 /* Replaces the unknown cause of an incident that began in a gap, if its node has stopped running in it. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i);
+/* Returns whether the node's record says that it stopped running in the gap before the incident. */
+bool witness_has_stopped_in_gap(const struct incidents *t, const struct node *n,
+                                const struct incident *i);
 void witness_commit(struct incidents *t);
 void witness_forget(struct incidents *t, const char *node);
 

@@ -172,8 +172,11 @@ static bool may_have_abandoned_instance(const struct incidents *t, const struct 
     const unsigned ends = STEPS(STOP) | STEPS(NOTICE) | STEPS(FENCE);
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
         const struct incident *outage = tracker_latest(t, n->o.id);
-        if (incident_lasts_beyond(outage, i->began_ms) &&
-            (!outage->is_planned || outage->has_abandoned) && !steps_last(outage, ends, NULL) &&
+        if (!incident_lasts_beyond(outage, i->began_ms))
+            continue;
+        if (!incident_is_open(outage) && witness_has_stopped_in_gap(t, n, i))
+            continue;
+        if ((!outage->is_planned || outage->has_abandoned) && !steps_last(outage, ends, NULL) &&
             !steps_last(i, ends, n->o.name))
             return true;
     }

@@ -207,6 +207,21 @@ static void replace_cause(struct incidents *t, struct incident *i, enum incident
         shutdowns_take_outage(t, i);
 }
 
+/* A leader that woke up has seen this node leave, but its record shows no fault. So it was the
+ * leader that was lost, which explains the groups' incidents. */
+static void blame_paused_leader(struct incidents *t, const struct incident *outage)
+{
+    _cleanup_free_ char *leader = blind_name_woken_node(t, outage);
+    if (!leader || is_same_text(leader, outage->name) || !outage->key)
+        return;
+    LATEST_FOREACH (i, t) {
+        if (i->is_outage || i->cause != CAUSE_UNKNOWN || !is_same_text(i->key, outage->key))
+            continue;
+        replace_cause(t, i, CAUSE_NODE_LOST,
+                      text_format("%s was paused, and lost track of %s", leader, outage->name));
+    }
+}
+
 /* A node that is still there can tell more after its fencing. The first reason stays. */
 static void add_account(struct incidents *t, struct incident *i, const struct node_record *r,
                         const struct seen_outage *o)
@@ -236,6 +251,8 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
         replace_cause(t, i, CAUSE_NODE_LOST, text_format("%s was lost: %s", i->name, a.text));
     else if (a.fact && needs_reason && i->summary)
         replace_cause(t, i, i->cause, text_format("%s: %s", i->summary, a.text));
+    else if (i->cause == CAUSE_UNKNOWN && is_same_text(a.name, ACCOUNT_NONE))
+        blame_paused_leader(t, i);
 }
 
 /* ---- blind periods ---- */
@@ -248,6 +265,12 @@ static const struct node_fact *find_stop_in_gap(const struct incidents *t, const
     const struct seen_outage o = {t->timing, .began_ms = ended_ns / NS_PER_MS, .gap_ms = gap_ms};
     const struct node_fact *end = k ? account_find_end(&k->record, &o) : NULL;
     return end && end->kind == FACT_STOPPED ? end : NULL;
+}
+
+bool witness_has_stopped_in_gap(const struct incidents *t, const struct node *n,
+                                const struct incident *i)
+{
+    return find_stop_in_gap(t, n, i->began_ns, i->gap_ms) != NULL;
 }
 
 static int64_t time_of_fact(const struct incidents *t, int64_t wall_ms)
