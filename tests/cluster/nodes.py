@@ -7,6 +7,7 @@ while the node is off. They run one after the other on the same nodes. After eac
 import itertools
 import json
 import os
+import random
 import re
 import shutil
 import subprocess
@@ -19,7 +20,8 @@ from harness import BUILD, CLUSPORT, LIMIT, SOURCE, need, skip, until
 
 NODES = ["node1", "node2", "node3"]
 JOURNAL_DUMP = os.path.join(BUILD, "tests/unit/journal/journal_dump")
-NAME = f"{os.environ.get('CLUSPORT_LAB', 'test')}-{os.getpid()}"
+# A pid would repeat in another namespace, and meet the files of an interrupted run.
+NAME = f"{os.environ.get('CLUSPORT_LAB', 'test')}-{random.SystemRandom().randrange(10 ** 7)}"
 FOLDER = f"/tmp/clusport-lab-{NAME}"
 LAB = [f"{SOURCE}/tools/lab", "--name", NAME]
 UNTHROTTLED = {"load-threshold": "10000%", "node-action-limit": "10"}  # the load of this machine is not that of one node
