@@ -484,6 +484,8 @@ class NestedDisks(DiskTest):
         self.addCleanup(self.service.close)
         self.service.start()
         self.ask("group create g")
+        # An agent that is still starting would write into the folder while that is removed.
+        self.addCleanup(self.ask, "group offline g --wait")
         for name, path in ("log", "data/log"), ("data", "/data/"), ("first", "data2"):
             self.ask(f"resource create {name} --group g Device=none FSType=tmpfs RestartAction=0 "
                      f"Directory={self.folder}/{path} --type", "Physical Disk")

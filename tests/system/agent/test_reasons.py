@@ -127,12 +127,13 @@ class Reasons(CommandTest):
         self.assertFalse(os.path.exists(agent + ".on"))
 
         os.rename(agent, agent + ".away")
-        self.addCleanup(os.rename, agent + ".away", agent)
         self.done("resource", "set", "a", "--common", "RestartAction=1")
         self.done("resource", "online", "a")
         second_start = until(lambda: re.search(r'cannot be started: [^"]*last failure[^"]*',
                                                self.done("resource", "show", "a", "--format", "json")))
         self.assertEqual(second_start[0].count("is not installed"), 1)
+        os.rename(agent + ".away", agent)
+        self.done("resource", "offline", "a", "--wait")
 
 
 if __name__ == "__main__":
