@@ -56,10 +56,7 @@ def nothing_is_invented(case):
         for step in incident["steps"]:
             node, resource = node_of(step["node"]), re.split("[@:]", step["resource"] or "")[0]
             if step["kind"] in ("start", "stop", "promote", "demote"):
-                # Without its result, files date an operation by the decision that it follows.
-                is_inferred = step.get("estimated") and not case.is_live
-                period = widen(span, 0, 1 if is_inferred else 0)  # They cut off fractions.
-                done = [each for each in truth.has_done(step["kind"], group, node, period)
+                done = [each for each in truth.has_done(step["kind"], group, node, span)
                         if resource in ("", each["resource"]) and each not in used]
                 used += done[:1]
                 if not done:
