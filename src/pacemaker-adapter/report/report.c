@@ -54,7 +54,7 @@ static bool may_have_resigned(const struct report_builder *b, const struct repor
 {
     const int64_t joined_ms = b->external->joined_ms;
     const bool is_merging = joined_ms > 0 && b->now_ms - joined_ms < REBUILD_MS;
-    return is_merging && !n->is_idle && !e->is_stopping;
+    return is_merging && n->pending && n->is_dismissed && !n->is_idle && !e->is_stopping;
 }
 
 /* Returns whether a node that was up only waits for a new DC to admit it, or to begin its shutdown. */
@@ -89,9 +89,9 @@ static const char *reported_node_state(const struct report_builder *b,
         return "Down";
     if ((n->pending || n->connecting) && !waits_for_dc(b, e, n))
         return "Joining";
-    return !n->online && !waits_for_dc(b, e, n) ? "Down"
-           : n->standby || n->closed            ? "Paused"
-                                                : "Up";
+    if (!n->online && !waits_for_dc(b, e, n))
+        return "Down";
+    return n->standby || n->closed ? "Paused" : "Up";
 }
 
 /* Notes whether the node was down and has not changed its history since. */
@@ -127,6 +127,8 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
     g_autoptr(GString) notes = g_string_new(NULL);
     struct reported_object *e = report_entry(b, report_node_id(n));
     note_absence(b, e, n);
+    if (may_have_resigned(b, e, n))
+        b->until = MIN(b->until, b->external->joined_ms + REBUILD_MS);
     note_departure(b, e, n);
     const char *state = reported_node_state(b, e, n);
     const char *fencing = json_field_text(b->external->fenced, n->name);
