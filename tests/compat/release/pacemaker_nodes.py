@@ -21,7 +21,7 @@ PARTS = ("agents", "src/cli/clusport", "src/service/clusportd", "src/pacemaker-a
 
 class Lab:
     def __init__(self, today):
-        self.name, self.today = f"release-{os.getpid()}", today
+        self.name, self.today = f"release-{os.urandom(4).hex()}", today
         self.folder = f"/tmp/clusport-lab-{self.name}"
         self.builds = tempfile.mkdtemp(prefix="clusport-builds-")
 
