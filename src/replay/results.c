@@ -442,10 +442,24 @@ static bool is_replaced_unseen(const struct search_for_results *s, const struct 
     return false;
 }
 
+/* The scheduler has run at some time within the second of its file, so what it has planned is not
+ * over when that second begins. It ends with that second, unless something else is known first. */
+static int64_t estimate_end_of_erased(const struct search_for_results *s)
+{
+    int64_t end_ms = MIN((s->since_ms / SECOND_MS + 1) * SECOND_MS, s->until_ms);
+    for (guint k = 0; k < s->results.all->len; k++) {
+        const struct result *r = &g_array_index(s->results.all, struct result, k);
+        if (!r->is_erased)
+            end_ms = MIN(end_ms, r->at_ms);
+    }
+    return end_ms;
+}
+
 static void add_erased_stop(struct search_for_results *s, const struct cib_resource *hosted,
                             const xmlNode *history)
 {
-    struct result r = {.latest_ms = find_takeover(s, hosted),
+    struct result r = {.at_ms = estimate_end_of_erased(s),
+                       .latest_ms = find_takeover(s, hosted),
                        .record = find_last_operation(history),
                        .inferred = "stop",
                        .is_erased = true};

@@ -68,7 +68,7 @@ class Series:
 
     def node_state(self, node: int) -> str:
         histories = "".join(f'<lrm_resource id="{name}" {agent(name)}>{"".join(self.records[name, node].values())}</lrm_resource>'
-                            for name in self.parameters)
+                            for name in self.parameters if (name, node) in self.records)
         return (f'<node_state id="{node}" uname="node{node}" in_ccm="true" crmd="online" join="member" expected="member">'
                 f'<transient_attributes id="{node}">{pairs("instance_attributes", f"status-{node}", self.attributes[node])}'
                 f'</transient_attributes><lrm id="{node}"><lrm_resources>\n{histories}</lrm_resources></lrm></node_state>\n')

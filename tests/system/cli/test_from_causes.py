@@ -70,6 +70,25 @@ class Advice(SeriesTest):
         self.assertIn("stays until 'crm_resource --clear --resource web' removes it, unless", self.done("why", "--from", self.series.folder))
 
 
+class ErasedStops(SeriesTest):
+    def test_the_last_stop_of_a_shutdown_ends_after_the_second_of_its_decision(self):
+        s = self.series
+        s.constraints = "".join(
+            f'<rsc_location id="not-{node}" rsc="web" node="{node}" score="-INFINITY"/>'
+            for node in ("node1", "node2"))
+        s.save()
+        s.attributes[3] = {"shutdown": str(s.time)}
+        s.save()
+        s.attributes[3] = {}
+        for resource in s.parameters:  # The node is back.
+            del s.records[resource, 3]
+        s.save()
+        [incident] = self.json("history", "--from", s.folder)["incidents"]
+        [stop] = incident["steps"]
+        self.assertEqual((stop["text"], stop["estimated"]), ("web stopped", True))
+        self.assertAlmostEqual(stop["offset_ms"] + stop["duration_ms"], 1000, delta=10)
+
+
 class Workers(SeriesTest):
     def setUp(self):
         if len(os.sched_getaffinity(0)) < 2:
