@@ -14,6 +14,7 @@
 #include "cli/names.h"
 #include "cli/properties.h"
 #include "cli/risks.h"
+#include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_events.h"
 #include "cli/serve/metrics_incidents.h"
 #include "cli/text.h"
@@ -243,6 +244,7 @@ void metrics_put_up(const struct metrics_page *p, bool is_up)
 void metrics_put_cluster(const struct metrics_page *p)
 {
     DWORD error;
+    metrics_deleted_begin(p);
     HCLUSTER cluster = OpenCluster(NULL);
     json_t *status = cluster ? cluster_status(cluster, &error) : NULL;
     metrics_put_up(p, status != NULL);
@@ -250,4 +252,5 @@ void metrics_put_cluster(const struct metrics_page *p)
         put_status_metrics(p, cluster, status);
     json_decref(status);
     CloseCluster(cluster);
+    metrics_deleted_end(p);
 }

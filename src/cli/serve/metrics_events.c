@@ -13,6 +13,7 @@
 #include "cli/diagnostics.h"
 #include "cli/names.h"
 #include "cli/outages.h"
+#include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_incidents.h"
 #include "cli/text.h"
 
@@ -71,6 +72,7 @@ static void count_event(const CLUSPORT_NOTIFICATION *n, int64_t now)
         count_resource_state(n);
     } else if (strcmp(n->pszKind, "resource.deleted") == 0) {
         char *id = text_from_wide(n->pszObjectId);
+        metrics_deleted_add(id);
         json_object_del(resources, id);
         free(id);
     } else if (strcmp(n->pszKind, "node.fenced") == 0) {
@@ -174,12 +176,14 @@ static void put_resource_counter(const struct metrics_page *p, const json_t *row
     json_t *row;
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    json_array_foreach (rows, i, row)
-        metrics_put_sample(p, metric,
-                           (double)json_integer_value(json_object_get(
-                               json_object_get(resources, json_text_field(row, "id")), key)),
-                           "resource", json_text_field(row, "name"), "group",
-                           json_text_field(row, "group"), NULL);
+    json_array_foreach (rows, i, row) {
+        const char *id = json_text_field(row, "id");
+        if (metrics_deleted_has(p, id))
+            continue;
+        const json_int_t count = json_number_field(json_object_get(resources, id), key);
+        metrics_put_sample(p, metric, (double)count, "resource", json_text_field(row, "name"),
+                           "group", json_text_field(row, "group"), NULL);
+    }
     pthread_mutex_unlock(&lock);
 }
 

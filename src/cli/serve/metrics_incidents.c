@@ -11,6 +11,7 @@
 #include "cli/answer.h"
 #include "cli/event.h"
 #include "cli/incident_text.h"
+#include "cli/serve/metrics_deleted.h"
 #include "cli/text.h"
 
 /* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins and ends several times with one
@@ -73,6 +74,7 @@ static struct group_tally *ensure_group_tally(const char *group_id)
 
 static void forget_group_tally(const char *group_id)
 {
+    metrics_deleted_add(group_id);
     struct group_tally *t = map_remove(tallies, group_id);
     if (t)
         free(t->name);
@@ -226,7 +228,10 @@ static void put_group_counter(const struct metrics_page *p, const json_t *rows, 
     json_t *row;
     metrics_put_header(p, metric, "counter", help);
     json_array_foreach (rows, i, row) {
-        const struct group_tally *t = tallies ? map_get(tallies, json_text_field(row, "id")) : NULL;
+        const char *id = json_text_field(row, "id");
+        if (metrics_deleted_has(p, id))
+            continue;
+        const struct group_tally *t = tallies ? map_get(tallies, id) : NULL;
         for (size_t planned = 0; planned < 2; planned++)
             metrics_put_sample(p, metric, t ? read(&t->by_planned[planned]) : 0, "group",
                                json_text_field(row, "name"), "planned", planned_labels[planned],
@@ -296,7 +301,7 @@ void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const
     json_array_foreach (group_rows, i, row) {
         const char *id = json_text_field(row, "id");
         const json_t *incident = json_object_get(ongoing, id);
-        if (tallies && (incident || map_get(tallies, id)))
+        if (tallies && !metrics_deleted_has(p, id) && (incident || map_get(tallies, id)))
             update_group_tally(ensure_group_tally(id), json_text_field(row, "name"), incident);
     }
     put_cause_counter(p);

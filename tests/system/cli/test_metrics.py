@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """The metrics of incidents, downtime and fencing, and scrapes of a hung service."""
 
+import concurrent.futures
 import json
 import os
 import re
@@ -128,6 +129,22 @@ class Pacemaker(PacemakerTest):
         self.report(whole=True, nodes=self.first["nodes"], groups=[], resources=[])
         samples = target.await_events("incident.ended", 1)
         self.assertEqual((list(counted_causes(samples).values()), [name for name in samples if 'group="web"' in name]), ([1], []))
+
+    def test_no_counter_falls_when_its_object_is_deleted_during_a_scrape(self):
+        def scrape_until_deleted():
+            while of_group("incidents_total", "web") in target.scrape():
+                pass
+
+        target = Target(self)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for count in range(1, 21):
+                self.report_web("Failed")
+                target.await_events("incident.began", count)
+                scrapes = pool.submit(scrape_until_deleted)
+                self.report(whole=True, nodes=self.first["nodes"], groups=[], resources=[])
+                scrapes.result()
+                target.await_events("group.deleted", count)
+                self.report(**self.first)
 
     def test_a_lost_node_and_a_stopped_one(self):
         def lost():
