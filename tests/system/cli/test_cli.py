@@ -130,13 +130,13 @@ class CommandLine(CommandTest):
         self.refused(2, "recover", "--now")
 
     def test_a_backup_replaces_no_other_file(self):
-        folder = self.enterContext(tempfile.TemporaryDirectory())
-        self.done("backup", folder)
-        file = Path(folder, "clusport.db")
-        for content in b"my notes\n", file.read_bytes().replace(b"meta", b"mine"):
-            file.write_bytes(content)
-            self.assertIn("exists and is not a backup", self.refused(1, "backup", folder))
-            self.assertEqual(file.read_bytes(), content)
+        with tempfile.TemporaryDirectory() as folder:
+            self.done("backup", folder)
+            file = Path(folder, "clusport.db")
+            for content in b"my notes\n", file.read_bytes().replace(b"meta", b"mine"):
+                file.write_bytes(content)
+                self.assertIn("exists and is not a backup", self.refused(1, "backup", folder))
+                self.assertEqual(file.read_bytes(), content)
 
     def test_backup(self):
         with tempfile.TemporaryDirectory() as folder:

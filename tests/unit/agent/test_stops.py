@@ -46,6 +46,8 @@ class AgentTest(unittest.TestCase):
         for directory in "/run", "/var/lib/nfs", "/proc/fs":
             shell(f"mount -n -t tmpfs none {directory}")
             self.addCleanup(shell, f"umount -n --lazy {directory}")
+        # Without this file, the exportfs of Debian 11 takes the kernel for Linux 2.4.
+        shell("mkdir /proc/fs/nfs; touch /proc/fs/nfs/filehandle")
         shell("touch /var/lib/nfs/etab; mkdir /run/data /run/other; ip link set lo up\n"
               "ip link add near type veth peer name far; ip address add 192.0.2.1/24 dev near\n"
               "ip link set near up; ip link set far up")
