@@ -71,6 +71,7 @@ SCENARIOS = {
     "clone_serves_through_shutdown": (None, "two web=node2 db=node1: mute node1 for 24; power web for 12; "
                                             "+0.2 kill pacemaker-controld primary for 1; +3 shutdown all for 5"),
     "fenced_node_is_quickly_back": ("fenced", "three failback=no: fence web"),
+    "node_rejoins_and_hears_of_its_fencing": (None, "three: late-fencing; fence node3"),
 }
 SLOW_SCENARIOS = {
     "harmless_blip": (None, "two timing=cloud: cut node1 for 15; idle for 50"),

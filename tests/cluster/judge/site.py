@@ -253,6 +253,13 @@ class Site:
         return [{"time": when, "node": node, "state": state}
                 for when, node, state in self.logged("pacemaker", r"State transition \w+ -> S_(\w+)")]
 
+    def heard_fencings(self) -> list[dict]:
+        """Returns when a node has booted soon enough to hear of its own fencing. It then stops its
+        cluster, so that fencing takes effect a second time."""
+        heard = self.logged("pacemaker", r"We were allegedly just fenced by (node\d)")
+        return [{"time": when, "by": executor, "node": node, "is_done": True, "reboots": False}
+                for when, node, executor in heard]
+
     def lost_results(self):
         """Returns the operations that Pacemaker has counted as failed because no result came. The agent cannot know that."""
         pattern = (r'<lrm_rsc_op id="([a-z]+)_last(?:_failure)?_0".*(?:did not return result in time|executor connection was dropped)'
@@ -279,6 +286,10 @@ class Site:
         answers = self.answers()
         return (len(answers["web"]) == 1 and sum(answers["db-clone"].values()) == 1 and
                 len(answers["db-clone"]) == len(answers["cache-clone"]) == len(self.nodes))
+
+    def runs_pacemaker(self, node: str) -> bool:
+        """A node that has heard of its own fencing does not, though its applications answer."""
+        return self.lab(node, "pidof", "pacemakerd") is not None
 
     def is_busy(self, node):
         """Returns whether the node's controller is joining or has work to do, such as a fencing. It exits if the node has

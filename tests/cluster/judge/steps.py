@@ -28,7 +28,7 @@ WORK = {
 }
 # For the cluster these faults are the same as a plainer one, under whose name they are logged. Only the node can tell them apart.
 VARIANTS = {"unplug": "cut", "segfault": "kill", "freeze": "kill", "fill-disk": "kill", "starve": "kill"}
-WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing", "idle"}
+WITHOUT_NODE = {"restart", "offline", "disable", "fail-fencing", "late-fencing", "idle"}
 TRAP = re.compile("(fail|hang)-(start|stop|promote|demote)")
 REASON = "rehearsal"  # of each request to ClusPort
 SILENCE = 7  # seconds; a notifier has sent by then what it knows
@@ -165,6 +165,11 @@ class Run:
     def fail_fencing(self, *_):
         return self.site.lab("fencing", "fail") is not None, lambda: self.site.lab("fencing", "works")
 
+    def late_fencing(self, *_):
+        """The switch acts at once, and answers 15 seconds later."""
+        has_worked = self.site.lab("fencing", "late") is not None
+        return has_worked, lambda: self.site.lab("fencing", "works")
+
     def mute(self, _, __, nodes):
         """These nodes do not reach the receiver of the alerts."""
         paths = [write(f"{FOLDER}/mute.{node}") for node in nodes]
@@ -176,7 +181,8 @@ class Run:
         return {"shutdown": self.stop_cleanly, "leave": self.stop_cleanly, "crash": self.crash, "hang": self.hang, "kill": self.kill,
                 "power": self.power, "cut": self.cut, "pause": self.pause, "fail-fencing": self.fail_fencing, "mute": self.mute,
                 "unplug": self.unplug, "segfault": self.signal, "freeze": self.signal, "fill-disk": self.fill_disk,
-                "starve": self.starve, "fence": self.fence, "idle": self.idle}[name]
+                "starve": self.starve, "fence": self.fence, "idle": self.idle,
+                "late-fencing": self.late_fencing}[name]
 
     # ---- the run ----
 
@@ -236,7 +242,7 @@ class Run:
                     what = step.arguments[0] if len(step.arguments) > bool(nodes) else None
                     entry = self.note(step.name, what, nodes)
                     jobs.append(pool.submit(self.take, step, entry))
-                    if TRAP.fullmatch(step.name) or step.name in ("fail-fencing", "mute"):
+                    if TRAP.fullmatch(step.name) or step.name in ("fail-fencing", "late-fencing", "mute"):
                         until(lambda: entry["done"], "the trap")
                 concurrent.futures.wait([job for job, step in zip(jobs, self.site.plan.steps) if step.seconds])
                 if self.await_rest():
@@ -263,7 +269,8 @@ class Run:
         site = self.site
         site.slow_down(False)
         for attempt in range(4):
-            if site.is_whole() and self.await_pacemaker() and site.is_whole():
+            is_whole = site.is_whole() and self.await_pacemaker() and site.is_whole()
+            if is_whole and all(map(site.runs_pacemaker, site.nodes)):
                 return site.wait(lambda: site.rests(1), "the agents to rest", LIMIT + self.patience)
             if attempt == 3:
                 break
@@ -299,9 +306,10 @@ def play(site):
     histories = site.histories()  # an incident is listed only when it has its cause
     statuses = run.statuses + site.statuses("repaired")
     clients = site.client_log()
+    fencings = sorted(site.fencings() + site.heard_fencings(), key=lambda each: each["time"])
     return {"plan": site.plan.text, "site": site.plan.site, "nodes": site.nodes, "groups": site.groups, "load": os.getloadavg()[0],
             "timing": dataclasses.asdict(site.timing), "began": began, "ended": time.time(), "error": error,
-            "steps": run.log, "operations": site.operations(), "fencings": site.fencings(), "lost_results": site.lost_results(),
+            "steps": run.log, "operations": site.operations(), "fencings": fencings, "lost_results": site.lost_results(),
             "answers": [line for line in clients if "answers" in line], "stalls": [line["stall"] for line in clients if "stall" in line],
             "memberships": site.memberships(), "controller_states": site.controller_states(), "corosync_stalls": site.corosync_stalls(),
             "reason": REASON, "histories": histories, "statuses": statuses, "messages": site.messages()}
