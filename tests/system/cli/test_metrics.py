@@ -8,6 +8,7 @@ import os
 import re
 import signal
 import subprocess
+import time
 import urllib.request
 
 from commands import CliTest, CommandTest, open_url
@@ -132,8 +133,9 @@ class Pacemaker(PacemakerTest):
 
     def test_no_counter_falls_when_its_object_is_deleted_during_a_scrape(self):
         def scrape_until_deleted():
+            deadline = time.monotonic() + LIMIT  # until() would pause between the scrapes
             while of_group("incidents_total", "web") in target.scrape():
-                pass
+                self.assertLess(time.monotonic(), deadline, "the group has kept its counter")
 
         target = Target(self)
         with concurrent.futures.ThreadPoolExecutor() as pool:
