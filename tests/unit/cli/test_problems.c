@@ -287,6 +287,23 @@ static void test_a_seen_crash_is_a_failure(_unused_ void **state)
     expect_problems(CRASH("r@n1", DEGRADED, ""), "group:a warning/warning! a");
 }
 
+#define OVERLOOKED(health)                                                                         \
+    FAILED("a")                                                                                    \
+    "'groups':[{'name':'a','health':'" health "'}],"                                               \
+    "'warnings':[{'kind':'failures','group':'a','node':'n1','text':'r has failed, but'}]"
+
+/* The forecast brings the condition later. If that were urgent too, it would be a second alarm. */
+static void test_an_overlooked_failure_is_urgent_once(_unused_ void **state)
+{
+    expect_problems(OVERLOOKED("down"), "group:a critical/critical! a");
+    expect_problems(OVERLOOKED("degraded"), "group:a warning/warning! a");
+
+    json_auto_t *problems = derive_sketch(OVERLOOKED("down"));
+    const json_t *conditions = json_object_get(json_array_get(problems, 0), "conditions");
+    assert_int_equal(json_array_size(conditions), 1);
+    assert_false(json_is_set(json_array_get(conditions, 0), "urgent"));
+}
+
 #define UNKNOWN "'groups':[{'name':'a','state':'Online','health':'unknown'}]"
 
 static void test_unknown_is_not_well(_unused_ void **state)
@@ -335,6 +352,7 @@ int main(void)
         cmocka_unit_test(test_a_stale_list_begins_with_the_reason),
         cmocka_unit_test(test_a_forecast_is_no_cause),
         cmocka_unit_test(test_a_seen_crash_is_a_failure),
+        cmocka_unit_test(test_an_overlooked_failure_is_urgent_once),
         cmocka_unit_test(test_unknown_is_not_well),
         cmocka_unit_test(test_each_health_attribute_is_a_condition),
         cmocka_unit_test(test_the_heaviest_condition_is_the_cause),
