@@ -13,11 +13,10 @@ from typing import Dict, List, Optional, Set
 
 from . import node_state
 from .alarms import Alarm
-from .courier import Attempt
+from .attempt import Attempt, Result
 from .item import Json
 from .library import CallFailed, Library
 from .log import complain_once
-from .outbox import Result
 from .symptoms import is_condition
 
 # An alert is named by its severity, its key and perhaps a mark. It has "endsAt" once it is over.

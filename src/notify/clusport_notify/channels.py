@@ -1,16 +1,14 @@
 # SPDX-License-Identifier: MIT
-"""Makes one attempt to deliver a message. It runs in a process of its own, so each module is imported only where it is needed."""
+"""Makes one attempt to deliver a message. It runs in a process of its own, whose start delays the
+message and those after it. So each module is imported only where it is needed."""
 
 import json
 import re
-import subprocess
+import sys
 import time
 from typing import Any, Callable, Dict, List, Optional, Tuple
 
-from .alertmanager import encode
-from .commands import find_program
-from .courier import Attempt
-from .outbox import Result
+from .attempt import Attempt, Result
 from .text import ZERO_WIDTH, code_block, plain, without_mentions
 
 ANSWER_S = 15  # the longest silence of an HTTP server
@@ -109,13 +107,23 @@ def send_to_webhook(url: str, lines: List[str]) -> Result:
     return request("the webhook", url, json.dumps({"text": text}).encode())
 
 
+def send_to_alertmanager(url: str, alerts: List[Dict[str, Any]]) -> Result:
+    from .alertmanager import encode
+
+    address = re.sub("(/api/v2/alerts)?/*$", "", url) + "/api/v2/alerts"
+    return request("Alertmanager", address, encode(alerts))
+
+
 def send_mail(recipient: str, everybody: List[str], lines: List[str], severity: str) -> Result:
     """Each recipient gets a mail of their own, because some programs give up at the first address that is refused."""
     import email.header
     import email.utils
     import os
+    import subprocess
     import tempfile
     import textwrap
+
+    from .commands import find_program
 
     sendmail = find_program("sendmail")
     if not sendmail:
@@ -171,7 +179,12 @@ def deliver(attempt: Attempt) -> Result:
     if channel == "heartbeat":
         return request("the heartbeat's address", recipient, None)
     if channel == "alertmanager":
-        return request("Alertmanager", re.sub("(/api/v2/alerts)?/*$", "", recipient) + "/api/v2/alerts", encode(alerts))
+        return send_to_alertmanager(recipient, alerts)
     if channel == "apprise":
         return send_with_apprise(recipient, lines, severity, title)
     return send_mail(recipient, everybody, lines, severity) if channel == "mail" else send_to_webhook(recipient, lines)
+
+
+def deliver_standard_input() -> None:
+    attempt = Attempt(*json.loads(sys.stdin.buffer.read().decode()))
+    print(json.dumps(deliver(attempt)))

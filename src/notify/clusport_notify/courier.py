@@ -8,29 +8,19 @@ import signal
 import subprocess
 import sys
 import threading
-from typing import Any, Dict, List, NamedTuple, Tuple
+from typing import Dict, List, Tuple
 
-from .outbox import Result
+from .attempt import ARGUMENTS, Attempt, Result
 from .settings import PROXY_VARIABLES
 
 ATTEMPT_S = 60
-
-
-class Attempt(NamedTuple):
-    channel: str
-    recipient: str
-    everybody: List[str] = []
-    lines: List[str] = []
-    severity: str = "test"  # an alarm is critical or warning, an ending ok, and other news info
-    title: str = ""
-    alerts: List[Dict[str, Any]] = []  # Alertmanager gets these in place of lines
 
 
 def run_attempt(program: str, attempt: Attempt, proxies: Dict[str, str]) -> Result:
     """The recipient is a secret, so it is passed on standard input."""
     environment = {**{key: value for key, value in os.environ.items() if key.lower() not in PROXY_VARIABLES}, **proxies}
     try:
-        process = subprocess.Popen([sys.executable, program, "webhook", "--attempt"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+        process = subprocess.Popen([sys.executable, program, *ARGUMENTS], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                    env=environment, start_new_session=True)
     except (OSError, ValueError) as error:
         return Result(f"cannot start a process: {error}")

@@ -3,7 +3,6 @@
 
 import argparse
 import importlib.util
-import json
 import os
 import shlex
 import signal
@@ -11,7 +10,8 @@ import sys
 from typing import Dict
 
 from . import alertmanager, channels, commands, machine, silence
-from .courier import Attempt, run_attempt
+from .attempt import Attempt
+from .courier import run_attempt
 from .log import complain
 from .settings import CONFIGURATION, BadSettings, Settings, read_settings, select_proxies
 from .text import plain
@@ -112,11 +112,7 @@ def main(program: str) -> int:
                         help=f"has WEBHOOK=URL, MAIL=ADDRESS, APPRISE=URL or ALERTMANAGER=URL ({CONFIGURATION})")
     parser.add_argument("--test", action="store_true", help="sends one message, and exits")
     parser.add_argument("--event", choices=["now", "late"], help=argparse.SUPPRESS)
-    parser.add_argument("--attempt", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if options.attempt:
-        print(json.dumps(channels.deliver(Attempt(*json.loads(sys.stdin.buffer.read().decode())))))
-        return 0
     try:
         return run(program, options)
     except (BadSettings, OSError) as error:

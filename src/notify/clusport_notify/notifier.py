@@ -10,7 +10,8 @@ from typing import List, Optional, Tuple
 
 from . import alertmanager, commands, machine, node_state, silence, stored
 from .alarms import find_alarms
-from .courier import Attempt, Courier
+from .attempt import Attempt
+from .courier import Courier
 from .item import STEADY_S, is_up
 from .library import CallFailed
 from .log import complain, complain_once

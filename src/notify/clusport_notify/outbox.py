@@ -6,6 +6,7 @@ import heapq
 import uuid
 from typing import Dict, List, NamedTuple, Optional, Tuple
 
+from .attempt import Result
 from .text import moment
 
 KEPT_S = 24 * 3600
@@ -30,12 +31,6 @@ class Letter(NamedTuple):
     created_at: float
     is_shared: bool  # it is stored in the cluster, so another node can deliver it
     done: List[str] = []  # the tags of the recipients that have it
-
-
-class Result(NamedTuple):
-    error: str = ""  # empty if the message was accepted
-    is_refusal: bool = False  # the receiver works, and may accept other messages
-    retry_after_s: float = 0
 
 
 class Failures(NamedTuple):

@@ -7,6 +7,7 @@ import email.policy
 import grp
 import json
 import os
+import re
 import subprocess
 import tempfile
 import time
@@ -77,6 +78,15 @@ class Receivers(unittest.TestCase):
             body = json.loads(self.receiver.bodies.pop())
             self.assertEqual(list(body), ["text"])
             self.assert_fits(body["text"], most)
+
+    def test_a_message_does_not_wait_for_the_whole_notifier_to_load(self):
+        attempt = ["webhook", self.receiver.url, [], BIG, "critical"]
+        environment = {**notify_environment(os.environ), "PYTHONPROFILEIMPORTTIME": "1"}
+        done = subprocess.run([NOTIFY, "webhook", "--attempt"], input=json.dumps(attempt),
+                              capture_output=True, text=True, timeout=LIMIT, env=environment)
+        self.assertEqual(len(self.receiver.bodies), 1, done.stdout)
+        self.assertCountEqual(re.findall(r"clusport_notify\.(\w+)", done.stderr),
+                              ["attempt", "channels", "text"])
 
     def test_mail(self):
         folder = self.enterContext(tempfile.TemporaryDirectory())

@@ -14,9 +14,9 @@ from harness import SOURCE, main
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import alertmanager, silence
 from clusport_notify.alarms import Alarm
+from clusport_notify.attempt import Result
 from clusport_notify.item import Problem
 from clusport_notify.library import CallFailed
-from clusport_notify.outbox import Result
 
 
 class Registry(dict):

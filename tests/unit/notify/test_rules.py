@@ -19,9 +19,10 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import alertmanager, channels, settings, stored, text
 from clusport_notify.alarms import find_alarms
+from clusport_notify.attempt import Result
 from clusport_notify.decide import Told, decide
 from clusport_notify.lookout import Lookout, Sight
-from clusport_notify.outbox import Letter, Message, Outbox, Result
+from clusport_notify.outbox import Letter, Message, Outbox
 from clusport_notify.pacemaker import parse_view
 from clusport_notify.survey import Check, Survey
 from clusport_notify.wording import Context
