@@ -1,62 +1,29 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""What clusport-notify decides to send, and when it tries to deliver it. The cluster and the clock are made up."""
+"""What clusport-notify decides to send. The cluster and the clock are made up."""
 
-import ast
 import datetime
-import glob
 import json
-import os
 import sys
-import tempfile
 import unittest
 import zlib
 
-from files import read
 from harness import SOURCE, main
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, f"{SOURCE}/src/notify")
-from clusport_notify import alertmanager, channels, settings, stored, text
-from clusport_notify.alarms import find_alarms
-from clusport_notify.attempt import Result
+import test_lookout
+from clusport_notify import stored
 from clusport_notify.decide import Told, decide
-from clusport_notify.lookout import Lookout, Sight
-from clusport_notify.outbox import Letter, Message, Outbox
-from clusport_notify.pacemaker import parse_view
 from clusport_notify.survey import Check, Survey
 from clusport_notify.wording import Context
+from surroundings import QUIET, Pager, condition, through_storage
 
-QUIET = 600
 START = 1.8e9
 
 
 def timestamp(seconds):
     return datetime.datetime.fromtimestamp(seconds, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.000Z")
-
-
-def through_storage(told):
-    return stored.decode(stored.encode(stored.Stored(told))).told
-
-
-class Pager:
-    """Notes when alerts begin and end."""
-
-    def __init__(self):
-        self.alerts, self.changes = {}, []
-
-    def firing(self):
-        return set(alertmanager.select_firing(self.alerts))
-
-    def follow(self, told, now, context):
-        before = self.firing()
-        self.alerts = alertmanager.follow_alarms(self.alerts, find_alarms(told, now, context), {})
-        self.changes += [f"-{name}" for name in sorted(before - self.firing())]
-        self.changes += [f"+{name}" for name in sorted(self.firing() - before)]
-
-    def take(self):
-        changes, self.changes = self.changes, []
-        return changes
 
 
 class Cluster(unittest.TestCase):
@@ -465,9 +432,10 @@ class Failures(Cluster):
         """On two nodes the survivor has no majority until the fencing is done."""
         for start_s in 0, 90:
             self.setUp()
-            own = OwnView()
+            own = test_lookout.OwnView()
             own.setUp()
-            self.assertEqual(len(own.wait(60, True, view=view()) + own.wait(1, health="down")), 1)
+            sent = own.wait(60, True, view=test_lookout.view())
+            self.assertEqual(len(sent + own.wait(1, health="down")), 1)
             self.now = own.now
             self.told = self.told.adopt(own.lookout.select_for_sender())
             _, incidents = self.lose("node3", "db")
@@ -560,11 +528,6 @@ class Pages(Cluster):
             self.flap(length_s)
             self.begin("web")
             self.assert_alerts(self.PAGE, within=32)
-
-
-def condition(name, severity="warning", urgent=False, risk_only=False):
-    return {"id": name, "kind": "any", "text": f"{name} is bad", "severity": severity,
-            "lasting": severity, "urgent": urgent, "risk_only": risk_only}
 
 
 class Symptoms(Cluster):
@@ -744,256 +707,6 @@ class PlannedWork(Cluster):
             self.assert_silent()
         self.set("web", "whole")
         self.assert_sent("ok: resolved: web is at risk")
-
-
-def view(node1='online="false" unclean="true"', fencing="true", quorum="true", role="Unpromoted", dc="true", fenced_at="07:00", awaited="node1"):
-    return parse_view(f"""<pacemaker-result><summary><current_dc present="{dc}" with_quorum="{quorum}"/>
-        <cluster_options stonith-enabled="{fencing}"/></summary><nodes><node name="node1" {node1}/><node name="node2" online="true"/></nodes>
-        <resources><resource id="fence" resource_agent="stonith:x"/><resource id="off" target_role="Stopped"/>
-        <clone id="db" multi_state="true"><resource id="db" role="Promoted"><node name="node1"/></resource>
-        <resource id="db" role="{role}"><node name="node2"/></resource></clone></resources>
-        <fence_history><fence_event target="node1" status="failed" completed="08:00"/><fence_event target="{awaited}" status="pending"/>
-        <fence_event target="node1" status="success" completed="{fenced_at}"/></fence_history></pacemaker-result>""".encode())
-
-
-class OwnView(unittest.TestCase):
-    PAGE = f"critical group:db@{os.uname().nodename}"
-
-    def setUp(self):
-        self.now, self.lookout = 0, Lookout("node2", False)
-        self.pager = Pager()
-        self.wait(5)
-
-    def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, problems=(), **more):
-        status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": problems,
-                  "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
-                  "journals": {"follows_crash": follows_crash}, "timing": {"membership_ms": 66000},
-                  **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
-        sent = []
-        for self.now in range(self.now + 1, self.now + 1 + seconds):
-            sight = Sight(self.now, self.now, status if answers else None, **more)
-            context = self.lookout.make_context(sight, QUIET, False)
-            sent += self.lookout.decide(sight, self.now, context)
-            self.pager.follow(self.lookout.told, self.now, context)
-        self.text = "\n".join(line for each in sent for line in each.lines)
-        return [each.lines[0].removeprefix("Cluster prod: ").removeprefix("node2 ") for each in sent]
-
-    def test_fencing_fails(self):
-        self.assertEqual(self.wait(15, True, view=view()) + self.wait(10), [])
-        self.assertEqual(self.wait(25, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
-        self.assertEqual(self.wait(QUIET, True, view=view()), [])
-        self.assertRegex(*self.wait(QUIET), "^db runs again$")
-        self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
-
-    def test_a_group_that_stays_down_is_no_blindness(self):
-        for seconds, pages in (1, set()), (9, {self.PAGE}):
-            self.setUp()
-            self.wait(25, True, view=view(quorum="false"))
-            self.wait(seconds, True, view=view())
-            self.assertEqual(self.pager.firing(), {"critical sight", *pages})
-            self.wait(9, health="down")
-            self.assertEqual(self.pager.firing(), pages)
-
-    def test_each_outage_pages_without_a_leader(self):
-        down, up = view('online="false"'), view('online="false"', role="Promoted")
-        self.wait(25, True, view=up)
-        self.assertEqual(self.pager.take(), ["+critical sight"])
-        for _ in range(2):
-            self.assertEqual(self.wait(9, True, view=down), ["db is DOWN"])
-            self.assertEqual(self.wait(9, True, view=up), ["db runs again"])
-            self.assertEqual(self.pager.take(), ["+" + self.PAGE, "-" + self.PAGE])
-
-    def test_the_survivor_repeats_the_advice_of_the_status(self):
-        problem = {"outage": None, "why": "node1 was fenced", "advice": "confirm it",
-                   "conditions": [condition("fenced-peer")]}
-        self.assertEqual(len(self.wait(25, True) + self.wait(9, True, problems=[problem])), 2)
-        self.assertIn("\nWhy: node1 was fenced\nNext: confirm it\n", self.text)
-
-    def test_what_was_kept_stopped_does_not_page(self):
-        self.wait(1, health="offline")
-        self.wait(60, True, view=view('online="false"'))
-        self.assertEqual(self.pager.take(), ["+critical sight"])
-
-    def test_the_headline_names_what_is_newly_down(self):
-        self.wait(1, health="down")
-        shown = view(quorum="false")
-        shown.troubles.append("web is down")
-        self.assertRegex(*self.wait(25, True, view=shown), "no quorum; web is down$")
-        self.assertIn("db has no primary", self.text)
-
-    def test_a_fencing_has_worked_since_its_failure(self):
-        self.assertEqual(view(fenced_at="09:00").losses, ["node1 is lost and not fenced yet"])
-
-    def test_a_node_that_is_back_before_its_fencing_brings_no_all_clear(self):
-        back, fenced = 'online="true"', {"fenced_at": "09:00", "awaited": ""}
-        self.assertRegex(*self.wait(25, True, view=view()), "^db is DOWN")
-        for shown in view(back, fenced_at="09:00"), view(back, awaited=""), view(back + ' pending="true"', **fenced):
-            self.assertEqual(self.wait(30, True, view=shown), [])
-        self.assertEqual(self.wait(9, True, view=view(back, **fenced)), ["db runs again"])
-
-    def test_a_minority_does_not_speak_for_the_groups(self):
-        self.assertRegex(*self.wait(25, True, view=view(quorum="false")), "^cannot see the cluster")
-
-    def test_corosync_may_wait_until_that_is_overdue(self):
-        self.assertEqual(self.wait(66, True, overdue=False) + self.wait(15, True) + self.wait(9), [])
-        self.assertEqual(self.wait(71, True, overdue=False), [])
-        self.assertRegex(*self.wait(25, True, overdue=True), "^cannot see the cluster")
-
-    def test_the_ending_outlasts_a_reboot(self):
-        self.assertEqual(len(self.wait(25, True)), 1)
-        told, self.lookout = through_storage(self.lookout.told), Lookout("node2", True)
-        self.lookout.told = told
-        self.assertEqual((self.wait(60, True), self.wait(9)), ([], ["sees the cluster again"]))
-
-    def test_both_may_be_primary(self):
-        shown = view('online="false" expected_up="true"', fencing="false", role="Promoted")
-        self.assertEqual(shown, (["node1 is lost, and may still run its resources because fencing is disabled"], [],
-                                     ["db has its primary on node2"], {"db": True}))
-        self.assertIsNone(parse_view(b'<pacemaker-result><status code="102"/></pacemaker-result>'))
-
-    def test_it_gets_worse(self):
-        self.assertEqual(self.wait(25, answers=False, view=view('online="true"')), ["cannot see the cluster: its cluster service does not answer"])
-        self.assertEqual(self.wait(30, answers=False, view=view(dc="false")), [])
-        self.assertEqual(len(self.wait(QUIET, answers=False, view=view())), 1)
-
-    def test_glimpses_do_not_restart_the_time(self):
-        self.assertEqual(len(self.wait(15, True) + self.wait(2) + self.wait(10, True)), 1)
-
-    def test_orderly_stops_and_boots_wait(self):
-        clean = view('online="false"', quorum="false")
-        for before, during in (({"is_stopping": True}, {"view": clean}), ({}, {"problems": [{"name": "node1", "kind": "node-down", "outage": 1}]}),
-                               ({}, {"answers": False, "is_orderly": True}), (None, {"view": view()})):
-            self.setUp()
-            if before is None:
-                self.lookout = Lookout("node2", True)
-            else:
-                self.wait(1, **before)
-            self.assertEqual(self.wait(QUIET - 1, True, **during), [], during)
-            self.assertEqual(len(self.wait(5, True, **during)), 1, during)
-
-    def test_an_orderly_stop_excuses_no_second_fault(self):
-        for fault in {"view": view()}, {"is_orderly": False}, {"answers": False}:
-            self.setUp()
-            self.wait(1, is_stopping=True)
-            self.assertEqual(len(self.wait(25, True, **fault)), 1, fault)
-
-    def test_the_dc_is_lost_after_an_orderly_stop(self):
-        self.wait(1, is_stopping=True)
-        self.assertEqual(len(self.wait(3, True, view=view(dc="false")) + self.wait(25, True, view=view())), 1)
-
-    def test_nodes_look_lost_while_the_cluster_starts(self):
-        self.wait(1, is_stopping=True)
-        self.assertEqual(self.wait(60, True) + self.wait(20, True, view=view(dc="false")) + self.wait(60, True, view=view()) + self.wait(60), [])
-
-    def test_blips_do_not_silence_an_outage(self):
-        outdated = view('online="true"')
-        for _ in range(3):
-            self.wait(60)
-            self.assertEqual(len(self.wait(25, True, view=outdated)), 1)
-            self.assertIn("Resources may be down", self.text)
-        self.assertIn("This is flapping", self.text)
-        self.assertEqual(self.wait(9, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
-        self.assertEqual(len(self.wait(9)), 1)
-
-    def test_after_a_crash_the_wait_begins_with_pacemaker(self):
-        self.lookout = Lookout("node2", True)
-        self.assertEqual(self.wait(300, True, follows_crash=True, is_orderly=True), [])
-        alone = {"follows_crash": True, "view": view(quorum="false")}
-        self.assertEqual((len(self.wait(45 + 66, True, **alone)), len(self.wait(1, True, **alone))), (0, 1))
-        self.assertIn("node2 has booted after a crash", self.text)
-        self.assertEqual(len(self.wait(9, is_stopping=True)), 1)
-        self.assertEqual(self.wait(QUIET - 1, True, follows_crash=True, view=view('online="false"', quorum="false")), [])
-
-    def test_flapping(self):
-        self.assertEqual(len([each for _ in range(10) for each in self.wait(30, True) + self.wait(30)]), 5)
-        self.assertRegex(*self.wait(QUIET), "^sees")
-
-
-class Delivery(unittest.TestCase):
-    def setUp(self):
-        self.outbox, self.clock, self.attempts = Outbox(), 0, []
-
-    def add(self, name):
-        self.outbox.letters.append(Letter(name, Message([name], "critical"), self.clock, True))
-
-    def wait(self, seconds, answer=lambda *_: Result()):
-        """Returns the recipients and messages that were accepted."""
-        accepted = []
-        for self.clock in range(self.clock + 1, self.clock + 1 + seconds):
-            for recipient in "ab":
-                while letter := self.outbox.next_for(recipient, self.clock):
-                    result = answer(recipient, letter.id)
-                    self.attempts.append(recipient + letter.id)
-                    accepted += [recipient + letter.id] * (not result.error)
-                    self.outbox.note_result(letter.id, recipient, result, self.clock)
-            self.outbox.prune(["a", "b"], self.clock)
-        return " ".join(accepted)
-
-    def test_no_refusal_holds_up_others(self):
-        for name in "123":
-            self.add(name)
-
-        def refuse(recipient, name):
-            return Result("no", True) if recipient == "b" or name == "1" else Result()
-        self.assertEqual((self.wait(1, refuse), self.wait(3, refuse)), ("", "a2 a3"))
-        self.assertIn("delayed", self.outbox.lines_of(self.outbox.letters[0], "a", self.clock)[-1])
-        self.assertEqual(sorted(self.wait(60).split()), ["a1", "b1", "b2", "b3"])
-        self.assertEqual(self.outbox.letters, [])
-
-    def test_the_order_outlasts_an_outage(self):
-        self.add("1")
-        self.add("2")
-        self.wait(100, lambda *_: Result("down"))
-        self.assertEqual((self.outbox.can_deliver(["a", "b"], self.clock), self.outbox.should_hand_over(100, self.clock, self.clock)), (False, True))
-        self.assertEqual(self.wait(8), "a1 a2 b1 b2")
-
-    def test_letters_that_other_clocks_have_dated(self):
-        self.outbox.replace_shared([Letter(name, Message([name], "critical"), at, True) for name, at in (("1", 0), ("2", -1e6))])
-        self.outbox.prune(["a", "b"], self.clock)
-        self.assertEqual(self.wait(1), "a1 a2 b1 b2")
-
-    def test_retry_after(self):
-        self.add("1")
-        self.wait(1, lambda *_: Result("busy", False, 120))
-        self.add("2")
-        self.assertEqual((self.wait(119), self.outbox.should_hand_over(120, self.clock, self.clock)), ("", False))
-        self.assertEqual(self.wait(1), "a1 a2 b1 b2")
-        self.assertEqual([channels.parse_retry_after(each, 60) for each in ("7", "Thu, 01 Jan 1970 00:03:00 GMT", "", "-1", "soon")], [7, 120, 0, 0, 0])
-
-    def test_a_closed_mailbox_does_not_fill_the_outbox(self):
-        self.add("first")
-        for number in range(150):
-            self.add(str(number))
-            self.wait(1, lambda recipient, name: Result("no", True) if recipient == "b" or name == "first" else Result())
-        self.assertEqual((len(self.outbox.letters), self.outbox.letters[0].id), (100, "first"))
-
-
-class Forms(unittest.TestCase):
-    def test_durations(self):
-        self.assertEqual([text.duration(ms) for ms in (0, 99, 100, 2149, 9950, 119499, 119500, 3599999, 180000000)],
-                         ["0 s", "99 ms", "0.1 s", "2.1 s", "10 s", "119 s", "2 min 0 s", "1 h 0 min", "2 d 2 h"])
-
-    def test_the_configuration_as_people_write_it(self):
-        def parse(content, encoding="utf-8"):
-            with tempfile.NamedTemporaryFile(buffering=0) as file:
-                file.write(content.encode(encoding))
-                return settings.read_settings(file.name, "mail")
-        for content in ("MAIL=root,o'b+c@example.org\r\n", ' export MAIL = "root; o\'b+c@example.org" # the team\n#MAIL=x',
-                        "MAIL=x\nMAIL=root o'b+c@example.org,\t# the team"):
-            for encoding in "utf-8", "utf-8-sig", "utf-16":
-                self.assertEqual(parse(content, encoding).recipients, ["root", "o'b+c@example.org"], (content, encoding))
-        for value in "", " # nobody", "On Call <a@example.org>", "“a@example.org”", "mailto:a@example.org", "a@":
-            with self.assertRaisesRegex(settings.BadSettings, "needs a line such as MAIL=", msg=value):
-                parse("MAIL=" + value)
-        self.assertEqual(len(parse("MAIL=root\nHEARTBEAT=yes\nRISKS=some").warnings), 2)
-
-    def test_damaged_data_is_a_first_start(self):
-        for data in b"", b"x", stored.encode(stored.Stored())[:-3]:
-            self.assertIsNone(stored.decode(data))
-
-    def test_the_syntax_is_that_of_python_3_6(self):
-        for path in glob.glob(f"{SOURCE}/src/notify/*/*.py"):
-            ast.parse(read(path), path, feature_version=(3, 6))
 
 
 if __name__ == "__main__":
