@@ -5,6 +5,7 @@
 #include <glib.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 /* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it has no events, which alone
  * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
@@ -15,11 +16,13 @@
 #define RETRY_MS 1000
 #define HISTORY_SECONDS 2
 #define METADATA_SECONDS 5
+#define EVENT_DELAY_SECONDS 5
 #define MANUAL_EXECUTOR "a human"
 
 struct fencer {
     struct external_state *external;
     json_t *is_off; /* name of a node → whether its outcome in external->fenced is a success */
+    json_t *event_times; /* name of a node → when the last event about it came, in seconds */
     struct fencer_events events;
     stonith_t *api;
     guint retry, history_idle;
@@ -73,6 +76,7 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     (void)api;
     if (!e->target || !e->action)
         return;
+    json_set_value(f->event_times, e->target, json_integer(time(NULL)));
     g_autofree char *client = name_fencing_client(e->client_origin);
     f->events.fencing(
         f->events.context,
@@ -194,6 +198,17 @@ char *fencer_read_metadata(struct fencer *f, const char *agent)
     return NULL;
 }
 
+/* The fencer that was asked records a success at once, but sends the event only when its message to
+ * all nodes has come back. A success from before our connection gets none, so the wait is limited. */
+static bool is_fencing_event_to_come(const struct fencer *f, const stonith_history_t *h)
+{
+    if (h->state != st_done)
+        return h->state != st_failed;
+    const json_int_t last_event = json_integer_value(json_object_get(f->event_times, h->target));
+    const time_t age = time(NULL) - h->completed;
+    return h->completed > last_event && age >= 0 && age <= EVENT_DELAY_SECONDS;
+}
+
 bool fencer_may_be_fencing(struct fencer *f, const char *node)
 {
     stonith_history_t *list = NULL;
@@ -201,7 +216,7 @@ bool fencer_may_be_fencing(struct fencer *f, const char *node)
     if (f->api->cmds->history(f->api, st_opt_sync_call, node, &list, HISTORY_SECONDS) != 0)
         return true;
     for (const stonith_history_t *h = list; h; h = h->next)
-        is_pending = is_pending || (h->state != st_done && h->state != st_failed);
+        is_pending = is_pending || is_fencing_event_to_come(f, h);
     stonith_history_free(list);
     return is_pending;
 }
@@ -217,6 +232,7 @@ struct fencer *fencer_create(struct external_state *external, const struct fence
         abort();
     f->external->fencing_errors = json_must(json_object());
     f->is_off = json_must(json_object());
+    f->event_times = json_must(json_object());
     the_fencer = f;
     if (on_fencer_retry(f))
         f->retry = g_timeout_add(RETRY_MS, on_fencer_retry, f);
@@ -234,5 +250,6 @@ void fencer_destroy(struct fencer *f)
     json_decref(f->external->fenced);
     json_decref(f->external->fencing_errors);
     json_decref(f->is_off);
+    json_decref(f->event_times);
     g_free(f);
 }

@@ -40,7 +40,7 @@ void fencer_destroy(struct fencer *f);
 
 /* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
 char *fencer_read_metadata(struct fencer *f, const char *agent);
-/* Returns whether a fencing of the node is under way, or whether that is unknown. */
+/* Returns whether a fencing of the node has not had its event yet, or whether that is unknown. */
 bool fencer_may_be_fencing(struct fencer *f, const char *node);
 
 #endif

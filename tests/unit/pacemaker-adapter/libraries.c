@@ -324,7 +324,11 @@ static int fencer_history(stonith_t *api, int options, const char *node, stonith
         const json_t *entry = json_array_get(states, i);
         const char *state = node ? json_string_value(entry) : text_field(entry, "state");
         *ret = calloc(1, sizeof(**ret));
-        (*ret)->target = g_strdup(text_field(entry, "target"));
+        if (strcmp(state, "just-done") == 0) {
+            (*ret)->completed = g_get_real_time() / G_USEC_PER_SEC;
+            state = "done";
+        }
+        (*ret)->target = g_strdup(node ? node : text_field(entry, "target"));
         (*ret)->client = g_strdup(text_field(entry, "client"));
         (*ret)->state = strcmp(state, "done") == 0     ? st_done
                         : strcmp(state, "failed") == 0 ? st_failed
