@@ -143,6 +143,9 @@ run_pcsd() {
     done
     echo "{\"format_version\":1,\"data_version\":1,\"known_hosts\":{$hosts}}" >/var/lib/pcsd/known-hosts
     echo '[{"username":"hacluster","token":"lab","creation_date":""}]' >/var/lib/pcsd/pcs_users.conf
+    # Otherwise pcsd searches for an RSA key, which can take minutes on a busy machine.
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$HOSTNAME" \
+        -keyout /var/lib/pcsd/pcsd.key -out /var/lib/pcsd/pcsd.crt >>/var/log/boot 2>&1 || true
     mount --bind "$self" /bin/systemctl
     set -a
     . /etc/default/pcsd
