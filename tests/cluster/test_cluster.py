@@ -569,6 +569,9 @@ class LongCluster(Site):
                               env=self.environment("node3")) as watcher:
             lab("cut", "node3", check=True)
             self.assertEqual(json.loads(watcher.stdout.readline())["kind"], "port.quorum-lost")
+            # Each side forms its new membership in its own time.
+            self.clusport("node1", "wait", "--for", "state=down", "node", "node3",
+                          "--timeout", f"{LIMIT}s")
             self.assertEqual([self.status(node)[key] for node in ("node1", "node3") for key in ("quorate", "stale")],
                              [True, False, False, True])
             # That node shows the last known state.
