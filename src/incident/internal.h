@@ -299,9 +299,6 @@ bool witness_ask(struct incidents *t, const char *node);
 const char *witness_awaited_by(const struct incident *i);
 /* Replaces the unknown cause of an incident that began in a gap, if its node has stopped running in it. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i);
-/* Returns whether the node's record says that it stopped running in the gap before the incident. */
-bool witness_has_stopped_in_gap(const struct incidents *t, const struct node *n,
-                                const struct incident *i);
 void witness_commit(struct incidents *t);
 void witness_forget(struct incidents *t, const char *node);
 

@@ -174,7 +174,7 @@ static bool may_have_abandoned_instance(const struct incidents *t, const struct 
         const struct incident *outage = tracker_latest(t, n->o.id);
         if (!incident_lasts_beyond(outage, i->began_ms))
             continue;
-        if (!incident_is_open(outage) && witness_has_stopped_in_gap(t, n, i))
+        if (!incident_is_open(outage) && outage->has_stopped_in_gap && i->gap_ms > 0)
             continue;
         if ((!outage->is_planned || outage->has_abandoned) && !steps_last(outage, ends, NULL) &&
             !steps_last(i, ends, n->o.name))

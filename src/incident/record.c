@@ -99,6 +99,7 @@ static const struct record_field note_fields[] = {
     {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
     {FIELD("silent_node", STRING, silent_node), .is_optional = true},
     {FIELD("abandoned", FLAG, has_abandoned), .is_optional = true},
+    {FIELD("stopped_in_gap", FLAG, has_stopped_in_gap), .is_optional = true},
     {FIELD("failure_ignored", FLAG, is_failure_ignored), .is_optional = true},
     {FIELD("repeated", FLAG, is_repeated)},
     {FIELD("key", STRING, key)},

@@ -86,17 +86,18 @@ struct incident {
     struct spans spans;
     bool is_down, began_down;
     bool may_serve; /* although it is down, an instance that Pacemaker has lost track of may run */
-    bool has_abandoned;   /* the node of an outage has left without stopping an instance */
-    bool is_repeated;     /* it is a crash loop */
-    char *key;            /* see struct cause_fact */
-    char *resource_id;    /* the resource whose failure is the cause */
-    int64_t failure_ns;   /* time of its last failure that was counted */
-    char *other_group_id; /* the group on which it depends */
-    char *silent_node;    /* name of the lost node, until that has told for how long it ran on */
-    char *promoted_from;  /* name of the node that had the promoted instance */
-    char *primary;        /* the same for the last one that had it */
-    bool is_unnoticed;    /* the group went down, maybe before the first sign of it */
-    int64_t gap_ms;       /* length of the time without a record in which it began, or 0 */
+    bool has_abandoned;      /* the node of an outage has left without stopping an instance */
+    bool has_stopped_in_gap; /* by its own record, that node stopped running in the gap before */
+    bool is_repeated;        /* it is a crash loop */
+    char *key;               /* see struct cause_fact */
+    char *resource_id;       /* the resource whose failure is the cause */
+    int64_t failure_ns;      /* time of its last failure that was counted */
+    char *other_group_id;    /* the group on which it depends */
+    char *silent_node;       /* name of the lost node, until that has told for how long it ran on */
+    char *promoted_from;     /* name of the node that had the promoted instance */
+    char *primary;           /* the same for the last one that had it */
+    bool is_unnoticed;       /* the group went down, maybe before the first sign of it */
+    int64_t gap_ms;          /* length of the time without a record in which it began, or 0 */
     /* Pacemaker ignores the failure that has begun it, so the group may be down while online. */
     bool is_failure_ignored;
     bool has_room;

@@ -234,6 +234,10 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     account_derive(r, o, &a);
     if (!has_reason || a.fact)
         replace_record_steps(t, i, r, o);
+    /* The outage keeps this, because the next term does not get the record again. */
+    const struct node_fact *end = account_find_end(r, o);
+    if (o->gap_ms > 0 && end && end->kind == FACT_STOPPED)
+        i->has_stopped_in_gap = true;
     i->is_row_outdated = true;
     tracker_touch(t, i);
     if (has_reason)
@@ -265,12 +269,6 @@ static const struct node_fact *find_stop_in_gap(const struct incidents *t, const
     const struct seen_outage o = {t->timing, .began_ms = ended_ns / NS_PER_MS, .gap_ms = gap_ms};
     const struct node_fact *end = k ? account_find_end(&k->record, &o) : NULL;
     return end && end->kind == FACT_STOPPED ? end : NULL;
-}
-
-bool witness_has_stopped_in_gap(const struct incidents *t, const struct node *n,
-                                const struct incident *i)
-{
-    return find_stop_in_gap(t, n, i->began_ns, i->gap_ms) != NULL;
 }
 
 static int64_t time_of_fact(const struct incidents *t, int64_t wall_ms)
