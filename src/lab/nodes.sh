@@ -136,11 +136,13 @@ switch_off() { # node cause
 }
 
 # The node and its clusportd see it as a member of a cluster with quorum and a DC. If the others fence it only now for its last failure,
-# it is started again.
-is_member() { # node
-    local state member
+# it is started again. So are the nodes that start with it, because it may need their votes.
+is_member() { # node [companion...]
+    local state member each
     member=$(name_in_cluster "$1")
-    if is_off "$lab/$1"; then boot "$1"; fi
+    for each; do
+        if is_off "$lab/$each"; then boot "$each"; fi
+    done
     state=$(in_node "$1" crm_mon --one-shot --output-as=xml 2>/dev/null) &&
         grep -q '<current_dc present="true".* with_quorum="true"' <<<"$state" &&
         grep -q "<node name=\"$member\" .*online=\"true\".* pending=\"false\"" <<<"$state" &&
@@ -162,7 +164,7 @@ start() { # node...
     switch_on "$@"
     [ "$(<"$lab/timing")" = fast ] || local limit=400 period=2 # the wait for a DC, a new membership and a fencing may come first
     for node; do
-        wait_until $limit is_member "$node" ||
+        wait_until $limit is_member "$node" "$@" ||
             fail "$node is not in a cluster with quorum after $SECONDS s; its logs end with:"$'\n'"$(
                 tail -n 5 "$lab/$node"/log/{boot,clusportd,corosync/corosync.log,pacemaker/pacemaker.log} 2>&1)"
         echo "$node is a member"
