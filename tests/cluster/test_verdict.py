@@ -130,6 +130,10 @@ class Verdict(unittest.TestCase):
                 self.record[key] = [[150, 150 + seconds]]
                 self.assert_fails(kind)
 
+    def test_a_fencing_during_the_set_up_leaves_no_verdict(self):
+        self.record["fencings"] = [{"time": self.record["began"] - 30, "node": "node1"}]
+        self.assert_fails("starved")
+
     def test_a_starved_run_does_not_pass(self):
         self.record.update(plan="two: idle", stalls=[[150, 153]])
         with (mock.patch("judge.batch.play", return_value=self.record),

@@ -270,6 +270,10 @@ def reasons_against_verdict(record):
     longest = max((ended - began for began, ended in stalls), default=0)
     if longest > LONGEST_STALL or length(stalls) > length(run) / 5:
         return [("starved", f"the site got no CPU for {length(stalls):.1f} s, and for {longest:.1f} s at once; lower CLUSPORT_JOBS")]
+    for fencing in record["fencings"]:
+        if fencing["time"] < record["began"]:  # the site was not the one that the plan expects
+            return [("starved", f"{fencing['node']} was fenced before the plan began; "
+                                "lower CLUSPORT_JOBS")]
     return []
 
 
