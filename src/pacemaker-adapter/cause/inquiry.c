@@ -434,9 +434,15 @@ static bool does_change_concern(const struct comparison *c, const char *group)
     return dependency || find_direct_finding(c, group);
 }
 
+/* Agents set attributes all the time, and Pacemaker cancels a monitor for each change of role. */
+static bool is_routine_change(const struct timeline_entry *e)
+{
+    return e->is_attribute || e->is_cancellation;
+}
+
 /* Returns the comparison for the last of ClusPort's writes that concerns the group, before it began
- * to stop. Returns NULL if anything but transient attributes has changed since: agents set those
- * all the time, but a failure, a lost node or another tool's edit is a cause of its own. */
+ * to stop. Returns NULL if a later change is no routine: a failure, a lost node or another tool's
+ * edit is a cause of its own. */
 static const struct comparison *find_own_write(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d,
@@ -451,7 +457,7 @@ static const struct comparison *find_own_write(const struct recollection *past,
         if (has_action_on_group(e, d))
             return NULL;
         if (!is_own_write(e)) {
-            if (e->is_input && !e->is_attribute)
+            if (e->is_input && !is_routine_change(e))
                 return NULL;
             continue;
         }
@@ -479,7 +485,7 @@ static bool may_entry_concern(const struct recollection *past, uint64_t number, 
 }
 
 /* Returns whether a change shortly before ClusPort's write, or after it, may be the cause instead.
- * It examines at most `budget` attributes, and takes any further one for such a change. */
+ * It examines at most `budget` routine ones, and takes any further one for such a change. */
 static bool is_write_contested(const struct comparison *own, const struct disturbance *d,
                                const struct search_goal *goal, unsigned budget)
 {
@@ -490,7 +496,7 @@ static bool is_write_contested(const struct comparison *own, const struct distur
             return false;
         if (!e->is_input || is_own_write(e))
             continue;
-        if (!e->is_attribute || budget == 0 || may_entry_concern(own->past, n, d->group))
+        if (!is_routine_change(e) || budget == 0 || may_entry_concern(own->past, n, d->group))
             return true;
         budget--;
     }

@@ -247,6 +247,13 @@ static void forget_old_results(const struct timeline_entry *e)
         all[i].result = NULL;
 }
 
+static bool cancels_monitor(const xmlNode *change, const char *path)
+{
+    g_autofree char *record = find_id_in_path(path, "/lrm_rsc_op[@id='");
+    /* A record's id ends with the interval, which is 0 for all but recurring operations. */
+    return record && !g_str_has_suffix(record, "_0") && cib_has(change, "operation", "delete");
+}
+
 /* A node's whole history is rewritten after an election. It has only old results, so it is skipped. */
 static void note_history_change(struct timeline_entry *e, const xmlNode *cib, const xmlNode *change,
                                 const char *path)
@@ -424,6 +431,7 @@ void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *p
         if (cib_first(change, "lrm"))
             note_rewritten_history(t, path);
         e->is_attribute = e->is_attribute || strstr(path, "/transient_attributes");
+        e->is_cancellation = e->is_cancellation || cancels_monitor(change, path);
         e->is_edit = e->is_edit || g_str_has_prefix(path, "/cib/configuration/resources") ||
                      g_str_has_prefix(path, "/cib/configuration/constraints");
         if (g_str_has_prefix(path, "/cib/configuration") && !e->author)

@@ -41,14 +41,15 @@ struct timeline_entry {
     char *text;       /* the patch, or the resulting CIB if `is_whole` is set */
     char *version;    /* version of the resulting CIB */
     bool is_whole;
-    bool is_gap;        /* the changes before this entry are unknown */
-    bool is_input;      /* it changes more than the progress of operations */
-    bool is_erasure;    /* it erases the history of a resource, as a cleanup does */
-    bool is_edit;       /* it changes resources or constraints */
-    bool is_attribute;  /* it changes transient attributes of a node */
-    char *wiped_node;   /* id of a member whose whole history it deletes, or NULL */
-    bool is_incomplete; /* the CIB lacks a history that was rewritten a moment later */
-    json_t *author;     /* as in author.h; NULL unless it changes the configuration */
+    bool is_gap;          /* the changes before this entry are unknown */
+    bool is_input;        /* it changes more than the progress of operations */
+    bool is_erasure;      /* it erases the history of a resource, as a cleanup does */
+    bool is_edit;         /* it changes resources or constraints */
+    bool is_attribute;    /* it changes transient attributes of a node */
+    bool is_cancellation; /* it deletes the record of a recurring monitor */
+    char *wiped_node;     /* id of a member whose whole history it deletes, or NULL */
+    bool is_incomplete;   /* the CIB lacks a history that was rewritten a moment later */
+    json_t *author;       /* as in author.h; NULL unless it changes the configuration */
     GArray *operations;
 };
 
