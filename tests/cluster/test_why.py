@@ -276,7 +276,8 @@ class Long(Causes):
     def test_the_leader_is_cut_off_during_an_incident(self):
         leader = self.status("node1")["journals"]["leader"]
         survivor = self.others(leader)[0]
-        self.place("homeless", survivor)
+        # The loss of another node would supersede its incident only within seconds of the stop.
+        self.place("homeless", leader, meta={"resource-stickiness": 1000})
         self.place("beside", leader, meta={"resource-stickiness": 1000})
         self.configure("constraints", banning_rule(
             "nowhere", "homeless", '<expression id="anywhere" attribute="#uname" operation="defined"/>'))
