@@ -23,6 +23,7 @@ struct fencer {
     struct external_state *external;
     json_t *is_off; /* name of a node → whether its outcome in external->fenced is a success */
     json_t *event_times; /* name of a node → when the last event about it came, in seconds */
+    time_t connected_at;
     struct fencer_events events;
     stonith_t *api;
     guint retry, history_idle;
@@ -185,6 +186,7 @@ static gboolean on_fencer_retry(void *fencer)
     f->api->cmds->register_notification(f->api, "st_notify_disconnect", on_fencer_lost);
     on_fencing_history_changed(f->api, NULL);
     f->retry = 0;
+    f->connected_at = time(NULL);
     f->events.connected(f->events.context, f);
     return G_SOURCE_REMOVE;
 }
@@ -199,14 +201,18 @@ char *fencer_read_metadata(struct fencer *f, const char *agent)
 }
 
 /* The fencer that was asked records a success at once, but sends the event only when its message to
- * all nodes has come back. A success from before our connection gets none, so the wait is limited. */
+ * all nodes has come back, and Corosync can hold that up. The event of a success from before our
+ * connection has most likely passed us by, so that wait is short. */
 static bool is_fencing_event_to_come(const struct fencer *f, const stonith_history_t *h)
 {
     if (h->state != st_done)
         return h->state != st_failed;
     const json_int_t last_event = json_integer_value(json_object_get(f->event_times, h->target));
     const time_t age = time(NULL) - h->completed;
-    return h->completed > last_event && age >= 0 && age <= EVENT_DELAY_SECONDS;
+    time_t longest_delay = EVENT_DELAY_SECONDS;
+    if (h->completed >= f->connected_at)
+        longest_delay += (time_t)(timing_stall_ms(&f->external->timing) / 1000);
+    return h->completed > last_event && age >= 0 && age <= longest_delay;
 }
 
 bool fencer_may_be_fencing(struct fencer *f, const char *node)

@@ -324,8 +324,9 @@ static int fencer_history(stonith_t *api, int options, const char *node, stonith
         const json_t *entry = json_array_get(states, i);
         const char *state = node ? json_string_value(entry) : text_field(entry, "state");
         *ret = calloc(1, sizeof(**ret));
-        if (strcmp(state, "just-done") == 0) {
-            (*ret)->completed = g_get_real_time() / G_USEC_PER_SEC;
+        int second; /* since the start of the scenario */
+        if (sscanf(state, "done-at-%d", &second) == 1) {
+            (*ret)->completed = EPOCH_SECONDS + second;
             state = "done";
         }
         (*ret)->target = g_strdup(node ? node : text_field(entry, "target"));
