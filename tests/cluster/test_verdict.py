@@ -130,8 +130,12 @@ class Verdict(unittest.TestCase):
                 self.record[key] = [[150, 150 + seconds]]
                 self.assert_fails(kind)
 
-    def test_a_fencing_during_the_set_up_leaves_no_verdict(self):
-        self.record["fencings"] = [{"time": self.record["began"] - 30, "node": "node1"}]
+    def test_a_fencing_during_the_set_up_is_excused_only_by_an_earlier_stall(self):
+        fenced = self.record["began"] - 30
+        self.record["fencings"] = [{"time": fenced, "node": "node1"}]
+        self.record["corosync_stalls"] = [[fenced + 5, fenced + 8]]
+        self.assert_fails("lab")
+        self.record["corosync_stalls"] = [[fenced - 8, fenced - 5]]
         self.assert_fails("starved")
 
     def test_a_starved_run_does_not_pass(self):

@@ -260,6 +260,18 @@ def complaints(case, assertions):
     return ((kind, text) for kind, functions in assertions.items() for assertion in functions for text in assertion(case))
 
 
+def explain_early_fencing(record):
+    """A fencing during the set-up spoils the site. It may be our fault unless Corosync stalled."""
+    for fencing in record["fencings"]:
+        if fencing["time"] >= record["began"]:
+            continue
+        text = f"{fencing['node']} was fenced before the plan began"
+        if any(began < fencing["time"] for began, _ in record.get("corosync_stalls", [])):
+            return [("starved", f"{text}, after Corosync got no CPU; lower CLUSPORT_JOBS")]
+        return [("lab", text)]
+    return []
+
+
 def reasons_against_verdict(record):
     """A run proves nothing if its site did not recover, or if the clients or a Corosync that nobody had paused got no CPU."""
     if record["error"]:
@@ -270,11 +282,7 @@ def reasons_against_verdict(record):
     longest = max((ended - began for began, ended in stalls), default=0)
     if longest > LONGEST_STALL or length(stalls) > length(run) / 5:
         return [("starved", f"the site got no CPU for {length(stalls):.1f} s, and for {longest:.1f} s at once; lower CLUSPORT_JOBS")]
-    for fencing in record["fencings"]:
-        if fencing["time"] < record["began"]:  # the site was not the one that the plan expects
-            return [("starved", f"{fencing['node']} was fenced before the plan began; "
-                                "lower CLUSPORT_JOBS")]
-    return []
+    return explain_early_fencing(record)
 
 
 def judge(record):
