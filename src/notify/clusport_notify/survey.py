@@ -13,6 +13,7 @@ from .text import name_some, seconds_of
 PAUSE_S = 6  # a shorter pause of a node is worth no message
 RETURN_S = 10  # the news that a node is back waits this long for a failback to begin
 MOST_RECORDS = 20
+ACCURACY_MS = 1000  # of the times in an incident
 
 
 class Check(NamedTuple):
@@ -67,6 +68,13 @@ def explain_problem(listed: Json) -> Problem:
 def shows_outage(incident: Json) -> bool:
     """An incident that is open has no outcome yet, so only its downtime counts."""
     return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
+
+
+def is_planned_downtime(incident: Json) -> bool:
+    """Returns whether planned work kept the group down throughout. A clone may have served."""
+    downtime_ms = incident["downtime_ms"]
+    return bool(incident["planned"] and downtime_ms and
+                incident["duration_ms"] - downtime_ms < ACCURACY_MS)
 
 
 def item_of_record(kind: str, record: Json) -> Item:
@@ -189,9 +197,23 @@ class Survey:
             return "over"
         return {"whole": "over", "degraded": "over", "offline": "offline"}.get(group["health"], "")
 
+    def find_incidents(self, item: Item, is_listed: bool) -> List[Json]:
+        """Planned work is no news, but its downtime belongs to the outage that it turned into."""
+        def is_mine(incident: Json) -> bool:
+            if str(incident["id"]) in item.records:
+                return True
+            is_successor = str(incident.get("supersedes")) in item.records
+            is_current = is_listed and not incident["ended"]
+            return incident["group"] == item.name and (is_successor or is_current)
+
+        incidents = self.history["incidents"]
+        mine = {each["id"]: each.get("supersedes") for each in incidents if is_mine(each)}
+        superseded = set(mine.values())
+        return [each for each in incidents
+                if each["id"] in mine or (each["id"] in superseded and is_planned_downtime(each))]
+
     def follow_group(self, item: Item, is_listed: bool) -> Item:
-        mine = [each for each in self.history["incidents"] if str(each["id"]) in item.records or
-                (each["group"] == item.name and (is_listed and not each["ended"] or str(each.get("supersedes")) in item.records))]
+        mine = self.find_incidents(item, is_listed)
         item = item._replace(records={str(each["id"]): each["count"] for each in mine[-MOST_RECORDS:]} or item.records)
         failed = {RESOURCE + name for each in mine for name in each["failed"]}
         item = item._replace(marks=sorted(failed.union(item.marks)))

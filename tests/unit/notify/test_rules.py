@@ -328,6 +328,15 @@ class Failures(Cluster):
             self.end(later)
             self.assertRegex(*self.wait(QUIET * 2), "^ok: db runs on node1 again after 4.0 s")
 
+    def test_the_downtime_includes_planned_work_that_went_wrong(self):
+        for planned_ms, expected in (6000, "8.0 s"), (3600_000, "2.0 s"):  # or it served in between
+            self.setUp()
+            work = self.record("incidents", group="db", cause="standby", planned=True)
+            self.assertEqual(self.wait(6), [])
+            self.end(work, outcome="superseded", downtime_ms=6000, duration_ms=planned_ms)
+            self.end(self.begin("db", supersedes=1))
+            self.assertRegex(*self.wait(QUIET * 2), f"db runs on node1 again after {expected}: app")
+
     def test_good_news_does_not_overtake_an_alarm(self):
         self.end(self.begin("web"))
         self.wait(2)
