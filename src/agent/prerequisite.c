@@ -24,7 +24,8 @@ struct prerequisite {
     char *resource_id;
     enum prerequisite_kind kind;
     struct definition definition;
-    uint64_t disk_blocks;           /* as in the last snapshot */
+    uint64_t disk_arrivals;         /* when the wait began */
+    bool is_starting;               /* its resource has not failed yet */
     struct prerequisite *next_back; /* next one that the current poll reports */
 };
 
@@ -40,7 +41,7 @@ static void prerequisite_free(struct prerequisite *p)
 /* All prerequisites share one snapshot of the machine in each poll. */
 struct machine_snapshot {
     struct ifaddrs *links; /* NULL if they are unknown */
-    uint64_t disk_blocks;  /* size of all disks together */
+    uint64_t disk_arrivals;
 };
 
 static void machine_snapshot_fini(struct machine_snapshot *s)
@@ -56,25 +57,51 @@ static struct ifaddrs *read_machine_links(void)
     return getifaddrs(&links) == 0 ? links : NULL;
 }
 
-static uint64_t count_disk_blocks(void)
+/* Returns a number that differs for each disk that the device has held, or 0 for a partition and
+ * before Linux 5.15. */
+static unsigned long long read_disk_sequence(unsigned major, unsigned minor)
 {
-    FILE *disks = fopen("/proc/partitions", "re");
-    unsigned long long blocks;
-    uint64_t sum = 0;
-    char line[256];
+    unsigned long long sequence;
+    char path[64];
 
-    while (disks && fgets(line, sizeof(line), disks))
-        if (sscanf(line, "%*u %*u %llu", &blocks) == 1)
-            sum += blocks;
-    if (disks)
-        fclose(disks);
-    return sum;
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/diskseq", major, minor);
+    FILE *file = fopen(path, "re");
+    if (!file)
+        return 0;
+    const bool is_read = fscanf(file, "%llu", &sequence) == 1;
+    fclose(file);
+    return is_read ? sequence : 0;
 }
 
-static struct machine_snapshot take_machine_snapshot(void)
+/* Compares each disk with the last look, because another one may have left meanwhile. */
+static void count_disk_arrivals(struct prerequisites *all)
 {
+    _cleanup_(map_destroyp) struct map *disks = map_create();
+    FILE *partitions = disks ? fopen("/proc/partitions", "re") : NULL;
+    unsigned long long blocks;
+    unsigned major, minor;
+    char line[256], key[80];
+
+    if (!partitions)
+        return;
+    while (fgets(line, sizeof(line), partitions)) {
+        if (sscanf(line, "%u %u %llu", &major, &minor, &blocks) != 3)
+            continue;
+        snprintf(key, sizeof(key), "%u:%u %llu %llu", major, minor, blocks,
+                 read_disk_sequence(major, minor));
+        if (map_put(disks, key, all) == 0 && all->disks && !map_get(all->disks, key))
+            all->disk_arrivals++;
+    }
+    fclose(partitions);
+    map_destroy(all->disks);
+    all->disks = TAKE_PTR(disks);
+}
+
+static struct machine_snapshot take_machine_snapshot(struct prerequisites *all)
+{
+    count_disk_arrivals(all);
     return (struct machine_snapshot){.links = read_machine_links(),
-                                     .disk_blocks = count_disk_blocks()};
+                                     .disk_arrivals = all->disk_arrivals};
 }
 
 /* Returns the address that the agent sets, or NULL. */
@@ -90,7 +117,7 @@ static bool is_prerequisite_there(const struct prerequisite *p, const struct mac
     if (p->kind == PREREQUISITE_DEVICE)
         return access(parameters_find(parameters, "device"), F_OK) == 0;
     if (p->kind == PREREQUISITE_ANY_DISK)
-        return now->disk_blocks > p->disk_blocks;
+        return now->disk_arrivals > p->disk_arrivals;
     const struct ifaddrs *link = address_choose_link(now->links, parameters_find(parameters, "ip"),
                                                      parameters_find(parameters, "nic"));
     return link && address_link_works(link);
@@ -99,19 +126,18 @@ static bool is_prerequisite_there(const struct prerequisite *p, const struct mac
 static int on_prerequisite_poll(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct prerequisites *all = userdata;
-    _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot();
+    _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot(all);
     struct prerequisite *back = NULL;
 
     (void)usec;
     for (struct map_entry *e = map_first(all->awaited), *next; e; e = next) {
         struct prerequisite *p = e->value;
         next = map_next(all->awaited, e);
-        if (is_prerequisite_there(p, &now)) {
+        if (!p->is_starting && is_prerequisite_there(p, &now)) {
             map_remove(all->awaited, p->resource_id);
             p->next_back = back;
             back = p;
         }
-        p->disk_blocks = now.disk_blocks;
     }
     sd_event_source_set_time_relative(source, POLL_US);
     sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
@@ -143,18 +169,21 @@ static void prerequisite_freep(struct prerequisite **p)
     prerequisite_free(*p);
 }
 
-void prerequisites_await(struct prerequisites *all, const char *resource_id, const char *definition,
-                         const struct property_table *properties)
+static void await_what_is_missing(struct prerequisites *all, const char *resource_id,
+                                  const char *definition, const struct property_table *properties,
+                                  bool is_starting)
 {
     _cleanup_(prerequisite_freep) struct prerequisite *p = calloc(1, sizeof(*p));
 
+    prerequisites_forget(all, resource_id);
     if (!p || definition_resolve(definition, properties, &p->definition) < 0 ||
         !choose_prerequisite_kind(p))
         return;
-    _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot();
-    p->disk_blocks = now.disk_blocks;
+    _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot(all);
+    p->disk_arrivals = now.disk_arrivals;
     if (is_prerequisite_there(p, &now))
         return;
+    p->is_starting = is_starting;
     p->resource_id = strdup(resource_id);
     if (!all->awaited)
         all->awaited = map_create();
@@ -164,6 +193,23 @@ void prerequisites_await(struct prerequisites *all, const char *resource_id, con
         return;
     if (map_put(all->awaited, resource_id, p) == 0)
         (void)TAKE_PTR(p);
+}
+
+void prerequisites_note_start(struct prerequisites *all, const char *resource_id,
+                              const char *definition, const struct property_table *properties)
+{
+    await_what_is_missing(all, resource_id, definition, properties, true);
+}
+
+void prerequisites_await(struct prerequisites *all, const char *resource_id, const char *definition,
+                         const struct property_table *properties)
+{
+    struct prerequisite *p = all->awaited ? map_get(all->awaited, resource_id) : NULL;
+
+    if (p && p->is_starting)
+        p->is_starting = false;
+    else
+        await_what_is_missing(all, resource_id, definition, properties, false);
 }
 
 void prerequisites_forget(struct prerequisites *all, const char *resource_id)
@@ -178,6 +224,7 @@ void prerequisites_fini(struct prerequisites *all)
          e = map_next(all->awaited, e))
         prerequisite_free(e->value);
     map_destroy(TAKE_PTR(all->awaited));
+    map_destroy(TAKE_PTR(all->disks));
     all->poll = sd_event_source_disable_unref(all->poll);
 }
 

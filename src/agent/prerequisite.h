@@ -21,12 +21,18 @@ struct prerequisites {
     /* Reports once that a resource has what it lacked. It is called from the loop, and may await and forget. */
     void (*back)(void *context, const char *resource_id);
     void *context;
-    struct map *awaited;   /* resource id → struct prerequisite; NULL until the first one */
-    sd_event_source *poll; /* NULL while nothing is awaited */
+    struct map *awaited;    /* resource id → struct prerequisite; NULL until the first one */
+    sd_event_source *poll;  /* NULL while nothing is awaited */
+    struct map *disks;      /* its keys identify the disks at the last look */
+    uint64_t disk_arrivals; /* how many new disks all looks have found */
 };
 
-/* Waits for what a resource of this definition lacks now, if anything. Does nothing when out of memory. PRE: nothing is
- * awaited for the resource. */
+/* Remembers what a resource lacks as it starts, because that may come after its agent has given up
+ * and before the failure is known. Nothing is reported before prerequisites_await(). */
+void prerequisites_note_start(struct prerequisites *all, const char *resource_id,
+                              const char *definition, const struct property_table *properties);
+/* Waits for what a failed resource lacked at its start, or else lacks now, if anything. Both
+ * functions do nothing when out of memory. */
 void prerequisites_await(struct prerequisites *all, const char *resource_id, const char *definition,
                          const struct property_table *properties);
 void prerequisites_forget(struct prerequisites *all,

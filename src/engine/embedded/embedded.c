@@ -17,6 +17,7 @@
 #include "engine/transaction.h"
 #include "engine/types.h"
 #include "engine/watching.h"
+#include "model/disk.h"
 
 /* The engine of a single node, which always has quorum. The failover manager decides. This file passes events to it,
  * performs its actions, and reports their results. */
@@ -48,13 +49,14 @@ static void follow_failures(struct embedded *m, const struct buffer *changes)
         if ((kind != CHANGE_RESOURCE_STATE && kind != CHANGE_RESOURCE_DELETED) ||
             change_decode(changes->data + at, changes->size - at, &c) < 0)
             continue;
-        prerequisites_forget(&m->prerequisites, c.object_id);
         const struct resource *r = model_resource(m->options->model, c.object_id);
         _cleanup_(property_table_fini) struct property_table properties = {0};
         if (r && r->o.state == RESOURCE_FAILED &&
             model_properties(m->options->model, &r->o, PROPERTIES_PRIVATE, &properties) == 0)
             prerequisites_await(&m->prerequisites, r->o.id, r->resource_type->definition,
                                 &properties);
+        else
+            prerequisites_forget(&m->prerequisites, c.object_id);
     }
 }
 
@@ -368,6 +370,16 @@ static void perform_operation(struct embedded *m, const struct action *a)
         on_agent_result(m, a->id, AGENT_NOT_RUN, strerror(-r));
 }
 
+/* Other agents may create their own device, which would then restart them without end. */
+static void note_start_of_mount(struct embedded *m, const struct agent_task *start)
+{
+    const struct resource *r = model_resource(m->options->model, start->resource_id);
+
+    if (r && resource_is_mount(r))
+        prerequisites_note_start(&m->prerequisites, r->o.id, r->resource_type->definition,
+                                 &start->properties);
+}
+
 /* Takes the action. */
 static void perform_start(struct embedded *m, struct engine_action *base)
 {
@@ -380,6 +392,7 @@ static void perform_start(struct embedded *m, struct engine_action *base)
         m->unchecked_starts = base;
         return;
     }
+    note_start_of_mount(m, &a->operation);
     if (code || reason)
         on_agent_result(m, a->id, AGENT_NOT_RUN, reason ? reason : strerror(ENOMEM));
     else

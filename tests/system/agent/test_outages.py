@@ -2,13 +2,18 @@
 # SPDX-License-Identifier: MIT
 """Addresses and disks through an outage of what they need, with the stock agents: test_outages.py BUILD. Root."""
 
+import contextlib
+import fcntl
+import glob
 import os
 import re
+import signal
 import subprocess
+import tempfile
 
 from commands import CommandTest
-from files import shell
-from harness import CLUSPORTD, main
+from files import read, shell
+from harness import CLUSPORTD, main, until
 from namespaces import enter_namespaces
 
 
@@ -79,16 +84,56 @@ class Outages(CommandTest):
         for name in "elsewhere", "crash":
             self.assertEqual(self.states(name), ["OnlinePending", "Failed"], name)
 
-    def test_disk_appears(self):
-        folder, label = self.service.folder, f"late{os.getpid()}"
+    def create_missing_disk(self):
+        """Returns the image that the resource "disk" needs."""
+        folder, label = tempfile.mkdtemp(dir=self.service.folder), f"late{os.urandom(4).hex()}"
         if subprocess.run(["losetup", "--find"], capture_output=True, check=False).returncode != 0:
             self.skipTest("there are no loop devices")
         shell(f"truncate -s 16M {folder}/disk && mkfs.ext4 -q -L {label} {folder}/disk && mkdir {folder}/data")
         self.create("disk", "Physical Disk", f"Device=LABEL={label}", f"Directory={folder}/data")
+        return f"{folder}/disk"
+
+    def attach(self, image):
+        self.addCleanup(self.detach, image)
+        shell(f"losetup --find {image}")
+
+    @staticmethod
+    def detach(image):
+        shell(f"losetup -n -O NAME --associated {image} | xargs -r losetup --detach")
+
+    @contextlib.contextmanager
+    def service_is_paused(self):
+        self.service.process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.service.process.send_signal(signal.SIGCONT)
+
+    def test_disk_appears_while_another_leaves(self):
+        image = self.create_missing_disk()
+        shell(f"truncate --reference {image} {image}.other")
+        self.attach(f"{image}.other")
         self.done("resource", "online", "disk")
         self.assertIn("no disk has LABEL=", self.await_failure("disk"))
-        self.addCleanup(shell, "losetup --detach " + shell(f"losetup --find --show {folder}/disk"))
+        with self.service_is_paused():
+            self.detach(f"{image}.other")
+            self.attach(image)
         self.await_state("online", "disk")
+
+    def test_disk_appears_between_the_search_and_the_failure(self):
+        image = self.create_missing_disk()
+        scratch, = glob.glob(f"{self.service.state}.agents/*/")
+        with open(f"{scratch}/physical-disk.lock", "w") as lock:
+            fcntl.lockf(lock, fcntl.LOCK_EX)  # the agent waits for it before its search
+            self.done("resource", "online", "disk")
+            waiter = rf"-> .* (\d+) \w+:\w+:{os.fstat(lock.fileno()).st_ino} "
+            agent = until(lambda: re.search(waiter, read("/proc/locks")), "the agent")[1]
+            with self.service_is_paused():
+                fcntl.lockf(lock, fcntl.LOCK_UN)
+                until(lambda: "zombie" in read(f"/proc/{agent}/status"), "the end of the agent")
+                self.attach(image)
+        self.await_state("online", "disk")
+        self.assertIn("Failed", self.states("disk"))
 
     def test_mount_behind_a_link(self):
         folder = os.path.realpath(self.service.folder)
