@@ -441,8 +441,8 @@ static bool is_routine_change(const struct timeline_entry *e)
 }
 
 /* Returns the comparison for the last of ClusPort's writes that concerns the group, before it began
- * to stop. Returns NULL if a later change is no routine: a failure, a lost node or another tool's
- * edit is a cause of its own. */
+ * to stop. Returns NULL if a later change is a cause of its own, such as a failure, a lost node or
+ * another tool's edit. */
 static const struct comparison *find_own_write(const struct recollection *past,
                                                struct inquiry_cache *cache,
                                                const struct disturbance *d,
