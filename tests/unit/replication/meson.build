@@ -1,5 +1,5 @@
 test('replication-replica',
-  executable('test_replica', 'test_replica.c', '../../support/rounds.c',
+  executable('test_replica', 'test_replica.c', 'simulation.c', '../../support/rounds.c',
     include_directories: tests_include, dependencies: replication_dep),
   suite: ['unit', 'long'], timeout: 300)
 
