@@ -41,6 +41,29 @@ static void transaction_begin(struct embedded *m, const struct change_actor *act
 }
 
 /* Awaits what a resource lacks, from its failure until its next change. */
+static void follow_failure(struct embedded *m, const char *resource_id)
+{
+    const struct resource *r = model_resource(m->options->model, resource_id);
+    _cleanup_(property_table_fini) struct property_table properties = {0};
+
+    if (r && r->o.state == RESOURCE_FAILED &&
+        model_properties(m->options->model, &r->o, PROPERTIES_PRIVATE, &properties) == 0)
+        prerequisites_await(&m->prerequisites, r->o.id, r->resource_type->definition, &properties);
+    else
+        prerequisites_forget(&m->prerequisites, resource_id);
+}
+
+/* A resource that had failed before the service started has no change of state. */
+static void follow_earlier_failures(struct embedded *m)
+{
+    const struct map *resources = model_objects(m->options->model, OBJECT_RESOURCE);
+
+    for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct object *resource = e->value;
+        follow_failure(m, resource->id);
+    }
+}
+
 static void follow_failures(struct embedded *m, const struct buffer *changes)
 {
     for (size_t at = 0; at < changes->size; at += change_size(changes->data + at)) {
@@ -49,14 +72,7 @@ static void follow_failures(struct embedded *m, const struct buffer *changes)
         if ((kind != CHANGE_RESOURCE_STATE && kind != CHANGE_RESOURCE_DELETED) ||
             change_decode(changes->data + at, changes->size - at, &c) < 0)
             continue;
-        const struct resource *r = model_resource(m->options->model, c.object_id);
-        _cleanup_(property_table_fini) struct property_table properties = {0};
-        if (r && r->o.state == RESOURCE_FAILED &&
-            model_properties(m->options->model, &r->o, PROPERTIES_PRIVATE, &properties) == 0)
-            prerequisites_await(&m->prerequisites, r->o.id, r->resource_type->definition,
-                                &properties);
-        else
-            prerequisites_forget(&m->prerequisites, c.object_id);
+        follow_failure(m, c.object_id);
     }
 }
 
@@ -512,6 +528,7 @@ static int embedded_start(struct engine *e, const struct engine_options *options
         r = types_report(options, embedded_report, m);
     if (r < 0)
         return r;
+    follow_earlier_failures(m);
     char boot[SCRATCH_BOOT_NAME_SIZE];
     /* The node comes before the links, because an interface belongs to a node. */
     embedded_report(m,

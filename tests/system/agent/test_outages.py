@@ -109,6 +109,14 @@ class Outages(CommandTest):
         finally:
             self.service.process.send_signal(signal.SIGCONT)
 
+    def test_disk_appears_after_a_restart_of_the_service(self):
+        image = self.create_missing_disk()
+        self.done("resource", "online", "disk")
+        self.await_failure("disk")
+        self.service.restart()
+        self.attach(image)
+        self.await_state("online", "disk")
+
     def test_disk_appears_while_another_leaves(self):
         image = self.create_missing_disk()
         shell(f"truncate --reference {image} {image}.other")
