@@ -94,7 +94,8 @@ def end_with_records(item: Item, records: List[Json]) -> Item:
         cause += f" ({failures} failures in all)"
     bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
     is_estimate = item.kind != "node" and any(each.get("estimated") for each in records)  # a cut-off node may have served on
-    return item._replace(problem=item.problem._replace(cause=cause), downtime=[0, bounds[1]] if is_estimate else bounds)
+    problem = item.problem._replace(cause=cause, since=records[0]["began"])
+    return item._replace(problem=problem, downtime=[0, bounds[1]] if is_estimate else bounds)
 
 
 class Survey:

@@ -16,6 +16,7 @@ import test_lookout
 from clusport_notify import stored
 from clusport_notify.decide import Told, decide
 from clusport_notify.survey import Check, Survey
+from clusport_notify.text import moment, seconds_of
 from clusport_notify.wording import Context
 from surroundings import QUIET, Pager, condition, through_storage
 
@@ -334,8 +335,11 @@ class Failures(Cluster):
             work = self.record("incidents", group="db", cause="standby", planned=True)
             self.assertEqual(self.wait(6), [])
             self.end(work, outcome="superseded", downtime_ms=6000, duration_ms=planned_ms)
-            self.end(self.begin("db", supersedes=1))
+            failure = self.begin("db", supersedes=1)
+            self.end(failure)
             self.assertRegex(*self.wait(QUIET * 2), f"db runs on node1 again after {expected}: app")
+            first = work if planned_ms == 6000 else failure
+            self.assertIn(f"Began: {moment(seconds_of(first['began']))}", self.texts[-1])
 
     def test_good_news_does_not_overtake_an_alarm(self):
         self.end(self.begin("web"))
