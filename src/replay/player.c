@@ -287,7 +287,7 @@ void player_fence(struct player *p, const char *node, const struct fencing_event
     const bool has_succeeded = !e || e->has_succeeded;
     g_autofree char *id = g_strdup_printf("%s at %" PRId64 ": %d", node, ended_ms, has_succeeded);
     g_autofree char *reason = e ? g_strdup_printf("requested by %s on %s", e->client, e->origin)
-                                : g_strdup("the files do not show when in this time");
+                                : g_strdup("the scheduler inputs do not show when");
     json_auto_t *report = json_must(
         json_pack("{s:s, s:s, s:s, s:b, s:b, s:s, s:s, s:s, s:I, s:I}", "report", "fenced", "id",
                   id, "node", node, "succeeded", has_succeeded, "estimated", !e, "reason", reason,
