@@ -2,6 +2,7 @@
 """The launcher of clusportd for Python tests. service.h is the one for C."""
 
 import ctypes
+import errno
 import os
 import shutil
 import signal
@@ -9,16 +10,20 @@ import subprocess
 import sys
 import tempfile
 
-from harness import BUILD, LIMIT, SOURCE
+from harness import BUILD, LIMIT, SOURCE, until
 
 DIES_WITH_TEST = ["setpriv", "--pdeathsig", "KILL"]  # a prefix for commands
 PR_SET_CHILD_SUBREAPER = 36
 
 
-def ignore_missing(_function, _path, error):
-    """Handles errors of rmtree(): an application that exits removes its own files meanwhile."""
-    if not isinstance(error[1], FileNotFoundError):
-        raise error[1]
+def try_to_remove(folder):
+    """Returns whether it is gone. An application that exits removes and writes files meanwhile."""
+    try:
+        shutil.rmtree(folder)
+    except OSError as error:
+        if error.errno not in (errno.ENOENT, errno.ENOTEMPTY):
+            raise
+    return not os.path.exists(folder)
 
 
 class Service:
@@ -114,7 +119,7 @@ class Service:
     def remove(self):
         self.kill()
         self.log.close()
-        shutil.rmtree(self.folder, onerror=ignore_missing)
+        until(lambda: try_to_remove(self.folder), f"the removal of {self.folder}")
 
     def close(self):
         """Stops the service if it runs, and removes its directory."""
