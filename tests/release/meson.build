@@ -54,6 +54,8 @@ foreach plan : listed['plans']
   name = plan.split('.test_')[-1]
   cluster += {f'plan.@name@': f'tests/cluster/test_incidents.py "$BUILD" @plan@'}
 endforeach
+# It runs alone, and so would hold up the checks after it.
+cluster += {'eviction': 'tests/cluster/test_eviction.py "$BUILD"'}
 
 cluster_13 = {}
 foreach name, command : cluster
@@ -91,8 +93,8 @@ suites = {
 }
 foreach suite, checks : suites
   foreach name, command : checks
-    # Guests need the CPUs to themselves, and a release's own tests run many at once.
-    is_alone = suite == 'machines' or name.endswith('.released_tests')
+    # Guests and pcs need the CPUs to themselves, and a release's own tests run many at once.
+    is_alone = suite == 'machines' or name == 'eviction' or name.endswith('.released_tests')
     test(f'@suite@.@name@', run, args: command, suite: suite, timeout: time_limit,
       is_parallel: not is_alone)
   endforeach
