@@ -164,6 +164,12 @@ static bool choose_prerequisite_kind(struct prerequisite *p)
     return true;
 }
 
+static bool needs_image_file(const struct prerequisite *p)
+{
+    return p->kind == PREREQUISITE_ANY_DISK &&
+           *parameters_find(&p->definition.parameters, "device") == '/';
+}
+
 static void prerequisite_freep(struct prerequisite **p)
 {
     prerequisite_free(*p);
@@ -179,6 +185,8 @@ static void await_what_is_missing(struct prerequisites *all, const char *resourc
     if (!p || definition_resolve(definition, properties, &p->definition) < 0 ||
         !choose_prerequisite_kind(p))
         return;
+    if (is_starting && needs_image_file(p))
+        return; /* the loop device of each failed start would cause the next start */
     _cleanup_(machine_snapshot_fini) struct machine_snapshot now = take_machine_snapshot(all);
     p->disk_arrivals = now.disk_arrivals;
     if (is_prerequisite_there(p, &now))

@@ -5,6 +5,7 @@ foreach name, more : {
   'default_reason': [],
   'error_line': [],
   'ocf': [],
+  'prerequisite': [],
   'runner': [frozen_clock_dep, log_record_dep, no_memory_dep],
   'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],
   'search': [],
