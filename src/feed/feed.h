@@ -62,6 +62,8 @@ uint64_t feed_head_revision(const struct feed *f); /* revision of the last publi
 uint64_t feed_incarnation_revision(const struct feed *f);
 int64_t feed_incarnation_began_ns(const struct feed *f);
 bool feed_has_quorum(const struct feed *f);
+/* Counts the losses of quorum. If feed_has_quorum() is true afterwards, they have all ended. */
+uint32_t feed_quorum_losses(const struct feed *f);
 
 static inline void feed_unrefp(struct feed **f)
 {

@@ -40,7 +40,8 @@ struct feed_page {
     _Alignas(64) _Atomic uint64_t reserved;
     _Atomic uint64_t head;
     _Atomic uint64_t head_revision;
-    _Atomic uint32_t quorum_lost; /* 1 while the node has no quorum */
+    _Atomic uint32_t quorum_lost;   /* 1 while the node has no quorum */
+    _Atomic uint32_t quorum_losses; /* number of losses; services up to 1.3.0 leave it 0 */
     /* Libraries of older versions wait here, for a second at a time. */
     _Alignas(64) uint64_t unused;
     /* The two values below are set before the feed has a reader, and never again. */

@@ -110,6 +110,11 @@ int64_t feed_incarnation_began_ns(const struct feed *f)
     return f->page->incarnation_began_ns;
 }
 
+uint32_t feed_quorum_losses(const struct feed *f)
+{
+    return atomic_load_explicit(&f->page->quorum_losses, memory_order_acquire);
+}
+
 bool feed_has_quorum(const struct feed *f)
 {
     return atomic_load_explicit(&f->page->quorum_lost, memory_order_acquire) == 0;

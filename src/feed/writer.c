@@ -209,6 +209,8 @@ void feed_set_quorum(struct feed_writer *w, bool quorate)
     if (atomic_load_explicit(&w->page->quorum_lost, memory_order_relaxed) == !quorate)
         return;
     atomic_store_explicit(&w->page->quorum_lost, !quorate, memory_order_release);
+    if (!quorate)
+        atomic_fetch_add_explicit(&w->page->quorum_losses, 1, memory_order_release);
     signal_all_wake_words(w, feed_bits_of_kind(CHANGE_QUORUM_STATE));
 }
 

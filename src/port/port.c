@@ -103,10 +103,12 @@ static int registration_create(const struct port_registration *wanted, enum port
 /* Adds the kinds that the registrations from `first` on ask for. */
 static void port_add_kinds(struct port *p, size_t first)
 {
-    for (size_t i = first; i < p->registration_count; i++)
+    for (size_t i = first; i < p->registration_count; i++) {
         for (size_t word = 0; word < PORT_KIND_WORDS; word++)
             p->kinds[word] |= p->registrations[i]->kinds[word];
-    p->wake_bits = 0;
+        if (registration_asks_for(p->registrations[i], p->version, SYNTHETIC_RECONNECT))
+            p->wake_bits |= feed_bits_of_kind(CHANGE_QUORUM_STATE);
+    }
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
         if (filter_has_kind(p->kinds, kind))
             p->wake_bits |= feed_bits_of_kind(kind);
@@ -195,6 +197,7 @@ static void remove_ended(struct port *p)
         return;
     p->registration_count = kept;
     memset(p->kinds, 0, sizeof(p->kinds));
+    p->wake_bits = 0;
     port_add_kinds(p, 0);
 }
 

@@ -60,7 +60,7 @@ struct port {
     size_t pending_count; /* number of undelivered synthetic events */
     size_t closed_count, unresolved_count;
     uint64_t kinds[PORT_KIND_WORDS]; /* kinds of all registrations */
-    uint32_t wake_bits;              /* feed_bits_of_kind() of `kinds` */
+    uint32_t wake_bits; /* feed_bits_of_kind() of `kinds`, and of quorum for RECONNECT */
 
     uint64_t revision;              /* revision of the next change to deliver */
     size_t next_registration;       /* next registration to try with that change */

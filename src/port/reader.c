@@ -124,6 +124,20 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
     }
 }
 
+static void port_reader_note_quorum(struct port_reader *r)
+{
+    r->quorum_losses = feed_quorum_losses(r->feed);
+    r->lacks_quorum = !feed_has_quorum(r->feed);
+}
+
+bool port_reader_has_regained_quorum(struct port_reader *r)
+{
+    const uint32_t losses = r->quorum_losses;
+    const bool was_lacking = r->lacks_quorum;
+    port_reader_note_quorum(r);
+    return !r->lacks_quorum && (was_lacking || r->quorum_losses != losses);
+}
+
 void port_reader_init(struct port_reader *r, struct feed *feed, size_t max_chunk,
                       uint32_t (*fetch)(struct port_reader *r, uint64_t from, uint32_t number))
 {
@@ -131,6 +145,7 @@ void port_reader_init(struct port_reader *r, struct feed *feed, size_t max_chunk
 
     *r = (struct port_reader){
         .source = {&methods}, .feed = feed_ref(feed), .max_chunk = max_chunk, .fetch = fetch};
+    port_reader_note_quorum(r);
 }
 
 void port_reader_fini(struct port_reader *r)
@@ -176,6 +191,7 @@ void port_reader_set_feed(struct port_reader *r, struct feed *feed)
     feed_unref(r->feed);
     r->feed = feed_ref(feed);
     r->cursor.revision = 0;
+    port_reader_note_quorum(r);
     port_reader_retry(r);
 }
 

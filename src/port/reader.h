@@ -26,6 +26,9 @@ struct port_reader {
     /* Another node has published the changes before this revision, and this node will get them. */
     uint64_t expected;
     bool published_only; /* returns no changes from the journal before the feed has them */
+    /* These are the feed's values at the last port_reader_has_regained_quorum(). */
+    uint32_t quorum_losses;
+    bool lacks_quorum;
 
     /* The chunk has copied records with consecutive revisions. */
     struct buffer records;
@@ -52,6 +55,8 @@ void port_reader_retry(struct port_reader *r);
 void port_reader_set_feed(struct port_reader *r, struct feed *feed);
 /* Continues with the feed of a different history, and drops the current chunk. */
 void port_reader_begin_history(struct port_reader *r, struct feed *feed);
+/* Returns whether a loss of quorum has ended since the last call, or since the feed was set. */
+bool port_reader_has_regained_quorum(struct port_reader *r);
 /* Returns the revision after the last known change. */
 uint64_t port_reader_end(const struct port_reader *r);
 

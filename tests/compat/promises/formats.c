@@ -97,6 +97,7 @@ static void print_feed(void)
     PLACE(struct feed_page, head);
     PLACE(struct feed_page, head_revision);
     PLACE(struct feed_page, quorum_lost);
+    PLACE(struct feed_page, quorum_losses);
     PLACE(struct feed_page, incarnation_revision);
     PLACE(struct feed_page, incarnation_began_ns);
     PLACE(struct feed_filler, mark);

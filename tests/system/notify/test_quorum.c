@@ -86,6 +86,24 @@ static void what_is_over_is_not_delivered(void **state)
     expect_kind(port, "port.quorum-regained", NULL);
 }
 
+/* Reads have failed meanwhile, even if the program did not look at its port. */
+static void reconnect_comes_when_the_node_answers_again(void **state)
+{
+    HCHANGE v1 = watch(CLUSTER_CHANGE_CLUSTER_RECONNECT, 7), unread = watch_v2(ALL(CLUSTER));
+    HCHANGE own = watch_kinds("quorum.state", NULL, NULL);
+    report(LOST);
+    expect_kind(own, "port.quorum-lost", NULL);
+    expect_nothing(v1);
+    HCHANGE late = watch(CLUSTER_CHANGE_CLUSTER_RECONNECT, 8);
+    report(REGAINED);
+    expect_event(v1, CLUSTER_CHANGE_CLUSTER_RECONNECT, 7, L"prod");
+    assert_true(has_quorum());
+    expect_nothing(v1);
+    expect_event(late, CLUSTER_CHANGE_CLUSTER_RECONNECT, 8, L"prod");
+    expect_v2(unread, CLUSTER, CLUSTER_RECONNECT, L"", NULL, L"prod", NULL);
+    expect_nothing(watch(CLUSTER_CHANGE_CLUSTER_RECONNECT, 9));
+}
+
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
 
 static void expect_vote(DWORD code, LPCWSTR node, DWORD wanted)
@@ -217,6 +235,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CLUSTER_TEST(every_port_learns_it),
         CLUSTER_TEST(what_is_over_is_not_delivered),
+        CLUSTER_TEST(reconnect_comes_when_the_node_answers_again),
         CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
         CLUSTER_TEST(a_restart_keeps_nothing_wrong),
         CLUSTER_TEST(test_calls_about_other_nodes),
