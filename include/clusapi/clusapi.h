@@ -226,7 +226,9 @@ CLUSAPI_FUNCTION DWORD WINAPI PauseClusterNode(HNODE hNode);
 CLUSAPI_FUNCTION DWORD WINAPI ResumeClusterNode(HNODE hNode);
 /* Opens a node by its number, like OpenClusterNode. Returns NULL on failure: ERROR_CLUSTER_NODE_NOT_FOUND. */
 CLUSAPI_FUNCTION HNODE WINAPI OpenClusterNodeById(HCLUSTER hCluster, DWORD nodeId);
-/* Pauses a node and, with bDrainNode, moves its groups away. Returns ERROR_IO_PENDING while they move.
+/* Pauses a node and, with bDrainNode, moves its groups away. Returns ERROR_IO_PENDING while a resource still runs there,
+ * including an instance of a clone. The node's property NodeDrainStatus is "completed" when none does, and "failed" while
+ * a failed one cannot leave; each change raises NODE_PROPERTY. The groups may then still be starting elsewhere.
  *   dwPauseFlags      CLUSAPI_NODE_*, which have no effect: groups that cannot move stay, and stay online
  *   hNodeDrainTarget  the destination of the groups; NULL lets the cluster choose
  * ERROR_INVALID_PARAMETER (a target without bDrainNode, or the node itself), ERROR_SHARING_PAUSED or

@@ -26,6 +26,8 @@ CLUSAPI_BEGIN
  * Each event has the name of its object after the change. A registry event has the key's path from the root of the
  * cluster's registry, which is "". CLUSTER_* and RECONNECT have the cluster's name.
  *
+ *   GROUP_STATE,         the state changed, or the node of a group or of a running resource did. While the object is
+ *   RESOURCE_STATE       pending or about to restart, its next state reports the node. Version 2 has the same events
  *   *_PROPERTY           properties, the name or the owners changed; also a resource's dependencies, or the set of a
  *                        group's resources
  *   REGISTRY_NAME        a key was created or deleted
@@ -36,7 +38,8 @@ CLUSAPI_BEGIN
  *   QUORUM_STATE         the state of that resource changed. With the cluster's name, this node has lost or regained
  *                        quorum (see ClusportGetQuorum in clusport.h)
  *   CLUSTER_STATE        the cluster can no longer be reached
- *   CLUSTER_RECONNECT    it can be reached again, or changes were lost
+ *   CLUSTER_RECONNECT    it can be reached again, or changes were lost. A node without quorum refuses to tell states,
+ *                        so the event also comes when the node can answer again. Read everything again each time
  *   HANDLE_CLOSE         a handle that was registered with this flag was closed. The event has the object's name at
  *                        the time of the registration, and comes after all earlier changes. So if the service is
  *                        unavailable at the close, it comes only when the service is back

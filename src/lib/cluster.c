@@ -3,12 +3,14 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "change/property_list.h"
 #include "lib/api.h"
 #include "windows/wide.h"
 
 /* The cluster, its nodes and network interfaces. */
 
 #define STATE_FOLDER "/var/lib/clusport"
+#define NODE_PROPERTIES_CAPACITY (64u << 10)
 
 /* ---- opening and closing ---- */
 
@@ -269,19 +271,38 @@ HNODE WINAPI OpenClusterNodeById(HCLUSTER hCluster, DWORD nodeId)
 
 /* ---- pause and resume ---- */
 
+/* Returns whether a resource may still run on a node whose drain the service has accepted. */
+static bool is_drain_unfinished(HNODE node, struct rpc_arena *arena)
+{
+    _cleanup_(property_table_fini) struct property_table properties = {0};
+    struct cmrp_NodeControl a = {.code = CLUSCTL_NODE_GET_RO_COMMON_PROPERTIES,
+                                 .output.capacity = NODE_PROPERTIES_CAPACITY};
+    if (api_call(node, LIB_HANDLE_NODE, &cmrp_op_NodeControl, &a, arena) != ERROR_SUCCESS ||
+        property_list_decode(a.output.data, a.output.size, &properties) < 0)
+        return true;
+    const struct property *status = property_find(&properties, "NodeDrainStatus");
+    return status &&
+           (status->number == NodeDrainStatusInProgress || status->number == NodeDrainStatusFailed);
+}
+
 DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags,
                                 HNODE hNodeDrainTarget)
 {
     API_CALL;
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    if (hNodeDrainTarget) {
+    DWORD error = ERROR_INVALID_PARAMETER;
+    if (!hNodeDrainTarget) {
+        struct cmrp_PauseNodeEx a = {.drain = bDrainNode, .flags = dwPauseFlags};
+        error = api_call(hNode, LIB_HANDLE_NODE, &cmrp_op_PauseNodeEx, &a, &arena);
+    } else if (bDrainNode) {
         struct cmrp_PauseNodeWithDrainTarget a = {.flags = dwPauseFlags};
-        return bDrainNode ? api_call_with(hNode, LIB_HANDLE_NODE, hNodeDrainTarget, LIB_HANDLE_NODE,
-                                          &cmrp_op_PauseNodeWithDrainTarget, &a, &arena)
-                          : ERROR_INVALID_PARAMETER;
+        error = api_call_with(hNode, LIB_HANDLE_NODE, hNodeDrainTarget, LIB_HANDLE_NODE,
+                              &cmrp_op_PauseNodeWithDrainTarget, &a, &arena);
     }
-    struct cmrp_PauseNodeEx a = {.drain = bDrainNode, .flags = dwPauseFlags};
-    return api_call(hNode, LIB_HANDLE_NODE, &cmrp_op_PauseNodeEx, &a, &arena);
+    /* The service answers with success, because the first release's Python accepts nothing else. */
+    if (error == ERROR_SUCCESS && bDrainNode && is_drain_unfinished(hNode, &arena))
+        return ERROR_IO_PENDING;
+    return error;
 }
 
 DWORD WINAPI ResumeClusterNodeEx(HNODE hNode, CLUSTER_NODE_RESUME_FAILBACK_TYPE eResumeFailbackType,

@@ -241,11 +241,22 @@ static struct change change_of_state(const struct model *m, const struct object 
     return c;
 }
 
+static void emit_shown_state(struct model *m, struct object *o, uint32_t from, uint32_t to,
+                             enum change_reason reason)
+{
+    const struct change c = change_of_state(m, o, from, to, reason);
+    append_shown_change(m, &c);
+    o->state_sequence++;
+    o->has_moved = false;
+    object_touch(m, o);
+}
+
 /* Sets the actual state, and the shown one that follows. Returns whether that has changed. */
 static bool object_change_state(struct model *m, struct object *o, uint32_t state,
                                 enum change_reason reason)
 {
-    const uint32_t old_state = o->state, old_shown = object_shown_state(o);
+    const uint32_t old_state = o->state;
+    uint32_t old_shown = object_shown_state(o);
     if (state != old_state) {
         o->state = state;
         o->state_ns = m->time_ns;
@@ -261,13 +272,16 @@ static bool object_change_state(struct model *m, struct object *o, uint32_t stat
         const struct change actual = change_of_state(m, o, old_state, state, reason);
         append_actual_change(m, &actual);
     }
+    /* A start or stop that has ended is an event, although a request is about to reverse it. */
+    if (o->type == OBJECT_RESOURCE && state != old_state && shown != state) {
+        emit_shown_state(m, o, old_shown, state, reason);
+        old_shown = state;
+    }
     if (shown == old_shown)
         return false;
     if (o->type == OBJECT_GROUP && o->shown_as == GROUP_FAILED)
         reason = REASON_FAILURE;
-    const struct change c = change_of_state(m, o, old_shown, shown, reason);
-    append_shown_change(m, &c);
-    o->state_sequence++;
+    emit_shown_state(m, o, old_shown, shown, reason);
     return true;
 }
 
@@ -288,5 +302,7 @@ bool object_set_state(struct model *m, struct object *o, uint32_t state, const c
     if (!object_change_state(m, o, state, reason) && has_new_detail)
         emit_text_property(m, change_property_kind(o->type, PROPERTIES_COMMON), o,
                            detail_property(o->type), replaced, o->detail);
+    if (o->has_moved && !object_is_in_transition(o))
+        emit_shown_state(m, o, object_shown_state(o), object_shown_state(o), reason);
     return has_new_state;
 }

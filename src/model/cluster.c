@@ -269,7 +269,7 @@ uint32_t handle_describe_node(struct model *m, const struct model_command *in)
 static void clear_references_to_node(struct model *m, struct node *n)
 {
     while (n->groups.count > 0 && !m->failed)
-        group_set_owner(m, n->groups.items[n->groups.count - 1], NULL);
+        model_record_owner(m, n->groups.items[n->groups.count - 1], NULL);
     for (struct map_entry *e = map_first(m->by_id[OBJECT_RESOURCE]); e;
          e = map_next(m->by_id[OBJECT_RESOURCE], e))
         if (((struct resource *)e->value)->node == n)

@@ -170,8 +170,10 @@ static int row_decode_base(struct object *o, const json_t *j)
         o->shown_as = o->state;
         r = row_get_u32(j, "actual_state", &o->state);
     }
-    if (o->type == OBJECT_GROUP || o->type == OBJECT_RESOURCE)
+    if (o->type == OBJECT_GROUP || o->type == OBJECT_RESOURCE) {
         o->is_awaited = json_is_true(json_object_get(j, "awaited"));
+        o->has_moved = json_is_true(json_object_get(j, "has_moved"));
+    }
     if (r == 0)
         r = row_get_optional_time(j, "state_ns", &o->state_ns);
     if (r == 0)

@@ -65,6 +65,7 @@ struct object {
     /* Programs see this instead of `state`, unless it is 0: shown_state.h. */
     uint32_t shown_as;
     bool is_awaited; /* Pacemaker has not finished a request to start or stop the object */
+    bool has_moved;  /* it has a node that no state event has named yet */
     /* Time of the last change of state; 0 if an older version has not stored it. */
     int64_t state_ns;
     char *detail;            /* reason for the state, for people, or NULL */
@@ -125,12 +126,18 @@ struct cluster {
     bool has_start_order;        /* a group may start after another one */
 };
 
+struct drain_progress {
+    uint32_t status; /* a CLUSTER_NODE_DRAIN_STATUS */
+    uint32_t target; /* number of the node to which the groups go, or 0 */
+};
+
 struct node {
     struct object o;
     struct pointer_list groups; /* groups that the node owns */
     bool paused;                /* the pause lasts while the service is stopped */
     /* The id of the node to which the groups of a paused node go, "" for any node, or NULL if they stay. */
     char *drains_to;
+    struct drain_progress noted_drain; /* the drain before the current report; not stored */
     char *boot_id; /* boot id of the machine at the last start of the service, or NULL */
 };
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/disk.h"
+#include "model/drain.h"
 #include "model/schema.h"
 
 #include <errno.h>
@@ -283,7 +284,7 @@ static char *describe_state(const struct model *m, const struct object *o)
     if (r && r->obstacle && (!r->verified || (o->state == RESOURCE_ONLINE && !*object_note(o))))
         return text_format("cannot be checked: %s", r->obstacle);
     if (r && o->is_awaited && object_has_result(o) && !*object_note(o))
-        return strdup("waits until Pacemaker is idle, because it may act on an earlier request");
+        return strdup("Pacemaker may still act on an earlier request");
     if (!r || *object_note(o))
         return strdup(object_note(o));
     _cleanup_free_ char *wait =
@@ -374,34 +375,12 @@ static int read_only_of_group(const struct model *m, const struct group *g,
     return r == 0 ? set_status_text(m, &g->o, ret) : r;
 }
 
-/* Returns the CLUSTER_NODE_DRAIN_STATUS of a node. */
-static uint32_t drain_status(const struct node *n)
-{
-    uint32_t status = n->paused && n->drains_to ? 2 : 0; /* completed, or not initiated */
-    for (size_t i = 0; i < n->groups.count && status > 0; i++) {
-        const uint32_t state = ((const struct object *)n->groups.items[i])->state;
-        if (state == GROUP_FAILED)
-            return 3; /* the group cannot leave */
-        if (state != GROUP_OFFLINE)
-            status = 1; /* in progress */
-    }
-    return status;
-}
-
-/* Returns the number of the node to which the groups go. */
-static uint32_t drain_target(const struct node *n)
-{
-    return n->drains_to && *n->drains_to ? (uint32_t)strtoul(n->drains_to, NULL, 10) : UINT32_MAX;
-}
-
 static int read_only_of_node(const struct model *m, const struct node *n,
                              struct property_table *ret)
 {
     int r = property_set_text(ret, "NodeInstanceID", n->o.id);
     if (r == 0)
-        r = property_set_dword(ret, "NodeDrainStatus", drain_status(n));
-    if (r == 0)
-        r = property_set_dword(ret, "NodeDrainTarget", drain_target(n));
+        r = drain_read_properties(m, n, ret);
     if (r == 0)
         r = property_set_dword(ret, "MajorVersion", WINDOWS_MAJOR);
     if (r == 0)

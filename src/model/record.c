@@ -75,6 +75,7 @@ void model_record_node(struct model *m, const struct resource *r, const struct n
 {
     if (r->node == n)
         return;
+    ((struct resource *)r)->o.has_moved = m->group_states_are_reported && n;
     ((struct resource *)r)->node = (struct node *)n;
     loss_forget((struct resource *)r);
     object_touch(m, &((struct resource *)r)->o);
@@ -104,6 +105,12 @@ void model_record_role(struct model *m, const struct resource *r, bool is_promot
 
 void model_record_owner(struct model *m, const struct group *g, const struct node *n)
 {
+    /* The answer to a first start makes the group pending. An Offline before that would read as the
+     * result of the request. */
+    const bool is_first_start =
+        g->is_unplaced && g->want_online && m->actor->reason == REASON_REQUEST;
+    if (m->group_states_are_reported && g->owner != n && !is_first_start)
+        ((struct group *)g)->o.has_moved = true;
     group_set_owner(m, (struct group *)g, (struct node *)n);
 }
 

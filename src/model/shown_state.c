@@ -14,6 +14,19 @@ bool object_has_result(const struct object *o)
            o->state == (is_wanted ? RESOURCE_ONLINE : RESOURCE_OFFLINE);
 }
 
+bool object_is_in_transition(const struct object *o)
+{
+    const uint32_t state = object_shown_state(o);
+    if (o->type == OBJECT_RESOURCE)
+        return state == RESOURCE_ONLINE_PENDING || state == RESOURCE_OFFLINE_PENDING ||
+               ((const struct resource *)o)->restarts;
+    const struct group *g = (const struct group *)o;
+    for (size_t i = 0; state == GROUP_FAILED && i < g->resources.count; i++)
+        if (object_is_in_transition(g->resources.items[i]))
+            return true;
+    return state == GROUP_PENDING;
+}
+
 bool group_may_be_clone(const struct group *g)
 {
     const struct resource *first = g->resources.count > 0 ? g->resources.items[0] : NULL;
@@ -38,8 +51,9 @@ uint32_t object_derive_shown_state(const struct model *m, const struct object *o
         return derive_shown_group_state((const struct group *)o);
     if (o->type != OBJECT_RESOURCE || !o->is_awaited)
         return o->state;
-    return ((const struct resource *)o)->want_online ? RESOURCE_ONLINE_PENDING
-                                                     : RESOURCE_OFFLINE_PENDING;
+    if (o->state == RESOURCE_ONLINE)
+        return RESOURCE_OFFLINE_PENDING;
+    return o->state == RESOURCE_OFFLINE ? RESOURCE_ONLINE_PENDING : o->state;
 }
 
 void model_record_awaited(struct model *m, const struct object *o, bool is_awaited)

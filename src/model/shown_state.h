@@ -7,7 +7,8 @@
 /* On Pacemaker, programs see another state than the reported one in two cases:
  *
  * - An object is pending from a request until its result, although Pacemaker begins later, and
- *   pauses between its operations.
+ *   pauses between its operations. It shows the operation that can come next, and each actual state
+ *   of a resource still has its event.
  * - A group with a failed resource is Failed, unless it is a clone.
  *
  * Queries and events have this shown state. Health, incidents and guards use the actual one, so a
@@ -26,6 +27,8 @@ static inline const struct buffer *model_actual_changes(const struct model_outpu
 
 /* Returns whether a group or resource has failed, or is in the state in which it is wanted. */
 bool object_has_result(const struct object *o);
+/* Returns whether a group or resource is pending or being recovered, so that another state follows. */
+bool object_is_in_transition(const struct object *o);
 /* Returns whether Pacemaker decides how many resources the group has. A clone may have none. */
 bool group_may_be_clone(const struct group *g);
 /* Shows a resource or clone as pending until its state changes to a result, or ends that. */

@@ -270,6 +270,8 @@ int model_object_encode(const struct object *o, struct buffer *out)
     row_put_number(out, "state", object_shown_state(o));
     if (o->shown_as)
         row_put_number(out, "actual_state", o->state);
+    if (o->has_moved)
+        row_put_flag(out, "has_moved", true);
     if (o->is_awaited)
         row_put_flag(out, "awaited", true);
     if (o->state_sequence > 0)

@@ -67,14 +67,16 @@ static const char *task_of_state(struct alert *a, const json_t *event)
 {
     const char *to = json_text_field(event, "new"), *id = json_text_field(event, "id");
     json_t *before = json_object_get(a->online, id);
-    if (strcmp(json_text_field(event, "old"), to) == 0)
-        return NULL; /* only its detail has changed */
+    const char *from = json_text_field(event, "old");
     if (strcmp(to, "Online") == 0) {
-        const bool is_start =
-            !before && strncmp(json_text_field(event, "detail"), "promoted", 8) != 0;
+        const bool is_promotion = strncmp(json_text_field(event, "detail"), "promoted", 8) == 0;
+        const bool has_run_there =
+            before ? json_equal(before, a->node) : strcmp(from, "OfflinePending") == 0;
         json_object_set(a->online, id, a->node);
-        return is_start ? "start" : NULL;
+        return has_run_there || is_promotion ? NULL : "start";
     }
+    if (strcmp(from, to) == 0)
+        return NULL;
     if (strcmp(to, "Offline") != 0 && strcmp(to, "Failed") != 0)
         return NULL;
     if (before) { /* the event may already name the group's next node */

@@ -14,6 +14,7 @@
 #include "engine/pacemaker/properties.h"
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/drain.h"
 #include "model/shown_state.h"
 
 /* Events come in the order in which a person would tell them: nodes, then what belongs where, then the states of resources,
@@ -594,16 +595,18 @@ void mirror_apply(struct model *m, const json_t *report)
     static const struct mirror_step names[] = {{"groups", mirror_group},
                                                {"resources", mirror_resource}};
     struct mirror c = {.m = m, .report = report, .reason = mirror_reason(report)};
+    model_note_drains(m);
     mirror_cluster(&c);
     remove_gone(&c, OBJECT_RESOURCE, "resources");
     mirror_steps(&c, steps, ARRAY_SIZE(steps));
     mirror_resource_states(&c);
     mirror_steps(&c, &group_states, 1);
-    model_show_group_states(m);
     remove_gone(&c, OBJECT_GROUP, "groups");
     remove_gone(&c, OBJECT_NETWORK_INTERFACE, "interfaces");
     remove_gone(&c, OBJECT_NETWORK, "networks");
     remove_gone(&c, OBJECT_NODE, "nodes");
+    model_show_group_states(m);
+    model_announce_drains(m);
     if (c.is_name_taken)
         mirror_steps(&c, names, ARRAY_SIZE(names));
 }

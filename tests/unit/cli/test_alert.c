@@ -79,6 +79,13 @@ static void each_operation_has_one_alert(void **state)
         {"{'kind':'resource.state','id':'3','name':'a@b@node2','owner':'node2',"
          "'old':'Offline','new':'Online'}",
          "a@b start node2 0 0"},
+        /* It has changed its node unseen, and then after the loss of that node. */
+        {INSTANCE("resource.state", "Online", "Online") ",'owner':'node2'}",
+         "db@node1 start node2 0 0"},
+        {STATE("OnlinePending", "Online", ""), "db start node1 0 0"},
+        /* Its stop was undone in time. */
+        {"{'kind':'resource.state','id':'5','owner':'node2','old':'OfflinePending','new':'Online'}",
+         ""},
         {"{'kind':'group.state','id':'4','name':'g','old':'Offline','new':'Online'}", ""},
         {"{'kind':'network.state','name':'node1','old':'Up','new':'Down'}", ""},
         {NODE("Up", "Paused"), ""},

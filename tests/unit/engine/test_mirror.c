@@ -170,11 +170,14 @@ static void a_node_in_standby_is_drained(void **state)
     assert_int_equal(encode(f, &online, "{'command':'online','objects':['d','s'],'groups':['g']}"),
                      0); /* where it goes to */
     show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':'2'}]," GROUP(
-                "Failed", "1") ",'resources':[" DISK("Failed", "") "]}");
+                "Failed", "1") ",'resources':[" DISK("Failed", "1") "]}");
     assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "3");
     assert_string_equal(read_only(f, n1, "NodeDrainTarget"), "2");
     show(f, "{" GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "1"); /* the site is still there */
+    show(f, "{'resources':[" SITE("Online", "2") "]}");
     assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "2");
+    assert_int_equal(last_change(f, 1).kind, CHANGE_NODE_COMMON_PROPERTY);
     show(f, "{'nodes':[{'id':'1','name':'n1','state':'Up'}]}");
     assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "0");
 }
@@ -648,6 +651,37 @@ static void an_awaited_resource_is_pending_until_its_result(void **state)
     assert_int_equal(object_shown_state(site), RESOURCE_OFFLINE);
 }
 
+static void an_awaited_resource_hides_no_actual_state(void **state)
+{
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct object *site = &model_resource(f->m, "site")->o;
+    show(f, "{" GROUP("Pending", "1") ",'resources':[" SITE("OnlinePending", "1") "]}");
+    RECORD(f, model_record_awaited(f->m, site, true)); /* it is to stop again */
+    assert_int_equal(object_shown_state(site), RESOURCE_ONLINE_PENDING);
+    show(f, "{" GROUP("Online", "1") ",'resources':[" SITE("Online", "1") "]}");
+    assert_int_equal(last_change(f, 0).new_value.number, RESOURCE_ONLINE);
+    assert_int_equal(last_change(f, 1).new_value.number, RESOURCE_OFFLINE_PENDING);
+}
+
+static void a_new_node_is_a_state_event(void **state)
+{
+    struct fixture *f = *state;
+    show_cluster(f);
+    const struct object *group = &model_group(f->m, "web")->o;
+    const uint32_t events = group->state_sequence;
+    show(f, "{" GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
+    assert_int_equal(last_change(f, 0).kind, CHANGE_RESOURCE_STATE);
+    assert_string_equal(last_change(f, 0).node_id, "2");
+    assert_int_equal(group->state_sequence, events + 1);
+    show(f, "{" GROUP("Pending", "2") ",'resources':[" SITE("OfflinePending", "1") "]}");
+    show(f, "{" GROUP("Pending", "1") "}");
+    show(f, "{" GROUP("Offline", "1") ",'resources':[" SITE("Offline", "") "]}");
+    assert_int_equal(group->state_sequence, events + 3);
+    show(f, "{'gone':['1']}");
+    assert_int_equal(group->state_sequence, events + 4);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -657,6 +691,8 @@ int main(void)
         MIRROR_TEST(a_failure_is_told_once),
         MIRROR_TEST(a_failed_resource_fails_its_group),
         MIRROR_TEST(an_awaited_resource_is_pending_until_its_result),
+        MIRROR_TEST(an_awaited_resource_hides_no_actual_state),
+        MIRROR_TEST(a_new_node_is_a_state_event),
         MIRROR_TEST(a_loss_is_a_note_and_then_the_reason),
         MIRROR_TEST(a_promotion_is_an_event),
         MIRROR_TEST(what_should_run_says_why_it_does_not),

@@ -437,6 +437,7 @@ static void test_a_drain_lasts_while_a_group_runs(void **state)
     const struct node *n = model_node(f->m, "n1");
 
     assert_int_equal(create_group(f, "later"), 0);
+    RECORD(f, model_record_node(f->m, model_resource(f->m, "a"), n));
     record_state(f, "a", RESOURCE_FAILED);
     assert_string_equal(read_only(f, n, "NodeDrainStatus"), "0");
     STEP(f, 0, NODE_SEEN, .object_id = "1", .name = "n1", .parent_id = "", .number = NODE_PAUSED);
