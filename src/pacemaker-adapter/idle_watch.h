@@ -5,8 +5,9 @@
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/output.h"
 
-/* Answers `await-idle` when Pacemaker has nothing left to do. Silence proves nothing, because the
- * CIB shows no transition, notification or fencing. So the scheduler is asked. */
+/* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what it is busy
+ * with. Silence proves nothing, because the CIB shows no transition, notification or fencing. So the
+ * scheduler is asked. */
 struct idle_watch;
 
 struct idle_watch *idle_watch_create(const struct cluster_snapshot *snapshot,

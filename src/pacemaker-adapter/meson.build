@@ -1,6 +1,7 @@
 # What a CIB says of nodes and resources: libxml2 only.
 cib_state_lib = static_library('cib_state',
   'cib/config.c',
+  'cib/copies.c',
   'cib/failures.c',
   'cib/history.c',
   'cib/inert.c',
@@ -32,6 +33,7 @@ if has_adapter
   # These parts do no I/O with a cluster, so tests use them too.
   translation_lib = static_library('pacemaker_translation',
     'author.c',
+    'busy.c',
     'cib/apply.c',
     'cib/edit.c',
     'cib/edit_option.c',
@@ -68,8 +70,10 @@ if has_adapter
     'properties.c',
     'report/config.c',
     'report/fail_counts.c',
+    'report/history.c',
     'report/instance.c',
     'report/objects.c',
+    'report/remote_nodes.c',
     'report/report.c',
     'report/resource.c',
     'report/text.c',

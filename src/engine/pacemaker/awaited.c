@@ -6,7 +6,8 @@
 #include "model/shown_state.h"
 
 /* Shows what a request starts or stops as pending, from the answer on. The model ends that with
- * each object's result. Some never get one, so it also ends when Pacemaker has nothing to do. */
+ * each object's result. Some never get one, so it also ends when Pacemaker has nothing to do for
+ * them. */
 
 static void ask_whether_idle(struct pacemaker *p)
 {
@@ -102,6 +103,11 @@ void awaited_resume(struct pacemaker *p)
         }
 }
 
+static bool is_reported_busy(const json_t *line, const struct object *o)
+{
+    return json_object_get(json_object_get(line, "objects"), o->id);
+}
+
 void record_idleness(struct pacemaker *p, const json_t *line)
 {
     struct model *m = p->options->model;
@@ -111,8 +117,10 @@ void record_idleness(struct pacemaker *p, const json_t *line)
     for (const struct map_entry *e = map_first(groups); e; e = map_next(groups, e)) {
         const struct group *g = e->value;
         for (size_t i = 0; i < g->resources.count; i++)
-            model_record_awaited(m, g->resources.items[i], false);
-        model_record_awaited(m, &g->o, false);
+            if (!is_reported_busy(line, g->resources.items[i]))
+                model_record_awaited(m, g->resources.items[i], false);
+        if (!is_reported_busy(line, &g->o))
+            model_record_awaited(m, &g->o, false);
     }
     model_show_group_states(m);
 }

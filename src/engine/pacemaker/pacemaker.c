@@ -250,7 +250,7 @@ static void on_adapter_line(void *context, const json_t *line)
         on_adapter_interruption(p, line);
     else if (strcmp(kind, "forecast") == 0)
         record_while_leading(p, record_forecast, line);
-    else if (strcmp(kind, "idle") == 0)
+    else if (strcmp(kind, "idle") == 0 || strcmp(kind, "busy") == 0)
         record_while_leading(p, record_idleness, line);
     else if (strcmp(kind, "cause") == 0)
         record_while_leading(p, record_cause, line);

@@ -43,8 +43,14 @@ static void index_nested_resources(struct scope *s, const xmlNode *n, const char
     }
 }
 
-static void index_scope(struct scope *s)
+static void free_group_list(void *list)
 {
+    g_ptr_array_unref(list);
+}
+
+void scope_index(struct scope *s)
+{
+    s->groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_group_list);
     SCOPE_FOREACH_RESOURCE (r, s) {
         index_group(s, r->id, r->group);
         index_group(s, cib_attribute(r->template_, "id"), r->group);
@@ -62,21 +68,15 @@ static void index_scope(struct scope *s)
     }
 }
 
-static void free_group_list(void *list)
-{
-    g_ptr_array_unref(list);
-}
-
 struct scope *scope_create(const struct timeline *t, struct moment moment)
 {
     struct scope *s = g_new0(struct scope, 1);
-    s->groups = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_group_list);
     s->cib = timeline_rebuild(t, moment.position);
     if (!s->cib || cib_state_create(s->cib, moment.time, &s->state) < 0) {
         scope_destroy(s);
         return NULL;
     }
-    index_scope(s);
+    scope_index(s);
     return s;
 }
 
@@ -84,7 +84,7 @@ void scope_destroy(struct scope *s)
 {
     if (!s)
         return;
-    g_hash_table_destroy(s->groups);
+    g_clear_pointer(&s->groups, g_hash_table_destroy);
     cib_state_destroy(s->state);
     timeline_free_cib(s->cib);
     g_free(s);

@@ -5,7 +5,7 @@
 #include "pacemaker-adapter/cause/replay.h"
 #include "pacemaker-adapter/cib/state.h"
 
-/* Tells which groups the parts of a past CIB concern. Groups are named by their XML ids, and a set of them is a table with
+/* Tells which groups the parts of a CIB concern. Groups are named by their XML ids, and a set of them is a table with
  * these as its keys. The ids belong to the scope. */
 
 struct scope {
@@ -21,6 +21,8 @@ struct scope {
 /* Returns NULL if the timeline has forgotten the moment. */
 struct scope *scope_create(const struct timeline *t, struct moment moment);
 void scope_destroy(struct scope *s); /* accepts NULL */
+/* Creates `groups` for a scope that borrows its CIB and state. The caller destroys that table. */
+void scope_index(struct scope *s);
 
 const struct cib_node *scope_find_node(const struct scope *s, const char *id); /* or NULL */
 const xmlNode *scope_find_parent(const xmlNode *element);                      /* NULL for <cib> */

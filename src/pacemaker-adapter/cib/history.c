@@ -491,6 +491,8 @@ static void note_last_failure(struct history_reading *r, const struct cib_operat
     struct instance *i = r->i;
     bool is_overlooked;
     const struct cib_operation *o = find_outdated_failure(list, count, &is_overlooked);
+    if (o && r->role != CIB_STOPPED)
+        i->outdated_time = o->time;
     const bool is_outdated = o && r->role != CIB_STOPPED && r->on_fail == ON_FAIL_IGNORE &&
                              read_on_fail(r, o) != ON_FAIL_IGNORE;
     if (is_outdated && is_overlooked) {

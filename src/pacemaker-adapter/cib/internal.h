@@ -28,6 +28,7 @@ struct primitive { /* a configured resource; the instances of a clone share it *
     const xmlNode *xml, *template_;
     const xmlNode *group, *clone; /* parents; `clone` may be a <master> or <bundle> */
     bool promotable;
+    bool is_copy;          /* see struct cib_resource */
     bool awaits_promotion; /* one of its instances is to be promoted */
     bool per_node;         /* an anonymous clone: one instance on each node */
     int64_t clone_max;     /* -1 means the number of nodes */
@@ -56,7 +57,7 @@ struct instance {
     int64_t failure_time, failure_transition;
     struct machine *failure_machine;
     bool has_response, is_failure_outdated, is_failure_overlooked; /* see struct cib_resource */
-    int64_t confirmed_time;
+    int64_t confirmed_time, outdated_time;
     const xmlNode *degraded; /* <lrm_rsc_op> of a monitor that says so now, or NULL */
     enum on_fail on_fail;
     const char *pending;
@@ -115,6 +116,9 @@ bool cib_is_critical(const struct cib *c, const struct primitive *p);
 const char *cib_set_attribute(const struct cib *c, const xmlNode *node, const xmlNode *state,
                               const char *name);
 const char *cib_own_meta(const struct cib *c, const struct primitive *p, const char *name);
+
+/* ---- copies.c ---- */
+int cib_mark_copies(struct cib *c);
 
 /* ---- view.c: the groups, and what users see of the resources ---- */
 void cib_view_resource(const struct cib *c, const struct instance *i, const struct cluster_state *s,

@@ -338,6 +338,7 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
                        p->provider ? p->provider : "", p->agent ? p->agent : ""),
         .part = i->part,
         .is_joining = joins != NULL,
+        .is_copy = p->is_copy,
         .role = i->role,
         .nodes = cib_alloc(&s->memory, i->place_count * sizeof(*to->nodes)),
         .managed = i->managed,
@@ -348,6 +349,7 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         .is_failure_outdated = i->is_failure_outdated,
         .is_failure_overlooked = i->is_failure_overlooked,
         .confirmed_time = i->confirmed_time,
+        .outdated_time = i->outdated_time,
         .has_response = i->has_response,
         .on_fail = i->on_fail,
         .is_instance = p->clone,
@@ -423,6 +425,7 @@ static int copy_state(struct cluster_state *s, struct cib *c)
         *n = m->node;
         n->online = n->online && !n->unclean;
         n->in = s;
+        n->container = m->container ? m->container->id : NULL;
         n->xml = m->config;
         n->state = m->state;
         n->id = cib_copy(&s->memory, n->id);
@@ -475,6 +478,7 @@ static int derive_cluster_state(const xmlNode *root, int64_t now, struct cluster
     int r = index_ids(c, (xmlNode *)c->configuration);
     c->valid_until = c->rules_until;
     r = r < 0 ? r : cib_read_configuration(c);
+    r = r < 0 ? r : cib_mark_copies(c);
     r = r < 0 ? r : index_status(c);
     r = r < 0 ? r : read_status_section(c);
     if (r < 0)

@@ -45,6 +45,7 @@ struct cib_node {
     bool standby;      /* the node runs no resources */
     bool closed;       /* the node keeps its groups and takes no others (plan/pause.c) */
     const char *drain_target;   /* id of the node that its groups were to go to, or NULL */
+    const char *container;      /* id of the resource that runs this guest node, or NULL */
     bool maintenance;           /* Pacemaker does not manage the node's resources */
     bool unclean;               /* the node is lost and not fenced yet */
     bool internal;              /* the node is inside a bundle's container; users do not see it */
@@ -91,6 +92,7 @@ struct cib_resource {
     bool managed;
     bool maintenance;      /* the resource's own meta attribute "maintenance" is set */
     bool is_instance;      /* an instance of a clone or bundle has its own node, or none */
+    bool is_copy;          /* its clusapi-id and clusapi-name belong to another resource */
     bool is_joining;       /* a new member is still outside its <group>: plan/joining.h */
     bool awaits_promotion; /* one instance of its promotable clone is to be promoted */
     bool blocked;          /* Pacemaker does nothing until the administrator cleans up */
@@ -110,6 +112,8 @@ struct cib_resource {
     bool is_failure_outdated;
     bool is_failure_overlooked; /* the history shows that this success came first */
     int64_t confirmed_time;     /* latest date of a success on the node where it is active */
+    /* This is the date of such a result there, even while the configuration makes it no failure; or 0. */
+    int64_t outdated_time;
     /* Pacemaker's response to a failure is still in effect. An ignored failure lasts until the operation succeeds. */
     bool has_response;
     enum on_fail on_fail; /* that response */
@@ -135,12 +139,13 @@ struct cib_group {
     enum cib_condition condition;
     /* The owner is the node of the anchor, else of the promoted resource, else of the first active one; or NULL. */
     const struct cib_node *owner;
-    bool wanted;           /* one of its resources is wanted */
-    bool awaits_instances; /* it is a clone that is wanted, but has no resources yet */
-    bool has_anchor;       /* the group was made through ClusPort */
-    bool lacks_promoted;   /* the group runs, but none of its instances is promoted */
-    bool touched;          /* the last cib_state_update() changed it */
-    const xmlNode *xml;    /* <group>, <clone>, <bundle> or <primitive>; NULL if not configured */
+    bool wanted;               /* one of its resources is wanted */
+    bool awaits_instances;     /* it is a clone that is wanted, but has no resources yet */
+    bool has_anchor;           /* the group was made through ClusPort */
+    bool is_between_primaries; /* one of its instances is to be promoted, and none is */
+    bool lacks_promoted;       /* the group runs, but none of its instances is promoted */
+    bool touched;              /* the last cib_state_update() changed it */
+    const xmlNode *xml; /* <group>, <clone>, <bundle> or <primitive>; NULL if not configured */
 };
 
 struct cluster_state {

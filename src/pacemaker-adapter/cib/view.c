@@ -100,7 +100,8 @@ static void count_resource(struct cib_group *g, struct tally *t, const struct ci
 /* A promotable clone without a promoted instance, such as a database without a primary, is only partly online. */
 static void check_promotion(struct cib_group *g, const struct tally *t)
 {
-    g->lacks_promoted = g->condition == CIB_ONLINE && t->awaits_promotion && !t->has_promoted;
+    g->is_between_primaries = t->awaits_promotion && !t->has_promoted;
+    g->lacks_promoted = g->condition == CIB_ONLINE && g->is_between_primaries;
     if (g->lacks_promoted)
         g->condition = CIB_PARTIAL_ONLINE;
 }

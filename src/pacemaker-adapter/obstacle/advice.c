@@ -9,7 +9,8 @@
 
 const char *obstacle_resource_name(const struct cib_resource *r)
 {
-    const char *name = strcmp(r->id, r->name) == 0 ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
+    const bool has_own_name = strcmp(r->id, r->name) == 0 && !r->is_copy;
+    const char *name = has_own_name ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
     return name ? name : r->name;
 }
 

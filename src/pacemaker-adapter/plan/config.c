@@ -477,6 +477,10 @@ void plan_rename(struct plan *p)
     if (!p->edit.code)
         cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-name",
                         plan_text(p, "name"));
+    /* A name counts only beside an id of the object's own. */
+    if (!p->edit.code && objects_is_copy(p->snapshot->objects, n))
+        cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-id",
+                        plan_text(p, "object"));
 }
 
 static bool has_something_to_set(const json_t *request)

@@ -15,6 +15,9 @@
 /* These times, each with transition-delay, limit how long a state is shown as pending while no operation is. */
 #define FAILOVER_MS 10000      /* from the fencing of a resource's node to its start elsewhere */
 #define NEXT_OPERATION_MS 3000 /* between two operations of a start or move */
+/* A cleanup, or a node that joins, erases the history of a resource. Its last state is shown until the probe, or until Pacemaker has
+ * been idle for this long. */
+#define PROBE_MS 60000
 /* The DC usually rewrites the status of a replaced CIB within a tenth of a second. */
 #define REBUILD_MS 5000
 
@@ -41,8 +44,8 @@ struct reported_object {
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;
     json_t *monitor_failure; /* the report of it, until the history has something as new; or NULL */
-    /* These are the resource's `confirmed_time` and `failed_time` when it last ran soundly. */
-    int64_t sound_time, sound_failed_time;
+    /* These are the resource's `confirmed_time` and `outdated_time` when it last ran soundly. */
+    int64_t sound_time, sound_outdated_time;
     char *last_node; /* id of the node whose parameters a resource shows; NULL if there is none */
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
@@ -69,11 +72,14 @@ struct reported_objects {
     GHashTable *ids;            /* kind and XML id → id of a group or resource */
     /* These are the same ids, in the order of the last reported state. */
     char (*group_ids)[REPORT_ID_SIZE], (*resource_ids)[REPORT_ID_SIZE];
-    int64_t until;          /* end of the earliest hold */
-    bool has_failover;      /* a hold is due to a lost node */
-    int64_t failover_until; /* until then, whole reports have the reason "failover" */
-    bool has_dc;            /* the last reported CIB has named a DC */
-    int64_t rebuilt_by;     /* reports wait for a replaced CIB until then; 0 if they do not */
+    GHashTable *holders;      /* clusapi-id → XML id of the original */
+    GHashTable *copies;       /* XML id of a copy → the clusapi-id that it has taken along */
+    GHashTable *remote_nodes; /* name → struct remote_node, for those that are up */
+    int64_t until;            /* end of the earliest hold */
+    bool has_failover;        /* a hold is due to a lost node */
+    int64_t failover_until;   /* until then, whole reports have the reason "failover" */
+    bool has_dc;              /* the last reported CIB has named a DC */
+    int64_t rebuilt_by;       /* reports wait for a replaced CIB until then; 0 if they do not */
 };
 
 /* How far a resource is with its start. */
@@ -137,6 +143,8 @@ void report_removed_objects(struct report_builder *b);
 /* Lets the objects point into the present state, and keeps what was reported of them. */
 void report_keep_objects(const struct report_builder *b);
 void report_choose_ids(const struct report_builder *b);
+/* Returns the meta attribute clusapi-id or clusapi-name, or NULL if it is missing or only copied. */
+const char *report_identity(const struct report_builder *b, const xmlNode *xml, const char *name);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
 
@@ -150,6 +158,20 @@ json_t *report_with_fail_counts(const struct report_builder *b, json_t *shown, c
 /* ---- timing.c: adds the CIB's times to Corosync's, for objects_timing() too ---- */
 
 json_t *report_timing(const struct report_builder *b);
+
+/* ---- history.c ---- */
+
+const xmlNode *report_find_history(const xmlNode *cib, const struct cib_node *n,
+                                   const char *resource);
+/* Returns whether the node has a result for the resource. */
+bool report_has_history(const xmlNode *cib, const struct cib_node *n, const char *resource);
+bool report_has_pending_operation(const struct cluster_state *s, const char *name);
+
+/* ---- remote_nodes.c ---- */
+
+void report_follow_remote_nodes(struct report_builder *b);
+/* Returns whether a remote or guest node, and what runs there, keep their last states. Accepts NULL. */
+bool report_holds_remote_node(const struct report_builder *b, const struct cib_node *n);
 
 /* ---- resource.c ---- */
 

@@ -30,11 +30,19 @@ static void reported_object_free(void *entry)
     g_free(e);
 }
 
+static GHashTable *create_string_table(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+}
+
 struct reported_objects *objects_create(void)
 {
     struct reported_objects *all = g_new0(struct reported_objects, 1);
     all->by_id = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, reported_object_free);
-    all->ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    all->ids = create_string_table();
+    all->holders = create_string_table();
+    all->copies = create_string_table();
+    all->remote_nodes = create_string_table();
     all->is_whole = true;
     return all;
 }
@@ -45,6 +53,9 @@ void objects_destroy(struct reported_objects *all)
         return;
     g_hash_table_destroy(all->by_id);
     g_hash_table_destroy(all->ids);
+    g_hash_table_destroy(all->holders);
+    g_hash_table_destroy(all->copies);
+    g_hash_table_destroy(all->remote_nodes);
     g_free(all->group_ids);
     g_free(all->resource_ids);
     g_free(all);
@@ -85,6 +96,7 @@ const char *objects_group_id(const struct reported_objects *all, const struct cl
 void objects_forget(struct reported_objects *all)
 {
     g_hash_table_remove_all(all->by_id);
+    g_hash_table_remove_all(all->remote_nodes);
     all->is_whole = true;
     all->has_dc = false;
 }
@@ -194,6 +206,50 @@ void report_keep_objects(const struct report_builder *b)
 
 /* ---- what was configured ---- */
 
+/* Returns the clusapi-id of a resource or anchor, or NULL. */
+static const char *find_given_id(const struct cib_resource *r)
+{
+    if (r->part == CIB_PART_ANCHOR && r->in)
+        return cib_plain_meta(r->in->xml, "clusapi-id");
+    return report_is_plain(r) ? cib_plain_meta(r->xml, "clusapi-id") : NULL;
+}
+
+/* What this adapter has seen overrules the state's verdict: an original stays one wherever its copy
+ * is put, and a copy does not become the original when that is deleted. */
+static void tell_copies_from_originals(struct reported_objects *all, const struct cluster_state *s)
+{
+    g_autoptr(GHashTable) holders = all->holders;
+    g_autoptr(GHashTable) copies = all->copies;
+    all->holders = create_string_table();
+    all->copies = create_string_table();
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        const char *id = find_given_id(r);
+        if (id && g_strcmp0(g_hash_table_lookup(holders, id), r->id) == 0)
+            g_hash_table_insert(all->holders, g_strdup(id), g_strdup(r->id));
+    }
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        const char *id = find_given_id(r);
+        const char *holder = id ? g_hash_table_lookup(all->holders, id) : NULL;
+        if (!id || g_strcmp0(holder, r->id) == 0)
+            continue;
+        if (holder || r->is_copy || g_strcmp0(g_hash_table_lookup(copies, r->id), id) == 0)
+            g_hash_table_insert(all->copies, g_strdup(r->id), g_strdup(id));
+        else
+            g_hash_table_insert(all->holders, g_strdup(id), g_strdup(r->id));
+    }
+}
+
+bool objects_is_copy(const struct reported_objects *all, const xmlNode *xml)
+{
+    const char *id = cib_attribute(xml, "id");
+    return id && g_hash_table_contains(all->copies, id);
+}
+
+const char *report_identity(const struct report_builder *b, const xmlNode *xml, const char *name)
+{
+    return objects_is_copy(b->all, xml) ? NULL : cib_plain_meta(xml, name);
+}
+
 /* Prefers the id that the API gave the object. Ids are cached, because a hash for each object of each report would take a
  * third of the time. */
 static void choose_id(const struct report_builder *b, char out[REPORT_ID_SIZE], const xmlNode *xml,
@@ -203,7 +259,7 @@ static void choose_id(const struct report_builder *b, char out[REPORT_ID_SIZE], 
     uuid_t parsed;
     bool is_short = g_snprintf(key, sizeof(key), "%s/%s", kind, id) < (int)sizeof(key);
     const char *known = is_short ? g_hash_table_lookup(b->all->ids, key) : NULL;
-    const char *given = known ? NULL : cib_plain_meta(xml, "clusapi-id");
+    const char *given = known ? NULL : report_identity(b, xml, "clusapi-id");
     if (known)
         g_strlcpy(out, known, REPORT_ID_SIZE);
     else if (given && uuid_parse(given, parsed) == 0)
@@ -218,6 +274,10 @@ static void choose_id(const struct report_builder *b, char out[REPORT_ID_SIZE], 
 void report_choose_ids(const struct report_builder *b)
 {
     const struct cluster_state *s = b->state;
+    if (!b->is_same_configuration) {
+        g_hash_table_remove_all(b->all->ids);
+        tell_copies_from_originals(b->all, s);
+    }
     g_free(b->all->group_ids);
     g_free(b->all->resource_ids);
     b->all->group_ids = g_malloc0_n(s->group_count + 1, REPORT_ID_SIZE);

@@ -126,6 +126,11 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
         return;
     g_autoptr(GString) notes = g_string_new(NULL);
     struct reported_object *e = report_entry(b, report_node_id(n));
+    if (e->last && report_holds_remote_node(b, n)) {
+        report_show(b, "nodes", (struct cib_object){.kind = OBJECT_NODE, .node = n},
+                    json_incref(e->last));
+        return;
+    }
     note_absence(b, e, n);
     if (may_have_resigned(b, e, n))
         b->until = MIN(b->until, b->external->joined_ms + REBUILD_MS);
@@ -231,6 +236,8 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     struct cib_object o = {.kind = OBJECT_GROUP, .group = g};
     const struct cib_node *owner = config_shown_owner(b->state, g);
     bool has_owner = owner && !(e->last && b->has_unknown[g - b->state->groups]);
+    if (g->is_between_primaries && *json_field_text(e->last, "owner"))
+        has_owner = false; /* programs would take any replica's node for that of the primary */
     json_t *failed = json_object_get(b->failed, g->id);
     json_t *j = json_must(
         json_pack("{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e),
@@ -242,7 +249,7 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
         report_show(b, "groups", o, json_incref(e->last));
         return;
     }
-    const char *name = cib_plain_meta(g->xml, "clusapi-name");
+    const char *name = report_identity(b, g->xml, "clusapi-name");
     name = name ? name : g->id;
     json_set_text(j, "name", name);
     json_set_text(j, "detail", "");
@@ -331,8 +338,6 @@ static void compare_configuration(struct report_builder *b)
         all->admin_epoch == cib_number(cib_attribute(b->cib, "admin_epoch"), 0) &&
         b->state->now < all->rules_until;
     all->rules_until = b->state->rules_until;
-    if (!b->is_same_configuration)
-        g_hash_table_remove_all(all->ids);
 }
 
 /* <cib> names the author of a change of the configuration. The reason for Pacemaker's own actions follows from the state. */
@@ -368,6 +373,7 @@ static void report_all_objects(struct report_builder *b)
         b->has_start = b->has_start || report_is_starting(&s->resources[n]);
     report_choose_ids(b);
     report_cluster(b);
+    report_follow_remote_nodes(b);
     for (size_t n = 0; n < s->node_count; n++)
         if (!s->nodes[n].internal && !node_is_removed(b->external, &s->nodes[n]))
             report_node(b, &s->nodes[n]);

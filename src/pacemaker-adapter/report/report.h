@@ -27,6 +27,8 @@ struct reported_objects;
 struct reported_objects *objects_create(void);
 void objects_destroy(struct reported_objects *all); /* accepts NULL */
 const struct cib_object *objects_find(const struct reported_objects *all, const char *id);
+/* Returns whether a <primitive> has the clusapi-id of another one. */
+bool objects_is_copy(const struct reported_objects *all, const xmlNode *xml);
 /* Returns the times of the last reported state. The pointer stays valid. */
 const struct cluster_timing *objects_timing(const struct reported_objects *all);
 /* Returns whether a resource in the last reported state has failed and Pacemaker may be about to restart it. */

@@ -8,41 +8,6 @@
 #include "pacemaker-adapter/report/internal.h"
 #include "pacemaker-adapter/report/text.h"
 
-/* A cleanup, or a node that joins, erases the history of a resource. Its last state is shown until the probe, or until Pacemaker has
- * been idle for this long. */
-#define PROBE_MS 60000
-
-/* A probe that is under way says nothing yet. */
-static bool has_finished_operation(const xmlNode *history)
-{
-    CIB_FOREACH (op, history, "lrm_rsc_op") {
-        if (cib_number(cib_attribute(op, "op-status"), 0) != -1)
-            return true;
-    }
-    return false;
-}
-
-static const xmlNode *find_history(const xmlNode *cib, const struct cib_node *n,
-                                   const char *resource)
-{
-    CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
-        const char *id = cib_attribute(state, "id");
-        if (!id || strcmp(id, n->id) != 0)
-            continue;
-        CIB_FOREACH (r, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-            id = cib_attribute(r, "id");
-            if (id && strcmp(id, resource) == 0)
-                return r;
-        }
-    }
-    return NULL;
-}
-
-static bool has_history(const xmlNode *cib, const struct cib_node *n, const char *resource)
-{
-    return has_finished_operation(find_history(cib, n, resource));
-}
-
 /* Pacemaker records a reload as a start, after which a primary seems to be demoted until its next monitor. */
 static bool is_reloaded_primary(const struct report_builder *b, const struct reported_object *e,
                                 const struct cib_resource *r)
@@ -52,7 +17,7 @@ static bool is_reloaded_primary(const struct report_builder *b, const struct rep
         strcmp(json_field_text(e->last, "state"), "Online") != 0)
         return false;
     bool has_start = false;
-    CIB_FOREACH (op, find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
+    CIB_FOREACH (op, report_find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
         if (cib_has(op, "operation", "demote"))
             return false;
         has_start = has_start || cib_has(op, "operation", "start");
@@ -70,8 +35,8 @@ static bool has_lost_failure(const struct report_builder *b, struct reported_obj
     const int64_t time = json_integer_value(json_object_get(e->monitor_failure, "failure_time"));
     bool is_lost =
         strcmp(json_field_text(e->monitor_failure, "node"), report_node_id(r->owner)) == 0 &&
-        has_history(b->cib, r->owner, r->id);
-    CIB_FOREACH (op, find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
+        report_has_history(b->cib, r->owner, r->id);
+    CIB_FOREACH (op, report_find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
         is_lost = is_lost && cib_number(cib_attribute(op, "last-rc-change"), INT64_MAX) < time;
     }
     if (!is_lost)
@@ -94,16 +59,16 @@ static json_t *show_lost_failure(const struct reported_object *e, const struct c
 }
 
 /* Returns whether Pacemaker overlooks the resource's failure (rule 30). If the history does not show that, the order of arrival
- * does: the failure is new, and the success is not. */
+ * does: the failure's entry is new, and that of the success is not. */
 static bool has_overlooked_failure(struct reported_object *e, const struct cib_resource *r)
 {
     if (r->condition != CIB_ONLINE)
         return r->condition == CIB_FAILED && r->is_failure_overlooked;
     if (r->is_failure_outdated && r->confirmed_time == e->sound_time &&
-        r->failed_time != e->sound_failed_time)
+        r->outdated_time != e->sound_outdated_time)
         return true;
     e->sound_time = r->confirmed_time;
-    e->sound_failed_time = r->failed_time;
+    e->sound_outdated_time = r->outdated_time;
     return false;
 }
 
@@ -125,20 +90,11 @@ bool report_hold(struct report_builder *b, struct reported_object *e, int64_t ti
     return true;
 }
 
-/* The next transition waits for the operations of this one. A name of NULL stands for any. */
-static bool has_pending_operation(const struct cluster_state *s, const char *name)
-{
-    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
-        if (r->pending_operation && (!name || strcmp(r->pending_operation, name) == 0))
-            return true;
-    return false;
-}
-
 /* `history` is what the node has of the resource since the erasure, which can only be a pending probe; or NULL. */
 static bool hold_until_probe(struct report_builder *b, struct reported_object *e,
                              const xmlNode *history)
 {
-    if (cib_first(history, "lrm_rsc_op") || has_pending_operation(b->state, NULL))
+    if (cib_first(history, "lrm_rsc_op") || report_has_pending_operation(b->state, NULL))
         e->held_until = 0;
     return report_hold(b, e, PROBE_MS + timing_stall_ms(&b->all->timing));
 }
@@ -220,6 +176,19 @@ static bool is_active_state(const char *state)
     return *state && strcmp(state, "Offline") != 0 && strcmp(state, "Failed") != 0;
 }
 
+/* Returns whether the resource runs on a node that is held, or is the container of one. */
+static bool is_held_with_remote_node(const struct report_builder *b, const struct cib_resource *r,
+                                     const struct cib_node *last_node)
+{
+    const struct cluster_state *s = b->state;
+    if (r->has_response || r->pending_operation)
+        return false;
+    for (const struct cib_node *n = s->nodes; r->failed && n < s->nodes + s->node_count; n++)
+        if (g_strcmp0(n->container, r->id) == 0)
+            return report_holds_remote_node(b, n);
+    return report_holds_remote_node(b, r->node_count > 0 ? r->nodes[0] : last_node);
+}
+
 /* The CIB says "stopped" for a resource that is not probed yet or whose node was just lost, and "started" for one whose node
  * has just come back. None of that is certain, so the report holds the last state, or shows a failover. */
 enum state_hold { HELD_NOT, HELD_LAST, HELD_FAILOVER, HELD_RUNNING };
@@ -235,6 +204,8 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     /* A node that joins is asked what runs there. */
     bool is_away = was_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
     e->is_failing_over = false;
+    if (was_active && is_held_with_remote_node(b, r, n))
+        return HELD_LAST;
     if (!is_stopped)
         e->is_unmanaged = !r->managed;
     else if (!r->managed && is_left_running(b, e, n))
@@ -249,8 +220,8 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
         return HELD_NOT;
     }
     if (!is_away)
-        return !has_history(b->cib, n, r->id) &&
-                       hold_until_probe(b, e, find_history(b->cib, n, r->id))
+        return !report_has_history(b->cib, n, r->id) &&
+                       hold_until_probe(b, e, report_find_history(b->cib, n, r->id))
                    ? HELD_LAST
                    : HELD_NOT;
     if (was_failing_over && may_be_next(b, r))
@@ -266,7 +237,7 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
 static bool may_wait_for_operation(const struct cluster_state *s, const struct cib_resource *failed)
 {
     if (failed->role != CIB_STOPPED)
-        return has_pending_operation(s, "stop");
+        return report_has_pending_operation(s, "stop");
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
         if (r->in == failed->in && !r->is_instance && r->condition == CIB_PENDING)
             return true;
@@ -573,7 +544,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         show_reported_resource(b, e, r, json_incref(e->last));
         return;
     }
-    const char *name = report_is_plain(r) ? cib_plain_meta(r->xml, "clusapi-name") : NULL;
+    const char *name = report_is_plain(r) ? report_identity(b, r->xml, "clusapi-name") : NULL;
     name = name ? name : r->name;
     json_set_text(j, "name", name);
     json_set_text(j, "group", g ? b->all->group_ids[g - b->state->groups] : "");
@@ -612,11 +583,13 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     const bool is_left = is_left_running(b, e, node);
     json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
     json_set_value(j, "wanted", json_boolean(obstacle_is_wanted(b->state, b->cib, primitive)));
-    if (*json_field_text(j, "failure") && node->online && !has_history(b->cib, node, id))
+    if (*json_field_text(j, "failure") && node->online && !report_has_history(b->cib, node, id))
         forget_reported_failure(j);
-    if (is_left || (is_active_state(json_field_text(j, "state")) && node->online &&
-                    !report_is_lost(b, node) && !has_history(b->cib, node, id) &&
-                    hold_until_probe(b, e, find_history(b->cib, node, id)))) {
+    const bool was_active = is_active_state(json_field_text(j, "state"));
+    const bool is_erased = was_active && node->online && !report_is_lost(b, node) &&
+                           !report_has_history(b->cib, node, id);
+    const bool is_held = is_left || (was_active && report_holds_remote_node(b, node));
+    if (is_held || (is_erased && hold_until_probe(b, e, report_find_history(b->cib, node, id)))) {
         b->has_held[group] = b->has_unknown[group] = true;
     } else {
         _cleanup_free_ char *reason =

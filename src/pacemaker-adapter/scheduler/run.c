@@ -192,13 +192,18 @@ struct transition *scheduler_run_blocking_with(const xmlDoc *cib, struct schedul
     return t;
 }
 
-bool scheduler_is_unsettled(const struct cluster_state *s)
+bool scheduler_awaits_nodes(const struct cluster_state *s)
 {
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
         if ((n->pending && !n->is_idle) || cib_has(n->state, "join", "pending"))
             return true;
+    return !s->has_quorum;
+}
+
+bool scheduler_is_unsettled(const struct cluster_state *s)
+{
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
         if (r->pending_operation)
             return true;
-    return !s->has_quorum;
+    return scheduler_awaits_nodes(s);
 }

@@ -32,8 +32,11 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
 /* Ends a job without its callback. Accepts NULL. */
 void scheduler_cancel(struct scheduler_job *job);
 
-/* Returns whether the scheduler's answer would prove nothing: it does not plan a pending operation
- * again, and it plans nothing for a node that is joining, as all do after an election. */
+/* Returns whether quorum is missing or a node is joining, as all do after an election. The
+ * scheduler plans nothing for such a node. */
+bool scheduler_awaits_nodes(const struct cluster_state *s);
+/* Returns whether an empty transition would prove nothing: the scheduler awaits nodes, or an
+ * operation is pending, which it does not plan again. */
 bool scheduler_is_unsettled(const struct cluster_state *s);
 
 /* Returns the actions of the next transition, or NULL if they are unknown. It blocks, so it is not for the main loop. */
