@@ -9,7 +9,7 @@ from files import read
 from harness import SOURCE
 
 NOT_SUPPORTED, NOT_IMPLEMENTED, IO_PENDING = 50, 120, 997
-NO_HOST, INVALID_STATE, PROPERTIES_STORED = 5005, 5023, 5024
+NO_HOST, GROUP_NOT_FOUND, INVALID_STATE, PROPERTIES_STORED = 5005, 5013, 5023, 5024
 STATE_EVENTS = ("GROUP_STATE_V2", "RESOURCE_STATE_V2")
 STATE_AFTER = "state after the call"
 
@@ -33,7 +33,9 @@ def is_detour(d):
     return d.aspect in STATE_EVENTS
 
 
-def is_placement(d, _seen):
+def is_placement(d, seen):
+    if d.aspect == "GROUP_STATE_V2" and ("GROUP_OWNER_NODE_V2", d.name) in seen[1]:
+        return (d.embedded, d.pacemaker) == (None, ["Offline"])
     if d.aspect in ("Group owner", "Group DefaultOwner", "Resource owner"):
         return not d.function.startswith("CreateClusterGroup") and bool(d.pacemaker)
     return d.aspect in ("GROUP_OWNER_NODE_V2", "NODE_GROUP_GAINED_V2", "NODE_GROUP_LOST_V2")
@@ -44,6 +46,10 @@ def is_move_or_restart(d, seen):
         return d.aspect == "result" or is_detour(d)
     if d.function == "RestartClusterResource":
         return d.aspect == "GROUP_STATE_V2"
+    if d.aspect == "NODE_COMMON_PROPERTY_V2":
+        return not d.embedded and set(d.pacemaker) == {"NodeDrainStatus", "NodeDrainTarget"}
+    if d.function == "PauseClusterNodeEx" and d.aspect == "result":
+        return results(seen) == (0, IO_PENDING)
     return d.function == "PauseClusterNodeEx" and is_detour(d)
 
 
@@ -109,6 +115,10 @@ def is_name_of_network(d, _seen):
     return d.aspect.startswith("NETINTERFACE_") and d.name in ("node1 - eth0", "node1 - link 0")
 
 
+def is_core_group(d, _seen):
+    return d.function == "OpenClusterGroup" and (d.embedded, d.pacemaker) == (0, GROUP_NOT_FOUND)
+
+
 def is_for_one_engine(d, seen):
     if d.function == "SetClusterQuorumResource":
         return results(seen) == (0, NOT_IMPLEMENTED)
@@ -127,6 +137,7 @@ RULES = {
     "`PersistentState` of a group": is_wish_of_group,
     "dependencies in a group of pcs": is_order_of_pcs,
     "settings and notes": is_setting_or_note,
+    "core group": is_core_group,
     "names of networks": is_name_of_network,
     "quorum resource, maintenance mode": is_for_one_engine,
 }

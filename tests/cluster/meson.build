@@ -9,7 +9,7 @@ if has_adapter and has_corosync
     'watch': ['Watch.test_own_groups_are_recovered_and_others_reported',
       'Watch.test_what_only_monitors_find']}
   last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
-    'once': 'Faults', 'site': 'Site', 'installers': 'Installers'}
+    'once': 'Faults', 'site': 'Site', 'installers': 'Installers', 'listening': 'Short'}
   foreach name, tests : first + last
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],

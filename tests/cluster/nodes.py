@@ -188,6 +188,9 @@ class Nodes(unittest.TestCase):
     def states(self, node, what):
         return [event["new"] for event in self.events(node, what, what.split("/")[0] + ".state")]
 
+    def crm_mon(self, node):
+        return self.inside(node, "crm_mon", "--output-as=xml")
+
     # ---- doing ----
 
     def inside(self, node, *command, check=True):

@@ -66,17 +66,22 @@ class Contract(Nodes):
             lab("start", leader, check=True)
             self.clusport("node2", "registry", "create", "new leader")
             self.assertEqual(self.incidents("running"), [])
-            self.assertEqual(library.OnlineClusterResource(server), IO_PENDING)
+            self.clusport("node2", "group", "online", "running", "--wait")
+            self.assertEqual(read_state("Group", stopped)[0], "Pending")
         self.assertEqual(wait_while_pending("Group", stopped), "Online")
-        self.assertEqual(wait_while_pending("Resource", server), "Online")
+        self.assertEqual(self.states("node2", "resource/running-app")[-3:],
+                         ["Online", "OfflinePending", "Online"])
         self.assertEqual(self.states("node2", "resource/stopped-app"), ["OnlinePending", "Online"])
         self.assertEqual(self.incidents("running"), [], "it has never stopped")
 
     def test_start_that_never_happens(self):
         group, _ = self.group("ticketed", "holder")
         self.configure("constraints", '<rsc_ticket id="needs-site" rsc="holder" ticket="site"/>')
-        self.assertEqual(library.OnlineClusterGroup(group, None), IO_PENDING)
-        self.assertEqual(wait_while_pending("Group", group), "Offline")
+        with Gate("slow", "start") as gate:
+            call("OnlineClusterGroup", self.group("unrelated", "slow")[0], None)
+            gate.await_arrivals()
+            self.assertEqual(library.OnlineClusterGroup(group, None), IO_PENDING)
+            self.assertEqual(wait_while_pending("Group", group), "Offline")
         self.assertEqual(self.states("node2", "resource/holder"), ["OnlinePending", "Offline"])
         self.assertIn("ticket", self.show("holder", "node2")["detail"])
 

@@ -4,8 +4,8 @@
 
 Each call goes to the embedded engine and to Pacemaker. Its result, the state after it, the final
 states and properties, and the events of both kinds of port must be equal, or differ as a row of
-the table in docs/COMPATIBILITY.md says. CLUSPORT_SEED is the first sequence of installer.py, and
-CLUSPORT_ROUNDS their number."""
+the table in docs/COMPATIBILITY.md says. The caches of listener.py must be true after each call.
+CLUSPORT_SEED is the first sequence of installer.py, and CLUSPORT_ROUNDS their number."""
 
 import os
 import re
@@ -21,6 +21,7 @@ from differences import ROWS, find_row
 from files import read
 from gated import AGENT, Gate, install_agent
 from harness import BUILD, SOURCE
+from listener import Listener
 from nodes import FOLDER, Nodes, main, primitive
 from service import Service
 from twins import CONTROLS, Twin, Twins
@@ -69,8 +70,9 @@ class Engines(Nodes):
         super().setUp()
         self.create_chain()
         self.rows, self.unlisted = set(), []
-        self.twins = Twins([self.service.environment, self.environment("node1")],
-                           self.settle_if_changed, self.judge)
+        embedded, pacemaker = self.service.environment, self.environment("node1")
+        listeners = [Listener(embedded), Listener(pacemaker, lambda: self.crm_mon("node1"))]
+        self.twins = Twins([embedded, pacemaker], self.settle_if_changed, self.judge, listeners)
         self.addCleanup(self.twins.close)
         self.call, self.cluster = self.twins.call, self.twins.cluster
         self.node = self.twins.open("Node", "node1")
@@ -302,6 +304,7 @@ class Engines(Nodes):
 
     def play_cluster(self):
         call = self.call
+        call("OpenClusterGroup", self.cluster, "Cluster Group")
         call("SetClusterName", self.cluster, "renamed")
         self.set(self.cluster, SET_COMMON, Description="ours")
         call("CreateClusterResourceType", self.cluster, "Own", "Our own", AGENT, 5000, 60000)

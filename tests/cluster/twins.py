@@ -13,7 +13,7 @@ from callers import call, library
 from files import read
 from harness import SOURCE, until
 
-IO_PENDING, WAIT_TIMEOUT = 997, 258
+INVALID_HANDLE, IO_PENDING, WAIT_TIMEOUT = 6, 997, 258
 RESTARTS = 1 << 62
 STATES = {
     "Group": {0: "Online", 1: "Offline", 2: "Failed", 3: "PartialOnline", 4: "Pending"},
@@ -21,7 +21,7 @@ STATES = {
                  130: "OfflinePending"},
     "Node": {0: "Up", 1: "Down", 2: "Paused", 3: "Joining"},
 }
-ENUMS = {"Resource": 4, "Group": 8, "Network": 16}
+ENUMS = {"Node": 1, "Resource": 4, "Group": 8, "Network": 16}
 CONTROLS = {"Resource": 1 << 24, "ResourceType": 2 << 24, "Group": 3 << 24, "Node": 4 << 24,
             "Network": 5 << 24, "NetInterface": 6 << 24, "": 7 << 24, "GroupSet": 8 << 24}
 GET_READ_ONLY, GET_COMMON, GET_PRIVATE = 0x55, 0x59, 0x81
@@ -89,9 +89,12 @@ class Engine:
         self.port_v2 = call("CreateClusterNotifyPortV2", new, self.cluster, filters,
                             len(V2_TYPES), None)
 
-    def close(self):
+    def close_ports(self):
         library.CloseClusterNotifyPort(self.port)
         library.CloseClusterNotifyPort(self.port_v2)
+
+    def close(self):
+        self.close_ports()
         library.CloseCluster(self.cluster)
 
     def names(self, kind):
@@ -144,21 +147,22 @@ class Engine:
             events[flag, re.sub(r"[-0-9a-f]{36}", "ID", name)] += values
         return events
 
-    def take_event(self):
+    def take_event(self, wait_ms=0):
         flag, name = c_uint32(), text_buffer()
-        code = library.GetClusterNotify(self.port, byref(c_void_p()), byref(flag), *name, 0)
-        if code == WAIT_TIMEOUT:
+        code = library.GetClusterNotify(self.port, byref(c_void_p()), byref(flag), *name, wait_ms)
+        if code in (WAIT_TIMEOUT, INVALID_HANDLE):
             return None
         assert code == 0, code
         names = [each for each in FLAGS if FLAGS[each] == flag.value and not each.endswith("V2")]
         return names[0], name[0].value, ["."]
 
-    def take_event_v2(self):
+    def take_event_v2(self, wait_ms=0):
         which, name = ctypes.create_string_buffer(16), text_buffer()
         data, size = ctypes.create_string_buffer(65536), c_uint32(65536)
         code = library.GetClusterNotifyV2(self.port_v2, byref(c_void_p()), which, data, byref(size),
-                                          *text_buffer(), *text_buffer(), *name, *text_buffer(), 0)
-        if code == WAIT_TIMEOUT:
+                                          *text_buffer(), *text_buffer(), *name, *text_buffer(),
+                                          wait_ms)
+        if code in (WAIT_TIMEOUT, INVALID_HANDLE):
             return None
         assert code == 0, code
         number, bit = struct.unpack("<IxxxxQ", which.raw)
@@ -198,19 +202,20 @@ class Twin:
 
 
 class Twins:
-    """`settle` waits until Pacemaker has nothing to do. `judge` gets the differences of a call."""
+    """`settle` waits until Pacemaker has nothing to do. `judge` gets the differences of a call.
+    The `listeners` check themselves after each."""
 
-    def __init__(self, environments, settle, judge):
+    def __init__(self, environments, settle, judge, listeners):
         self.engines = [Engine(each) for each in environments]
         self.cluster = Twin(*(engine.cluster for engine in self.engines))
-        self.settle, self.judge = settle, judge
+        self.settle, self.judge, self.listeners = settle, judge, listeners
         self.objects = [engine.read_at_rest() for engine in self.engines]
         self.called = set()
         self.code = self.reason = None  # Pacemaker's last answer
 
     def close(self):
-        for engine in self.engines:
-            engine.close()
+        for each in *self.listeners, *self.engines:
+            each.close()
 
     def open(self, kind, name):
         names = name.values if isinstance(name, Twin) else (name, name)
@@ -260,3 +265,5 @@ class Twins:
         for own, engine, objects in zip(seen, self.engines, self.objects):
             own.update({key: objects.get(key) for key in changed})
             own.update(engine.take_events())
+        for listener in self.listeners:
+            listener.check()

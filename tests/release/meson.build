@@ -40,7 +40,8 @@ cluster = {
   'histories': f'@recorded@ tests/cluster/test_histories.py "$BUILD"',
 }
 foreach name : ['harmless', 'check', 'why', 'preview', 'one_history', 'life', 'watch', 'hangs',
-  'contract', 'reasons', 'requests', 'replicas', 'disk_owners', 'paging', 'shown', 'site', 'remote']
+  'contract', 'reasons', 'requests', 'replicas', 'disk_owners', 'paging', 'shown', 'site', 'remote',
+  'listening']
   cluster += {name: f'tests/cluster/test_@name@.py "$BUILD"'}
 endforeach
 cluster += {
