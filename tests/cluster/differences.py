@@ -88,6 +88,10 @@ def is_changed_parameter(d, seen):
 
 
 def is_call_while_pending(d, seen):
+    if d.aspect == STATE_AFTER and d.function.startswith("Offline"):
+        return (d.embedded, d.pacemaker) == ("OfflinePending", "OnlinePending")
+    if d.embedded == ["OnlinePending", "OfflinePending", "Offline"]:
+        return d.pacemaker == ["OnlinePending", "Online", "OfflinePending", "Offline"]
     return d.aspect == "result" and results(seen) == (INVALID_STATE, IO_PENDING)
 
 
