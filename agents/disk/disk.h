@@ -120,6 +120,8 @@ const struct mount *mounts_find_target(const struct mounts *all, const char *tar
  * disk's mount point: the root, a loop of links, or a path that is empty or too long. */
 void mounts_resolve_path(const struct mounts *all, const char *path, char ret[PATH_MAX]);
 dev_t mount_block_device(const struct mount *m); /* returns 0 if it has none */
+/* Finds the path within the mount's file system. Returns false if `path` is outside the mount. */
+bool mount_translate_path(const struct mount *m, const char *path, char ret[PATH_MAX]);
 bool mount_is_writable(const struct mount *m);
 /* Returns a descriptor of our /proc. After one call it works in other namespaces too. */
 int own_proc_directory(void);
@@ -160,6 +162,17 @@ dev_t note_find_block_device(const struct disk *d, const struct note *n, const s
                              const struct mount *ours);
 
 /* ---- unmount.c: the mounts that a stop removes, in all namespaces ---- */
+
+struct mount_namespace {
+    ino_t id;
+    pid_t process; /* one of its processes */
+    const struct mounts *mounts;
+};
+
+ino_t mount_namespace_of(pid_t process); /* returns 0 if the process has exited */
+/* Visits each namespace that has a process, except ours. */
+void namespaces_visit_others(void (*visit)(const struct mount_namespace *n, void *data),
+                             void *data);
 
 struct unmount {
     int id;
@@ -204,6 +217,8 @@ struct users {
 };
 
 struct users users_find(const struct unmounts *mounts, dev_t block);
+/* Adds all processes of a namespace, unless one is protected: then it is a part of the node. */
+void users_add_namespace(struct users *all, ino_t id);
 bool users_include(const struct users *all, const struct user *u);
 /* Returns the malloc'ed "bash (4711), less (4712)". Of many it names a few, and logs all. */
 char *users_summarize(const struct users *all);
@@ -212,6 +227,18 @@ void users_fini(struct users *all);
 void user_signal(const struct user *u, const char *names, int fallback);
 /* Returns whether the device is mounted in any namespace, or after a lazy unmount in none. */
 bool device_is_mounted(dev_t block, const char *type);
+
+/* ---- containers.c: the namespaces whose processes are users even without an open file ---- */
+
+struct container_search {
+    const struct mounts *original; /* our table at the beginning of the stop */
+    const char *directory;
+    dev_t block;
+    bool includes_holders; /* not only volumes count, but also inherited copies and overlays */
+    struct users *users;
+};
+
+void containers_add_users(struct container_search search);
 
 /* ---- monitor.c, start.c, stop.c: the actions, which return an OCF code ---- */
 

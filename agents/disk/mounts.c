@@ -126,6 +126,16 @@ dev_t mount_block_device(const struct mount *m)
     return strcmp(m->type, "btrfs") == 0 ? block_number(m->source) : 0;
 }
 
+bool mount_translate_path(const struct mount *m, const char *path, char ret[PATH_MAX])
+{
+    const char *rest = m->target[1] ? skip_prefix(path, m->target) : path;
+
+    if (!rest || (*rest && *rest != '/'))
+        return false;
+    path_format(ret, "%s%s", m->root[1] || !*rest ? m->root : "", rest);
+    return true;
+}
+
 bool mount_is_writable(const struct mount *m)
 {
     return mnt_fs_get_option(m->entry, "ro", NULL, NULL) != 0 &&

@@ -22,10 +22,12 @@
 
 struct disk_stop {
     const struct disk *disk;
+    const struct mounts *original; /* our table at the beginning */
     struct note note;
     char directory[PATH_MAX];
     dev_t block;           /* 0 if only our own mount has to go */
     bool can_probe_device; /* an exclusive open tells whether it is mounted */
+    bool must_end_holders; /* unmounting has not freed the disk in other namespaces */
     struct users signalled;
 };
 
@@ -97,6 +99,11 @@ static struct users find_remaining_users(const struct disk_stop *s)
     for (size_t i = 0; i < found.count; i++)
         if (found.items[i].mount_id == 0 || unmounts_have_id(&after, found.items[i].mount_id))
             *APPEND(confirmed.items, confirmed.count) = found.items[i];
+    containers_add_users((struct container_search){.original = s->original,
+                                                   .directory = s->directory,
+                                                   .block = s->block,
+                                                   .includes_holders = s->must_end_holders,
+                                                   .users = &confirmed});
     return confirmed;
 }
 
@@ -124,6 +131,14 @@ static void replace_mount_point(const struct disk_stop *s)
         if (strcmp(m->target, s->directory) == 0 || path_is_below(m->target, s->directory))
             return;
     unmount_by_replacing(s->directory);
+}
+
+/* While a mount of ours stays, the stop fails whatever becomes of the other namespaces. */
+static bool may_end_holders(const struct disk_stop *s)
+{
+    _cleanup_(unmounts_fini) struct unmounts own = list_remaining_mounts(s, false);
+
+    return s->disk->may_end_processes && own.count == 0;
 }
 
 static int explain_stop_failure(const struct disk_stop *s, const struct users *users)
@@ -179,8 +194,10 @@ static int unmount_until_offline(struct disk_stop *s)
         if (is_disk_offline(s))
             break;
         idle_rounds = users.count == 0 ? idle_rounds + 1 : 0;
-        if (idle_rounds > 0 && idle_rounds % ROUNDS_BEFORE_REPLACING == 0)
+        if (idle_rounds > 0 && idle_rounds % ROUNDS_BEFORE_REPLACING == 0) {
             replace_mount_point(s);
+            s->must_end_holders = may_end_holders(s);
+        }
         if (must_kill)
             killing_rounds++;
         if (elapsed_ms >= limit_ms * 9 / 10 && killing_rounds >= MIN_KILLING_ROUNDS)
@@ -198,6 +215,7 @@ int disk_stop(const struct disk *d)
     if (!s.note.exists)
         return OCF_SUCCESS;
     _cleanup_(mounts_fini) struct mounts all = mounts_read();
+    s.original = &all;
     mounts_resolve_path(&all, s.note.has_details ? s.note.directory : d->directory, s.directory);
     const struct mount *ours = note_find_mount(d, &s.note, &all, s.directory);
     if (ours && !s.note.has_details) {

@@ -34,10 +34,8 @@ static const struct mount *locate_mount_point(const struct mounts *all, const st
     if (!parent)
         return NULL;
     mnt_fs_get_propagation(parent->entry, &propagation);
-    const char *rest = parent->target[1] ? skip_prefix(m->target, parent->target) : m->target;
-    if (!rest || !(propagation & (MS_SHARED | MS_SLAVE)))
+    if (!(propagation & (MS_SHARED | MS_SLAVE)) || !mount_translate_path(parent, m->target, ret))
         return NULL;
-    path_format(ret, "%s%s", parent->root[1] ? parent->root : "", rest);
     return parent;
 }
 
@@ -90,11 +88,17 @@ static void search_namespace(struct unmount_search *s, const struct mounts *all,
             add_mount_tree(s, all, m, process);
 }
 
-static bool enter_namespace_of(pid_t process)
+static int open_namespace_of(pid_t process)
 {
     char path[PATH_MAX];
-    _cleanup_close_ int fd =
-        openat(own_proc_directory(), path_format(path, "%d/ns/mnt", process), O_RDONLY | O_CLOEXEC);
+
+    return openat(own_proc_directory(), path_format(path, "%d/ns/mnt", process),
+                  O_RDONLY | O_CLOEXEC);
+}
+
+static bool enter_namespace_of(pid_t process)
+{
+    _cleanup_close_ int fd = open_namespace_of(process);
 
     return fd >= 0 && setns(fd, CLONE_NEWNS) == 0;
 }
@@ -113,7 +117,7 @@ static int open_mountinfo_of(pid_t process)
     return fd;
 }
 
-static ino_t mount_namespace_of(pid_t process)
+ino_t mount_namespace_of(pid_t process)
 {
     char path[PATH_MAX];
     struct stat st;
@@ -121,7 +125,7 @@ static ino_t mount_namespace_of(pid_t process)
     return stat(path_format(path, "/proc/%d/ns/mnt", process), &st) == 0 ? st.st_ino : 0;
 }
 
-static void search_other_namespaces(struct unmount_search *s)
+void namespaces_visit_others(void (*visit)(const struct mount_namespace *n, void *data), void *data)
 {
     _cleanup_(proc_list_close) struct proc_list processes = {0};
     struct map *seen = allocated(map_create());
@@ -133,12 +137,19 @@ static void search_other_namespaces(struct unmount_search *s)
         const ino_t each = mount_namespace_of(pid);
         if (each == own || map_get_number(seen, each))
             continue;
-        if (!mounts_parse(open_mountinfo_of(pid), &all))
+        /* While the namespace is open, no new one gets its id. */
+        _cleanup_close_ int held = open_namespace_of(pid);
+        if (held < 0 || !mounts_parse(open_mountinfo_of(pid), &all))
             continue;
-        search_namespace(s, &all, pid);
-        map_put_number(seen, each, s); /* a failure only repeats the search */
+        visit(&(struct mount_namespace){.id = each, .process = pid, .mounts = &all}, data);
+        map_put_number(seen, each, seen); /* a failure only repeats the visit */
     }
     map_destroy(seen);
+}
+
+static void on_namespace_with_mounts(const struct mount_namespace *n, void *search)
+{
+    search_namespace(search, n->mounts, n->process);
 }
 
 static void mark_bystanders(struct unmount_search *s)
@@ -160,7 +171,7 @@ struct unmounts unmounts_list(const struct mounts *own, const struct mount *ours
     search_namespace(&s, own, 0);
     mark_bystanders(&s);
     if (in_all_namespaces)
-        search_other_namespaces(&s);
+        namespaces_visit_others(on_namespace_with_mounts, &s);
     return s.found;
 }
 

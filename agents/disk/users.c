@@ -142,6 +142,17 @@ static int find_use_by_process(pid_t pid, const struct unmounts *mounts, dev_t b
     return use;
 }
 
+/* Fills in the user with this `pid`. Returns false if the process cannot be a user. */
+static bool identify_disk_user(struct user *u)
+{
+    if (u->pid == getpid() || !proc_read_stat(u->pid, &u->stat))
+        return false;
+    u->is_protected =
+        u->pid == 1 || u->pid == getppid() || is_word_of(u->stat.name, CLUSTER_DAEMONS);
+    /* The agent of another disk visits every file and namespace for a moment, as this one does. */
+    return strcmp(u->stat.name, "physical-disk") != 0;
+}
+
 struct users users_find(const struct unmounts *mounts, dev_t block)
 {
     _cleanup_(proc_list_close) struct proc_list processes = {0};
@@ -149,19 +160,31 @@ struct users users_find(const struct unmounts *mounts, dev_t block)
 
     proc_list_open(&processes);
     for (struct user u = {0}; (u.pid = proc_list_next(&processes));) {
-        if (u.pid == getpid() || !proc_read_stat(u.pid, &u.stat))
-            continue;
-        /* The agent of another disk opens every file for a moment, as this one does. */
-        if (strcmp(u.stat.name, "physical-disk") == 0)
+        if (!identify_disk_user(&u))
             continue;
         u.mount_id = find_use_by_process(u.pid, mounts, block);
-        if (u.mount_id == NO_USE)
-            continue;
-        u.is_protected =
-            u.pid == 1 || u.pid == getppid() || is_word_of(u.stat.name, CLUSTER_DAEMONS);
-        *APPEND(all.items, all.count) = u;
+        if (u.mount_id != NO_USE)
+            *APPEND(all.items, all.count) = u;
     }
     return all;
+}
+
+void users_add_namespace(struct users *all, ino_t id)
+{
+    _cleanup_(proc_list_close) struct proc_list processes = {0};
+    const size_t former_count = all->count;
+
+    proc_list_open(&processes);
+    for (struct user u = {0}; (u.pid = proc_list_next(&processes));) {
+        if (mount_namespace_of(u.pid) != id || !identify_disk_user(&u))
+            continue;
+        if (u.is_protected) {
+            all->count = former_count;
+            return;
+        }
+        if (!users_include(all, &u))
+            *APPEND(all->items, all->count) = u;
+    }
 }
 
 bool users_include(const struct users *all, const struct user *u)

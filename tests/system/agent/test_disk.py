@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """The agent of a Physical Disk, on loop devices: test_disk.py BUILD. Root."""
 
+import contextlib
 import fcntl
 import glob
 import os
@@ -296,16 +297,75 @@ class Offline(DiskTest):
         self.expect_stop(force_unmount="false", spared=[
             self.program(":", SLAVE),
             self.program("mkdir data/a; mount --bind data/a data/a", SLAVE),
-            self.program("mount --bind data/a other; mount -t tmpfs none other", PRIVATE),
+            self.program("mount --bind data data; mount -t tmpfs none data/a", PRIVATE),
+            self.program("mount --rbind . other", PRIVATE),
             self.program(f"mount -t tmpfs none {self.folder}", PRIVATE),
             self.program(f"exec 3<{device}")])
 
-    def test_idle_user_namespace(self):
+    def test_idle_container_has_a_volume(self):
+        self.online()
+        shell("mkdir data/a")
+        containers = [
+            self.program("mount --bind data other", SLAVE),
+            self.program("mount --bind data/a other; umount data", PRIVATE),
+            # The path is spelt like ours, but lies in the container's own tree.
+            self.program("mount -t tmpfs none $PWD; mkdir $PWD/data\n"
+                         "mount --no-canonicalize --bind data $PWD/data", PRIVATE)]
+        containers.append(self.program(":", ("nsenter", "-m", f"-t{containers[0].pid}")))
+        said = self.expect("stop", FAILED, force_unmount="false")
+        for each in containers:
+            self.assertIn(f"({each.pid})", said)
+        self.assertTrue(os.path.isdir(f"/proc/{containers[0].pid}/cwd/other/a"))
+        self.expect("poll")
+        self.expect_stop(ended=containers, spared=[self.program("mount --rbind . other", PRIVATE)])
+
+    def test_copies_of_our_mounts_are_no_volumes(self):
+        self.online()
+        shell("mkdir data/a; mount --bind data/a other")
+        copies = [self.program(":", PRIVATE), self.program(":", SLAVE)]
+        shell("umount data")
+        self.expect_stop(spared=copies, force_unmount="false")
+
+    def test_namespace_of_a_daemon_is_no_container(self):
+        self.online()
+        daemon = self.program("printf corosync >/proc/self/comm; mount --bind data other", PRIVATE)
+        self.expect_stop(spared=[daemon, self.program(":", ("nsenter", "-m", f"-t{daemon.pid}"))])
+
+    def sandbox(self):
+        """Returns an idle process whose inherited mounts cannot be unmounted."""
         if reason := why_no_namespaces("--map-root-user", "--mount"):
             self.skipTest(reason)
+        return self.program(":", (*PRIVATE, "--map-root-user"))
+
+    def test_holder_of_a_locked_copy(self):
+        self.online()
+        freed = self.sandbox()
+        shell("mount --bind data other")
+        self.expect_stop(ended=[self.sandbox()], spared=[freed, self.program(":", PRIVATE)])
+
+    def test_holder_stays_if_its_end_is_forbidden_or_useless(self):
+        self.online()
+        shell("mount --bind data other")
+        holder = self.sandbox()
+        with contextlib.closing(Loop(write("other/inner", "x" * 4096))):
+            self.expect("stop", FAILED, "a loop device", CRM_meta_timeout=700)
+        self.expect("stop", FAILED, f"namespace of process {holder.pid}", force_unmount="false",
+                    CRM_meta_timeout=700)
+        self.assertIsNone(holder.poll())
+
+    def test_overlay_of_a_container(self):
+        if "overlay" not in read("/proc/filesystems"):
+            self.skipTest("this machine lacks overlay")
+        self.online()
+        shell("mkdir data/a data2")
+        overlay = "mount -t overlay -o lowerdir=$PWD/bin:$PWD/{} none other"
+        self.expect_stop(ended=[self.program(overlay.format("data/a"), PRIVATE)],
+                         spared=[self.program(overlay.format("data2"), PRIVATE)])
+
+    def test_idle_user_namespace(self):
         shell("mkdir -m 750 data; chown 7:8 data; echo kept >data/below")
         self.online()
-        self.expect_stop(spared=[self.program(":", (*PRIVATE, "--map-root-user"))])
+        self.expect_stop(spared=[self.sandbox()])
         self.assertEqual(shell("stat -c '%a %u %g' data*; cat data/below"), "750 7 8\nkept\n")
 
     def test_kinds_of_use(self):
