@@ -209,6 +209,7 @@ struct user {
     struct proc_stat stat;
     int mount_id; /* 0 if the number of the device has identified the user */
     bool is_protected;
+    int64_t hung_up_ms; /* time at which an idle shell got SIGHUP, or 0 */
 };
 
 struct users {
@@ -219,7 +220,9 @@ struct users {
 struct users users_find(const struct unmounts *mounts, dev_t block);
 /* Adds all processes of a namespace, unless one is protected: then it is a part of the node. */
 void users_add_namespace(struct users *all, ino_t id);
-bool users_include(const struct users *all, const struct user *u);
+struct user *users_find_same(const struct users *all, const struct user *u); /* or NULL */
+/* Returns whether this is an interactive shell, and none of its running jobs is among the users. */
+bool user_is_idle_shell(const struct user *u, const struct users *all);
 /* Returns the malloc'ed "bash (4711), less (4712)". Of many it names a few, and logs all. */
 char *users_summarize(const struct users *all);
 void users_fini(struct users *all);

@@ -15,6 +15,7 @@
 
 #define DEFAULT_TIMEOUT_MS 20000
 #define FAST_TIMEOUT_MS 6000
+#define HANGUP_TIMEOUT_MS 2000
 #define MIN_PAUSE_MS 10
 #define MAX_PAUSE_MS 1000
 #define MIN_KILLING_ROUNDS 3      /* on a busy machine one round can use up the time */
@@ -107,15 +108,32 @@ static struct users find_remaining_users(const struct disk_stop *s)
     return confirmed;
 }
 
+/* An interactive shell ignores SIGTERM. It passes SIGHUP on to its jobs, so it must be idle. */
+static void hang_up_idle_shell(const struct disk *d, struct user *shell)
+{
+    const int64_t now_ms = clock_now_ms(CLOCK_MONOTONIC);
+
+    if (shell->hung_up_ms == 0) {
+        shell->hung_up_ms = now_ms;
+        user_signal(shell, "HUP", SIGHUP);
+    } else if (now_ms - shell->hung_up_ms >= HANGUP_TIMEOUT_MS) {
+        user_signal(shell, d->kill_signals, SIGKILL);
+    }
+}
+
 static void signal_disk_users(struct disk_stop *s, const struct users *users, bool must_kill)
 {
     for (size_t i = 0; i < users->count; i++) {
         const struct user *u = &users->items[i];
         if (u->is_protected)
             continue;
-        if (!users_include(&s->signalled, u)) {
+        struct user *signalled = users_find_same(&s->signalled, u);
+        if (!signalled) {
             *APPEND(s->signalled.items, s->signalled.count) = *u;
             user_signal(u, s->disk->term_signals, SIGTERM);
+            user_signal(u, "CONT", SIGCONT); /* a suspended program cannot shut down */
+        } else if (user_is_idle_shell(u, users)) {
+            hang_up_idle_shell(s->disk, signalled);
         }
         if (must_kill)
             user_signal(u, s->disk->kill_signals, SIGKILL);

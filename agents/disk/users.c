@@ -17,6 +17,7 @@
 #define OPEN_SOCKET_FILE SIOCPROTOPRIVATE /* SIOCUNIXFILE, whose header conflicts with libc's */
 #define NO_USE (-1)
 #define MAX_NAMED_USERS 8
+#define SHELLS "sh ash bash rbash dash ksh ksh93 mksh zsh csh tcsh fish"
 
 /* The kernel keeps 15 bytes of a name. */
 #define CLUSTER_DAEMONS                                                                            \
@@ -182,17 +183,48 @@ void users_add_namespace(struct users *all, ino_t id)
             all->count = former_count;
             return;
         }
-        if (!users_include(all, &u))
+        if (!users_find_same(all, &u))
             *APPEND(all->items, all->count) = u;
     }
 }
 
-bool users_include(const struct users *all, const struct user *u)
+struct user *users_find_same(const struct users *all, const struct user *u)
 {
     for (size_t i = 0; i < all->count; i++)
         if (all->items[i].pid == u->pid && all->items[i].stat.start_ticks == u->stat.start_ticks)
-            return true;
-    return false;
+            return &all->items[i];
+    return NULL;
+}
+
+/* A shell ignores SIGTSTP when it controls jobs, and not when it runs a script. */
+static bool is_interactive_shell(const struct user *u)
+{
+    _cleanup_(buffer_fini) struct buffer status = {0};
+
+    if (!u->stat.has_terminal || !is_word_of(u->stat.name, SHELLS))
+        return false;
+    if (proc_read_file(u->pid, "status", &status) < 0)
+        return false;
+    const char *field = strstr((const char *)status.data, "\nSigIgn:");
+    return field && (strtoull(field + strlen("\nSigIgn:"), NULL, 16) & (1ull << (SIGTSTP - 1)));
+}
+
+static bool user_descends_from(const struct user *u, pid_t ancestor)
+{
+    for (struct proc_stat each = u->stat; each.parent != ancestor;)
+        if (!proc_read_stat(each.parent, &each))
+            return false;
+    return true;
+}
+
+bool user_is_idle_shell(const struct user *u, const struct users *all)
+{
+    if (!is_interactive_shell(u))
+        return false;
+    for (size_t i = 0; i < all->count; i++)
+        if (!all->items[i].stat.is_stopped && user_descends_from(&all->items[i], u->pid))
+            return false;
+    return true;
 }
 
 char *users_summarize(const struct users *all)

@@ -70,6 +70,7 @@ bool proc_read_stat(pid_t pid, struct proc_stat *ret)
                               .start_ticks = start_ticks,
                               .cpu_ticks = cpu[0] + cpu[1] + cpu[2] + cpu[3],
                               .is_zombie = state == 'Z',
+                              .is_stopped = state == 'T',
                               .is_active = state == 'R' || state == 'D',
                               .has_terminal = terminal != 0};
     snprintf(ret->name, sizeof(ret->name), "%.*s", (int)(end - name - 1), name + 1);

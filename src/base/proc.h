@@ -28,7 +28,7 @@ struct proc_stat {
     pid_t parent;
     uint64_t start_ticks; /* since the machine's start */
     uint64_t cpu_ticks;   /* of all its threads, and of the children that it has reaped */
-    bool is_zombie, has_terminal;
+    bool is_zombie, is_stopped, has_terminal;
     bool is_active; /* it runs, or waits for a CPU or a disk */
 };
 

@@ -23,12 +23,16 @@ def isolate_disks() -> None:
         skip("this needs root, sysfs and loop devices")
     enter_namespaces("--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
     reap_orphans()
-    nodes = {name: os.stat(f"/dev/{name}") for name in ("null", "zero", "urandom", "loop-control")}
+    nodes = {name: os.stat(f"/dev/{name}")
+             for name in ("null", "zero", "urandom", "tty", "loop-control")}
     for folder in "/dev", "/run":
         subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "none", folder], check=True)
     for name, node in nodes.items():
         os.mknod(f"/dev/{name}", node.st_mode, node.st_rdev)
     os.mkdir("/dev/shm")
+    os.mkdir("/dev/pts")
+    subprocess.run(["mount", "-t", "devpts", "none", "/dev/pts"], check=True)
+    os.symlink("pts/ptmx", "/dev/ptmx")
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     tempfile.tempdir = "/run"
 

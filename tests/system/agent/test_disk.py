@@ -391,6 +391,45 @@ class Offline(DiskTest):
         self.expect_stop(ended=[user], CRM_meta_timeout=2000)
         self.assertEqual(user.returncode, -signal.SIGKILL)
 
+    def login(self, command, typed):
+        """Returns a shell on a terminal, once the typed line has created data/ready."""
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        process = subprocess.Popen(["setsid", "--ctty", *command.split()], cwd="data",
+                                   env={"PATH": os.environ["PATH"], "HOME": self.folder},
+                                   stdin=terminal, stdout=terminal, stderr=terminal)
+        os.close(terminal)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        os.write(keyboard, f"{typed}\n".encode())
+        until(lambda: os.path.exists("data/ready"))
+        os.unlink("data/ready")
+        return process
+
+    def test_idle_shells_go_while_a_job_shuts_down(self):
+        self.online()
+        os.mkfifo("gate")
+        write("job", "trap 'read _ <../gate; : >../saved; exit' TERM; : >ready; read _")
+        busy = self.login("bash --norc", "sh ../job")
+        idle = [self.login(each, ": >ready") for each in ("bash --norc", "sh")]
+        deaf = self.login("sh", "trap '' HUP; : >ready")
+        stop = self.begin("stop", CRM_meta_timeout=LIMIT * 4000)
+        self.assertEqual([each.wait(LIMIT) for each in (*idle, deaf)],
+                         [-signal.SIGHUP, -signal.SIGHUP, -signal.SIGKILL])
+        self.assertIsNone(busy.poll())
+        write("gate", "\n")
+        self.finish(stop, OK, f"bash ({busy.pid})")
+        self.assertTrue(os.path.exists("saved"))
+
+    def test_suspended_user_shuts_down(self):
+        self.online()
+        user = self.program("trap 'exit 9' TERM; cd data")
+        until(lambda: ") S " in read(f"/proc/{user.pid}/stat"))
+        user.send_signal(signal.SIGSTOP)
+        until(lambda: ") T " in read(f"/proc/{user.pid}/stat"))
+        self.expect_stop()
+        self.assertEqual(user.wait(LIMIT), 9)
+
     def test_daemons_of_the_cluster(self):
         self.online()
         daemon = self.program("printf clusportd >/proc/self/comm; cd data")
