@@ -39,6 +39,18 @@ class Resource:
         return code
 
 
+class PipedResource(Resource):
+    """Pacemaker reads a pipe until the agent exits, where clusportd gives it a file."""
+
+    def run(self, action: str) -> int:
+        with subprocess.Popen([self.agent, action], env=self.variables, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT) as agent:
+            code = agent.wait(LIMIT)
+            os.set_blocking(agent.stdout.fileno(), False)
+            self.said = (agent.stdout.read() or b"").decode()
+        return code
+
+
 class AgentTest(unittest.TestCase):
     """Each test has a machine with one link, and without systemd or an NFS server."""
 
@@ -149,6 +161,37 @@ class SomethingMayRun(AgentTest):
 
 
 class Script(AgentTest):
+    def stop_after_failed_start(self, text: str, code: int, reason: str = "") -> None:
+        for kind in Resource, PipedResource:
+            with self.subTest(text, kind=kind.__name__):
+                notes = tempfile.mkdtemp(dir="/run")
+                script = kind("generic-script", script=write_script("/run/script", text),
+                              HA_RSCTMP=notes)
+                self.expect(script, "start", GENERIC, reason)
+                script.run("monitor")
+                self.expect(script, "stop", code)
+                self.assertEqual(len(os.listdir(notes)), 0 if code == OK else 1)
+
+    def test_script_understands_no_call(self) -> None:
+        for text in ('echo "Usage: $0 up|down"; exit 1',
+                     'echo "$1 is unknown; try start|stop" >&2; exit 2'):
+            self.stop_after_failed_start(text, OK, "accept the argument Online")
+
+    def test_script_may_have_understood_a_call(self) -> None:
+        for first in ("exit 2", "echo disk usage: 100%; exit 2", "[ $1 != Online ] || exit 2",
+                      "[ $1 != Online ] || echo mounted", "[ $1 != Offline ] || echo busy",
+                      "[ $1 != Terminate ] || code=1", "[ $1 != LooksAlive ] || exit 0"):
+            self.stop_after_failed_start(f"{first}; echo usage: job; exit ${{code:-2}}", GENERIC)
+
+    def test_daemon_keeps_the_output_open(self) -> None:
+        write_script("/run/script", """case $1 in
+            Online) sleep 1000 & echo $! >/run/pid ;;
+            Offline) kill $(cat /run/pid) ;;
+            esac""")
+        script = PipedResource("generic-script", script="/run/script")
+        for action in "start", "monitor", "stop":
+            self.expect(script, action, OK)
+
     def test_hung_offline_gets_its_terminate(self) -> None:
         """Terminate gets the lock only when the processes of Offline are gone."""
         write_script("/run/script", """trap '' TERM; echo $1 >/run/last
