@@ -125,7 +125,8 @@ int completeness_examine(const struct agent_options *options, const struct agent
         buffer_fini(&missing.text);
         return -ENOMEM;
     }
-    *ret = (struct completeness){.missing_count = missing.count,
+    *ret = (struct completeness){.rules = rules,
+                                 .missing_count = missing.count,
                                  .needs_agent = is_suspect && !missing.is_certain};
     if (is_suspect)
         ret->flaw = (char *)buffer_take(&missing.text, &(size_t){0});
@@ -135,15 +136,44 @@ int completeness_examine(const struct agent_options *options, const struct agent
 
 /* ---- the agent's answer ---- */
 
-static bool agent_needs_missing_values(const struct agent_options *options,
-                                       const struct agent_question *q)
+enum validation { VALIDATION_ACCEPTS, VALIDATION_REJECTS, VALIDATION_UNKNOWN };
+
+static bool has_agent_answered(int result)
+{
+    return result >= 0 && result != AGENT_TIMED_OUT;
+}
+
+static enum validation validate_with_agent(const struct agent_options *options,
+                                           const struct agent_question *q)
 {
     char reason[AGENT_REASON_SIZE];
-    const int validation = agent_try(options, q, "validate-all", reason);
-    if (validation != AGENT_UNIMPLEMENTED && validation != AGENT_NOT_INSTALLED)
-        return validation != AGENT_OK;
-    /* The agent cannot validate, or misses a file that may be on a disk of another node. */
+    const int result = agent_try(options, q, "validate-all", reason);
+    if (result == AGENT_OK)
+        return VALIDATION_ACCEPTS;
+    if (result == AGENT_NOT_CONFIGURED)
+        return VALIDATION_REJECTS;
+    /* A file that the agent misses may be on a disk of another node. */
+    if (!has_agent_answered(result) || result == AGENT_UNIMPLEMENTED ||
+        result == AGENT_NOT_INSTALLED)
+        return VALIDATION_UNKNOWN;
+    /* The action is optional, and agents answer an unknown one with all kinds of codes. */
+    const int usage = agent_try(options, q, "no-such-action", reason);
+    return has_agent_answered(usage) && usage != result ? VALIDATION_REJECTS : VALIDATION_UNKNOWN;
+}
+
+static bool agent_needs_missing_values(const struct agent_options *options,
+                                       const struct agent_question *q,
+                                       enum completeness_rules rules)
+{
+    char reason[AGENT_REASON_SIZE];
+    const enum validation validation = validate_with_agent(options, q);
+    if (validation != VALIDATION_UNKNOWN)
+        return validation == VALIDATION_REJECTS;
     const int probe = agent_try(options, q, "monitor", reason);
+    /* The probe may have found a crashed application, which the embedded engine is about to
+     * restart. Pacemaker restarts without asking us, and a failed probe can end in a fencing. */
+    if (!has_agent_answered(probe) || probe == AGENT_GENERIC)
+        return rules == COMPLETE_FOR_PACEMAKER;
     return probe != AGENT_NOT_RUNNING && !agent_is_running(probe);
 }
 
@@ -158,7 +188,7 @@ void completeness_ask_agent(const struct agent_options *options, const struct ag
     char reason[AGENT_REASON_SIZE];
     c->needs_agent = false;
     if (c->missing_count > 0) {
-        if (!agent_needs_missing_values(options, q))
+        if (!agent_needs_missing_values(options, q, c->rules))
             completeness_fini(c);
         return;
     }

@@ -18,6 +18,7 @@ enum completeness_rules {
 };
 
 struct completeness {
+    enum completeness_rules rules;
     size_t missing_count; /* number of required values that are missing */
     /* The flaw completes the sentence "the resource ...", as in "needs ip=VALUE (the address)". It
      * is NULL for a complete resource. */

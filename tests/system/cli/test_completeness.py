@@ -2,7 +2,10 @@
 # SPDX-License-Identifier: MIT
 """The service keeps incomplete resources from starting, and running ones complete."""
 
-from commands import CommandTest
+import os
+
+from commands import CliTest, CommandTest
+from files import write_script
 from harness import main, until
 from scripted_adapter import PacemakerTest, group, guid, resource
 
@@ -37,6 +40,43 @@ class Embedded(CommandTest):
                               self.refused(1, "resource", words[0], name, *words[1:]))
             self.assertTrue(self.show(name)["properties"][needed])
             self.do(f"resource offline {name} --wait", f"resource unset {name} {needed}")
+
+
+class OwnAgent(CliTest):
+    def create(self, name, other_actions, stopped=7):
+        """The agent calls a value required, and runs without it. Returns its state file."""
+        runs = f"{self.agents}/{name}.runs"
+        write_script(f"{self.agents}/site/{name}", f"""case $1 in
+            start) touch {runs} ;;
+            stop) rm -f {runs} ;;
+            monitor) [ -e {runs} ] || exit {stopped} ;;
+            meta-data) echo '<parameter name="host" required="1"></parameter>' ;;
+            {other_actions}
+            esac""")
+        self.do(f"group create {name}",
+                f"resource create {name} --group {name} --type ocf:site:{name} --unchecked")
+        return runs
+
+    def setUp(self):
+        service = self.new_service()
+        self.agents = f"{service.folder}/ocf"
+        os.makedirs(f"{self.agents}/site")
+        service.start(options=("--ocf-path", self.agents))
+
+    def test_agent_without_validation_is_restarted(self):
+        for usage, stopped in (1, 7), (2, 7), (3, 1):
+            runs = self.create(f"app{usage}", f"*) echo usage >&2; exit {usage}", stopped)
+            self.do(f"resource set app{usage} --common LooksAlivePollInterval=100 RestartDelay=0",
+                    f"resource online app{usage} --wait")
+            os.unlink(runs)
+            until(lambda: os.path.exists(runs))
+
+    def test_rejection_by_validation_or_probe_counts(self):
+        self.create("validates", "validate-all) exit 1 ;; *) exit 3")
+        self.create("probes", "*) exit 1", stopped=6)
+        for name in "validates", "probes":
+            self.do(f"resource set {name} --common RestartAction=0")
+            self.assertIn("needs host=VALUE", self.refused(3, "resource", "online", name, "--wait"))
 
 
 class Pacemaker(PacemakerTest):
