@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistr.h>
 
+#include "base/edit_distance.h"
+#include "base/macro.h"
 #include "cli/diagnostics.h"
 #include "cli/from.h"
 #include "cli/object.h"
@@ -101,17 +103,26 @@ static int store_option(const struct cli *cli, const struct option *o, const cha
     return store_value(cli, o, value);
 }
 
+/* As the name of a property, a typo in --dry-run or --safe would let the change happen. They take
+ * no value, so "--save=1" is a property, as in the exports of earlier releases. */
+static bool resembles_precaution(const char *name, bool has_value)
+{
+    if (strlen(name) > LONGEST_SLIPS)
+        return false;
+    if (has_value)
+        return edit_distance(name, "--dry-run") <= 1 || edit_distance(name, "--safe") == 0;
+    struct suggestion s = {.given = name};
+    suggestion_consider(&s, "--dry-run");
+    return *s.best || edit_distance(name, "--safe") <= 1;
+}
+
 static bool resembles_option(const struct option *options, const char *given)
 {
-    char *name = or_exit(strndup(given, strcspn(given, "=")));
+    _cleanup_free_ char *name = or_exit(strndup(given, strcspn(given, "=")));
     struct suggestion s = {.given = name};
     for (; options->name; options++)
         suggestion_consider(&s, options->name);
-    /* As the name of a property, a typo in these would let the change happen. */
-    suggestion_consider(&s, "--dry-run");
-    suggestion_consider(&s, "--safe");
-    free(name);
-    return *s.best;
+    return *s.best || resembles_precaution(name, strchr(given, '=') != NULL);
 }
 
 static bool is_existing_name(const struct cli *cli, enum cli_object_type type, const char *given)

@@ -97,6 +97,14 @@ static bool needs_unchecked(struct cli *cli, const char *type, const json_t *val
     return is_refused;
 }
 
+static bool has_word_like_option(const json_t *words)
+{
+    for (size_t i = 0; i < json_array_size(words); i++)
+        if (*json_string_value(json_array_get(words, i)) == '-')
+            return true;
+    return false;
+}
+
 /* Returns whether the resource still exists. */
 static bool put_resource(struct script *s, const char *group, const json_t *r)
 {
@@ -106,7 +114,7 @@ static bool put_resource(struct script *s, const char *group, const json_t *r)
         return false;
     char *type = read_real_type(o.resource);
     json_t *values = export_private_values(s->cli, &o, type, s->secrets);
-    const bool has_dash = *name == '-' || *group == '-';
+    const bool has_dash = *name == '-' || *group == '-' || has_word_like_option(values);
     fputs("clusport resource create --or-update", s->commands);
     if (!has_dash)
         put_script_word(s, " ", name);

@@ -120,6 +120,22 @@ class Export(CliTest):
         self.assertIn("left out of 'web': it starts after the set of groups 'bases'", self.after_a_set("web"))
         self.assertIn("group create --or-update -- '-'", self.done("export", "--", "-"))
 
+    def test_properties_that_resemble_options(self):
+        self.new_service().start()
+        self.done("group", "create", "web")
+        create = "resource create app --group web --type ocf:heartbeat:Dummy --unchecked".split()
+        for typo in "--safe=1", "--dry-run=yes", "--dryrun=1":
+            self.refused(2, *create, typo)
+        self.done(*create, "--size=1", "--save=2", "--dry=3")  # as 1.2.0 exported them
+        self.done(*"resource set app --unchecked -- --safe=4 --type=5 --reason=6".split())
+        script = self.done("export")
+        self.new_service().start()
+        run_shell(input=script, check=True)
+        self.refused(2, "resource", "unset", "app", "--size", "--saef")
+        self.done("resource", "unset", "app", "--size")
+        self.assertEqual(set(self.show("app")["properties"]),
+                         {"--save", "--dry", "--safe", "--type", "--reason"})
+
     def shop(self):
         self.new_service().start()
         self.do("group create db", "group create web", "group set web Priority=3000", "group depend web db",
