@@ -28,8 +28,8 @@ Position.__module__ = "clusport"  # pickles hold this name
 
 
 def _parse(data: bytes) -> Optional[Position]:
-    """Reads a revision, and perhaps a history. A comment without '#' may follow, either in that
-    line or below it. A log or a list has more lines like its first."""
+    """Reads a revision, and perhaps a history. A comment without '#' may follow, in that line and
+    below it. A list has more lines with only a number, and a log has more lines like its first."""
     saved = _SAVED_LINE.match(data)
     if saved:  # after it comes the rest of what it has overwritten
         data = saved[0]
@@ -41,7 +41,7 @@ def _parse(data: bytes) -> Optional[Position]:
     found = _LINE.fullmatch(next(filter(None, lines), b""))
     if not found or b"\0" in data:
         return None
-    if any(found[4] or line[:1].isdigit() for line in lines if line):
+    if any(found[4] or not later[4] for later in map(_LINE.fullmatch, lines) if later):
         return None
     revision = int(found[1], 16) if found[1] else int(found[2])
     return Position(revision, (found[3] or b"").decode()) if revision < 1 << 64 else None

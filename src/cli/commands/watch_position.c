@@ -146,14 +146,15 @@ static char *next_position_line(char **text)
     return NULL;
 }
 
-/* Reads a revision, and then a history if the next word has the form of one. A comment without '#'
- * may follow, either in that line or below it. A log or a list has more lines like its first. */
-static bool parse_position(char *text, CLUSPORT_POSITION *ret)
+enum position_line { POSITION_ABSENT, POSITION_ALONE, POSITION_WITH_TEXT };
+
+/* Reads a revision, and then a history if the next word has the form of one. */
+static enum position_line parse_position_line(char *line, CLUSPORT_POSITION *ret)
 {
-    char *line = next_position_line(&text), *rest;
+    char *rest;
     uint64_t revision;
     if (!line || !parse_unsigned(strtok_r(line, " \t", &rest), &revision))
-        return false;
+        return POSITION_ABSENT;
     ret->ullRevision = revision;
     const char *word = strtok_r(NULL, " \t", &rest);
     if (word && strlen(word) == HISTORY_DIGITS &&
@@ -161,9 +162,21 @@ static bool parse_position(char *text, CLUSPORT_POSITION *ret)
         memcpy(ret->szHistory, word, HISTORY_DIGITS + 1);
         word = strtok_r(NULL, " \t", &rest);
     }
-    while ((line = next_position_line(&text)))
-        if (word || isdigit((unsigned char)*line))
+    return word ? POSITION_WITH_TEXT : POSITION_ALONE;
+}
+
+/* A comment without '#' may follow the position, in its line and below it. A list has more lines
+ * with only a number, and a log has more lines like its first. */
+static bool parse_position(char *text, CLUSPORT_POSITION *ret)
+{
+    const enum position_line first = parse_position_line(next_position_line(&text), ret);
+    if (first == POSITION_ABSENT)
+        return false;
+    for (char *line; (line = next_position_line(&text));) {
+        const enum position_line later = parse_position_line(line, &(CLUSPORT_POSITION){0});
+        if (later == POSITION_ALONE || later == first)
             return false;
+    }
     return true;
 }
 

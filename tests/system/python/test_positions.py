@@ -61,6 +61,9 @@ class Positions(OneMachine):
         for data in (f"{n}".encode(), f"# {80 * 'x'}\n\n +0{n} by hand\r\n".encode(), f"{n:#x}#".encode("utf-8-sig"),
                      f"{n}\r\n".encode("utf-16"), f"{n} {17 * 'a'}".encode(),
                      f"{n}\nset by hand\nafter the outage\n".encode(),
+                     f"{n} set by hand\nafter the outage\n".encode(),
+                     f"{n} by hand\n2027-01-02 after the outage\n".encode(),
+                     f"{n}\n2 Jan 2027, by hand\n02.01.2027\n".encode(),
                      f"{n} by hand\n# 2 hooks\n\n".encode(),
                      f"# {80 * 'x'}\r\n{n}\r\n".encode("utf-16"),
                      f"{n:<20}\nrest of a comment\n1\n".encode()):
@@ -75,7 +78,8 @@ class Positions(OneMachine):
 
     def test_other_files_that_begin_with_a_number_stay(self):
         self.add("a")
-        for data in (b"1 group.added a\n2 group.added b\n", b"1\n2\n", b"2 eggs\nflour\n",
+        for data in (b"1 group.added a\n2 group.added b\n", b"1\n2\n", b"1\n/srv/db\n5432\n",
+                     b"1 failed:\n  no disk\n2 started\n", b"2027-01-02 started\n", b"1 a\n2\n",
                      b"1 \0\1\2", b"1 " * 3000, b"1 # a\n2 # b\n", "1\r\n2\r\n".encode("utf-16")):
             self.file.write_bytes(data)
             self.assertRaisesRegex(clusport.Error, "other data too", self.resume)
