@@ -41,7 +41,7 @@ static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t
     const json_t *steps = json_object_get(incident, "steps"),
                  *failure = json_find(steps, "kind", "fail");
     const char *node = find_node_with_logs(incident);
-    _cleanup_free_ char *words = or_exit(strdup("kernel:|ERROR|error:"));
+    _cleanup_free_ char *words = or_exit(strdup("kernel:|ERROR|error:|exit-reason"));
     if (!failure || json_find(steps, "kind", "fence"))
         append_piece(&words, "|", NODE_WRITERS);
     JSON_FOREACH (step, steps) {
@@ -60,7 +60,7 @@ static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t
         json_take_text(
             formatted_text("seq -f @%%.0f %lld %lld | LC_ALL=C date -f- '+%%b %%d %%T' | grep "
                            "-ahsFf- /var/log/*/corosync.log /var/log/pacemaker/pacemaker.log | "
-                           "grep -av info: | grep -aE %s",
+                           "sed '/exit-reason/b; /info:/d' | grep -aE %s",
                            (long long)since, (long long)until, shell_word(words))));
 }
 
@@ -108,10 +108,14 @@ static void print_quoted_lines(const json_t *evidence)
     const json_t *lines = json_object_get(evidence, "lines");
     JSON_FOREACH (input, json_object_get(evidence, "inputs"))
         print_unwrapped(input_at == 0 ? "\nInput: " : "       ", json_string_value(input), "");
-    puts(json_array_size(lines) > 0 ? "\nLogs:"
-         : !reconstruction() || json_is_set(reconstruction(), "has_logs")
-             ? "\nLogs:  no line was found for it"
-             : "\nLogs:  these files have none; add pacemaker.log or syslog with another --from");
+    if (json_array_size(lines) > 0)
+        puts("\nLogs:");
+    else if (!reconstruction())
+        puts("\nLogs:  no line was found for it on this node; each node has only its own");
+    else if (json_is_set(reconstruction(), "has_logs"))
+        puts("\nLogs:  no line was found for it");
+    else
+        puts("\nLogs:  these files have none; add pacemaker.log or syslog with another --from");
     JSON_FOREACH (line, lines) {
         _cleanup_free_ char *number =
             formatted_text(":%lld", (long long)json_number_field(line, "line"));

@@ -179,6 +179,15 @@ static void keep_candidate(struct quote *all, struct quote q)
     *slot = q;
 }
 
+/* Pacemaker logs all output of a successful operation as information. An agent that gives a reason
+ * although it succeeds has something to report, such as the programs that its stop has ended. */
+static int weigh_log_line(const struct topic *t, enum writer role, const struct log_line *l)
+{
+    if (t->kind == TOPIC_OPERATION && role == BY_OUTPUT && strstr(l->message, "ocf-exit-reason:"))
+        return line_weights[t->kind][role][LINE_WARNING];
+    return line_weights[t->kind][role][l->severity];
+}
+
 void ranking_offer(struct ranking *r, const struct spooled_line *line, const char *node,
                    int64_t at_ms)
 {
@@ -209,7 +218,7 @@ void ranking_offer(struct ranking *r, const struct spooled_line *line, const cha
         const bool is_near = is_machine || role == BY_FENCER || role == BY_FENCING ||
                              (role == BY_SCHEDULER && at_ms > t->began_ms) ||
                              (at_ms >= t->began_ms - NEAR_MS && at_ms <= t->ended_ms + NEAR_MS);
-        q.weight = line_weights[t->kind][role][l->severity] - (is_near ? 0 : FAR_COST);
+        q.weight = weigh_log_line(t, role, l) - (is_near ? 0 : FAR_COST);
         if (q.weight > 0)
             keep_candidate(r->candidates[role], q);
     }

@@ -75,6 +75,13 @@ class Logs(FromTest):
         self.log(line.replace("server", "server2"), line.replace("node1", "node2"), line)
         self.assertEqual(self.quoted(), [line])
 
+    def test_reason_of_a_successful_operation(self):
+        output = ("Dec 29 11:00:38.393 node3 pacemaker-execd [55] (log_op_output) info: "
+                  "server_start_0[126] error output [ {} ]")
+        reason = output.format("ocf-exit-reason:these programs were terminated: bash (123)")
+        self.log(output.format("chatter"), reason.replace("server", "other"), reason)
+        self.assertEqual(self.quoted("2"), [reason])
+
     def test_copies_in_packed_logs_from_a_pipe(self):
         self.log(AGENT + "ERROR: gone", name="messages-20261230.gz")
         self.log("Dec 29 11:00:14  anything(server)[7]:    ERROR: gone", name="pacemaker.log.1")
