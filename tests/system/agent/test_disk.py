@@ -395,7 +395,8 @@ class Offline(DiskTest):
         """Returns a shell on a terminal, once the typed line has created data/ready."""
         keyboard, terminal = os.openpty()
         self.addCleanup(os.close, keyboard)
-        process = subprocess.Popen(["setsid", "--ctty", *command.split()], cwd="data",
+        words = f"env --default-signal setsid --ctty {command}".split()  # undoes nohup(1)
+        process = subprocess.Popen(words, cwd="data",
                                    env={"PATH": os.environ["PATH"], "HOME": self.folder},
                                    stdin=terminal, stdout=terminal, stderr=terminal)
         os.close(terminal)
