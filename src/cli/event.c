@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/macro.h"
 #include "cli/known_names.h"
 #include "cli/names.h"
 #include "cli/properties.h"
@@ -321,6 +322,18 @@ static char *describe_report_event(const CLUSPORT_NOTIFICATION *n)
     return text;
 }
 
+/* Returns a malloc'ed text such as "Online on node2". */
+static char *describe_new_node(const CLUSPORT_NOTIFICATION *n, const json_t *state,
+                               const json_t *names)
+{
+    _cleanup_free_ char *id = text_from_wide(n->pszNodeId);
+    _cleanup_free_ char *state_text = plain_value_text(state);
+    const char *name = json_string_value(json_object_get(names, id));
+    if (!*id)
+        return TAKE_PTR(state_text);
+    return join_two(state_text, " on ", name ? name : id);
+}
+
 char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
 {
     if (n->ullLostCount) {
@@ -348,9 +361,13 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
         old_json = ids_to_names(old_json, names, max_names);
         new_json = ids_to_names(new_json, names, max_names);
     }
-    char *text = json_is_object(old_json) && json_is_object(new_json)
-                     ? property_changes(old_json, new_json, strstr(n->pszKind, ".common-property"))
-                     : change_text(old_json, new_json);
+    char *text;
+    if (json_is_object(old_json) && json_is_object(new_json))
+        text = property_changes(old_json, new_json, strstr(n->pszKind, ".common-property"));
+    else if (strstr(n->pszKind, ".state") && json_equal(old_json, new_json))
+        text = describe_new_node(n, new_json, names);
+    else
+        text = change_text(old_json, new_json);
     json_decref(old_json);
     json_decref(new_json);
     if (!*n->pszDetail)

@@ -10,6 +10,7 @@
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
 #include "cli/disk_users.h"
+#include "cli/group_details.h"
 #include "cli/look_alike.h"
 #include "cli/object.h"
 #include "cli/options.h"
@@ -243,7 +244,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
     _cleanup_object_ struct cli_object o = cli_object_open(cli, type, name);
     if (!o.handle)
         return EXIT_ERROR;
-    if (waits && request == REQUEST_ONLINE && !has_any_resource(&o))
+    if (waits && request == REQUEST_ONLINE && !has_any_resource(&o) &&
+        !runs_on_several_nodes(o.group))
         return cli_fail(
             cli, ERROR_SUCCESS,
             "group '%s' has no resources, so it cannot be online; to create one: clusport "

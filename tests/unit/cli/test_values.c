@@ -530,8 +530,12 @@ static void test_values_of_events(void **state)
         "node.group-gained",      "node.group-lost",       "group.owner-node",
         "group.preferred-owners", "group.resource-gained", "group.resource-lost",
         "resource.owner-group",   "resource.dependents",   "resource.possible-owners"};
-    CLUSPORT_NOTIFICATION n = event_of("node", "node.other");
+    CLUSPORT_NOTIFICATION n = event_of("group", "group.state");
     (void)state;
+    n.dwOldState = n.dwNewState = ClusterGroupOnline;
+    n.pszNodeId = L"n1";
+    assert_text(event_values(&n, names), "Online on node1");
+    n = event_of("node", "node.other");
     assert_text(event_values(&n, names), "");
     n.OldValue = value_of(ClusportValueNumber, 2, NULL, 0);
     assert_text(event_values(&n, names), "was Paused");
