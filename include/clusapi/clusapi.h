@@ -228,7 +228,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResumeClusterNode(HNODE hNode);
 CLUSAPI_FUNCTION HNODE WINAPI OpenClusterNodeById(HCLUSTER hCluster, DWORD nodeId);
 /* Pauses a node and, with bDrainNode, moves its groups away. Returns ERROR_IO_PENDING while a resource still runs there,
  * including an instance of a clone. The node's property NodeDrainStatus is "completed" when none does, and "failed" while
- * a failed one cannot leave; each change raises NODE_PROPERTY. The groups may then still be starting elsewhere.
+ * one cannot leave because it has failed or the node is down; each change raises NODE_PROPERTY. After a completed drain
+ * the groups may still be starting elsewhere.
  *   dwPauseFlags      CLUSAPI_NODE_*, which have no effect: groups that cannot move stay, and stay online
  *   hNodeDrainTarget  the destination of the groups; NULL lets the cluster choose
  * ERROR_INVALID_PARAMETER (a target without bDrainNode, or the node itself), ERROR_SHARING_PAUSED or

@@ -17,14 +17,15 @@ static struct drain_progress derive_drain_progress(const struct model *m, const 
 {
     const struct map *resources = m->by_id[OBJECT_RESOURCE];
     struct drain_progress d = {.target = (uint32_t)strtoul(text_or_empty(n->drains_to), NULL, 10)};
-    if (!n->paused || !n->drains_to)
+    const bool is_down = n->o.state == NODE_DOWN; /* as after a failed stop, until the fencing */
+    if (!n->drains_to || !(n->paused || is_down))
         return d;
-    d.status = DRAIN_COMPLETED;
+    d.status = is_down ? DRAIN_NOT_INITIATED : DRAIN_COMPLETED;
     for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
         if (!is_active_on_node(r, n))
             continue;
-        const bool is_stuck = r->o.state == RESOURCE_FAILED && !r->restarts;
+        const bool is_stuck = is_down || (r->o.state == RESOURCE_FAILED && !r->restarts);
         d.status = is_stuck ? DRAIN_FAILED : DRAIN_IN_PROGRESS;
         if (is_stuck)
             break;
@@ -32,17 +33,16 @@ static struct drain_progress derive_drain_progress(const struct model *m, const 
     return d;
 }
 
-static int set_drain_properties(struct drain_progress d, struct property_table *ret)
+static uint32_t drain_target_number(struct drain_progress d)
 {
-    const int r = property_set_dword(ret, "NodeDrainStatus", d.status);
-    if (r < 0)
-        return r;
-    return property_set_dword(ret, "NodeDrainTarget", d.target ? d.target : UINT32_MAX);
+    return d.target ? d.target : UINT32_MAX;
 }
 
 int drain_read_properties(const struct model *m, const struct node *n, struct property_table *ret)
 {
-    return set_drain_properties(derive_drain_progress(m, n), ret);
+    const struct drain_progress d = derive_drain_progress(m, n);
+    const int r = property_set_dword(ret, "NodeDrainStatus", d.status);
+    return r < 0 ? r : property_set_dword(ret, "NodeDrainTarget", drain_target_number(d));
 }
 
 void model_note_drains(struct model *m)
@@ -54,21 +54,26 @@ void model_note_drains(struct model *m)
     }
 }
 
-static void announce_drain(struct model *m, const struct node *n)
+static void announce_drain_property(struct model *m, const struct node *n, const char *name,
+                                    uint32_t from, uint32_t to)
 {
     _cleanup_(property_table_fini) struct property_table old_values = {0};
     _cleanup_(property_table_fini) struct property_table new_values = {0};
-    const struct drain_progress now = derive_drain_progress(m, n);
-    if (now.status == n->noted_drain.status && now.target == n->noted_drain.target)
+    if (from == to)
         return;
-    check_result(m, set_drain_properties(n->noted_drain, &old_values));
-    check_result(m, set_drain_properties(now, &new_values));
+    check_result(m, property_set_dword(&old_values, name, from));
+    check_result(m, property_set_dword(&new_values, name, to));
     emit_properties(m, CHANGE_NODE_COMMON_PROPERTY, &n->o, &old_values, &new_values);
 }
 
 void model_announce_drains(struct model *m)
 {
     const struct map *nodes = m->by_id[OBJECT_NODE];
-    for (const struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e))
-        announce_drain(m, e->value);
+    for (const struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        const struct drain_progress now = derive_drain_progress(m, n);
+        announce_drain_property(m, n, "NodeDrainTarget", drain_target_number(n->noted_drain),
+                                drain_target_number(now));
+        announce_drain_property(m, n, "NodeDrainStatus", n->noted_drain.status, now.status);
+    }
 }

@@ -47,7 +47,7 @@ def is_move_or_restart(d, seen):
     if d.function == "RestartClusterResource":
         return d.aspect == "GROUP_STATE_V2"
     if d.aspect == "NODE_COMMON_PROPERTY_V2":
-        return not d.embedded and set(d.pacemaker) == {"NodeDrainStatus", "NodeDrainTarget"}
+        return not d.embedded and set(d.pacemaker) == {"NodeDrainStatus"}
     if d.function == "PauseClusterNodeEx" and d.aspect == "result":
         return results(seen) == (0, IO_PENDING)
     return d.function == "PauseClusterNodeEx" and is_detour(d)

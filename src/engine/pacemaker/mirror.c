@@ -506,7 +506,8 @@ static void mirror_group_state(struct mirror *c, const json_t *o)
     colocation_record(c->m, g->o.id, reported_text(o, "follows"));
     if (has_failed_over(g, owner, o))
         model_record_failover(c->m, g);
-    model_record_owner(c->m, g, owner);
+    if (owner) /* a new adapter does not know where a stopped group last ran */
+        model_record_owner(c->m, g, owner);
     model_record_unplaced(c->m, g, json_is_true(json_object_get(o, "unplaced")));
     model_record_group_state(c->m, g, state, reported_text(o, "detail"),
                              state == GROUP_FAILED ? REASON_FAILURE : c->reason);

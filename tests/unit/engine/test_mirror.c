@@ -175,6 +175,9 @@ static void a_node_in_standby_is_drained(void **state)
     assert_string_equal(read_only(f, n1, "NodeDrainTarget"), "2");
     show(f, "{" GROUP("Online", "2") ",'resources':[" DISK("Online", "2") "]}");
     assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "1"); /* the site is still there */
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Down','drains_to':'2'}]}");
+    assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "3");
+    show(f, "{'nodes':[{'id':'1','name':'n1','state':'Paused','drains_to':'2'}]}");
     show(f, "{'resources':[" SITE("Online", "2") "]}");
     assert_string_equal(read_only(f, n1, "NodeDrainStatus"), "2");
     assert_int_equal(last_change(f, 1).kind, CHANGE_NODE_COMMON_PROPERTY);
