@@ -48,6 +48,7 @@ if has_adapter
     'plan/cleanup.c',
     'plan/commands.c',
     'plan/config.c',
+    'plan/copies.c',
     'plan/intent.c',
     'plan/joining.c',
     'plan/maintenance.c',

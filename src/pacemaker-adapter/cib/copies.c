@@ -11,7 +11,7 @@ static const char *read_given_id(const struct primitive *p)
     return p->clone ? NULL : cib_plain_meta(p->xml, "clusapi-id");
 }
 
-static bool has_clusport_colocation(const struct cib *c, const struct primitive *p)
+bool cib_has_group_colocation(const struct cib *c, const struct primitive *p)
 {
     CIB_FOREACH (n, cib_first(c->configuration, "constraints"), "rsc_colocation") {
         if (cib_id_has_prefix(n, "clusapi-with-") &&
@@ -31,10 +31,10 @@ int cib_mark_copies(struct cib *c)
             const int r = cib_put(&firsts, NULL, id, p);
             if (r < 0)
                 return r;
-        } else if (first->is_copy || has_clusport_colocation(c, first)) {
+        } else if (first->is_copy || cib_has_group_colocation(c, first)) {
             p->is_copy = true;
         } else {
-            first->is_copy = has_clusport_colocation(c, p);
+            first->is_copy = cib_has_group_colocation(c, p);
             p->is_copy = !first->is_copy;
         }
     }

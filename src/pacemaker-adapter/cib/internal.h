@@ -119,6 +119,8 @@ const char *cib_own_meta(const struct cib *c, const struct primitive *p, const c
 
 /* ---- copies.c ---- */
 int cib_mark_copies(struct cib *c);
+/* Returns whether ClusPort has tied this member to an anchor, or a member to this anchor. */
+bool cib_has_group_colocation(const struct cib *c, const struct primitive *p);
 
 /* ---- view.c: the groups, and what users see of the resources ---- */
 void cib_view_resource(const struct cib *c, const struct instance *i, const struct cluster_state *s,

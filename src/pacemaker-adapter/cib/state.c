@@ -320,7 +320,8 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
     const char *group = outermost ? cib_attribute(outermost, "id") : p->id;
     const char *anchor = outermost ? NULL : cib_meta(c, p, "clusapi-group");
     const struct instance *anchored = anchor ? cib_get(&c->instances, NULL, anchor) : NULL;
-    if (anchored && anchored->part == CIB_PART_ANCHOR)
+    const bool is_loose_copy = p->is_copy && !cib_has_group_colocation(c, p);
+    if (anchored && anchored->part == CIB_PART_ANCHOR && !is_loose_copy)
         group = anchor;
     const char *joins = outermost ? NULL : find_group_to_join(c, p);
     if (joins)

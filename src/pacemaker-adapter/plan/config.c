@@ -8,6 +8,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/plan/copies.h"
 #include "pacemaker-adapter/plan/joining.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/nested_disks.h"
@@ -139,7 +140,7 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     const xmlNode *with = cib_first(plan_constraints(p), NULL), *after = NULL;
     if (p->edit.code)
         return;
-    old = plan_anchor_of(cib_resource_xml(&p->edit, id));
+    old = plan_anchor_of(p, cib_resource_xml(&p->edit, id));
     while (with && !(old && cib_is(with, "rsc_colocation") && cib_has(with, "rsc", id) &&
                      cib_has(with, "with-rsc", old)))
         with = cib_next(with, NULL);
@@ -165,7 +166,8 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
 static void check_restart_action(struct plan *p, const xmlNode *n)
 {
     const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
-    if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 && !plan_anchor_of(n))
+    if (json_is_string(action) && strcmp(json_string_value(action), "2") != 0 &&
+        !plan_anchor_of(p, n))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "the group of %s was not created through ClusPort; on-fail=stop in its "
                         "monitor keeps it stopped after a failure. Add that with pcs or crmsh",
@@ -207,7 +209,7 @@ void plan_create_resource(struct plan *p)
 static bool has_members(struct plan *p, const char *anchor)
 {
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
-        const char *group = plan_anchor_of(n);
+        const char *group = plan_anchor_of(p, n);
         if (group && strcmp(group, anchor) == 0)
             return true;
     }
@@ -228,7 +230,7 @@ static bool is_deleted_with(const struct plan *p, const xmlNode *n, const char *
     for (; n != p->edit.configuration; n = n->parent) {
         const char *resource = cib_attribute(n, "rsc");
         const xmlNode *own = resource ? cib_resource_xml(&p->edit, resource) : n;
-        if (cib_has(own, "id", id) || g_strcmp0(plan_anchor_of(own), id) == 0)
+        if (cib_has(own, "id", id) || g_strcmp0(plan_anchor_of(p, own), id) == 0)
             return true;
     }
     return false;
@@ -251,6 +253,7 @@ static void remove_resource(struct plan *p, const xmlNode *n)
 {
     check_references(p, p->edit.configuration, cib_attribute(n, "id"));
     remove_references(p, p->edit.configuration, cib_attribute(n, "id"));
+    plan_detach_copies_of(p, n);
     cib_edit_remove(&p->edit, n);
 }
 
@@ -313,7 +316,7 @@ void plan_destroy(struct plan *p)
     if (!plan_keeps_interim_stop(p))
         return;
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
-        const char *group = plan_anchor_of(n);
+        const char *group = plan_anchor_of(p, n);
         if (group && strcmp(group, g->group->id) == 0) {
             gone = n;
             p->is_part = true;
@@ -333,7 +336,7 @@ static bool read_dependent_and_provider(struct plan *p, const xmlNode **ret_a,
     const xmlNode *a = on ? plan_xml(p, o) : NULL, *b = a ? plan_xml(p, on) : NULL;
     if (!b)
         return false;
-    const char *group = plan_anchor_of(a), *other = plan_anchor_of(b);
+    const char *group = plan_anchor_of(p, a), *other = plan_anchor_of(p, b);
     *ret_a = a;
     *ret_b = b;
     if (group && other && strcmp(group, other) == 0 && a != b)
@@ -396,7 +399,7 @@ static const char *provider_named(struct plan *p, const json_t *id, const char *
 {
     const struct cib_object *o = plan_named(p, id);
     const char *own = o && o->kind == OBJECT_RESOURCE ? o->resource->id : NULL;
-    const char *other = plan_anchor_of(cib_resource_xml(&p->edit, own));
+    const char *other = plan_anchor_of(p, cib_resource_xml(&p->edit, own));
     if (other && strcmp(other, group) == 0)
         return own;
     cib_edit_refuse(&p->edit, ERR_DEPENDENCY_NOT_ALLOWED,
@@ -427,7 +430,7 @@ void plan_set_dependencies(struct plan *p)
 {
     const struct cib_object *o = plan_object(p, "object", OBJECT_RESOURCE);
     const xmlNode *n = o ? plan_xml(p, o) : NULL;
-    const char *group = n ? plan_anchor_of(n) : NULL, *id = n ? cib_attribute(n, "id") : NULL;
+    const char *group = n ? plan_anchor_of(p, n) : NULL, *id = n ? cib_attribute(n, "id") : NULL;
     const json_t *each;
     size_t i;
     if (!group) {
@@ -454,7 +457,7 @@ void plan_set_dependencies(struct plan *p)
     }
     CIB_FOREACH (old, plan_constraints(p), NULL) {
         const char *first = cib_attribute(old, "first");
-        const char *other = plan_anchor_of(cib_resource_xml(&p->edit, first));
+        const char *other = plan_anchor_of(p, cib_resource_xml(&p->edit, first));
         bool is_single = cib_is(old, "rsc_order") && cib_has(old, "then", id) && other &&
                          strcmp(other, group) == 0 && !json_object_get(stay, first);
         if (is_single || is_choice_of(old, id))
@@ -477,10 +480,7 @@ void plan_rename(struct plan *p)
     if (!p->edit.code)
         cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-name",
                         plan_text(p, "name"));
-    /* A name counts only beside an id of the object's own. */
-    if (!p->edit.code && objects_is_copy(p->snapshot->objects, n))
-        cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "clusapi-id",
-                        plan_text(p, "object"));
+    plan_detach_copy(p, n);
 }
 
 static bool has_something_to_set(const json_t *request)
@@ -545,7 +545,7 @@ static void move_tied_members(struct plan *p, const xmlNode *order, const char *
 /* Moves a member together with those that dependencies tie it to, because they must be in one group. */
 static void move_member(struct plan *p, const xmlNode *n, const char *from, const char *to)
 {
-    const char *id = cib_attribute(n, "id"), *old = plan_anchor_of(n);
+    const char *id = cib_attribute(n, "id"), *old = plan_anchor_of(p, n);
     xmlNode *u = cib_edit_existing(&p->edit, n);
     const char *now = cib_option_xml(u, META, "clusapi-group");
     if (p->edit.code || (now && strcmp(now, to) == 0) || (from && !(old && strcmp(old, from) == 0)))
@@ -590,5 +590,5 @@ void plan_change_group(struct plan *p)
         p->is_part = true;
         return;
     }
-    move_member(p, n, plan_anchor_of(n), g->group->id);
+    move_member(p, n, plan_anchor_of(p, n), g->group->id);
 }

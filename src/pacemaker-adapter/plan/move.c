@@ -306,7 +306,7 @@ static const char *find_partner(const struct plan *p, const char *group)
         if (cib_id_has_prefix(n, CIB_JOINING))
             continue;
         if (own && with && (strcmp(own, group) == 0 || strcmp(with, group) == 0) &&
-            !plan_anchor_of(cib_resource_xml(&p->edit, own)))
+            !plan_anchor_of(p, cib_resource_xml(&p->edit, own)))
             return strcmp(own, group) == 0 ? with : own;
     }
     return NULL;

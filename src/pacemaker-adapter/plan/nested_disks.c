@@ -15,7 +15,7 @@ struct disk_nesting {
 static bool is_anchored_disk(const xmlNode *n)
 {
     const bool is_disk = cib_has(n, "type", "physical-disk") || cib_has(n, "type", "Filesystem");
-    return is_disk && plan_anchor_of(n);
+    return is_disk && cib_option_xml(n, META, "clusapi-group");
 }
 
 /* Returns the mount point with a slash at its end, for g_free(); or NULL for other resources. */

@@ -28,7 +28,7 @@ static json_t *resources_of_groups(struct plan *p, const json_t *groups)
             cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
     }
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
-        const char *id = cib_attribute(n, "id"), *anchor = plan_anchor_of(n);
+        const char *id = cib_attribute(n, "id"), *anchor = plan_anchor_of(p, n);
         if (json_object_get(wanted, id) || (anchor && json_object_get(wanted, anchor)))
             append_id(p, ids, id);
     }

@@ -86,14 +86,20 @@ const xmlNode *plan_any_xml(struct plan *p, const char *field)
     return p->edit.code ? NULL : plan_xml(p, o);
 }
 
-const char *plan_anchor_of(const xmlNode *member)
+const char *plan_anchor_of(const struct plan *p, const xmlNode *member)
 {
+    if (objects_is_copy(p->snapshot->objects, member)) {
+        RESOURCES_FOREACH (r, p->snapshot) {
+            if (r->xml == member && r->in && !r->in->has_anchor)
+                return NULL; /* it was copied without its constraints */
+        }
+    }
     return cib_option_xml(member, META, "clusapi-group");
 }
 
 bool plan_contains(const struct plan *p, const char *group, const struct cib_resource *r)
 {
-    const char *anchor = plan_anchor_of(cib_resource_xml(&p->edit, r->id));
+    const char *anchor = plan_anchor_of(p, cib_resource_xml(&p->edit, r->id));
     return r->part == CIB_PART_RESOURCE &&
            (strcmp(r->group, group) == 0 || (anchor && strcmp(anchor, group) == 0));
 }

@@ -66,7 +66,8 @@ bool plan_is_resource(const xmlNode *n); /* n is a primitive or <group> */
 /* Returns the command of pcs that deletes or changes a resource: "stonith" or "resource". pcs 0.12 refuses the other one. */
 const char *plan_pcs_command(const struct plan *p, const char *id);
 const xmlNode *plan_outermost(const xmlNode *n);
-const char *plan_anchor_of(const xmlNode *member); /* NULL unless its group has an anchor */
+/* Returns NULL unless the member's group has an anchor. */
+const char *plan_anchor_of(const struct plan *p, const xmlNode *member);
 /* Returns whether the list of ids in a field of the request names the resource. */
 bool plan_lists_resource(const struct plan *p, const char *field, const struct cib_resource *r);
 /* Adds a location constraint that gives a resource the same score on all nodes, and returns it. */

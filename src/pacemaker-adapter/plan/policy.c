@@ -119,7 +119,7 @@ void plan_hold(struct plan *p)
         return;
     cib_edit_option(&p->edit, cib_edit_existing(&p->edit, anchor), META, META_HELD, node);
     CIB_FOREACH (n, cib_first(p->edit.configuration, "resources"), NULL) {
-        const char *group = plan_anchor_of(n);
+        const char *group = plan_anchor_of(p, n);
         if (group && strcmp(group, g->group->id) == 0)
             plan_hold_member(p, cib_edit_existing(&p->edit, n), node != NULL);
     }

@@ -212,7 +212,7 @@ static void refuse_orphan(struct plan *p, const struct cib_resource *r)
 /* An administrator may have stopped the anchor, because it has the group's name in Pacemaker. */
 static void allow_start(struct plan *p, const xmlNode *member)
 {
-    const char *id = plan_anchor_of(member);
+    const char *id = plan_anchor_of(p, member);
     const xmlNode *anchor = id ? cib_resource_xml(&p->edit, id) : NULL;
     if (anchor && has_role_stopped(anchor))
         set_role(p, anchor, "Started");

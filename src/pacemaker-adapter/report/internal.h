@@ -50,13 +50,14 @@ struct reported_object {
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
     enum absence absence;
-    int64_t joined_ms; /* the node's last time in external_state.members */
-    bool is_stopping;  /* the node was last reported as shutting down */
-    bool is_unmanaged; /* Pacemaker did not manage the resource when it was last active */
-    bool is_unheard;   /* the node was down, and has not yet reported what runs there */
-    bool recovers;     /* the resource has failed, and `given_up_at` has not come */
-    bool has_waited;   /* in the last report its recovery waited for another operation */
-    bool is_missing;   /* the resource is wanted but stopped, perhaps because of another object */
+    int64_t joined_ms;    /* the node's last time in external_state.members */
+    bool is_stopping;     /* the node was last reported as shutting down */
+    bool is_unmanaged;    /* Pacemaker did not manage the resource when it was last active */
+    bool has_failed_stop; /* the resource was active, and its last failure was that of a stop */
+    bool is_unheard;      /* the node was down, and has not yet reported what runs there */
+    bool recovers;        /* the resource has failed, and `given_up_at` has not come */
+    bool has_waited;      /* in the last report its recovery waited for another operation */
+    bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;
     bool is_failing_over;       /* the resource's node was lost, and `last` no longer names it */

@@ -171,9 +171,23 @@ static bool is_left_running(const struct report_builder *b, const struct reporte
            strcmp(json_field_text(e->last, "state"), "Online") == 0;
 }
 
-static bool is_active_state(const char *state)
+/* Returns whether the resource may have been running at its last report. */
+static bool was_resource_active(const struct reported_object *e)
 {
-    return *state && strcmp(state, "Offline") != 0 && strcmp(state, "Failed") != 0;
+    const char *state = json_field_text(e->last, "state");
+    if (strcmp(state, "Failed") == 0)
+        return e->has_failed_stop;
+    return *state && strcmp(state, "Offline") != 0;
+}
+
+/* Changes a copy of the last report after the cleanup of a failed stop: the resource may still run. */
+static void show_cleaned_stop(struct report_builder *b, json_t *shown, size_t group)
+{
+    if (strcmp(json_field_text(shown, "state"), "Failed") != 0)
+        return;
+    json_set_text(shown, "state", "OfflinePending");
+    json_set_text(shown, "detail", "Pacemaker checks whether it still runs");
+    b->is_failing_over[group] = true;
 }
 
 /* Returns whether the resource runs on a node that is held, or is the container of one. */
@@ -198,7 +212,7 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
 {
     const char *state = json_field_text(e->last, "state");
     const struct cib_node *n = find_node_by_id(b, json_field_text(e->last, "node"));
-    bool was_active = is_active_state(state);
+    bool was_active = was_resource_active(e);
     bool is_stopped = r->role == CIB_STOPPED && r->condition != CIB_PENDING;
     const bool was_failing_over = e->is_failing_over;
     /* A node that joins is asked what runs there. */
@@ -463,6 +477,7 @@ static void forget_reported_failure(json_t *shown)
 static void show_reported_resource(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r, json_t *shown)
 {
+    e->has_failed_stop = r->role != CIB_STOPPED && g_strcmp0(r->failed_operation, "stop") == 0;
     e->failure_timeout_ms = r->blocked ? 0 : r->failure_timeout_ms;
     report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE, .resource = r},
                 report_with_fail_counts(b, shown, r->id, e->failure_timeout_ms));
@@ -522,6 +537,8 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         json_t *last = json_must(json_copy(e->last));
         if (!r->failed_operation)
             forget_reported_failure(last);
+        if (g)
+            show_cleaned_stop(b, last, (size_t)(g - b->state->groups));
         show_reported_resource(b, e, r, last);
         return;
     }
@@ -585,12 +602,13 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     json_set_value(j, "wanted", json_boolean(obstacle_is_wanted(b->state, b->cib, primitive)));
     if (*json_field_text(j, "failure") && node->online && !report_has_history(b->cib, node, id))
         forget_reported_failure(j);
-    const bool was_active = is_active_state(json_field_text(j, "state"));
+    const bool was_active = was_resource_active(e);
     const bool is_erased = was_active && node->online && !report_is_lost(b, node) &&
                            !report_has_history(b->cib, node, id);
     const bool is_held = is_left || (was_active && report_holds_remote_node(b, node));
     if (is_held || (is_erased && hold_until_probe(b, e, report_find_history(b->cib, node, id)))) {
         b->has_held[group] = b->has_unknown[group] = true;
+        show_cleaned_stop(b, j, group);
     } else {
         _cleanup_free_ char *reason =
             obstacle_explain_instance(b->state, b->cib, &b->state->groups[group], id, node);
