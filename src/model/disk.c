@@ -140,25 +140,21 @@ bool resource_holds_disk(const struct resource *r)
     return r->want_online || r->o.state != RESOURCE_OFFLINE;
 }
 
-bool command_can_claim_disk(const struct model_command *in)
+bool command_has_rivals(const struct model_command *in)
 {
     switch (in->kind) {
     case COMMAND_ONLINE_GROUP:
+    case COMMAND_MOVE_GROUP:
     case COMMAND_ONLINE_RESOURCE:
+    case COMMAND_RESTART_RESOURCE:
     case COMMAND_CLEAN_UP_RESOURCE:
     case COMMAND_CHANGE_RESOURCE_GROUP:
     case COMMAND_ADD_POSSIBLE_OWNER:
-        return true;
     case COMMAND_SET_PRIVATE_PROPERTIES:
-        return in->object_type == OBJECT_RESOURCE;
-    default:
+        return in->name && *in->name;
+    default: /* the name may have another meaning */
         return false;
     }
-}
-
-bool command_has_rivals(const struct model_command *in)
-{
-    return command_can_claim_disk(in) && in->name && *in->name;
 }
 
 const struct resource *command_find_rival(const struct model *m, const struct model_command *in)

@@ -42,8 +42,6 @@ void emit_shown_types(struct model *m, const struct object *o);
 
 /* Returns whether the resource should run, or may still run. */
 bool resource_holds_disk(const struct resource *r);
-/* Returns whether a command of this kind can start a disk, or give a running one a rival. */
-bool command_can_claim_disk(const struct model_command *in);
 bool command_has_rivals(const struct model_command *in);
 /* Returns a rival of the command that holds its disk, or NULL. */
 const struct resource *command_find_rival(const struct model *m, const struct model_command *in);

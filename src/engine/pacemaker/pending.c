@@ -10,6 +10,7 @@
 #include "engine/pacemaker/request_note.h"
 #include "engine/transaction.h"
 #include "model/disk.h"
+#include "model/starts.h"
 
 /* Follows requests until their answers, across the end of an adapter and the change of the leader. The adapter announces each step
  * with an intent, and takes it only when the journal has that. So a request without an intent has changed nothing, and any adapter
@@ -195,14 +196,8 @@ void hold_groups(struct pacemaker *p, const json_t *report)
 static void reset_failover_count(struct pacemaker *p, const struct model_command *in)
 {
     const struct model *m = p->options->model;
-    const struct resource *r = in->object_id ? model_resource(m, in->object_id) : NULL;
-    const bool restarts_failed =
-        r && in->kind == COMMAND_RESTART_RESOURCE && r->o.state == RESOURCE_FAILED;
-    const struct group *g = NULL;
-    if (in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_MOVE_GROUP)
-        g = model_group(m, in->object_id);
-    else if (r && (in->kind == COMMAND_ONLINE_RESOURCE || restarts_failed))
-        g = r->group;
+    const struct group *g = in->kind == COMMAND_MOVE_GROUP ? model_group(m, in->object_id)
+                                                           : command_find_started_group(m, in);
     struct model_output out = {0};
     if (!g || g->failover_count == 0)
         return;
@@ -250,15 +245,14 @@ static bool is_edit_under_way(const struct pacemaker *p)
 }
 
 /* A start waits too, because parking.c must see the parameters that it will have. */
-static bool waits_for_edits(const struct model_command *in)
+static bool waits_for_edits(const struct pacemaker *p, const struct model_command *in)
 {
-    return edits_configuration(in) || in->kind == COMMAND_ONLINE_RESOURCE ||
-           in->kind == COMMAND_ONLINE_GROUP;
+    return edits_configuration(in) || command_find_started_group(p->options->model, in);
 }
 
 bool pending_must_queue(const struct pacemaker *p, const struct model_command *in)
 {
-    return p->handover != HANDOVER_DONE || (waits_for_edits(in) && is_edit_under_way(p));
+    return p->handover != HANDOVER_DONE || (waits_for_edits(p, in) && is_edit_under_way(p));
 }
 
 uint32_t pending_queue(struct pacemaker *p, uint64_t number, const struct model_command *in)
@@ -275,7 +269,7 @@ static struct pending_request *find_request_to_dequeue(const struct pacemaker *p
     const bool may_edit = !is_edit_under_way(p);
     struct pending_request *q;
     PENDING_FOREACH (q, p) {
-        if (q->state == PENDING_QUEUED && (may_edit || !waits_for_edits(&q->in)))
+        if (q->state == PENDING_QUEUED && (may_edit || !waits_for_edits(p, &q->in)))
             return q;
     }
     return NULL;
@@ -306,13 +300,11 @@ bool pending_moves_group(const struct pacemaker *p, const struct group *g)
     return false;
 }
 
-/* Returns the group in which a command starts something, or NULL. */
+/* A restart that is under way counts in any state of its resource, because it changes that state. */
 static const struct group *find_started_group(const struct model *m, const struct model_command *in)
 {
-    if (in->kind == COMMAND_ONLINE_GROUP)
-        return model_group(m, in->object_id);
-    if (in->kind != COMMAND_ONLINE_RESOURCE && in->kind != COMMAND_RESTART_RESOURCE)
-        return NULL;
+    if (in->kind != COMMAND_RESTART_RESOURCE)
+        return command_find_started_group(m, in);
     const struct resource *r = model_resource(m, in->object_id);
     return r ? r->group : NULL;
 }

@@ -11,6 +11,7 @@
 #include "base/macro.h"
 #include "engine/pacemaker/properties.h"
 #include "model/shown_state.h"
+#include "model/starts.h"
 
 /* Appends a request as one line of JSON, and takes its reference. A request of NULL means out of memory. */
 static uint32_t put_line(struct buffer *out, uint64_t number, json_t *request)
@@ -54,20 +55,13 @@ static uint32_t put_switch(struct buffer *out, uint64_t number, const char *comm
         json_pack("{s:s, s:o, s:o*}", "command", command, "objects", ids, "groups", wholes));
 }
 
-/* Appends a request to start the resources, together with the groups that start before g. */
 static uint32_t put_start(struct buffer *out, uint64_t number, const struct model *m,
-                          const struct group *g, struct pointer_list *resources,
-                          struct pointer_list *groups)
+                          const struct model_command *in)
 {
-    _cleanup_(start_order_fini) struct start_order before = {0};
-    int r = start_order_closure(m, g, &before);
-    for (size_t i = 0; i < before.groups.count && r == 0; i++) {
-        const struct group *each = before.groups.items[i];
-        r = list_append(groups, (void *)each);
-        for (size_t k = 0; k < each->resources.count && r == 0; k++)
-            r = list_append(resources, each->resources.items[k]);
-    }
-    return r < 0 ? ERR_NOT_ENOUGH_MEMORY : put_switch(out, number, "online", resources, groups);
+    _cleanup_(starts_fini) struct starts starts = {0};
+    if (command_list_starts(m, in, &starts) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return put_switch(out, number, "online", &starts.resources, &starts.groups);
 }
 
 /* Returns whether r still has an online provider for each dependency without the resources in `gone`. */
@@ -109,18 +103,18 @@ static bool may_start(const struct group *g)
 static uint32_t encode_switch_resource(const struct model *m, uint64_t number,
                                        const struct model_command *in, struct buffer *line)
 {
-    bool online = in->kind == COMMAND_ONLINE_RESOURCE || in->kind == COMMAND_RESTART_RESOURCE;
     const struct resource *r = model_resource(m, in->object_id);
-    _cleanup_(list_fini) struct pointer_list together = {0};
-    _cleanup_(list_fini) struct pointer_list groups = {0};
+    _cleanup_(list_fini) struct pointer_list stopping = {0};
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
-    if (online && r->o.state != RESOURCE_ONLINE && !may_start(r->group))
-        return ERR_SHARING_PAUSED;
-    if ((online ? dependency_closure(r, PROVIDERS, &together) : list_stopping(r, &together)) < 0)
+    if (command_find_started_group(m, in)) {
+        if (r->o.state != RESOURCE_ONLINE && !may_start(r->group))
+            return ERR_SHARING_PAUSED;
+        return put_start(line, number, m, in);
+    }
+    if (list_stopping(r, &stopping) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    return online ? put_start(line, number, m, r->group, &together, &groups)
-                  : put_switch(line, number, "offline", &together, &groups);
+    return put_switch(line, number, "offline", &stopping, &(struct pointer_list){0});
 }
 
 /* A resource that is offline stays so. One that has failed and should run is started. */
@@ -130,7 +124,7 @@ static uint32_t encode_restart_resource(const struct model *m, uint64_t number,
     const struct resource *r = model_resource(m, in->object_id);
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
-    if (r->o.state == RESOURCE_FAILED && r->want_online)
+    if (command_find_started_group(m, in))
         return encode_switch_resource(m, number, in, line);
     if (r->o.state == RESOURCE_OFFLINE && r->o.is_awaited)
         return ERR_IO_PENDING;
@@ -167,16 +161,11 @@ static uint32_t destination_of(const struct model *m, const struct model_command
 static uint32_t encode_switch_group(const struct model *m, const struct group *g, uint64_t number,
                                     const struct model_command *in, struct buffer *line)
 {
-    _cleanup_(list_fini) struct pointer_list resources = {0};
-    _cleanup_(list_fini) struct pointer_list groups = {0};
-    int r = list_append(&groups, (void *)g);
-    for (size_t i = 0; i < g->resources.count && r == 0; i++)
-        r = list_append(&resources, g->resources.items[i]);
-    if (r < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    return in->kind == COMMAND_ONLINE_GROUP
-               ? put_start(line, number, m, g, &resources, &groups)
-               : put_switch(line, number, "offline", &resources, &groups);
+    void *groups[] = {(void *)g};
+    if (in->kind == COMMAND_ONLINE_GROUP)
+        return put_start(line, number, m, in);
+    return put_switch(line, number, "offline", &g->resources,
+                      &(struct pointer_list){.items = groups, .count = 1});
 }
 
 static uint32_t encode_group_command(const struct model *m, uint64_t number,

@@ -6,46 +6,24 @@
 
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/starts.h"
 #include "service/ops/disk_claims.h"
 
 /* ---- the disks that a command concerns ---- */
 
-static int list_group_members(const struct group *g, struct pointer_list *ret)
+/* Lists the resources to which the command gives another device, group or possible owner. */
+static int list_edited_resources(const struct model *m, const struct model_command *in,
+                                 struct pointer_list *ret)
 {
-    int e = 0;
-    for (size_t i = 0; i < g->resources.count && e == 0; i++)
-        e = list_append_once(ret, g->resources.items[i]);
-    return e;
-}
-
-/* Lists what comes online with the resource, or with the whole group if `r` is NULL. */
-static int list_started_resources(const struct model *m, const struct group *g,
-                                  const struct resource *r, struct pointer_list *ret)
-{
-    _cleanup_(start_order_fini) struct start_order before = {0};
-    int e = r ? dependency_closure(r, PROVIDERS, ret) : list_group_members(g, ret);
-    if (e == 0)
-        e = start_order_closure(m, g, &before);
-    for (size_t i = 0; i < before.groups.count && e == 0; i++)
-        e = list_group_members(before.groups.items[i], ret);
-    return e;
-}
-
-static int list_concerned_resources(const struct model *m, const struct model_command *in,
-                                    struct pointer_list *ret)
-{
-    if (!command_can_claim_disk(in))
+    const bool sets_parameters =
+        in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE;
+    const bool changes_group = in->kind == COMMAND_CHANGE_RESOURCE_GROUP;
+    if (!sets_parameters && !changes_group && in->kind != COMMAND_ADD_POSSIBLE_OWNER)
         return 0;
-    if (in->kind == COMMAND_ONLINE_GROUP) {
-        const struct group *g = model_group(m, in->object_id);
-        return g ? list_started_resources(m, g, NULL, ret) : 0;
-    }
     const struct resource *r = model_resource(m, in->object_id);
     if (!r)
         return 0;
-    if (in->kind == COMMAND_ONLINE_RESOURCE)
-        return list_started_resources(m, r->group, r, ret);
-    if (in->kind == COMMAND_CHANGE_RESOURCE_GROUP)
+    if (changes_group)
         return dependency_closure(r, BOTH, ret);
     return resource_holds_disk(r) ? list_append(ret, (void *)r) : 0;
 }
@@ -66,9 +44,10 @@ static bool does_claim_cover(const struct disk_claim *old, const struct disk_cla
            old->writes >= added->writes && old->is_shareable <= added->is_shareable;
 }
 
-static int claim_changed_device(const struct model *m, const struct resource *r,
-                                const struct model_command *in, struct disk_claims *all)
+static int claim_changed_device(const struct model *m, const struct model_command *in,
+                                const struct starts *starts, struct disk_claims *all)
 {
+    const struct resource *r = model_resource(m, in->object_id);
     _cleanup_(property_table_fini) struct property_table changes = {0};
     const size_t old_count = all->count;
     int e = property_list_decode(in->data, in->size, &changes);
@@ -81,49 +60,46 @@ static int claim_changed_device(const struct model *m, const struct resource *r,
     added->is_requested = true;
     for (size_t i = 0; i < old_count; i++)
         if (does_claim_cover(&all->items[i], added))
-            added->is_requested = false;
+            added->is_requested = list_contains(&starts->resources, r);
     return 0;
 }
 
-static int apply_to_claim(const struct model *m, const struct model_command *in,
-                          struct disk_claim *c)
+static int apply_edit_to_claim(const struct model *m, const struct model_command *in,
+                               struct disk_claim *c)
 {
     if (in->kind == COMMAND_CHANGE_RESOURCE_GROUP) {
         c->group = colocation_find_root(m, model_group(m, in->parent_id));
         c->is_requested = c->group && resource_holds_disk(c->resource);
         return 0;
     }
-    if (c->is_of_directory)
+    const struct node *added = model_node(m, in->parent_id);
+    if (c->is_of_directory || !added || list_contains(&c->nodes, added))
         return 0;
-    if (in->kind == COMMAND_ADD_POSSIBLE_OWNER) {
-        const struct node *n = model_node(m, in->parent_id);
-        if (!n || list_contains(&c->nodes, n))
-            return 0;
-        c->is_requested = true;
-        return list_append(&c->nodes, (void *)n);
-    }
-    if (in->kind != COMMAND_CLEAN_UP_RESOURCE || c->resource->want_online)
-        c->is_requested = c->resource->o.state != RESOURCE_ONLINE;
-    return 0;
+    c->is_requested = true;
+    return list_append(&c->nodes, (void *)added);
 }
 
 /* Lists the claims only when a command needs them, because most requests concern no disk. */
 static int apply_to_claims(const struct model *m, const struct model_command *in,
                            struct disk_claims *all)
 {
-    _cleanup_(list_fini) struct pointer_list concerned = {0};
-    int e = list_concerned_resources(m, in, &concerned);
-    if (e < 0 || !has_mount_resource(&concerned))
-        return e;
+    _cleanup_(starts_fini) struct starts starts = {0};
+    _cleanup_(list_fini) struct pointer_list edited = {0};
+    if (command_list_starts(m, in, &starts) < 0 || list_edited_resources(m, in, &edited) < 0)
+        return -ENOMEM;
+    if (!has_mount_resource(&starts.resources) && !has_mount_resource(&edited))
+        return 0;
     if (all->count == 0 && disk_claims_list(m, all) < 0)
         return -ENOMEM;
     if (in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
-        return claim_changed_device(m, model_resource(m, in->object_id), in, all);
+        return claim_changed_device(m, in, &starts, all);
     DISK_CLAIM_FOREACH (c, all) {
-        if (e == 0 && list_contains(&concerned, c->resource))
-            e = apply_to_claim(m, in, c);
+        if (list_contains(&edited, c->resource) && apply_edit_to_claim(m, in, c) < 0)
+            return -ENOMEM;
+        if (list_contains(&starts.resources, c->resource) && !c->is_of_directory)
+            c->is_requested |= c->resource->o.state != RESOURCE_ONLINE;
     }
-    return e;
+    return 0;
 }
 
 static int list_claims_after(const struct model *m, const struct model_command *commands,

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef MODEL_STARTS_H
+#define MODEL_STARTS_H
+
+#include "model/model.h"
+
+/* Decides once what a command starts, so that the guards judge what Pacemaker is asked to do. */
+
+struct starts {
+    struct pointer_list resources; /* some may be online already */
+    struct pointer_list groups;    /* the groups that start as a whole */
+};
+
+/* Returns the group in which the command brings something online, or NULL. */
+const struct group *command_find_started_group(const struct model *m,
+                                               const struct model_command *in);
+/* Lists what the command brings online, with providers and earlier groups, or what it gives
+ * another attempt. Returns 0 or -ENOMEM; the caller calls starts_fini() in both cases. */
+int command_list_starts(const struct model *m, const struct model_command *in, struct starts *ret);
+void starts_fini(struct starts *s);
+
+#endif
