@@ -173,6 +173,6 @@ const struct resource *command_find_rival(const struct model *m, const struct mo
 char *explain_owned_disk(const struct resource *owner)
 {
     return text_format("the file system belongs to '%s' of group '%s', and mounting it on two "
-                       "nodes would corrupt it; take '%s' offline, or keep both in one group",
+                       "nodes would corrupt it; take '%s' offline first",
                        owner->o.name, owner->group->o.name, owner->o.name);
 }

@@ -33,7 +33,7 @@ static void survey_warn_of_owners(struct survey *s, const struct resource *a,
                         a->o.name, resource_node(a)->o.name, b->o.name, resource_node(b)->o.name);
     else
         text = text_format("%s and %s could mount one file system on two nodes, which would "
-                           "corrupt it; take one offline, or put both into one group",
+                           "corrupt it; take one offline",
                            a->o.name, b->o.name);
     survey_warn(s, (struct service_condition){.kind = is_mounted ? "mounted-twice" : "disk-owners",
                                               .subject = b->o.name,
