@@ -9,10 +9,10 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/device_name.h"
 #include "disk.h"
 
 #define READ_SIZE 4096
-#define ANSWER_TIMEOUT_MS 5000
 
 dev_t block_number(const char *path)
 {
@@ -95,7 +95,7 @@ bool block_answers_soon(const char *name)
         _exit(block_read_start(device) < 0);
     }
     close(ends[1]);
-    const int ended = poll(&(struct pollfd){.fd = ends[0]}, 1, ANSWER_TIMEOUT_MS);
+    const int ended = poll(&(struct pollfd){.fd = ends[0]}, 1, DEVICE_PATIENCE_MS);
     close(ends[0]);
     return child > 0 && ended > 0 && program_wait(child) == 0;
 }

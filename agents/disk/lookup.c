@@ -3,15 +3,10 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "base/device_name.h"
 #include "disk.h"
 
 #define VALUE_SIZE 512
-
-/* A tag names a disk by its contents, which a copy has too. */
-struct tag {
-    const char *name; /* as in fstab */
-    char value[PATH_MAX];
-};
 
 struct contents {
     char type[TYPE_SIZE], uuid[VALUE_SIZE];
@@ -34,65 +29,11 @@ static void candidates_fini(struct candidates *all)
     free(all->items);
 }
 
-/* Decodes "\x20", as udev and lsblk write it. */
-static void decode_hex_escapes(char *string)
-{
-    char *to = string;
-
-    for (const char *from = string; *from; to++) {
-        unsigned char byte = (unsigned char)*from;
-        int length = 1;
-        sscanf(from, "\\x%2hhx%n", &byte, &length);
-        *to = (char)byte;
-        from += length;
-    }
-    *to = '\0';
-}
-
-static bool parse_disk_tag(const char *device, struct tag *ret)
-{
-    static const struct {
-        const char *prefix, *name;
-    } forms[] = {
-        {"LABEL=", "LABEL"},
-        {"--label=", "LABEL"},
-        {"--label ", "LABEL"},
-        {"-L", "LABEL"},
-        {"/dev/disk/by-label/", "LABEL"},
-        {"UUID=", "UUID"},
-        {"--uuid=", "UUID"},
-        {"--uuid ", "UUID"},
-        {"-U", "UUID"},
-        {"/dev/disk/by-uuid/", "UUID"},
-        {"PARTLABEL=", "PARTLABEL"},
-        {"/dev/disk/by-partlabel/", "PARTLABEL"},
-        {"PARTUUID=", "PARTUUID"},
-        {"/dev/disk/by-partuuid/", "PARTUUID"},
-    };
-
-    for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
-        const char *value = skip_prefix(device, forms[i].prefix);
-        if (!value)
-            continue;
-        if (*device == '-')
-            value += strspn(value, " \t");
-        const int length = (int)strlen(value);
-        if (length >= 2 && strchr("\"'", *value) && value[length - 1] == *value)
-            path_format(ret->value, "%.*s", length - 2, value + 1);
-        else
-            path_format(ret->value, "%s", value);
-        if (*device == '/')
-            decode_hex_escapes(ret->value);
-        ret->name = forms[i].name;
-        return true;
-    }
-    return false;
-}
-
 bool lookup_is_tag(const char *device)
 {
-    struct tag tag;
-    return *device != '/' && parse_disk_tag(device, &tag);
+    struct device_name name;
+    device_name_parse(device, &name);
+    return name.tag && !*name.path;
 }
 
 static const char *probed_value(blkid_probe probe, const char *name)
@@ -114,7 +55,7 @@ static const char *probed_tag(blkid_probe probe, const char *name)
 }
 
 /* Reads the device itself, because a cache may describe the disk that it held before. */
-static struct contents probe_contents(const char *path, const struct tag *tag)
+static struct contents probe_contents(const char *path, const struct device_name *wanted)
 {
     blkid_probe probe = blkid_new_probe_from_filename(path);
     struct contents c = {0};
@@ -122,7 +63,7 @@ static struct contents probe_contents(const char *path, const struct tag *tag)
     if (!probe)
         return c;
     blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_DEFAULT | BLKID_SUBLKS_USAGE);
-    if (tag && skip_prefix(tag->name, "PART")) {
+    if (wanted && skip_prefix(wanted->tag, "PART")) {
         blkid_probe_enable_partitions(probe, true);
         blkid_probe_set_partitions_flags(probe, BLKID_PARTS_ENTRY_DETAILS);
     }
@@ -130,7 +71,8 @@ static struct contents probe_contents(const char *path, const struct tag *tag)
         snprintf(c.type, sizeof(c.type), "%s", probed_value(probe, "TYPE"));
         snprintf(c.uuid, sizeof(c.uuid), "%s", probed_value(probe, "UUID"));
         snprintf(c.member_uuid, sizeof(c.member_uuid), "%s", probed_value(probe, "UUID_SUB"));
-        c.has_tag = tag && *tag->value && strcmp(probed_tag(probe, tag->name), tag->value) == 0;
+        c.has_tag =
+            wanted && *wanted->value && strcmp(probed_tag(probe, wanted->tag), wanted->value) == 0;
     }
     blkid_free_probe(probe);
     return c;
@@ -147,14 +89,15 @@ static bool are_members_of_one_filesystem(const struct contents *a, const struct
     return strcmp(a->uuid, b->uuid) == 0 && strcmp(a->member_uuid, b->member_uuid) != 0;
 }
 
-static void consider_device(struct candidates *all, const char *name, const struct tag *tag)
+static void consider_device(struct candidates *all, const char *name,
+                            const struct device_name *wanted)
 {
     char path[PATH_MAX];
 
     for (size_t i = 0; i < all->count; i++)
         if (strcmp(all->items[i].name, name) == 0)
             return;
-    const struct contents contents = probe_contents(path_format(path, "/dev/%s", name), tag);
+    const struct contents contents = probe_contents(path_format(path, "/dev/%s", name), wanted);
     if (!contents.has_tag)
         return;
     struct candidate *c = APPEND(all->items, all->count);
@@ -164,12 +107,12 @@ static void consider_device(struct candidates *all, const char *name, const stru
 
 /* udev knows the tags without reading all disks, one of which may hang. But it does not notice
  * when another node creates a file system, so the devices that it takes for empty are read too. */
-static void consider_devices_of_udev(struct candidates *all, const struct tag *tag)
+static void consider_devices_of_udev(struct candidates *all, const struct device_name *wanted)
 {
     _cleanup_free_ char *lines = NULL;
     char columns[PATH_MAX];
 
-    path_format(columns, "KNAME,FSTYPE,%s", tag->name);
+    path_format(columns, "KNAME,FSTYPE,%s", wanted->tag);
     program_run((const char *[]){"lsblk", "--noheadings", "--raw", "--output", columns, NULL},
                 &lines);
     for (char *rest = lines, *value; (value = strsep(&rest, "\n"));) {
@@ -177,13 +120,13 @@ static void consider_devices_of_udev(struct candidates *all, const struct tag *t
         const char *type = strsep(&value, " ");
         if (!value)
             continue;
-        decode_hex_escapes(value);
-        if (strcmp(value, tag->value) == 0 || (!*type && block_answers_soon(name)))
-            consider_device(all, name, tag);
+        device_name_unescape(value);
+        if (strcmp(value, wanted->value) == 0 || (!*type && block_answers_soon(name)))
+            consider_device(all, name, wanted);
     }
 }
 
-static void consider_all_devices(struct candidates *all, const struct tag *tag)
+static void consider_all_devices(struct candidates *all, const struct device_name *wanted)
 {
     FILE *partitions = fopen("/proc/partitions", "re");
     char line[512], name[NAME_MAX + 1];
@@ -192,7 +135,7 @@ static void consider_all_devices(struct candidates *all, const struct tag *tag)
         return;
     while (fgets(line, sizeof(line), partitions))
         if (sscanf(line, "%*u %*u %*u %255s", name) == 1)
-            consider_device(all, name, tag);
+            consider_device(all, name, wanted);
     fclose(partitions);
 }
 
@@ -236,32 +179,35 @@ static int choose_candidate(const struct candidates *all, char ret[PATH_MAX])
 int lookup_device(const char *device, char ret[PATH_MAX])
 {
     _cleanup_(candidates_fini) struct candidates all = {0};
-    struct tag tag;
+    struct device_name name;
 
-    if (parse_disk_tag(device, &tag)) {
+    device_name_parse(device, &name);
+    if (name.tag) {
         if (access(UDEV_DATABASE, F_OK) == 0)
-            consider_devices_of_udev(&all, &tag);
+            consider_devices_of_udev(&all, &name);
         if (all.count == 0)
-            consider_all_devices(&all, &tag);
+            consider_all_devices(&all, &name);
     }
     if (all.count > 0)
         return choose_candidate(&all, ret);
-    return access(path_format(ret, "%s", device), F_OK) == 0 ? 0 : -ENOENT;
+    return access(path_format(ret, "%s", name.path), F_OK) == 0 ? 0 : -ENOENT;
 }
 
 bool lookup_matches(const char *device, dev_t block)
 {
     char path[PATH_MAX];
-    struct tag tag;
+    struct device_name name;
 
+    device_name_parse(device, &name);
     if (block == 0)
         return false;
-    if (block_number(device) == block || block_is_loop_of(block, device))
+    if (block_number(name.path) == block || block_is_loop_of(block, name.path))
         return true;
     if (!block_find_path(block, path))
         return false;
-    if (parse_disk_tag(device, &tag))
-        return probe_contents(path, &tag).has_tag;
-    const struct contents named = probe_contents(device, NULL), actual = probe_contents(path, NULL);
+    if (name.tag)
+        return probe_contents(path, &name).has_tag;
+    const struct contents named = probe_contents(name.path, NULL),
+                          actual = probe_contents(path, NULL);
     return are_members_of_one_filesystem(&named, &actual);
 }

@@ -5,13 +5,13 @@
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 
+#include "base/device_name.h"
 #include "disk.h"
 
 /* These replay their journal at a mount, even at a read-only one. */
 #define JOURNALING_TYPES "ext3 ext4 ext4dev reiserfs reiser4 xfs jfs"
 #define CLUSTER_TYPES "gfs2 ocfs2"
-#define READ_ONLY_TYPES "squashfs erofs iso9660 udf cramfs romfs"
-#define TYPES_WITHOUT_FSCK JOURNALING_TYPES " " CLUSTER_TYPES " " READ_ONLY_TYPES " nss vfat fat"
+#define TYPES_WITHOUT_FSCK JOURNALING_TYPES " " CLUSTER_TYPES " nss vfat fat"
 #define FSCK_UNCORRECTED 4 /* lower exit codes leave a sound file system */
 
 static bool can_run_as_clone(const struct disk *d)
@@ -126,7 +126,9 @@ static bool needs_fsck(const struct disk *d)
 {
     if (strcmp(d->run_fsck, "force") == 0)
         return true;
-    return strcmp(d->run_fsck, "no") != 0 && !is_word_of(d->fstype, TYPES_WITHOUT_FSCK);
+    if (strcmp(d->run_fsck, "no") == 0)
+        return false;
+    return !is_read_only_format(d->fstype) && !is_word_of(d->fstype, TYPES_WITHOUT_FSCK);
 }
 
 /* Explains why `program` has failed. */
@@ -178,9 +180,9 @@ static bool must_be_writable(const struct disk *d, const char *source)
     if (d->kind != DISK_BLOCK || (d->flags & MS_RDONLY))
         return false;
     if (*d->fstype)
-        return !is_word_of(d->fstype, READ_ONLY_TYPES);
+        return !is_read_only_format(d->fstype);
     lookup_format(source, format);
-    return !is_word_of(format, READ_ONLY_TYPES);
+    return !is_read_only_format(format);
 }
 
 static int run_mount(const struct disk *d, const char *source, const char *directory)

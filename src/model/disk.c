@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/device_name.h"
 #include "model/internal.h"
 #include "model/schema.h"
 
@@ -23,17 +24,14 @@ static bool has_comma_item(const char *list, const char *item)
 
 bool mounts_block_device(const char *device, const char *fstype, const char *options)
 {
-    static const char *const prefixes[] = {"/dev/", "UUID=", "LABEL=", "PARTUUID=", "PARTLABEL=",
-                                           "ID=",   "-U",    "-L",     "--uuid",    "--label"};
-    /* These accept any text as their device. Network file systems need no list: their devices have none of the prefixes. */
+    struct device_name name;
+    /* These accept any text as their device. A network share is neither a tag nor in /dev. */
     if (has_comma_item("none,tmpfs,ramfs,overlay,overlayfs", fstype) ||
         has_comma_item(options, "bind") || has_comma_item(options, "rbind") ||
         strncmp(device, "/dev/shm/", strlen("/dev/shm/")) == 0)
         return false;
-    for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
-        if (strncmp(device, prefixes[i], strlen(prefixes[i])) == 0)
-            return true;
-    return false;
+    device_name_parse(device, &name);
+    return name.tag || strncmp(name.path, "/dev/", strlen("/dev/")) == 0;
 }
 
 bool may_mount_block_device(const char *device, const char *fstype, const char *options)

@@ -12,6 +12,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
+#include "base/device_name.h"
 #include "base/text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
@@ -175,69 +176,49 @@ const struct disk_content *block_device_content(struct block_device *b)
 
 /* ---- names ---- */
 
-/* Returns whether the name has this tag, and then its value without quotes. */
-static bool read_device_tag(const char *name, const char *tag, char ret[DISK_TAG_SIZE])
+static bool has_device_tag(const struct disk_content *content, const struct device_name *name)
 {
-    if (strncmp(name, tag, strlen(tag)) != 0)
-        return false;
-    const char *value = name + strlen(tag);
-    if (*tag == '-')
-        value += strspn(value, "= \t");
-    size_t length = strlen(value);
-    if (length >= 2 && strchr("\"'", *value) && value[length - 1] == *value) {
-        value++;
-        length -= 2;
-    }
-    if (length == 0 || length >= DISK_TAG_SIZE)
-        return false;
-    *(char *)mempcpy(ret, value, length) = '\0';
-    return true;
-}
-
-static bool has_device_tag(struct block_device *b, const char *name)
-{
-    char value[DISK_TAG_SIZE];
-    if (read_device_tag(name, "UUID=", value) || read_device_tag(name, "-U", value) ||
-        read_device_tag(name, "--uuid", value))
-        return strcasecmp(block_device_content(b)->uuid, value) == 0;
-    if (read_device_tag(name, "LABEL=", value) || read_device_tag(name, "-L", value) ||
-        read_device_tag(name, "--label", value))
-        return strcmp(block_device_content(b)->label, value) == 0;
-    if (read_device_tag(name, "PARTUUID=", value))
-        return strcasecmp(block_device_content(b)->partition_uuid, value) == 0;
-    if (read_device_tag(name, "PARTLABEL=", value))
-        return strcmp(block_device_content(b)->partition_label, value) == 0;
-    if (read_device_tag(name, DISK_IDENTITY, value))
-        return is_same_file_system(block_device_content(b)->identity, value);
-    return false;
+    if (strcmp(name->tag, "UUID") == 0)
+        return strcasecmp(content->uuid, name->value) == 0;
+    if (strcmp(name->tag, "LABEL") == 0)
+        return strcmp(content->label, name->value) == 0;
+    if (strcmp(name->tag, "PARTUUID") == 0)
+        return strcasecmp(content->partition_uuid, name->value) == 0;
+    return strcmp(content->partition_label, name->value) == 0;
 }
 
 bool is_device_tag(const char *name)
 {
-    return *name != '/' && strncmp(name, "ID=", 3) != 0 &&
-           strncmp(name, DISK_MOUNTED_AT, strlen(DISK_MOUNTED_AT)) != 0;
+    struct device_name parsed;
+    device_name_parse(name, &parsed);
+    return parsed.tag != NULL;
 }
 
 dev_t device_number_of_name(const char *name)
 {
-    char id[DISK_TAG_SIZE], path[PATH_MAX];
+    struct device_name parsed;
     struct stat st;
     if (strncmp(name, DISK_MOUNTED_AT, strlen(DISK_MOUNTED_AT)) == 0)
         return device_mounted_at(name + strlen(DISK_MOUNTED_AT));
-    if (read_device_tag(name, "ID=", id)) {
-        snprintf(path, sizeof(path), "/dev/disk/by-id/%s", id);
-        name = path;
-    }
-    return stat(name, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+    device_name_parse(name, &parsed);
+    return stat(parsed.path, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
+}
+
+bool block_device_has_name(struct block_device *b, const char *name, dev_t number)
+{
+    struct device_name parsed;
+    dev_t own = 0;
+    if (number)
+        return sd_device_get_devnum(b->device, &own) >= 0 && own == number;
+    if (strncmp(name, DISK_IDENTITY, strlen(DISK_IDENTITY)) == 0)
+        return is_same_file_system(block_device_content(b)->identity, name + strlen(DISK_IDENTITY));
+    device_name_parse(name, &parsed);
+    return parsed.tag && *parsed.value && has_device_tag(block_device_content(b), &parsed);
 }
 
 void block_devices_mark(struct block_devices *all, const char *name)
 {
-    const dev_t wanted = device_number_of_name(name);
-    BLOCK_DEVICE_FOREACH (b, all) {
-        dev_t number = 0;
-        sd_device_get_devnum(b->device, &number);
-        if (wanted ? number == wanted : has_device_tag(b, name))
-            b->is_named = true;
-    }
+    const dev_t number = device_number_of_name(name);
+    BLOCK_DEVICE_FOREACH (b, all)
+        b->is_named |= block_device_has_name(b, name, number);
 }

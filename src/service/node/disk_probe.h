@@ -43,10 +43,12 @@ struct block_devices {
 int block_devices_list(struct block_devices *ret);
 void block_devices_fini(struct block_devices *all);
 const struct disk_content *block_device_content(struct block_device *b);
-/* Returns whether only a search of all devices can resolve the name. */
+/* Returns whether a search of all devices can resolve a name that has no number. */
 bool is_device_tag(const char *name);
-/* Returns the number of the one device that any other name stands for, or 0. */
+/* Returns the number of the device at the name's path or directory, or 0. */
 dev_t device_number_of_name(const char *name);
+/* `number` is the result of device_number_of_name(). */
+bool block_device_has_name(struct block_device *b, const char *name, dev_t number);
 /* Marks the devices that have this name: a path, a tag as mount(8) takes it, or one of the two
  * forms in disk.h. Earlier marks stay. */
 void block_devices_mark(struct block_devices *all, const char *name);
