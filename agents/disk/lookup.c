@@ -134,7 +134,7 @@ static void consider_all_devices(struct candidates *all, const struct device_nam
     if (!partitions)
         return;
     while (fgets(line, sizeof(line), partitions))
-        if (sscanf(line, "%*u %*u %*u %255s", name) == 1)
+        if (sscanf(line, "%*u %*u %*u %255s", name) == 1 && block_answers_soon(name))
             consider_device(all, name, wanted);
     fclose(partitions);
 }

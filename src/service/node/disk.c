@@ -619,8 +619,11 @@ static uint32_t list_free_disks(const struct node_question *q, uint32_t syntax,
     const int r = block_devices_list(&all);
     if (r < 0)
         return error_from_errno(r);
+    block_devices_begin_reads(&all);
     mark_owned_devices(q, &all);
     BLOCK_DEVICE_FOREACH (b, &all) {
+        if (block_device_content(b)->is_hung)
+            continue;
         if (is_on_owned_disk(&all, b->device) || !is_device_free(b->device) || is_volume_member(b))
             continue;
         if (wanted && (partition_number(b->device) > 0 || !has_disk_id(b, wanted)))

@@ -1,69 +1,90 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <stdatomic.h>
 
 #include "model/json_text.h"
 #include "service/node/disk_probe.h"
 #include "service/node/node_work.h"
+#include "service/node/timed_read.h"
 
-/* A hung disk keeps a thread after the asker has given up. It must not use up all threads. */
-#define MAX_IDENTIFICATIONS 64
-
-static int append_disk_identity(const struct disk_content *content, json_t *identities)
+static void resolve_asked_name(const char *name, void *number)
 {
-    if (!*content->identity)
-        return 0;
-    return json_array_append_new(identities, json_string(content->identity)) < 0 ? -ENOMEM : 0;
+    *(dev_t *)number = device_number_of_name(name);
 }
 
-static int identify_single_device(const char *name, json_t *identities)
+int asked_names_resolve(const void *json, size_t size, struct asked_names *ret)
 {
-    struct disk_content content;
-    sd_device *d = NULL;
-    const dev_t number = device_number_of_name(name);
-    if (number && sd_device_new_from_devnum(&d, 'b', number) == -ENOMEM)
+    const int r = json_text_parse(json, size, NULL, &ret->object);
+    if (r < 0)
+        return r;
+    json_t *object = ret->object;
+    ret->items = calloc(json_object_size(object) + 1, sizeof(*ret->items));
+    if (!ret->items)
         return -ENOMEM;
-    disk_read_content(d, &content);
-    sd_device_unref(d);
-    return append_disk_identity(&content, identities);
+    for (void *at = json_object_iter(object); at; at = json_object_iter_next(object, at)) {
+        struct asked_name *n = &ret->items[ret->count++];
+        n->name = json_object_iter_key(at);
+        n->read = timed_read_begin(resolve_asked_name, n->name, sizeof(n->number));
+        if (!n->read)
+            return -ENOMEM;
+    }
+    for (size_t i = 0; i < ret->count; i++)
+        ret->items[i].is_hung = !timed_read_await(ret->items[i].read, &ret->items[i].number);
+    return 0;
 }
 
-/* Lists the devices at the first tag, because that takes long on a machine with hundreds. */
-static int identify_tagged_devices(struct block_devices *all, const char *name, json_t *identities)
+void asked_names_fini(struct asked_names *names)
 {
-    int r = all->count > 0 ? 0 : block_devices_list(all);
-    block_devices_mark(all, name);
-    BLOCK_DEVICE_FOREACH (b, all) {
-        if (r == 0 && b->is_named)
-            r = append_disk_identity(block_device_content(b), identities);
-        b->is_named = false;
-    }
+    for (size_t i = 0; i < names->count; i++)
+        timed_read_unref(names->items[i].read);
+    free(names->items);
+    json_decref(names->object);
+}
+
+/* Lists all devices only for a tag, because that takes long on a machine with hundreds. */
+static int list_asked_devices(const struct asked_names *names, struct block_devices *ret)
+{
+    int r = 0;
+    for (size_t i = 0; i < names->count; i++)
+        if (!names->items[i].number && is_device_tag(names->items[i].name))
+            return block_devices_list(ret);
+    for (size_t i = 0; i < names->count && r == 0; i++)
+        if (names->items[i].number)
+            r = block_devices_add(ret, names->items[i].number);
     return r;
 }
 
-static int fill_disk_identities(const struct node_question *q, struct buffer *answer)
+/* Returns NULL if out of memory. */
+static json_t *identify_asked_name(const struct asked_name *n, struct block_devices *all)
 {
-    _cleanup_(block_devices_fini) struct block_devices all = {0};
-    json_auto_t *names = NULL;
-    const char *name;
-    json_t *identities;
-    int r = json_text_parse(q->input, q->input_size, NULL, &names);
-    json_object_foreach (names, name, identities) {
-        if (r == 0)
-            r = is_device_tag(name) ? identify_tagged_devices(&all, name, identities)
-                                    : identify_single_device(name, identities);
+    json_auto_t *identities = json_array();
+    bool is_hung = n->is_hung;
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (!block_device_has_name(b, n->name, n->number))
+            continue;
+        const struct disk_content *c = block_device_content(b);
+        is_hung |= c->is_hung;
+        if (*c->identity && json_array_append_new(identities, json_string(c->identity)) < 0)
+            return NULL;
     }
-    return r < 0 ? r : json_text_append(names, answer);
+    if (is_hung && json_array_size(identities) == 0)
+        return json_integer(ERR_TIMEOUT);
+    return json_incref(identities);
 }
 
 uint32_t identify_disks(const struct node_question *q, struct buffer *answer)
 {
-    static atomic_uint running;
-    uint32_t code = ERR_NOT_ENOUGH_QUOTA;
-    if (atomic_fetch_add(&running, 1) < MAX_IDENTIFICATIONS) {
-        const int r = fill_disk_identities(q, answer);
-        code = r < 0 ? error_from_errno(r) : ERR_SUCCESS;
+    _cleanup_(asked_names_fini) struct asked_names names = {0};
+    _cleanup_(block_devices_fini) struct block_devices all = {0};
+    int r = asked_names_resolve(q->input, q->input_size, &names);
+    if (r == 0)
+        r = list_asked_devices(&names, &all);
+    if (r < 0)
+        return error_from_errno(r);
+    block_devices_begin_reads(&all);
+    for (size_t i = 0; i < names.count; i++) {
+        const struct asked_name *n = &names.items[i];
+        if (json_object_set_new(names.object, n->name, identify_asked_name(n, &all)) < 0)
+            return ERR_NOT_ENOUGH_MEMORY;
     }
-    atomic_fetch_sub(&running, 1);
-    return code;
+    return json_text_append(names.object, answer) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }

@@ -7,15 +7,18 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/loop.h>
+#include <linux/major.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 
 #include "base/device_name.h"
 #include "base/text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
+#include "service/node/timed_read.h"
 
 /* ---- the content of a device ---- */
 
@@ -28,10 +31,9 @@ static const char *device_attribute(sd_device *d, const char *name)
 
 /* Writes " KIND:VALUE" for the storage behind a device, if all nodes must agree on that. It tells
  * a file system from its copies. A hypervisor makes up other kinds of WWID for each guest. */
-static void describe_storage(sd_device *d, int fd, char *out, size_t size)
+static void describe_storage(sd_device *d, uint64_t image_inode, char *out, size_t size)
 {
     sd_device *disk = whole_disk(d);
-    struct loop_info64 loop = {0};
     const char *mapping = device_attribute(disk, "dm/uuid");
     const char *wwid = device_attribute(disk, "device/wwid");
     if (!*wwid)
@@ -40,8 +42,8 @@ static void describe_storage(sd_device *d, int fd, char *out, size_t size)
         snprintf(out, size, " lvm:%.64s", mapping + 4);
     else if (strncmp(wwid, "naa.", 4) == 0 || strncmp(wwid, "eui.", 4) == 0)
         snprintf(out, size, " %.3s:%.64s", wwid, wwid + 4);
-    else if (*device_attribute(disk, "loop/offset") && ioctl(fd, LOOP_GET_STATUS64, &loop) == 0)
-        snprintf(out, size, " inode:%llu", (unsigned long long)loop.lo_inode);
+    else if (image_inode)
+        snprintf(out, size, " inode:%llu", (unsigned long long)image_inode);
 }
 
 bool is_same_file_system(const char *a, const char *b)
@@ -58,7 +60,7 @@ bool is_same_file_system(const char *a, const char *b)
 /* Returns NULL if the device has nothing that libblkid knows. */
 static blkid_probe probe_block_device(int fd, bool is_partition)
 {
-    blkid_probe probe = fd >= 0 ? blkid_new_probe() : NULL;
+    blkid_probe probe = blkid_new_probe();
     if (!probe)
         return NULL;
     blkid_probe_set_superblocks_flags(probe, BLKID_SUBLKS_DEFAULT | BLKID_SUBLKS_USAGE);
@@ -70,8 +72,8 @@ static blkid_probe probe_block_device(int fd, bool is_partition)
     return NULL;
 }
 
-/* The device itself counts more than udev, which does not notice what other nodes write. */
-void disk_read_content(sd_device *d, struct disk_content *ret)
+/* Takes the values from the probe, or from udev if that is NULL. */
+static void fill_disk_content(blkid_probe probe, sd_device *d, struct disk_content *ret)
 {
     const struct {
         const char *of_blkid, *of_udev;
@@ -86,16 +88,6 @@ void disk_read_content(sd_device *d, struct disk_content *ret)
         {"PART_ENTRY_NAME", "ID_PART_ENTRY_NAME", ret->partition_label,
          sizeof(ret->partition_label)},
     };
-    const char *path = "";
-    char storage[80] = "";
-    *ret = (struct disk_content){0};
-    if (!d || strcmp(device_attribute(d, "size"), "0") == 0)
-        return;
-    sd_device_get_devname(d, &path);
-    _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-    ret->is_readable = fd >= 0;
-    const bool is_mapped_partition = strncmp(device_attribute(d, "dm/uuid"), "part", 4) == 0;
-    blkid_probe probe = probe_block_device(fd, partition_number(d) > 0 || is_mapped_partition);
     for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
         const char *value = "";
         if (probe)
@@ -104,12 +96,104 @@ void disk_read_content(sd_device *d, struct disk_content *ret)
             value = device_property(d, fields[i].of_udev);
         snprintf(fields[i].value, fields[i].size, "%s", value);
     }
+}
+
+struct probed_device {
+    struct disk_content content;
+    bool is_recognized;
+    uint64_t image_inode; /* 0 unless it is a loop device */
+};
+
+static uint64_t read_image_inode(int fd)
+{
+    struct loop_info64 loop = {0};
+    struct stat st;
+    dev_t disk = 0;
+    if (fstat(fd, &st) < 0 || blkid_devno_to_wholedisk(st.st_rdev, NULL, 0, &disk) != 0)
+        return 0;
+    if (major(disk) != LOOP_MAJOR || ioctl(fd, LOOP_GET_STATUS64, &loop) < 0)
+        return 0;
+    return loop.lo_inode;
+}
+
+/* Does all that can hang. It gets no sd_device, which belongs to one thread. */
+static void probe_device_path(const char *path, bool is_partition, struct probed_device *ret)
+{
+    _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (fd < 0)
+        return;
+    blkid_probe probe = probe_block_device(fd, is_partition);
+    ret->content.is_readable = true;
+    ret->is_recognized = probe != NULL;
+    ret->image_inode = read_image_inode(fd);
+    if (probe)
+        fill_disk_content(probe, NULL, &ret->content);
     blkid_free_probe(probe);
-    if (strcmp(ret->type, "btrfs") != 0) /* one btrfs can span several disks */
-        describe_storage(d, fd, storage, sizeof(storage));
-    if (*ret->uuid)
-        snprintf(ret->identity, sizeof(ret->identity), "%s%s", ret->uuid, storage);
-    text_make_utf8(ret->identity);
+}
+
+static void probe_partition_path(const char *path, void *result)
+{
+    probe_device_path(path, true, result);
+}
+
+static void probe_disk_path(const char *path, void *result)
+{
+    probe_device_path(path, false, result);
+}
+
+static timed_reader *choose_device_reader(sd_device *d)
+{
+    const bool is_mapped_partition = strncmp(device_attribute(d, "dm/uuid"), "part", 4) == 0;
+    return partition_number(d) > 0 || is_mapped_partition ? probe_partition_path : probe_disk_path;
+}
+
+static const char *device_node_path(sd_device *d)
+{
+    const char *path = "";
+    sd_device_get_devname(d, &path);
+    return path;
+}
+
+static void block_device_begin_read(struct block_device *b)
+{
+    if (b->has_content || b->read)
+        return;
+    if (!b->device || strcmp(device_attribute(b->device, "size"), "0") == 0)
+        b->has_content = true;
+    else
+        b->read = timed_read_begin(choose_device_reader(b->device), device_node_path(b->device),
+                                   sizeof(struct probed_device));
+}
+
+/* The device itself counts more than udev, which does not notice what other nodes write. */
+const struct disk_content *block_device_content(struct block_device *b)
+{
+    struct probed_device probed = {0};
+    struct disk_content *c = &b->content;
+    char storage[80] = "";
+    block_device_begin_read(b);
+    if (b->has_content)
+        return c;
+    if (!b->read)
+        choose_device_reader(b->device)(device_node_path(b->device), &probed);
+    else if (!timed_read_await(b->read, &probed))
+        probed.content.is_hung = true;
+    timed_read_unref(TAKE_PTR(b->read));
+    *c = probed.content;
+    if (!probed.is_recognized)
+        fill_disk_content(NULL, b->device, c);
+    if (strcmp(c->type, "btrfs") != 0) /* one btrfs can span several disks */
+        describe_storage(b->device, probed.image_inode, storage, sizeof(storage));
+    if (*c->uuid)
+        snprintf(c->identity, sizeof(c->identity), "%s%s", c->uuid, storage);
+    text_make_utf8(c->identity);
+    b->has_content = true;
+    return c;
+}
+
+void disk_read_content(sd_device *d, struct disk_content *ret)
+{
+    *ret = *block_device_content(&(struct block_device){.device = d});
 }
 
 /* Combines the words of the UUID by exclusive or, as statfs() does for ext4. */
@@ -159,19 +243,33 @@ int block_devices_list(struct block_devices *ret)
     return r < 0 ? r : 0;
 }
 
-void block_devices_fini(struct block_devices *all)
+int block_devices_add(struct block_devices *all, dev_t number)
 {
-    BLOCK_DEVICE_FOREACH (b, all)
-        sd_device_unref(b->device);
-    free(all->items);
+    sd_device *d = NULL;
+    BLOCK_DEVICE_FOREACH (b, all) {
+        if (block_device_has_name(b, "", number))
+            return 0;
+    }
+    int r = sd_device_new_from_devnum(&d, 'b', number);
+    if (r >= 0)
+        r = block_devices_append(all, d);
+    sd_device_unref(d);
+    return r == -ENOMEM ? r : 0;
 }
 
-const struct disk_content *block_device_content(struct block_device *b)
+void block_devices_begin_reads(struct block_devices *all)
 {
-    if (!b->has_content)
-        disk_read_content(b->device, &b->content);
-    b->has_content = true;
-    return &b->content;
+    BLOCK_DEVICE_FOREACH (b, all)
+        block_device_begin_read(b);
+}
+
+void block_devices_fini(struct block_devices *all)
+{
+    BLOCK_DEVICE_FOREACH (b, all) {
+        timed_read_unref(b->read);
+        sd_device_unref(b->device);
+    }
+    free(all->items);
 }
 
 /* ---- names ---- */
@@ -219,6 +317,8 @@ bool block_device_has_name(struct block_device *b, const char *name, dev_t numbe
 void block_devices_mark(struct block_devices *all, const char *name)
 {
     const dev_t number = device_number_of_name(name);
+    if (!number && is_device_tag(name))
+        block_devices_begin_reads(all);
     BLOCK_DEVICE_FOREACH (b, all)
         b->is_named |= block_device_has_name(b, name, number);
 }

@@ -13,6 +13,7 @@
 /* A string is empty if the device has no such value. */
 struct disk_content {
     bool is_readable;
+    bool is_hung;   /* the values are those that udev remembers */
     char type[32];  /* such as "ext4" or "LVM2_member" */
     char usage[16]; /* "filesystem", "raid", "crypto" or "other" */
     char uuid[64], label[DISK_TAG_SIZE];
@@ -27,6 +28,7 @@ uint32_t file_system_number(const struct disk_content *content);
 struct block_device {
     sd_device *device;
     struct disk_content content; /* block_device_content() fills it */
+    struct timed_read *read;
     bool has_content;
     bool is_named; /* block_devices_mark() has found it */
 };
@@ -41,6 +43,10 @@ struct block_devices {
 
 /* Opens no device. Returns 0 or -errno; the caller calls block_devices_fini() in both cases. */
 int block_devices_list(struct block_devices *ret);
+/* Adds a device unless it is listed or does not exist. Returns 0 or -ENOMEM. */
+int block_devices_add(struct block_devices *all, dev_t number);
+/* Reads the contents side by side, so that the waits for hung devices do not add up. */
+void block_devices_begin_reads(struct block_devices *all);
 void block_devices_fini(struct block_devices *all);
 const struct disk_content *block_device_content(struct block_device *b);
 /* Returns whether a search of all devices can resolve a name that has no number. */
@@ -52,5 +58,24 @@ bool block_device_has_name(struct block_device *b, const char *name, dev_t numbe
 /* Marks the devices that have this name: a path, a tag as mount(8) takes it, or one of the two
  * forms in disk.h. Earlier marks stay. */
 void block_devices_mark(struct block_devices *all, const char *name);
+
+/* ---- disk_identify.c: the names in a question of another node ---- */
+
+struct asked_name {
+    const char *name;
+    dev_t number;
+    bool is_hung; /* its path is on a file system that does not answer */
+    struct timed_read *read;
+};
+
+struct asked_names {
+    struct json_t *object; /* the question, which owns the names */
+    struct asked_name *items;
+    size_t count;
+};
+
+/* Returns 0 or -errno; the caller calls asked_names_fini() in both cases. */
+int asked_names_resolve(const void *json, size_t size, struct asked_names *ret);
+void asked_names_fini(struct asked_names *names);
 
 #endif

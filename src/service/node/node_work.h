@@ -39,7 +39,8 @@ uint32_t sbd_list_devices(struct buffer *answer);
 uint32_t sbd_read_device(const struct node_question *q, struct buffer *answer);
 /* Asks which file systems some names of devices stand for. `input` is a JSON object with an empty
  * array for each name, and in the answer the arrays have identities. An identity is the UUID, and
- * " KIND:VALUE" if the storage behind the device is known. */
+ * " KIND:VALUE" if the storage behind the device is known. After 1.3 a name that has no identity
+ * because its device hangs gets ERROR_TIMEOUT in place of its array. */
 #define IDENTIFY_DISKS 5
 uint32_t identify_disks(const struct node_question *q, struct buffer *answer);
 /* Asks whether a resource with the question's properties would be complete. `input` is the

@@ -212,7 +212,9 @@ bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c)
     bool is_overdue = false;
     for (size_t i = 0; i < c->nodes.count; i++) {
         const struct node *n = c->nodes.items[i];
-        const json_int_t code = json_integer_value(json_object_get(s->disks, n->o.name));
+        const json_t *answer = json_object_get(s->disks, n->o.name);
+        const json_int_t code =
+            json_integer_value(json_is_object(answer) ? json_object_get(answer, c->name) : answer);
         if (disk_claim_identities(s, c, n))
             return false;
         if (code == ERR_TIMEOUT || code == ERR_NOT_ENOUGH_QUOTA || code == ERR_NOT_ENOUGH_MEMORY)
