@@ -88,23 +88,30 @@ static bool is_mount_of_source(const struct mount *m, const char *source, dev_t 
     return mount_block_device(m) == block;
 }
 
+/* Returns whether a start on another node would do no harm while this mount exists. */
+static bool may_start_elsewhere(const struct disk *d, const struct mount *m)
+{
+    if (d->is_clone || is_word_of(m->type, CLUSTER_TYPES))
+        return true;
+    return (d->flags & MS_RDONLY) && !mount_is_writable(m);
+}
+
 static int refuse_other_mounts(const struct disk *d, const char *source, const char *directory)
 {
     _cleanup_(mounts_fini) struct mounts all = mounts_read();
     const struct mount *present = mounts_find_target(&all, directory);
     const dev_t block = d->kind == DISK_BLOCK ? block_number(source) : 0;
 
+    for (const struct mount *m = all.items; m != all.end; m++)
+        if (block != 0 && is_mount_of_source(m, source, block))
+            return because(may_start_elsewhere(d, m) ? OCF_ERR_GENERIC : OCF_ERR_CONFIGURED,
+                           "%s is mounted already, at %s, and not by this resource; unmount it",
+                           source, m->target);
     if (present)
         return because(OCF_ERR_GENERIC,
                        "%s is mounted at %s already, and the cluster did not mount it for this "
                        "resource",
                        present->source, d->directory);
-    for (const struct mount *m = all.items; m != all.end; m++)
-        if (block != 0 && is_mount_of_source(m, source, block))
-            return because(OCF_ERR_GENERIC,
-                           "%s is mounted already, at %s; the stop of this resource would unmount "
-                           "it there too",
-                           source, m->target);
     for (const struct mount *m = all.items; m != all.end; m++)
         if (path_is_below(m->target, directory))
             return because(OCF_ERR_GENERIC,

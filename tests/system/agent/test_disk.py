@@ -507,6 +507,26 @@ class Start(DiskTest):
         self.finish(inner)
         self.assertTrue(os.path.ismount("data/log"))
 
+    def test_mount_by_hand_ends_the_attempts(self):
+        device = self.new_disk()
+        for folder in "data", "other":
+            shell(f"mkdir -p {folder}; mount {device} {folder}")
+            self.expect("start", CONFIGURED, "mounted already")
+            self.expect("start", CONFIGURED, "mounted already", options="ro")
+            self.expect("start", FAILED, "mounted already", CRM_meta_clone_max=2, force_clones=1)
+            shell(f"mount -o remount,ro {folder}")
+            self.expect("start", FAILED, "mounted already", options="ro")
+            self.expect("stop")
+            shell(f"umount {folder}")
+
+    def test_device_by_id(self):
+        os.makedirs("/dev/disk/by-id")
+        self.addCleanup(shutil.rmtree, "/dev/disk")
+        os.symlink(self.new_disk(), "/dev/disk/by-id/wwn-1")
+        self.expect("start", device='ID="wwn-1"')
+        self.expect("poll", device="ID=wwn-1")
+        self.expect_stop()
+
     def test_mount_below(self):
         self.new_disk()
         shell("mkdir -p data/.log; mount -t tmpfs none data/.log")
@@ -569,7 +589,7 @@ class Start(DiskTest):
         self.parameters.update(fstype="btrfs", options="device=" + ",device=".join(members))
         for self.parameters["device"] in f"LABEL={self.label}", *members:
             self.expect("start")
-            self.expect("start", FAILED, "mounted already", instance="second",
+            self.expect("start", CONFIGURED, "mounted already", instance="second",
                         directory=f"{self.folder}/other")
             write(NOTE)
             self.expect("poll")

@@ -248,7 +248,7 @@ static void test_physical_disk(void **state)
     /* The stop would unmount the device there too. */
     assert_int_equal(mount(disk_device, disk_folder, "ext4", 0, NULL), 0);
     set(f, "Directory", f->folder);
-    assert_int_equal(run(f, OPERATION_START, type), AGENT_GENERIC);
+    assert_int_equal(run(f, OPERATION_START, type), AGENT_NOT_CONFIGURED);
     assert_non_null(strstr(f->detail, "is mounted already, at"));
     assert_int_equal(run(f, OPERATION_STOP, type), AGENT_OK);
     assert_int_equal(umount(disk_folder), 0);
