@@ -120,6 +120,8 @@ struct engine_methods {
     /* Returns a malloc'ed text for people that says what this node watches for the resource. Returns NULL if the
      * resource is only checked at its intervals. */
     char *(*describe_watch)(const struct engine *e, const char *resource_id);
+    /* Returns whether the resource will be probed on all nodes before it starts. May be NULL. */
+    bool (*awaits_probe)(const struct engine *e, const char *resource_id);
     /* Reads the type definitions again. The service calls it between start() and stop(). */
     void (*reload)(struct engine *e);
 

@@ -685,6 +685,12 @@ char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id)
     return p->engine ? p->engine->methods->describe_watch(p->engine, resource_id) : NULL;
 }
 
+bool pipeline_awaits_probe(const struct pipeline *p, const char *resource_id)
+{
+    const struct engine *e = p->engine;
+    return e && e->methods->awaits_probe && e->methods->awaits_probe(e, resource_id);
+}
+
 void pipeline_preview(struct pipeline *p, const struct model_command *in, size_t count,
                       struct engine_preview *preview)
 {

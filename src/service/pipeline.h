@@ -122,6 +122,7 @@ uint32_t pipeline_restore(const struct pipeline *p, struct journal *restored, bo
                           struct buffer *text);
 /* Returns what this node watches for a resource, as engine_methods.describe_watch does. */
 char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id);
+bool pipeline_awaits_probe(const struct pipeline *p, const char *resource_id);
 /* Calls preview->done() with what the commands would do, perhaps at once. */
 void pipeline_preview(struct pipeline *p, const struct model_command *in, size_t count,
                       struct engine_preview *preview);

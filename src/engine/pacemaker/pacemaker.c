@@ -333,6 +333,12 @@ static void pacemaker_reload(struct engine *e)
         log_error("types_not_read");
 }
 
+static bool pacemaker_awaits_probe(const struct engine *e, const char *resource_id)
+{
+    const struct pacemaker *p = container_of(e, const struct pacemaker, e);
+    return map_get(p->parked, resource_id) != NULL;
+}
+
 static char *pacemaker_describe_watch(const struct engine *e, const char *resource_id)
 {
     const struct pacemaker *p = container_of(e, const struct pacemaker, e);
@@ -429,6 +435,7 @@ static const struct engine_methods methods = {
     .stop = pacemaker_stop,
     .free = pacemaker_free,
     .describe_watch = pacemaker_describe_watch,
+    .awaits_probe = pacemaker_awaits_probe,
     .reload = pacemaker_reload,
     .lead = pacemaker_lead,
     .watch_node = pacemaker_watch_node,
