@@ -85,14 +85,14 @@ bool block_answers_soon(const char *name)
     char path[PATH_MAX];
     int ends[2];
 
-    const dev_t device = block_number(path_format(path, "/dev/%s", name));
-    if (device == 0 || pipe2(ends, O_CLOEXEC) < 0)
+    if (pipe2(ends, O_CLOEXEC) < 0)
         return false;
     const pid_t child = fork();
     if (child == 0) {
         close(STDOUT_FILENO); /* the engine waits for the end of the output */
         close(STDERR_FILENO);
-        _exit(block_read_start(device) < 0);
+        const dev_t device = block_number(path_format(path, "/dev/%s", name));
+        _exit(device == 0 || block_read_start(device) < 0);
     }
     close(ends[1]);
     const int ended = poll(&(struct pollfd){.fd = ends[0]}, 1, DEVICE_PATIENCE_MS);

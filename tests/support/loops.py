@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Loop devices in namespaces where an agent can reach no other disk, mount or process."""
 
+import contextlib
 import errno
 import fcntl
 import os
@@ -8,6 +9,8 @@ import stat
 import struct
 import subprocess
 import tempfile
+import unittest
+from collections.abc import Iterator
 
 from harness import skip
 from namespaces import enter_namespaces
@@ -25,6 +28,8 @@ def isolate_disks() -> None:
     reap_orphans()
     nodes = {name: os.stat(f"/dev/{name}")
              for name in ("null", "zero", "urandom", "tty", "loop-control")}
+    if os.path.exists("/dev/fuse"):
+        nodes["fuse"] = os.stat("/dev/fuse")
     for folder in "/dev", "/run":
         subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "none", folder], check=True)
     for name, node in nodes.items():
@@ -35,6 +40,22 @@ def isolate_disks() -> None:
     os.symlink("pts/ptmx", "/dev/ptmx")
     os.environ["PATH"] += ":/usr/sbin:/sbin"
     tempfile.tempdir = "/run"
+
+
+@contextlib.contextmanager
+def hanging(path: str) -> Iterator[None]:
+    """Covers a file with a FUSE mount that never answers. The test needs a mount namespace."""
+    if not os.access("/dev/fuse", os.W_OK):
+        raise unittest.SkipTest("this needs FUSE")
+    with open("/dev/fuse", "r+b", buffering=0) as server:
+        subprocess.run(["mount", "--internal-only", "--no-mtab", "-t", "fuse", "-o",
+                        "fd=0,rootmode=100000,user_id=0,group_id=0", "none", path],
+                       stdin=server, check=True)
+        try:
+            yield
+        finally:
+            server.close()
+            subprocess.run(["umount", "--lazy", "--no-canonicalize", path], check=True)
 
 
 class Loop:

@@ -48,6 +48,8 @@ void print_disk_id(const struct disk_id *id, char out[40])
 /* Without a partition table the number of the file system stands for the signature. */
 static struct disk_id read_shown_disk_id(struct block_device *b)
 {
+    if (block_device_content(b)->is_hung)
+        return (struct disk_id){.table = TABLE_UNKNOWN};
     struct disk_id id = read_disk_id(whole_disk(b->device));
     const uint32_t number =
         id.table == TABLE_UNKNOWN ? file_system_number(block_device_content(b)) : 0;
@@ -175,6 +177,7 @@ uint32_t disk_by_signature(const struct node_question *q, struct buffer *answer)
     int r = block_devices_list(&all);
     if (r < 0)
         return error_from_errno(r);
+    block_devices_begin_reads(&all);
     BLOCK_DEVICE_FOREACH (b, &all) {
         if (has_disk_id(b, &wanted) && rank_device(b) > rank_device(best))
             best = b;
