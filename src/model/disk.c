@@ -62,10 +62,14 @@ bool is_cluster_file_system(const char *fstype, const char *options)
            !has_comma_item(options, "lockproto=lock_nolock");
 }
 
+bool resource_is_physical_disk(const struct resource *r)
+{
+    return strcmp(r->resource_type->agent, "ocf:clusport:physical-disk") == 0;
+}
+
 bool resource_is_mount(const struct resource *r)
 {
-    const char *agent = r->resource_type->agent;
-    return strcmp(agent, FILESYSTEM) == 0 || strcmp(agent, "ocf:clusport:physical-disk") == 0;
+    return strcmp(r->resource_type->agent, FILESYSTEM) == 0 || resource_is_physical_disk(r);
 }
 
 static const char *private_text_or_empty(const struct object *o, const char *name)

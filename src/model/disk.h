@@ -22,6 +22,7 @@ bool mounts_writable(const char *options);
 bool is_cluster_file_system(const char *fstype, const char *options);
 /* Returns whether the resource's agent mounts something. */
 bool resource_is_mount(const struct resource *r);
+bool resource_is_physical_disk(const struct resource *r); /* by its agent, not its shown type */
 
 uint32_t resource_class(const struct resource *r);
 uint32_t resource_subclass(const struct resource *r);

@@ -26,6 +26,76 @@ class Owners(Nodes):
         subprocess.run(["mkfs.ext4", "-q", image, "4M"], check=True)
         return self.attach(image)
 
+    def share_disk(self, name):
+        """Returns a path at which each node has its own device for one new file system."""
+        folder = tempfile.TemporaryDirectory()
+        self.addCleanup(folder.cleanup)
+        image = f"{folder.name}/image"
+        for node, device in zip(self.nodes, (self.create_file_system(image), self.attach(image))):
+            self.inside(node, "sh", "-ec", f"ln -s {device} /run/{name}.dev; mkdir /run/{name}")
+        return f"/run/{name}.dev"
+
+    def hosts(self, directory):
+        return [node for node in self.nodes
+                if f" {directory} " in self.inside(node, "cat", "/proc/mounts")]
+
+    def test_mount_by_hand(self):
+        device = self.share_disk("files")
+        self.own_group("web", "files", "Physical Disk", f"Device={device}", "Directory=/run/files")
+        self.settle()
+        self.clusport("node1", "group", "move", "web", "--node", "node1", "--wait")
+        self.inside("node1", "mount", device, "/run/files")
+        reason = "node1 has mounted it outside the cluster"
+        self.assertIn(reason, self.refused("node2", "group", "online", "web"))
+
+        self.inside("node1", "crm_resource", "--resource", "files", "--meta", "--set-parameter",
+                    "target-role", "--parameter-value", "Started")
+        self.wait(self.nodes, "state=failed", "resource", "files")
+        self.settle()
+        self.assertEqual(self.hosts("/run/files"), ["node1"])
+        for line in ("resource restart files", "resource cleanup files",
+                     "group move web --node node2"):
+            self.assertIn(reason, self.refused("node2", *line.split()))
+
+        self.inside("node1", "umount", "/run/files")
+        self.clusport("node2", "group", "online", "web", "--wait")
+        self.clusport("node2", "group", "move", "web", "--node", "node2", "--wait")
+        self.assertNotIn("TWICE", self.clusport("node1", "check", codes=(0, 3)))
+        self.inside("node1", "mount", "-o", "ro,noload", device, "/run/files")
+        self.assertIn("MOUNTED TWICE", self.clusport("node1", "check", codes=(3,)))
+        self.assertIn("MOUNTED TWICE", self.attempt("node1", "status").stdout)
+        self.inside("node1", "umount", "/run/files")
+
+    def test_failed_disk_keeps_its_own_mount(self):
+        self.own_group("db", "data", "Physical Disk", f"Device={self.share_disk('data')}",
+                       "Directory=/run/data")
+        self.clusport("node1", "group", "online", "db", "--wait")
+        self.inside("node1", "crm_resource", "--resource", "data", "--meta", "--set-parameter",
+                    "is-managed", "--parameter-value", "false")
+        self.inside("node1", "crm_resource", "--resource", "data", "--fail", "--node",
+                    *self.hosts("/run/data"))
+        self.wait(self.nodes, "state=failed", "resource", "data")
+        self.clusport("node1", "resource", "cleanup", "data")
+        self.inside("node1", "crm_resource", "--resource", "data", "--meta", "--delete-parameter",
+                    "is-managed")
+        self.settle()
+
+    def test_new_filesystem_adopts_its_mount(self):
+        device = self.share_disk("live")
+        self.inside("node2", "mount", device, "/run/live")
+        self.own_group("old", "live", "ocf:heartbeat:Filesystem", f"device={device}",
+                       "directory=/run/live", "fstype=ext4")
+        self.settle()
+        self.clusport("node1", "group", "move", "old", "--node", "node1", "--wait")
+        self.clusport("node2", "group", "online", "old", "--wait")
+        self.settle()
+        self.assertEqual(len(self.hosts("/run/live")), 1)
+
+        self.clusport("node1", "group", "offline", "old", "--wait")
+        self.inside("node2", "mount", device, "/run/live")
+        self.assertIn("outside the cluster", self.refused("node1", "group", "online", "old"))
+        self.inside("node2", "umount", "/run/live")
+
     def test_second_owner(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)

@@ -65,11 +65,6 @@ static uint32_t open_disk(const struct node_question *q, int *ret_fd, uint64_t *
     return ERR_SUCCESS;
 }
 
-struct mount {
-    char *line; /* a line of /proc/self/mountinfo; the other fields point into it */
-    char *device, *root, *directory, *type, *source;
-};
-
 /* Decodes the octal escapes of /proc, where a space is "\040". */
 static void unescape_mount_field(char *s)
 {
@@ -83,8 +78,7 @@ static void unescape_mount_field(char *s)
     *to = '\0';
 }
 
-/* Splits a line "ID PARENT MAJOR:MINOR ROOT DIRECTORY OPTIONS [MORE...] - TYPE SOURCE OPTIONS". */
-static bool parse_mount(char *line, struct mount *ret)
+bool parse_mount(char *line, struct mount *ret)
 {
     char *state = NULL, *field = strtok_r(line, " ", &state);
     char **const parts[] = {[2] = &ret->device, [3] = &ret->root, [4] = &ret->directory};
@@ -95,6 +89,7 @@ static bool parse_mount(char *line, struct mount *ret)
     ret->source = ret->type ? strtok_r(NULL, " ", &state) : NULL;
     if (!ret->directory || !ret->source)
         return false;
+    ret->options = strtok_r(NULL, " \n", &state);
     unescape_mount_field(ret->directory);
     unescape_mount_field(ret->source);
     return true;
@@ -117,7 +112,7 @@ static uint32_t find_mount(uint64_t id, struct mount *ret)
 
 /* ---- the block device of a mount ---- */
 
-static uint64_t read_device_number(sd_device *d, const char *name)
+uint64_t read_device_number(sd_device *d, const char *name)
 {
     const char *value = "0";
     sd_device_get_sysattr_value(d, name, &value);

@@ -71,6 +71,8 @@ static node_work find_node_work(uint32_t code)
         return sbd_read_device;
     case IDENTIFY_DISKS:
         return identify_disks;
+    case LIST_MOUNTS:
+        return list_node_mounts;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

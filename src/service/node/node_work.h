@@ -49,6 +49,10 @@ uint32_t identify_disks(const struct node_question *q, struct buffer *answer);
 uint32_t check_new_resource(const struct node_question *q, struct buffer *answer);
 /* Asks what is wrong with the node's service. The answer is a JSON array of conditions. */
 #define LIST_CONDITIONS 7
+/* Asks which block devices are mounted, in any namespace. It opens no others. `input` is as for
+ * IDENTIFY_DISKS. The answer is a JSON array with the fields of `struct node_mount`. */
+#define LIST_MOUNTS 8
+uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

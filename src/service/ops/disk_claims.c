@@ -73,7 +73,8 @@ static int add_disk_claim(const struct model *m, const struct resource *r,
                              .is_shareable = is_cluster_file_system(fstype, options)};
     c->name = is_of_directory ? text_format(DISK_MOUNTED_AT "%s", disk_parameter(&d, "directory"))
                               : strdup(device);
-    return c->name ? list_claim_nodes(m, c) : -ENOMEM;
+    c->directory = strdup(disk_parameter(&d, "directory"));
+    return c->name && c->directory ? list_claim_nodes(m, c) : -ENOMEM;
 }
 
 int disk_claims_add_device(const struct model *m, const struct resource *r,
@@ -101,6 +102,7 @@ void disk_claims_fini(struct disk_claims *all)
 {
     DISK_CLAIM_FOREACH (c, all) {
         free(c->name);
+        free(c->directory);
         list_fini(&c->nodes);
     }
     free(all->items);
@@ -121,18 +123,34 @@ bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim
 
 /* ---- what the nodes say ---- */
 
-static void on_disks_identified(struct survey *s, const struct survey_answer *a)
+static json_t *parse_disk_answer(const struct survey_answer *a)
 {
     json_t *answer = NULL;
     if (a->code)
         answer = json_integer(a->code);
     else if (json_text_parse(a->data, a->size, NULL, &answer) == -EBADMSG)
         answer = json_integer(ERR_INVALID_DATA);
-    survey_note_result(s, json_object_set_new(s->disks, a->node, answer));
+    return answer;
 }
 
-static void identify_claims_on(struct survey *s, const struct disk_claims *all,
-                               const struct node *n)
+static void on_disks_identified(struct survey *s, const struct survey_answer *a)
+{
+    survey_note_result(s, json_object_set_new(s->disks, a->node, parse_disk_answer(a)));
+}
+
+static void on_mounts_listed(struct survey *s, const struct survey_answer *a)
+{
+    survey_note_result(s, json_object_set_new(s->mounts, a->node, parse_disk_answer(a)));
+}
+
+struct claims_question {
+    uint32_t code;
+    survey_answered *answered;
+    json_t *answers;
+};
+
+static void ask_node_about_claims(struct survey *s, const struct disk_claims *all,
+                                  const struct node *n, const struct claims_question *q)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
     json_auto_t *names = json_object();
@@ -140,25 +158,39 @@ static void identify_claims_on(struct survey *s, const struct disk_claims *all,
         if (list_contains(&c->nodes, n))
             survey_note_result(s, json_object_set_new(names, c->name, json_array()));
     }
-    if (json_object_size(names) == 0)
+    if (json_object_size(names) == 0 && q->code == IDENTIFY_DISKS)
         return;
-    survey_note_result(s, json_object_set_new(s->disks, n->o.name, json_integer(ERR_TIMEOUT)));
-    if (json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
+    survey_note_result(s, json_object_set_new(q->answers, n->o.name, json_integer(ERR_TIMEOUT)));
+    if (!names || json_text_append(names, &text) < 0 || buffer_append(&text, "", 1) < 0)
         s->lacks_memory = true;
     else
-        survey_ask(s, n->o.name, IDENTIFY_DISKS, (const char *)text.data, on_disks_identified);
+        survey_ask(s, n->o.name, q->code, (const char *)text.data, q->answered);
+}
+
+static void ask_nodes_about_claims(struct survey *s, const struct disk_claims *all,
+                                   struct claims_question q)
+{
+    const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
+    s->lacks_memory = s->lacks_memory || !q.answers;
+    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
+        const struct node *n = e->value;
+        if (survey_can_ask(n) && n->o.state != NODE_DOWN)
+            ask_node_about_claims(s, all, n, &q);
+    }
 }
 
 void disk_claims_identify(struct survey *s, const struct disk_claims *all)
 {
-    const struct map *nodes = model_objects(survey_model(s), OBJECT_NODE);
     s->disks = json_object();
-    s->lacks_memory = s->lacks_memory || !s->disks;
-    for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
-        const struct node *n = e->value;
-        if (survey_can_ask(n) && n->o.state != NODE_DOWN)
-            identify_claims_on(s, all, n);
-    }
+    ask_nodes_about_claims(s, all,
+                           (struct claims_question){IDENTIFY_DISKS, on_disks_identified, s->disks});
+}
+
+void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
+{
+    s->mounts = json_object();
+    ask_nodes_about_claims(s, all,
+                           (struct claims_question){LIST_MOUNTS, on_mounts_listed, s->mounts});
 }
 
 const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
@@ -168,16 +200,21 @@ const json_t *disk_claim_identities(const struct survey *s, const struct disk_cl
     return json_array_size(identities) > 0 ? identities : NULL;
 }
 
+static bool has_disk_identity(const json_t *identities, const char *wanted)
+{
+    for (size_t i = 0; wanted && i < json_array_size(identities); i++) {
+        const char *each = json_string_value(json_array_get(identities, i));
+        if (each && is_same_file_system(wanted, each))
+            return true;
+    }
+    return false;
+}
+
 static bool have_common_identity(const json_t *a, const json_t *b)
 {
-    for (size_t i = 0; i < json_array_size(a); i++) {
-        for (size_t k = 0; k < json_array_size(b); k++) {
-            const char *one = json_string_value(json_array_get(a, i));
-            const char *other = json_string_value(json_array_get(b, k));
-            if (one && other && is_same_file_system(one, other))
-                return true;
-        }
-    }
+    for (size_t i = 0; i < json_array_size(a); i++)
+        if (has_disk_identity(b, json_string_value(json_array_get(a, i))))
+            return true;
     return false;
 }
 
@@ -197,6 +234,12 @@ static const json_t *expect_claim_identities(const struct survey *s, const struc
             return NULL; /* each node has its own disk of that name */
     }
     return expected;
+}
+
+bool disk_claim_would_mount(const struct survey *s, const struct disk_claim *c,
+                            const struct node *n, const char *identity)
+{
+    return has_disk_identity(expect_claim_identities(s, c, n), identity);
 }
 
 static bool is_claim_identified(const struct survey *s, const struct disk_claim *c)

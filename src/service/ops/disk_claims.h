@@ -16,10 +16,12 @@ struct disk_claim {
     const struct resource *resource;
     const struct group *group; /* the group that decides on its node */
     char *name;                /* a name for IDENTIFY_DISKS */
+    char *directory;
     struct pointer_list nodes; /* where the resource could mount it */
     bool is_of_directory;
     bool writes;
     bool is_shareable; /* the file system is made for several nodes */
+    bool is_planned;   /* the resource gets this device only with the request */
     bool is_requested; /* a request is about to put the claim into effect, or to widen it */
 };
 
@@ -43,11 +45,16 @@ void disk_claims_fini(struct disk_claims *all);
 
 /* Returns whether the two could be mounted on different nodes while one of them writes. */
 bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim *b);
+/* Asks all nodes what they have mounted: disk_mounts.h. */
+void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all);
 /* Asks the nodes what the names stand for. The functions below use their answers. */
 void disk_claims_identify(struct survey *s, const struct disk_claims *all);
 /* Returns the array of identities that a node has given for the claim, or NULL. */
 const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
                                     const struct node *n);
+/* Returns whether the claim is expected to mount this file system on the node. */
+bool disk_claim_would_mount(const struct survey *s, const struct disk_claim *c,
+                            const struct node *n, const char *identity);
 /* Returns whether no node has identified the claim, and one was too slow or too busy for that. */
 bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c);
 /* Returns whether they could clash, and are for one file system. */

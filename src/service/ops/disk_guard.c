@@ -7,7 +7,8 @@
 #include "model/colocation.h"
 #include "model/disk.h"
 #include "model/starts.h"
-#include "service/ops/disk_claims.h"
+#include "service/node/disk.h"
+#include "service/ops/disk_mounts.h"
 
 /* ---- the disks that a command concerns ---- */
 
@@ -57,6 +58,7 @@ static int claim_changed_device(const struct model *m, const struct model_comman
     if (e < 0 || all->count == old_count)
         return e;
     struct disk_claim *added = &all->items[old_count];
+    added->is_planned = true;
     added->is_requested = true;
     for (size_t i = 0; i < old_count; i++)
         if (does_claim_cover(&all->items[i], added))
@@ -120,22 +122,79 @@ struct disk_guard {
     struct model_command commands[];
 };
 
-static bool could_request_clash(const struct disk_claims *all)
+static bool could_have_rival(const struct disk_claims *all, const struct disk_claim *requested)
 {
-    DISK_CLAIM_FOREACH (a, all) {
-        DISK_CLAIM_FOREACH (b, all) {
-            if (a->is_requested && disk_claims_could_clash(a, b))
-                return true;
-        }
+    DISK_CLAIM_FOREACH (c, all) {
+        if (disk_claims_could_clash(requested, c))
+            return true;
     }
     return false;
+}
+
+static bool could_request_clash(const struct disk_claims *all)
+{
+    DISK_CLAIM_FOREACH (c, all) {
+        if (c->is_requested && (!c->is_shareable || could_have_rival(all, c)))
+            return true;
+    }
+    return false;
+}
+
+/* The first probe of ocf:heartbeat:Filesystem takes a mount at its directory for its own. */
+static bool will_adopt_mount(const struct survey *s, const struct disk_claim *c,
+                             const struct node_mount *m)
+{
+    const char *rest = m->directory ? path_within(m->directory, c->directory) : NULL;
+    if (resource_is_physical_disk(c->resource) || !rest || strcmp(rest, ".") != 0)
+        return false;
+    return node_mount_is_of_claim(m, c) &&
+           pipeline_awaits_probe(s->service->pipeline, c->resource->o.id);
+}
+
+/* Pacemaker chooses the node, and tries the next after a failure. So each possible owner counts. A
+ * device that is too busy to show its identity is taken for a shared one. */
+static bool could_mount_elsewhere(const struct survey *s, const struct disk_claim *c,
+                                  const struct node_mount *m)
+{
+    const bool is_unidentified = m->is_hung && !*m->identity && node_mount_is_of_claim(m, c);
+    if (c->is_shareable || m->is_shareable || will_adopt_mount(s, c, m))
+        return false;
+    if (!c->writes && !m->writes)
+        return false;
+    for (size_t i = 0; i < c->nodes.count; i++) {
+        const struct node *n = c->nodes.items[i];
+        if (n == m->node || n->o.state == NODE_DOWN)
+            continue;
+        if (is_unidentified || disk_claim_would_mount(s, c, n, m->identity))
+            return true;
+    }
+    return false;
+}
+
+static uint32_t judge_mounts_by_hand(const struct survey *s, const struct disk_claims *all)
+{
+    _cleanup_(node_mounts_fini) struct node_mounts mounts = {0};
+    if (node_mounts_list(s, all, &mounts) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    NODE_MOUNT_FOREACH (m, &mounts) {
+        DISK_CLAIM_FOREACH (c, all) {
+            if (!m->is_by_hand || !c->is_requested || !could_mount_elsewhere(s, c, m))
+                continue;
+            request_explain(s->request,
+                            "'%s' cannot use its disk: %s has mounted it outside the cluster, %s, "
+                            "and mounting it on two nodes would corrupt it; unmount it there",
+                            c->resource->o.name, m->node->o.name, m->place);
+            return ERR_SHARING_VIOLATION;
+        }
+    }
+    return ERR_SUCCESS;
 }
 
 /* Appends the ids of the claim's rivals that are offline, and refuses the request for any other. */
 static uint32_t judge_requested_claim(const struct survey *s, const struct disk_claims *all,
                                       const struct disk_claim *requested, struct buffer *rivals)
 {
-    if (disk_claim_is_overdue(s, requested)) {
+    if (could_have_rival(all, requested) && disk_claim_is_overdue(s, requested)) {
         request_explain(s->request,
                         "cannot tell whether the disk of '%s' has another owner: the nodes have "
                         "not read their disks in time; try again",
@@ -172,7 +231,7 @@ static uint32_t judge_guarded_commands(const struct survey *s, struct disk_guard
     if (buffer_append(&rivals, "", 1) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     g->commands[0].name = request_text(s->request, (const char *)rivals.data);
-    return g->commands[0].name ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+    return g->commands[0].name ? judge_mounts_by_hand(s, &all) : ERR_NOT_ENOUGH_MEMORY;
 }
 
 static void on_guard_surveyed(struct survey *s)
@@ -222,6 +281,7 @@ uint32_t disk_guard_check(struct request *r, const struct model_command *command
     if (!s)
         return ERR_NOT_ENOUGH_MEMORY;
     disk_claims_identify(s, &all);
+    disk_claims_ask_for_mounts(s, &all);
     survey_unref(s);
     return REQUEST_PENDING;
 }

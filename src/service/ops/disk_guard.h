@@ -4,7 +4,8 @@
 
 #include "service/request.h"
 
-/* Refuses requests that would give a file system a second owner on another node. */
+/* Refuses requests that would give a file system a second owner on another node. A mount by hand
+ * is an owner too. */
 
 typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
                                void *context);

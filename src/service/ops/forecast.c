@@ -275,13 +275,22 @@ static uint32_t serve_stored_forecast(struct request *r)
     return set_forecast(r, stored);
 }
 
+/* Replies when all that the forecast shows is durable. */
+static void answer_with_forecast(struct request *r, const json_t *forecast)
+{
+    request_answer(r, set_forecast(r, forecast));
+}
+
 PRIVATE_OPERATION(GetForecast)
 {
     struct service *s = r->service;
-    if (s->options->is_replayed || !model_cluster(request_model(r))->is_mirror ||
-        !pipeline_knows_states(s->pipeline)) {
+    const bool is_mirror = model_cluster(request_model(r))->is_mirror;
+    if (s->options->is_replayed || !is_mirror || !pipeline_knows_states(s->pipeline)) {
         json_auto_t *stored = build_forecast(r, NULL);
-        return set_forecast(r, stored);
+        if (!stored || is_mirror || a->max_wait == 0)
+            return set_forecast(r, stored);
+        survey_run_on_disks(r, stored, answer_with_forecast);
+        return REQUEST_PENDING;
     }
     if (a->max_wait == 0)
         return serve_stored_forecast(r);

@@ -63,9 +63,9 @@ void survey_unref(struct survey *s)
         return;
     if (!s->is_reported)
         survey_report(s);
-    json_t *const owned[] = {s->forecast,      s->needs,  s->nodes,     s->codes,
-                             s->provided,      s->clocks, s->devices,   s->silent,
-                             s->fence_devices, s->disks,  s->conditions};
+    json_t *const owned[] = {s->forecast,      s->needs,  s->nodes,      s->codes,
+                             s->provided,      s->clocks, s->devices,    s->silent,
+                             s->fence_devices, s->disks,  s->conditions, s->mounts};
     for (size_t i = 0; i < ARRAY_SIZE(owned); i++)
         json_decref(owned[i]);
     free(s);

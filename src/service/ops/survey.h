@@ -13,6 +13,8 @@
 typedef void survey_done(struct request *r, const json_t *forecast);
 /* Calls done() once, now or within a few seconds. */
 void survey_run(struct request *r, json_t *forecast, survey_done *done);
+/* Does the same for a single machine, where only its disks can add something. */
+void survey_run_on_disks(struct request *r, json_t *forecast, survey_done *done);
 
 /* Adds what the last survey has found as "conditions". Returns -1 if out of memory. */
 int survey_cache_add(const struct service *s, json_t *forecast);
@@ -34,6 +36,7 @@ struct survey {
     json_t *forecast;
     json_t *conditions; /* what it has found */
     json_t *disks;      /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
+    json_t *mounts;     /* the same for LIST_MOUNTS */
     /* These belong to survey_files.c. */
     json_t *needs;    /* [{"name", "active", "standby", "subject", "text"}] */
     json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
@@ -88,7 +91,7 @@ void survey_report_files(struct survey *s);
 /* Warns of clocks that differ, unreadable SBD devices, and the conditions of other services. */
 void survey_ask_machines(struct survey *s);
 void survey_report_machines(struct survey *s);
-/* Warns of file systems that have two owners. */
+/* Warns of file systems that have two owners, and notes disks that would not start again. */
 void survey_ask_for_disks(struct survey *s);
 void survey_report_disks(struct survey *s);
 

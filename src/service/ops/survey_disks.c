@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text.h"
 #include "model/disk.h"
-#include "service/ops/disk_claims.h"
+#include "service/node/disk.h"
+#include "service/ops/disk_mounts.h"
 
 static bool is_held_pair(const struct disk_claim *a, const struct disk_claim *b)
 {
@@ -12,6 +13,8 @@ void survey_ask_for_disks(struct survey *s)
 {
     _cleanup_(disk_claims_fini) struct disk_claims all = {0};
     survey_note_result(s, disk_claims_list(survey_model(s), &all));
+    if (!s->lacks_memory && all.count > 0)
+        disk_claims_ask_for_mounts(s, &all);
     DISK_CLAIM_FOREACH (a, &all) {
         DISK_CLAIM_FOREACH (b, &all) {
             if (!s->lacks_memory && is_held_pair(a, b) && disk_claims_could_clash(a, b)) {
@@ -51,32 +54,170 @@ static void survey_report_owners(struct survey *s, const struct disk_claims *all
             if (list_contains(reported, b->resource) || !disk_claims_clash(s, a, b))
                 continue;
             survey_note_result(s, list_append_once(reported, (void *)b->resource));
+            if (is_mounted)
+                survey_note_result(s, list_append_once(reported, (void *)a->resource));
             survey_warn_of_owners(s, a->resource, b->resource, is_mounted);
         }
+    }
+}
+
+/* Returns a mount by hand on another node that clashes with this mount, or NULL. */
+static const struct node_mount *find_second_mount(const struct node_mounts *mounts,
+                                                  const struct node_mount *first)
+{
+    NODE_MOUNT_FOREACH (m, mounts) {
+        if (!m->is_by_hand || m->node == first->node)
+            continue;
+        if (m->is_shareable && first->is_shareable)
+            continue;
+        if ((m->writes || first->writes) && is_same_file_system(m->identity, first->identity))
+            return m;
+    }
+    return NULL;
+}
+
+/* Returns whether it has warned. */
+static bool survey_report_second_mount(struct survey *s, const struct disk_claim *c,
+                                       const struct node_mounts *mounts)
+{
+    const char *name = c->resource->o.name;
+    NODE_MOUNT_FOREACH (m, mounts) {
+        const struct node_mount *second =
+            node_mount_is_of_claim(m, c) ? find_second_mount(mounts, m) : NULL;
+        if (!second)
+            continue;
+        _cleanup_free_ char *text =
+            text_format("the file system of %s is MOUNTED TWICE, on %s %s and on %s %s, which "
+                        "corrupts it; take %s offline, unmount it everywhere, and run fsck",
+                        name, m->node->o.name, m->place, second->node->o.name, second->place, name);
+        survey_warn(
+            s, (struct service_condition){.kind = "mounted-twice", .subject = name, .text = text});
+        return true;
+    }
+    return false;
+}
+
+/* Returns the mount of a resource that is online, or NULL. */
+static const struct node_mount *find_mount_of_resource(const struct resource *r,
+                                                       const struct disk_claims *all,
+                                                       const struct node_mounts *mounts)
+{
+    DISK_CLAIM_FOREACH (c, all) {
+        if (c->resource != r || !c->is_of_directory || r->o.state != RESOURCE_ONLINE)
+            continue;
+        NODE_MOUNT_FOREACH (m, mounts) {
+            if (node_mount_is_of_claim(m, c))
+                return m;
+        }
+    }
+    return NULL;
+}
+
+/* Releases up to 1.2 mounted such a disk read-only, and it keeps running after an upgrade. */
+static void survey_note_protected_disks(struct survey *s, const struct disk_claims *all,
+                                        const struct node_mounts *mounts)
+{
+    json_t *notes = json_object_get(s->forecast, "notes");
+    if (!notes)
+        return;
+    DISK_CLAIM_FOREACH (c, all) {
+        const struct resource *r = c->resource;
+        if (c->is_of_directory || !c->writes || !resource_is_physical_disk(r))
+            continue;
+        const struct node_mount *m = find_mount_of_resource(r, all, mounts);
+        if (!m || !m->needs_ro)
+            continue;
+        _cleanup_free_ char *text =
+            text_format("%s would not start again, because its device is write-protected; if that "
+                        "is intended, add ro to its Options",
+                        r->o.name);
+        json_t *note =
+            json_pack("{s:s, s:s, s:s, s:n, s:n, s:s}", "kind", "disk-write-protected", "node",
+                      m->node->o.name, "text", text, "time", "remedy", "group", r->group->o.name);
+        survey_note_result(s, json_array_append_new(notes, note));
+    }
+}
+
+/* Returns why a node has not checked all disks of resources, or NULL. */
+static const char *explain_unchecked_disks(const struct survey *s, const char *node,
+                                           const struct node_mounts *mounts)
+{
+    static const char hung[] = "the device of a resource does not answer";
+    json_t *identified = json_object_get(s->disks, node);
+    const json_t *answers[] = {identified, json_object_get(s->mounts, node)}, *identities;
+    const char *name;
+    for (size_t i = 0; i < ARRAY_SIZE(answers); i++) {
+        const uint32_t code = (uint32_t)json_integer_value(answers[i]);
+        /* A warning about an older release would stop the very upgrade that ends it. */
+        if (code && code != ERR_INVALID_FUNCTION)
+            return survey_explain_silence(code);
+    }
+    json_object_foreach (identified, name, identities) {
+        if (json_is_integer(identities))
+            return hung;
+    }
+    NODE_MOUNT_FOREACH (m, mounts) {
+        if (m->is_hung && json_object_size(m->names) > 0 && text_equal(m->node->o.name, node))
+            return hung;
+    }
+    return NULL;
+}
+
+static void survey_report_unchecked_disks(struct survey *s, const struct node_mounts *mounts)
+{
+    for (void *at = json_object_iter(s->mounts); at; at = json_object_iter_next(s->mounts, at)) {
+        const char *node = json_object_iter_key(at);
+        const char *reason = explain_unchecked_disks(s, node, mounts);
+        if (!reason)
+            continue;
+        _cleanup_free_ char *text = text_format("its disks were not checked: %s", reason);
+        survey_warn(
+            s, (struct service_condition){.kind = "disks-unchecked", .node = node, .text = text});
     }
 }
 
 void survey_report_disks(struct survey *s)
 {
     _cleanup_(disk_claims_fini) struct disk_claims all = {0};
+    _cleanup_(node_mounts_fini) struct node_mounts mounts = {0};
     _cleanup_(list_fini) struct pointer_list reported = {0};
-    const char *node;
-    const json_t *answer;
-    if (!s->disks || survey_error(s))
+    if (!s->mounts || survey_error(s))
         return;
-    survey_note_result(s, disk_claims_list(survey_model(s), &all));
-    if (s->lacks_memory)
+    if (disk_claims_list(survey_model(s), &all) < 0 || node_mounts_list(s, &all, &mounts) < 0) {
+        s->lacks_memory = true;
         return;
-    survey_report_owners(s, &all, true, &reported);
-    survey_report_owners(s, &all, false, &reported);
-    json_object_foreach (s->disks, node, answer) {
-        const uint32_t code = (uint32_t)json_integer_value(answer);
-        /* A warning about an older release would stop the very upgrade that ends it. */
-        if (!code || code == ERR_INVALID_FUNCTION)
-            continue;
-        _cleanup_free_ char *text =
-            text_format("its disks were not checked: %s", survey_explain_silence(code));
-        survey_warn(
-            s, (struct service_condition){.kind = "disks-unchecked", .node = node, .text = text});
     }
+    if (s->disks)
+        survey_report_owners(s, &all, true, &reported);
+    DISK_CLAIM_FOREACH (c, &all) {
+        if (c->is_shareable || list_contains(&reported, c->resource))
+            continue;
+        if (survey_report_second_mount(s, c, &mounts))
+            survey_note_result(s, list_append_once(&reported, (void *)c->resource));
+    }
+    if (s->disks)
+        survey_report_owners(s, &all, false, &reported);
+    survey_note_protected_disks(s, &all, &mounts);
+    survey_report_unchecked_disks(s, &mounts);
+}
+
+/* One machine mounts nothing twice, so the answer gets only the notes. */
+static void on_own_disks_surveyed(struct survey *s)
+{
+    survey_report_disks(s);
+    s->done(s->request, s->lacks_memory ? NULL : s->forecast);
+}
+
+void survey_run_on_disks(struct request *r, json_t *forecast, survey_done *done)
+{
+    struct survey *s = survey_begin(r, SURVEY_TIMEOUT_USEC, on_own_disks_surveyed, NULL);
+    if (!s) {
+        done(r, NULL);
+        return;
+    }
+    s->done = done;
+    s->forecast = json_incref(forecast);
+    s->conditions = json_array();
+    survey_ask_for_disks(s);
+    survey_unref(s);
 }

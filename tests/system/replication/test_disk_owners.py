@@ -13,6 +13,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from harness import BUILD, SOURCE, main, until
+from loops import hanging
 from namespaces import enter_namespaces
 from replicated import ClusterTest
 from scripted_adapter import PacemakerTest, group, guid, resource
@@ -37,6 +38,10 @@ def disk(name, device, on=None, of=None, owners="123", **parameters):
                     excluded=sorted(set("123") - set(owners)),
                     parameters={"device": device, "directory": f"/no/{name}", "fstype": "ext4",
                                 **parameters})
+
+
+def failed(stopped):
+    return {**stopped, "state": "Failed", "node": "1", "wanted": True}
 
 
 def with_groups(*resources):
@@ -77,10 +82,11 @@ class Owners(ClusterTest):
                 os.symlink(device, f"{node.folder}/dev/{name}")
         return f"{self.own}/{name}"
 
-    def mount(self, device):
-        folder = f"{self.folder}/mounted"
+    def mount(self, device, *options):
+        """The nodes share their processes, so all of them have this mount."""
+        folder = f"{self.folder}/{os.path.basename(device)}"
         os.mkdir(folder)
-        subprocess.run(["mount", device, folder], check=True)
+        subprocess.run(["mount", *options, device, folder], check=True)
         self.addCleanup(subprocess.run, ["umount", folder], check=True)
         return folder
 
@@ -99,11 +105,22 @@ class Owners(ClusterTest):
             result = self.nodes[1].run(*shlex.split(line))
             self.assertEqual(result.returncode, 0, f"{line}: {result.stderr}")
 
-    def refused(self, *lines):
+    def refused(self, *lines, reason="the file system belongs to 'a' of group 'Ga'"):
         for line in lines:
             result = self.nodes[1].run(*shlex.split(line))
             self.assertEqual(result.returncode, 1, line)
-            self.assertIn("the file system belongs to 'a' of group 'Ga'", result.stderr, line)
+            self.assertIn(reason, result.stderr, line)
+
+    def restart(self, name):
+        """Uses the API, because the command would wait for the result."""
+        os.environ["CLUSPORT_SOCKET"] = self.nodes[1].socket
+        lib = library()
+        cluster = lib.OpenCluster(None)
+        handle = lib.OpenClusterResource(cluster, name)
+        code = lib.RestartClusterResource(ctypes.c_void_p(handle), 0)
+        lib.CloseClusterResource(handle)
+        lib.CloseCluster(cluster)
+        return code
 
     def check(self):
         """Returns the exit code, and the beginnings of the warnings."""
@@ -119,7 +136,8 @@ class Owners(ClusterTest):
     def test_any_name_and_any_request(self):
         other, shared = self.create(), self.create()
         names = [shared, f"UUID={self.uuid}", f'LABEL="{self.uuid[:8]}"', f"-U {self.uuid}",
-                 self.attach(self.image), self.name("inactive", shared)]
+                 self.attach(self.image), self.name("inactive", shared),
+                 f"/dev/disk/by-uuid/{self.uuid}"]
         self.start(disk("a", shared, "1"), disk("run", other, "2"), disk("sub", shared, "1", "Ga"),
                    disk("ro", shared, options="ro"),
                    {**disk("app", "none", of="Gb0"), "depends": [guid("b0")]},
@@ -131,6 +149,59 @@ class Owners(ClusterTest):
                      f"resource set b1 device={other}", "group depend Grun Gb0")
         self.refused("group online Grun")
         self.expect_check(0, [])
+
+    def test_requests_that_start_what_has_failed(self):
+        shared, own = self.create(), self.create()
+        self.start(disk("a", shared, "1"), disk("b", shared), failed(disk("c", shared)),
+                   failed(disk("app", "none")), disk("run", "none", "1", "Gapp"),
+                   failed(disk("d", own)))
+        self.assertEqual(self.restart("app"), 0)
+        self.granted("group depend Gapp Gb")
+        self.assertEqual(list(map(self.restart, ("app", "run", "d"))), [SHARING_VIOLATION, 0, 0])
+        self.refused("resource restart app", "resource restart app --dry-run", "resource restart c",
+                     "resource cleanup c", "group move Gc --node node2",
+                     "resource set c options=noatime")
+        self.granted("group move Gb --node node2", "resource offline c")
+
+    def test_mount_by_hand(self):
+        free, read, gfs, filled = (self.create() for _ in range(4))
+        self.mount(read, "--read-only")
+        self.mount(gfs)
+        folder = self.mount(filled)
+        copy = self.attach(shutil.copy(self.image, f"{self.folder}/copy"))
+        self.start(disk("a", self.attach(self.image)), disk("b", filled), disk("free", free),
+                   disk("ro", read, options="ro"), disk("rw", read), disk("copy", copy),
+                   disk("gfs", gfs, fstype="gfs2"))
+        self.refused("resource online a", "group online Gb --dry-run",
+                     reason=f"has mounted it outside the cluster, at {folder},")
+        self.refused("resource online rw", reason="outside the cluster")
+        self.expect_check(3, [f"the file system of b is MOUNTED TWICE, on node1 at {folder} "
+                              f"and on node2 at {folder}"])
+        self.nodes[2].kill()
+        self.granted(*(f"resource online {name}" for name in ("free", "ro", "gfs", "copy")))
+
+    def test_mount_that_no_table_shows(self):
+        if os.readlink("/proc/self/ns/pid") != "pid:[4026531836]":
+            self.skipTest("in a container only the mount tables count")
+        device = self.create()
+        self.start(disk("a", device))
+        subprocess.run(["mount", device, self.own], check=True)
+        with open(f"{self.own}/file", "wb"):
+            self.refused("resource online a", reason="in the namespace of process")
+            subprocess.run(["umount", "--lazy", self.own], check=True)
+            self.refused("resource online a", reason="after a lazy unmount")
+        self.granted("resource online a")
+
+    def test_hung_device_blocks_only_itself(self):
+        hung, owned, healthy = self.create(), self.create(), self.create()
+        os.mknod(f"{self.folder}/hung", os.stat(hung).st_mode, os.stat(hung).st_rdev)
+        with hanging(hung):
+            self.start(disk("old", f"{self.folder}/hung"), disk("a", owned, "1"), disk("b", owned),
+                       disk("path", healthy), disk("tag", f"UUID={self.uuid}"))
+            self.granted("resource online path", "resource online tag")
+            self.refused("resource online b")
+            self.refused(*["resource online old"] * 20, reason="not read their disks in time")
+            self.assertLess(len(os.listdir(f"/proc/{self.nodes[1].process.pid}/task")), 20)
 
     def test_what_may_share_a_device(self):
         read, gfs, pinned = self.create(), self.create(), self.create()

@@ -2,7 +2,7 @@ stage_args = []
 foreach function : ['main', 'sd_event_loop', 'sd_notify', 'execv', 'time', 'strerror', 'gethostname', 'geteuid',
                     'getgrnam', 'guid_make', 'log_write', 'shutdown_ask', 'shutdown_await_pacemaker',
                     'shutdown_hold', 'rpc_server_create', 'worker_submit', 'worker_abandon', 'ndr_encode',
-                    'rpc_arena_alloc', 'rpc_arena_text',
+                    'rpc_arena_alloc', 'rpc_arena_text', 'timed_read_await',
                     'account_groups', 'agent_control', 'feed_writer_create', 'journal_read', 'journal_reader_create', 'link',
                     'model_end', 'model_hide_in_changes', 'rename', 'rpc_server_listen', 'sd_event_add_exit',
                     'sd_event_add_signal', 'sd_event_add_time_relative', 'sd_listen_fds', 'worker_create']

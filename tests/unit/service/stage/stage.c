@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <sched.h>
 #include <signal.h>
 #include <sqlite3.h>
 #include <stdarg.h>
@@ -15,6 +16,7 @@
 #include "base/guid.h"
 #include "base/log.h"
 #include "base/worker.h"
+#include "service/node/timed_read.h"
 #include "service/pipeline_internal.h"
 #include "service/shutdown.h"
 #include "support/no_memory.h"
@@ -229,6 +231,14 @@ WRAP(bool, worker_abandon, struct worker *w, unsigned patience_s)
         end_first_job(false);
     (void)patience_s; /* by the scenario's clock it would be over before an idle thread has ended */
     worker_destroy(w);
+    return true;
+}
+
+/* The kernel does not know the scenario's clock, by which no device hangs. */
+WRAP(bool, timed_read_await, struct timed_read *r, void *ret)
+{
+    while (!__real_timed_read_await(r, ret))
+        sched_yield();
     return true;
 }
 

@@ -398,15 +398,21 @@ static uint32_t on_peers_call(struct replication *r, uint32_t node, const void *
         return is_rehearsal ? ERR_HOST_NODE_NOT_AVAILABLE : set.call_code;
     buffer_clear(&peers.question);
     buffer_append(&peers.question, question, size);
-    peers.call = q;
+    struct replication_call **end = &peers.call;
+    while (*end)
+        end = &(*end)->next;
+    q->next = NULL;
+    *end = q;
     return 0;
 }
 
 static void on_peers_reply(struct replication *r, uint64_t number, uint32_t code,
                            const void *answer, size_t size)
 {
-    struct replication_call *q = TAKE_PTR(peers.call);
+    struct replication_call *q = peers.call;
     (void)r;
+    if (q)
+        peers.call = q->next;
     if (q && number == OTHERS_REQUEST)
         return q->answered(q, code, answer, size);
     say("reply to question %" PRIu64 " of another node: ", number);
@@ -481,7 +487,7 @@ static void on_peers_free(struct replication *r)
     end_requests(TAKE_PTR(peers.committing), ERR_IO_DEVICE);
     end_requests(TAKE_PTR(peers.answered), ERR_CLUSTER_NODE_SHUTTING_DOWN);
     end_requests(TAKE_PTR(peers.asked), ERR_RPC_S_CALL_FAILED);
-    if (peers.call)
+    while (peers.call)
         on_peers_reply(r, OTHERS_REQUEST, ERR_CLUSTER_NODE_SHUTTING_DOWN, NULL, 0);
     buffer_fini(&peers.question);
 }

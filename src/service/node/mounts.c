@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "base/device_name.h"
+#include "base/text.h"
+#include "model/disk.h"
+#include "model/json_text.h"
+#include "service/node/disk.h"
+#include "service/node/disk_internal.h"
+
+/* Lists the block devices that this node has mounted. An exclusive open would tell that too, but
+ * would fail a mount at the same moment. */
+
+#define INITIAL_PID_NAMESPACE 0xeffffffcu /* its inode, which the kernel fixes */
+#define AGENT_NOTES "/run/resource-agents/physical-disk-*.started" /* agents/disk/note.c */
+
+struct mount_search {
+    struct block_devices devices;
+    json_t *mounts;           /* has an entry for each device, in the same order */
+    struct buffer namespaces; /* inodes of those that were read */
+    struct buffer noted;      /* numbers of the devices that Physical Disks have mounted */
+    dev_t system_disk;
+};
+
+static void mount_search_fini(struct mount_search *s)
+{
+    block_devices_fini(&s->devices);
+    json_decref(s->mounts);
+    buffer_fini(&s->namespaces);
+    buffer_fini(&s->noted);
+}
+
+static bool is_number_listed(const struct buffer *numbers, uint64_t wanted)
+{
+    struct reader r = reader_over(numbers->data, numbers->size);
+    while (reader_left(&r) >= sizeof(wanted))
+        if (reader_u64(&r) == wanted)
+            return true;
+    return false;
+}
+
+typedef int mount_search_step(struct mount_search *s, const char *path);
+
+static int search_each_path(struct mount_search *s, const char *pattern, mount_search_step *step)
+{
+    _cleanup_(globfree) glob_t found = {0};
+    int r = glob(pattern, GLOB_NOSORT, NULL, &found) == GLOB_NOSPACE ? -ENOMEM : 0;
+    for (size_t i = 0; i < found.gl_pathc && r == 0; i++)
+        r = step(s, found.gl_pathv[i]);
+    return r;
+}
+
+static int read_agent_note(struct mount_search *s, const char *path)
+{
+    unsigned long long block;
+    FILE *f = fopen(path, "re");
+    if (!f)
+        return 0;
+    if (fscanf(f, "%*u %llu", &block) == 1)
+        buffer_append_u64(&s->noted, block);
+    fclose(f);
+    return buffer_failed(&s->noted) ? -ENOMEM : 0;
+}
+
+/* Leaves out the system's disk: machines from one image have the same UUID there. */
+static int add_mounted_device(struct mount_search *s, dev_t number, const char *place,
+                              const struct mount *m)
+{
+    const size_t index = s->devices.count;
+    if (number == 0 || number == s->system_disk)
+        return 0;
+    const int r = block_devices_add(&s->devices, number);
+    if (r < 0 || s->devices.count == index)
+        return r;
+    const bool is_protected = read_device_number(s->devices.items[index].device, "ro") != 0;
+    json_t *mount = json_pack("{s:s, s:s*, s:b, s:b, s:b, s:b, s:{}}", "place", place, "directory",
+                              m->directory, "writes", mounts_writable(m->options), "is_shareable",
+                              is_cluster_file_system(m->type, m->options), "needs_ro",
+                              is_protected && !is_read_only_format(m->type), "is_noted",
+                              is_number_listed(&s->noted, number), "names");
+    return json_array_append_new(s->mounts, mount) < 0 ? -ENOMEM : 0;
+}
+
+/* btrfs has device numbers of its own, so only its source names the disk. */
+static dev_t find_device_of_mount(const struct mount *m)
+{
+    unsigned high = 0, low = 0;
+    if (sscanf(m->device, "%u:%u", &high, &low) == 2 && high != 0)
+        return makedev(high, low);
+    return mounts_block_device(m->source, m->type, "") ? device_number_of_name(m->source) : 0;
+}
+
+static int add_mount_line(struct mount_search *s, char *line, const char *process)
+{
+    _cleanup_free_ char *place = NULL;
+    struct mount m = {0};
+    if (!parse_mount(line, &m) || !m.options)
+        return 0;
+    text_make_utf8(m.directory);
+    if (strcmp(process, "self") == 0)
+        place = text_format("at %s", m.directory);
+    else
+        place = text_format("at %s in the namespace of process %s", TAKE_PTR(m.directory), process);
+    if (!place)
+        return -ENOMEM;
+    return add_mounted_device(s, find_device_of_mount(&m), place, &m);
+}
+
+static int read_mounts_of_process(struct mount_search *s, const char *directory)
+{
+    _cleanup_free_ char *line = NULL;
+    char path[PATH_MAX];
+    size_t capacity = 0;
+    struct stat space;
+    snprintf(path, sizeof(path), "%s/ns/mnt", directory);
+    if (stat(path, &space) < 0 || is_number_listed(&s->namespaces, space.st_ino))
+        return 0;
+    snprintf(path, sizeof(path), "%s/mountinfo", directory);
+    FILE *f = fopen(path, "re");
+    if (!f)
+        return 0; /* the process has exited */
+    buffer_append_u64(&s->namespaces, space.st_ino);
+    int r = buffer_failed(&s->namespaces) ? -ENOMEM : 0;
+    while (r == 0 && getline(&line, &capacity, f) > 0)
+        r = add_mount_line(s, line, directory + strlen("/proc/"));
+    fclose(f);
+    return r;
+}
+
+static int add_active_superblock(struct mount_search *s, const char *directory)
+{
+    char path[PATH_MAX], unknown[] = "";
+    snprintf(path, sizeof(path), "/dev%s", strrchr(directory, '/'));
+    return add_mounted_device(s, device_number_of_name(path),
+                              "after a lazy unmount or in a namespace without processes",
+                              &(struct mount){.type = unknown, .options = unknown});
+}
+
+/* In a container sysfs also shows the file systems of its neighbours, which may be other nodes. */
+static bool has_kernel_to_itself(void)
+{
+    struct stat space;
+    return stat("/proc/self/ns/pid", &space) == 0 && space.st_ino == INITIAL_PID_NAMESPACE;
+}
+
+/* The notes come first, because a stop removes its note after the mount. */
+static int search_mounted_devices(struct mount_search *s)
+{
+    static const char *const superblocks[] = {"/sys/fs/ext4/*", "/sys/fs/xfs/*"};
+    int r = search_each_path(s, AGENT_NOTES, read_agent_note);
+    if (r == 0)
+        r = read_mounts_of_process(s, "/proc/self");
+    if (r == 0)
+        r = search_each_path(s, "/proc/[0-9]*", read_mounts_of_process);
+    if (!has_kernel_to_itself())
+        return r;
+    for (size_t i = 0; i < ARRAY_SIZE(superblocks) && r == 0; i++)
+        r = search_each_path(s, superblocks[i], add_active_superblock);
+    return r;
+}
+
+static int identify_mounted_device(struct block_device *b, const struct asked_names *names,
+                                   json_t *mount)
+{
+    const struct disk_content *content = block_device_content(b);
+    if (json_object_set_new(mount, "identity", json_string(content->identity)) < 0 ||
+        json_object_set_new(mount, "is_hung", json_boolean(content->is_hung)) < 0)
+        return -ENOMEM;
+    for (size_t i = 0; i < names->count; i++) {
+        const struct asked_name *n = &names->items[i];
+        if (block_device_has_name(b, n->name, n->number) &&
+            json_object_set_new(json_object_get(mount, "names"), n->name, json_true()) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
+uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer)
+{
+    _cleanup_(asked_names_fini) struct asked_names names = {0};
+    _cleanup_(mount_search_fini) struct mount_search s = {.mounts = json_array(),
+                                                          .system_disk = device_mounted_at("/")};
+    int r = s.mounts ? asked_names_resolve(q->input, q->input_size, &names) : -ENOMEM;
+    if (r == 0)
+        r = search_mounted_devices(&s);
+    block_devices_begin_reads(&s.devices);
+    for (size_t i = 0; i < s.devices.count && r == 0; i++)
+        r = identify_mounted_device(&s.devices.items[i], &names, json_array_get(s.mounts, i));
+    if (r == 0)
+        r = json_text_append(s.mounts, answer);
+    return r < 0 ? error_from_errno(r) : ERR_SUCCESS;
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/disk_mounts.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "model/disk.h"
+#include "service/node/disk.h"
+
+bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim *c)
+{
+    return json_object_get(m->names, c->name) && list_contains(&c->nodes, m->node);
+}
+
+/* A node is asked only for the directories of its active resources. One may have stopped since. */
+static bool was_at_active_directory(const struct node_mount *m)
+{
+    for (void *at = json_object_iter(m->names); at; at = json_object_iter_next(m->names, at))
+        if (strncmp(json_object_iter_key(at), DISK_MOUNTED_AT, strlen(DISK_MOUNTED_AT)) == 0)
+            return true;
+    return false;
+}
+
+/* A failed resource may still have its mount, or may have failed because of another. The stock
+ * agent adopts whatever is at its directory. */
+static bool has_resource_mounted(const struct disk_claim *c, const struct node_mount *m)
+{
+    if (c->resource->o.state != RESOURCE_FAILED)
+        return true;
+    return resource_is_physical_disk(c->resource) ? m->is_noted : c->is_of_directory;
+}
+
+static bool is_mounted_by_hand(const struct node_mount *m, const struct disk_claims *claims)
+{
+    bool has_failed_resource = false;
+    DISK_CLAIM_FOREACH (c, claims) {
+        const struct resource *r = c->resource;
+        const bool is_active_there = r->o.state != RESOURCE_OFFLINE && resource_node(r) == m->node;
+        if (!is_active_there || c->is_planned || !node_mount_is_of_claim(m, c))
+            continue;
+        if (has_resource_mounted(c, m))
+            return false;
+        has_failed_resource = true;
+    }
+    return has_failed_resource || !was_at_active_directory(m);
+}
+
+static int node_mounts_append(struct node_mounts *all, const struct node *n, const json_t *answer,
+                              const struct disk_claims *claims)
+{
+    struct node_mount m = {.node = n,
+                           .identity = json_string_value(json_object_get(answer, "identity")),
+                           .place = json_string_value(json_object_get(answer, "place")),
+                           .directory = json_string_value(json_object_get(answer, "directory")),
+                           .names = json_object_get(answer, "names"),
+                           .writes = json_is_true(json_object_get(answer, "writes")),
+                           .is_shareable = json_is_true(json_object_get(answer, "is_shareable")),
+                           .is_hung = json_is_true(json_object_get(answer, "is_hung")),
+                           .needs_ro = json_is_true(json_object_get(answer, "needs_ro")),
+                           .is_noted = json_is_true(json_object_get(answer, "is_noted"))};
+    if (!m.identity || !m.place)
+        return 0;
+    m.is_by_hand = is_mounted_by_hand(&m, claims);
+    struct node_mount *items = reallocarray(all->items, all->count + 1, sizeof(*items));
+    if (!items)
+        return -ENOMEM;
+    all->items = items;
+    items[all->count++] = m;
+    return 0;
+}
+
+int node_mounts_list(const struct survey *s, const struct disk_claims *claims,
+                     struct node_mounts *ret)
+{
+    const char *name;
+    const json_t *answer;
+    json_object_foreach (s->mounts, name, answer) {
+        const struct node *n = model_node(survey_model(s), name);
+        for (size_t i = 0; n && i < json_array_size(answer); i++)
+            if (node_mounts_append(ret, n, json_array_get(answer, i), claims) < 0)
+                return -ENOMEM;
+    }
+    return 0;
+}
+
+void node_mounts_fini(struct node_mounts *all)
+{
+    free(all->items);
+}

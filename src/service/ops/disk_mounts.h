@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_OPS_DISK_MOUNTS_H
+#define SERVICE_OPS_DISK_MOUNTS_H
+
+#include "service/ops/disk_claims.h"
+
+/* Compares what the nodes have mounted with the claims of the resources. */
+
+/* A mounted block device. It points into the model and into the survey. */
+struct node_mount {
+    const struct node *node;
+    bool is_by_hand; /* no resource has mounted it */
+    /* The other fields are the node's answer to LIST_MOUNTS. */
+    const char *identity;  /* "" if it is unknown */
+    const char *place;     /* such as "at /mnt" */
+    const char *directory; /* NULL outside the namespace of the service */
+    json_t *names;         /* an object with the names of the claims that stand for the device */
+    bool writes, is_shareable, is_hung;
+    bool needs_ro; /* the device is write-protected, and its format is not read-only */
+    bool is_noted; /* the agent of a Physical Disk has a note of it */
+};
+
+struct node_mounts {
+    struct node_mount *items;
+    size_t count;
+};
+
+#define NODE_MOUNT_FOREACH(m, all)                                                                 \
+    for (const struct node_mount *m = (all)->items; m && m < (all)->items + (all)->count; m++)
+
+/* Reads the answers to disk_claims_ask_for_mounts(). A node without one has no mounts. Returns 0 or
+ * -ENOMEM; the caller calls node_mounts_fini() in both cases. */
+int node_mounts_list(const struct survey *s, const struct disk_claims *claims,
+                     struct node_mounts *ret);
+void node_mounts_fini(struct node_mounts *all);
+bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim *c);
+
+#endif
