@@ -17,7 +17,7 @@ from xml.etree import ElementTree
 
 from files import read, shell, write, write_script
 from harness import BUILD, LIMIT, main, until
-from loops import READ_ONLY, Loop, isolate_disks
+from loops import READ_ONLY, Loop, hanging, isolate_disks
 from namespaces import why_no_namespaces
 from service import Service
 
@@ -519,6 +519,12 @@ class Start(DiskTest):
             self.expect("stop")
             shell(f"umount {folder}")
 
+    def test_label_beside_a_hung_device(self):
+        shell("truncate -s 1M silent")
+        self.new_disk()
+        with hanging(self.attach("silent")):
+            self.expect("start", device=f"LABEL={self.label}")
+
     def test_device_by_id(self):
         os.makedirs("/dev/disk/by-id")
         self.addCleanup(shutil.rmtree, "/dev/disk")
@@ -595,6 +601,28 @@ class Start(DiskTest):
             self.expect("poll")
             self.expect_stop()
             self.assertTrue(all(map(is_free, members)))
+
+
+class Upgrade(DiskTest):
+    def test_check_notes_a_disk_that_would_not_start_again(self):
+        service = Service()
+        self.addCleanup(service.close)
+        service.start()
+
+        def ask(command, *more):
+            return service.run(*command.split(), *more, check=True).stdout
+        ask("group create g")
+        ask("group set g SingleNode=1")
+        self.addCleanup(ask, "group offline g --wait")
+        for name, flags in ("data", READ_ONLY), ("other", 0):
+            ask(f"resource create {name} --group g Device={self.new_disk('ext4', name[0], flags)} "
+                f"Options=ro Directory={self.folder}/{name} --type", "Physical Disk")
+        ask("group online g --wait")
+        self.assertNotIn("write-protected", ask("check"))
+        for name in "data", "other":
+            ask(f"resource unset {name} Options")
+        self.assertIn("data would not start again", ask("check --strict"))
+        self.assertNotIn("other would", ask("check"))
 
 
 class NestedDisks(DiskTest):
