@@ -300,7 +300,7 @@ bool pending_moves_group(const struct pacemaker *p, const struct group *g)
     return false;
 }
 
-/* A restart that is under way counts in any state of its resource, because it changes that state. */
+/* A restart that is under way counts in any state of its resource, which it changes. */
 static const struct group *find_started_group(const struct model *m, const struct model_command *in)
 {
     if (in->kind != COMMAND_RESTART_RESOURCE)

@@ -7,7 +7,7 @@
 
 /* Nothing interrupts a call that hangs on a disk, so it gets a thread that can be left behind.
  * Callers with the same function and key share a read. A hung disk thus costs one thread, and
- * delays only those who ask within DEVICE_PATIENCE_MS of the first. All functions are thread-safe. */
+ * delays only those who ask within DEVICE_PATIENCE_MS of the first. This is thread-safe. */
 struct timed_read;
 
 typedef void timed_reader(const char *key, void *result); /* `result` begins as zeroes */
