@@ -77,7 +77,7 @@ up() { # count
     write_configuration "$1"
     for ((i = 1; i <= $1; i++)); do
         node=$lab/node$i
-        install -d "$node"/{etc/{corosync,pacemaker},lib/{corosync,pcsd},log/{corosync,pacemaker,pcsd}}
+        install -d "$node"/{etc/{corosync,pacemaker},lib/{corosync,pcsd},log/{corosync,crmsh,pacemaker,pcsd}}
         install -d -m 1777 "$node/local"
         cp "$lab/corosync.conf" "$node/etc/corosync/"
         ln -s "$build" "$node/build"
