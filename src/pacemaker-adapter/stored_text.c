@@ -59,9 +59,16 @@ const char *stored_parameter_flaw(const char *name, const char *value)
     return NULL;
 }
 
+/* crmsh quotes a value without escaping its backslashes. If one then precedes a quote, each
+ * "crm configure" fails. */
+static bool breaks_crmsh(const char *text)
+{
+    return g_str_has_suffix(text, "\\") || strstr(text, "\\\"");
+}
+
 char *stored_text_encode(const xmlNode *cib, const char *text)
 {
-    if (!stored_text_flaw(cib, text) && !g_str_has_prefix(text, ENCODED))
+    if (!stored_text_flaw(cib, text) && !breaks_crmsh(text) && !g_str_has_prefix(text, ENCODED))
         return g_strdup(text);
     g_autofree char *escaped = g_uri_escape_string(text, " ", FALSE);
     return g_strconcat(ENCODED, escaped, NULL);
