@@ -38,6 +38,7 @@ if has_adapter
     'cib/edit.c',
     'cib/edit_option.c',
     'cib/footprint.c',
+    'cib/parking_ban.c',
     'clock.c',
     'obstacle/advice.c',
     'obstacle/config.c',

@@ -8,6 +8,7 @@
 
 #include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/parking_ban.h"
 
 /* ---- constraints as sentences ---- */
 
@@ -129,7 +130,7 @@ GHashTable *config_locations(const xmlNode *cib)
     GHashTableIter i;
     void *locations;
     CIB_FOREACH (c, section, "rsc_location") {
-        const char *rsc = cib_attribute(c, "rsc");
+        const char *rsc = cib_attribute(c, cib_is_parking_twin(c) ? "rsc-pattern" : "rsc");
         if (!rsc)
             continue;
         locations = g_hash_table_lookup(all, rsc);

@@ -16,7 +16,8 @@
 /* Returns a table: XML id → GString with a sentence for each constraint that applies at the state's time. */
 GHashTable *config_constraints(const xmlNode *cib, const struct cluster_state *s);
 
-/* Returns a table: XML id → GPtrArray of its location constraints, the highest score first. */
+/* Returns a table: XML id → GPtrArray of its location constraints, the highest score first.
+ * The twin of a parking ban has its pattern as the key. */
 GHashTable *config_locations(const xmlNode *cib);
 
 /* Returns the node on which the resource's agent runs, or NULL if it is stopped. In a bundle that is the guest node. */

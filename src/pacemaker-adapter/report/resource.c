@@ -3,6 +3,7 @@
 
 #include "base/quote.h"
 #include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/report/internal.h"
@@ -117,7 +118,8 @@ static bool has_parking_ban(struct report_builder *b, const struct cib_resource 
     for (guint i = 0; locations && i < locations->len; i++)
         if (cib_id_has_prefix(locations->pdata[i], CIB_NEW))
             return true;
-    return false;
+    g_autofree char *pattern_of_twin = cib_pattern_of_id(r->id);
+    return locations_of(b, pattern_of_twin) != NULL;
 }
 
 static struct cib_subject about_node(const struct report_builder *b, const struct cib_node *n)
