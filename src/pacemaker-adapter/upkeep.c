@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "pacemaker-adapter/plan/joining.h"
 #include "pacemaker-adapter/plan/new_group.h"
+#include "pacemaker-adapter/plan/parking.h"
 #include "pacemaker-adapter/plan/pause.h"
 
 struct upkeep {
@@ -52,6 +53,8 @@ static void clear_leftovers(struct upkeep *u)
         n = joining_find_leftover(u->snapshot);
     if (!n && cluster_snapshot_may_write(u->snapshot))
         n = new_group_find_leftover(u->snapshot);
+    if (!n && cluster_snapshot_may_write(u->snapshot))
+        n = parking_find_leftover(u->snapshot);
     if (!n)
         return;
     cib_edit_begin(&e, u->snapshot->tree);

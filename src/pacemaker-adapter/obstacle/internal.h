@@ -65,6 +65,8 @@ struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const 
 
 /* Returns what location constraints and the node's health have against the node. */
 struct obstacle obstacle_find_ban(const struct obstacle_search *s);
+/* Returns the ban of a parked resource that has moved to a parent of this resource, or NULL. */
+const xmlNode *obstacle_find_stray_ban(const struct obstacle_search *s);
 
 /* ---- tie.c ---- */
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
@@ -183,6 +184,35 @@ static struct obstacle blame_constraint(const xmlNode *c)
                              .resource = cib_attribute(c, "rsc")};
 }
 
+/* crmsh moves the ban of a parked resource to the <group> or clone that it puts the resource in.
+ * No start lifts it there. */
+static bool is_stray_ban(const struct obstacle_search *s, const xmlNode *c)
+{
+    const char *banned = cib_attribute(c, "rsc");
+    if (!banned || !cib_id_has_prefix(c, CIB_NEW))
+        return false;
+    for (const xmlNode *n = obstacle_element_of(s, s->r); n; n = cib_parent_resource(n))
+        if (!cib_is(n, "primitive") && cib_has(n, "id", banned))
+            return true;
+    return false;
+}
+
+const xmlNode *obstacle_find_stray_ban(const struct obstacle_search *s)
+{
+    CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_location") {
+        if (is_stray_ban(s, c))
+            return c;
+    }
+    return NULL;
+}
+
+static bool is_passing_constraint(const struct obstacle_search *s, const xmlNode *c)
+{
+    if (cib_id_has_prefix(c, CIB_NEW))
+        return !is_stray_ban(s, c);
+    return cib_id_has_prefix(c, CIB_MOVE) || cib_is_parking_twin(c);
+}
+
 /* A sum below 0 excludes the node. Constraints that ClusPort removes before the resource starts, or when a move has ended, do
  * not count. */
 static struct obstacle sum_scores(const struct obstacle_search *s)
@@ -194,8 +224,8 @@ static struct obstacle sum_scores(const struct obstacle_search *s)
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_location") {
         const bool is_exclusive = cib_has(c, "resource-discovery", "exclusive");
         int64_t score;
-        if (cib_id_has_prefix(c, CIB_NEW) || cib_id_has_prefix(c, CIB_MOVE) ||
-            is_lifted(s, cib_attribute(c, "id")) || !obstacle_is_constrained(s, c))
+        if (is_passing_constraint(s, c) || is_lifted(s, cib_attribute(c, "id")) ||
+            !obstacle_is_constrained(s, c))
             continue;
         exclusive = is_exclusive ? c : exclusive;
         if (!read_location(s, c, &score))

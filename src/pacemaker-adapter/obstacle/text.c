@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 
+#include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
@@ -232,6 +233,18 @@ static char *explain_fencing(const struct obstacle_search *s)
 
 /* ---- other resources ---- */
 
+/* Without the ban, the probe of an incomplete resource would fence the nodes. */
+static char *explain_stray_ban(const struct obstacle_search *s)
+{
+    const xmlNode *ban = obstacle_find_stray_ban(s);
+    const char *id = cib_attribute(ban, "id");
+    if (!ban)
+        return NULL;
+    return text_format("%s was meant for one new or incomplete resource, but bans all of %s; first "
+                       "complete or delete that resource, then run 'crm configure delete %s'",
+                       id, cib_attribute(ban, "rsc"), shell_escaped(id));
+}
+
 static bool is_hindered_everywhere(const struct obstacle_search *s, const xmlNode *element)
 {
     bool is_hindered = true;
@@ -334,7 +347,7 @@ static char *explain_absence_of(struct obstacle_search s, bool may_pass)
 {
     static char *(*const obstacles[])(const struct obstacle_search *s) = {
         explain_cluster_obstacle, obstacle_explain_ticket, obstacle_explain_shutdown_lock,
-        explain_failed_instance, explain_hindered_partner};
+        explain_failed_instance,  explain_stray_ban,       explain_hindered_partner};
     static char *(*const waits[])(const struct obstacle_search *s) = {
         explain_predecessor, explain_awaited_partner, explain_fencing, explain_failed_part};
     g_autoptr(GArray) ties = obstacle_find_ties(&s);

@@ -186,10 +186,8 @@ void plan_create_resource(struct plan *p)
                         g->group->id, (const char *)group->name);
         return;
     }
-    const bool is_outside = plan_is_anchor(group) || joining_is_needed(p, g->group);
-    xmlNode *parent =
-        is_outside ? cib_edit_section(&p->edit, "resources") : cib_edit_existing(&p->edit, group);
-    xmlNode *n = create_primitive(p, parent, plan_text(p, "agent"));
+    xmlNode *section = cib_edit_section(&p->edit, "resources");
+    xmlNode *n = create_primitive(p, section, plan_text(p, "agent"));
     cib_edit_option(&p->edit, n, META, "target-role", "Stopped");
     plan_put_parameters(p, n);
     plan_put_meta(p, n);
@@ -198,10 +196,10 @@ void plan_create_resource(struct plan *p)
         return;
     if (plan_is_anchor(group))
         join_group(p, n, g->group->id);
-    else if (is_outside)
+    else
         joining_tie_to_group(p, n, g->group);
     check_restart_action(p, n);
-    plan_park(p, cib_attribute(n, "id"));
+    plan_park(p, n);
 }
 
 /* ---- delete ---- */
@@ -254,6 +252,7 @@ static void remove_resource(struct plan *p, const xmlNode *n)
     check_references(p, p->edit.configuration, cib_attribute(n, "id"));
     remove_references(p, p->edit.configuration, cib_attribute(n, "id"));
     plan_detach_copies_of(p, n);
+    plan_remove_parking_twin(p, cib_attribute(n, "id"));
     cib_edit_remove(&p->edit, n);
 }
 
@@ -507,7 +506,7 @@ void plan_set(struct plan *p)
     check_restart_action(p, n);
     xmlNode *u = cib_edit_existing(&p->edit, n);
     if (json_is_true(json_object_get(p->in, "park")))
-        plan_park(p, cib_attribute(n, "id"));
+        plan_park(p, n);
     if (json_is_true(json_object_get(p->in, "unpark")))
         plan_unpark_object(p);
     plan_put_parameters(p, u);

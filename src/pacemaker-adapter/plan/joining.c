@@ -10,27 +10,6 @@
 
 /* ---- a new member ---- */
 
-/* Returns whether a constraint or tag below `within` may make another resource need this one. */
-static bool may_be_needed(const xmlNode *within, const char *id)
-{
-    CIB_FOREACH (n, within, NULL) {
-        const bool is_reference = cib_is(n, "resource_ref") || cib_is(n, "obj_ref");
-        if (is_reference && cib_has(n, "id", id))
-            return true;
-        if (cib_has(n, "with-rsc", id) || cib_has(n, "first", id))
-            return true;
-        if (may_be_needed(n, id))
-            return true;
-    }
-    return false;
-}
-
-/* The ties of an earlier joining member count too, so members keep the order of their creation. */
-bool joining_is_needed(const struct plan *p, const struct cib_group *g)
-{
-    return may_be_needed(p->edit.configuration, g->id);
-}
-
 static void order_joining_member(struct plan *p, const char *first, const char *id)
 {
     xmlNode *section = cib_edit_section(&p->edit, "constraints");
@@ -83,24 +62,40 @@ static void place_like_group(struct plan *p, const char *id, const char *group)
     }
 }
 
-void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g)
+static void follow_group(struct plan *p, const char *id, const struct cib_group *g)
 {
-    const char *id = cib_attribute(member, "id");
-    cib_edit_option(&p->edit, member, META, CIB_JOINS, g->id);
-    copy_group_parameters(p, member, g->xml);
-
     xmlNode *section = cib_edit_section(&p->edit, "constraints");
     xmlNode *with = cib_edit_new(&p->edit, section, "rsc_colocation", CIB_JOINING "%s-with", id);
     cib_edit_attribute(&p->edit, with, "rsc", id);
     cib_edit_attribute(&p->edit, with, "with-rsc", g->id);
     cib_edit_attribute(&p->edit, with, "score", "INFINITY");
     order_joining_member(p, g->id, id);
+}
+
+void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g)
+{
+    const char *id = cib_attribute(member, "id");
+    cib_edit_option(&p->edit, member, META, CIB_JOINS, g->id);
+    copy_group_parameters(p, member, g->xml);
+
+    follow_group(p, id, g);
     RESOURCES_FOREACH (r, p->snapshot) {
         if (r->is_joining && r->in == g)
             order_joining_member(p, r->id, id);
     }
     place_like_group(p, id, g->id);
     plan_keep_on(p, g->owner, id);
+}
+
+void joining_restore_ties(struct plan *p, const struct cib_resource *r)
+{
+    if (!r->is_joining)
+        return;
+    CIB_FOREACH (n, plan_constraints(p), "rsc_colocation") {
+        if (cib_has(n, "rsc", r->id) && cib_has(n, "with-rsc", r->in->id))
+            return;
+    }
+    follow_group(p, r->id, r->in);
 }
 
 const xmlNode *joining_parent_of(const struct cib_resource *r, const xmlNode *xml)

@@ -4,15 +4,16 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* A stopped member of a <group> stops whatever is colocated with the group or ordered after it. So
- * a new member of such a group is "joining" until it runs: it is a primitive of its own, with
- * constraints that make it act like the group's last member. Programs see it as that. Moving it
- * into the <group> while both run restarts nothing. */
+/* A stopped member of a <group> stops whatever is colocated with the group or ordered after it, and
+ * crmsh moves a member's ban to the whole group when it regroups. So a new member is "joining" until
+ * it runs: it is a primitive of its own, with constraints that make it act like the group's last
+ * member. Programs see it as that. Moving it into the <group> while both run restarts nothing. */
 
-/* Returns whether a new member of this <group> must begin outside it. */
-bool joining_is_needed(const struct plan *p, const struct cib_group *g);
 /* `member` is a new primitive of the update. */
 void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g);
+/* Ties a joining member to its group again, if pcs has deleted the ties when it regrouped. The
+ * member would otherwise start on any node. */
+void joining_restore_ties(struct plan *p, const struct cib_resource *r);
 /* Returns the element that contains `xml`, the element of `r`, or will contain it. */
 const xmlNode *joining_parent_of(const struct cib_resource *r, const xmlNode *xml);
 

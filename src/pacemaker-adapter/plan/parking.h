@@ -9,9 +9,12 @@
  * probe can find another application, which Pacemaker then stops.
  *
  * A resource is parked from its creation until its first start, and again if it loses a required
- * value. The service decides whether it is complete. */
+ * value. The service decides whether it is complete. cib/parking_ban.h describes the two bans. */
 
-void plan_park(struct plan *p, const char *id);
+void plan_park(struct plan *p, const xmlNode *primitive);
+void plan_remove_parking_twin(struct plan *p, const char *id);
+/* Returns a twin whose resource another tool has deleted, renamed, grouped or cloned, or NULL. */
+const xmlNode *parking_find_leftover(const struct cluster_snapshot *snapshot);
 /* Lets Pacemaker probe and start the resource, unless the request lists it as "incomplete". */
 void plan_unpark(struct plan *p, const struct cib_resource *r);
 /* Adds the request's "warning", which says what those resources lack, to that of the plan. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/run.h"
 
@@ -22,10 +23,8 @@
 
 static char *list_entry(const char *id)
 {
-    GString *entry = g_string_new("|^");
-    for (; *id; id++)
-        g_string_append_printf(entry, *id == '.' ? "[%c]" : "%c", *id);
-    return g_string_free(g_string_append_c(entry, '$'), FALSE);
+    g_autofree char *pattern = cib_pattern_of_id(id);
+    return g_strconcat("|", pattern, NULL);
 }
 
 static bool is_listed(const char *list, const char *id)
@@ -234,7 +233,7 @@ const xmlNode *pause_leftover(const struct cluster_snapshot *snapshot)
         cib_first(cib_first(snapshot->tree, "configuration"), "constraints");
     const struct cluster_state *s = snapshot->state;
     CIB_FOREACH (n, constraints, "rsc_location") {
-        bool is_left = cib_id_has_prefix(n, PAUSED);
+        bool is_left = cib_id_has_prefix(n, PAUSED) && !cib_is_parking_twin(n);
         for (size_t i = 0; i < s->node_count && is_left; i++)
             is_left = !s->nodes[i].closed || !is_pause_of(n, &s->nodes[i]);
         if (is_left)
