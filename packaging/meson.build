@@ -13,4 +13,6 @@ endforeach
 
 install_data('clusport.sysusers', rename: 'clusport.conf', install_dir: prefix / 'lib/sysusers.d')
 
+install_data('check-removal', install_dir: pkgdatadir, install_mode: 'rwxr-xr-x')
+
 meson.add_install_script('after-install', skip_if_destdir: true)

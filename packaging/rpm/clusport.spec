@@ -25,6 +25,8 @@
 %global ocf_root %{_prefix}/lib/ocf
 %global services clusportd.service clusport-serve.service
 %global units %{services} clusportd.socket
+# After a refusal rpm still erases the other packages, so each one that a node needs refuses too.
+%global check_removal [ "$1" -ne 0 ] || [ ! -x %{_datadir}/clusport/check-removal ] || %{_datadir}/clusport/check-removal || exit 1
 %global remote_units clusport-remote.service clusport-remote.socket clusport-remote-mapper.socket
 
 Name:           clusport
@@ -237,6 +239,7 @@ LD_LIBRARY_PATH=%{buildroot}%{_libdir} %{buildroot}%{_bindir}/clusport --version
 %endif
 
 %preun
+%{check_removal}
 if [ "$1" -eq 0 ]; then
     # Removal stops no resource. The first xargs takes the quotes off the options.
     sed -n 's/^CLUSPORTD_OPTIONS=//p' /etc/default/clusportd /etc/sysconfig/clusportd 2>/dev/null | xargs | xargs %{_sbindir}/clusportd --what-runs || :
@@ -248,6 +251,15 @@ fi
 %else
 %systemd_preun %{units}
 %endif
+
+%preun pacemaker
+%{check_removal}
+
+%preun cli
+%{check_removal}
+
+%preun -n %{library}
+%{check_removal}
 
 %postun
 %if 0%{?suse_version}
@@ -304,6 +316,9 @@ fi
 
 %post selinux
 %selinux_modules_install -s targeted %{_datadir}/selinux/packages/targeted/clusport.cil
+
+%preun selinux
+%{check_removal}
 
 %postun selinux
 if [ "$1" -eq 0 ]; then
