@@ -87,10 +87,14 @@ class Installer:
         self.may_stop = set()
         self.story = []
 
+    def steps(self):
+        """Returns the steps with their weights."""
+        return {self.create: 3, self.complete: 4, self.set_value: 3, self.remove_value: 3,
+                self.misspell: 1, self.leave_note: 2, self.rename: 1, self.link: 2, self.start: 6,
+                self.start_group: 1, self.stop: 1, self.delete: 1, self.pause: 3}
+
     def play(self, length):
-        steps = {self.create: 3, self.complete: 4, self.set_value: 3, self.remove_value: 3,
-                 self.misspell: 1, self.leave_note: 2, self.rename: 1, self.link: 2, self.start: 6,
-                 self.start_group: 1, self.stop: 1, self.delete: 1, self.pause: 3}
+        steps = self.steps()
         for step in self.dice.choices(list(steps), list(steps.values()), k=length):
             if not self.resources:
                 self.create()

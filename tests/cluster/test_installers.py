@@ -42,7 +42,7 @@ APPLICATIONS = f"""<configuration><resources>
 </constraints></configuration>"""
 
 
-class Installers(Nodes):
+class Applications(Nodes):
     may_throttle = False
     has_newest_schema = True
 
@@ -105,7 +105,7 @@ class Installers(Nodes):
         members = self.configuration().findall(f".//group[@id='{group}']/primitive")
         return [each.get("id") for each in members]
 
-    def test_sequences(self):
+    def play_sequences(self, create_installer):
         def pause(installer, has_states):
             self.expect_no_harm(installer.may_stop)
             if not has_states():
@@ -115,12 +115,17 @@ class Installers(Nodes):
         first = int(os.environ.get("CLUSPORT_SEED", 1))
         rounds = 100 if "CLUSPORT_LONG_RUN" in os.environ else 3
         for seed in range(first, first + int(os.environ.get("CLUSPORT_ROUNDS", rounds))):
-            installer = Installer(self.cluster, GROUPS, seed, pause)
+            installer = create_installer(self.cluster, GROUPS, seed, pause)
             try:
                 installer.play(20)
             finally:
                 print(f"CLUSPORT_SEED={seed}:", "; ".join(installer.story), file=sys.stderr)
             self.wait(["node2"], "state=online", "resource", "web")
+
+
+class Installers(Applications):
+    def test_sequences(self):
+        self.play_sequences(Installer)
 
     def test_loop_gets_disk_that_is_added_in_two_steps(self):
         loop = self.spawn(self.nodes, f"{BUILD}/examples/physical_disk")

@@ -35,6 +35,7 @@ cluster = {
   'configurations': 'tools/check-cluster "$BUILD"',
   'engines': 'CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py "$BUILD"',
   'installers': 'CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py "$BUILD"',
+  'administrators': 'CLUSPORT_ROUNDS=10 tests/cluster/test_administrators.py "$BUILD"',
   'once': 'CLUSPORT_ROUNDS=20 tests/cluster/test_once.py "$BUILD" Faults',
   'cluster': f'@recorded@ tests/cluster/test_cluster.py "$BUILD"',
   'histories': f'@recorded@ tests/cluster/test_histories.py "$BUILD"',
