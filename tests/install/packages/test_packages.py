@@ -6,6 +6,7 @@ import glob
 import json
 import os
 import re
+import shutil
 import sys
 import unittest
 
@@ -17,6 +18,10 @@ from webhook import Webhook
 
 OLD, NEW = map(os.path.abspath, sys.argv[1:3])  # apt takes a relative path for the name of a package.
 IS_RPM = bool(glob.glob(f"{NEW}/*.rpm"))
+CIB = """<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0">
+<configuration><crm_config/><nodes/><resources>
+  <primitive id="web" class="ocf" provider="clusport" type="group"/>
+</resources><constraints/></configuration><status/></cib>"""
 
 
 def package_files(folder):
@@ -26,13 +31,17 @@ def package_files(folder):
 
 def install(folder):
     # The database of rpm is empty on Debian, so it cannot check dependencies.
-    command = "rpm --upgrade --nodeps" if IS_RPM else "apt-get install --reinstall --yes --no-install-recommends --no-remove"
+    command = "rpm --upgrade --replacepkgs --nodeps" if IS_RPM else "apt-get install --reinstall --yes --no-install-recommends --no-remove"
     return shell(f"{command} {' '.join(package_files(folder))}", 5 * LIMIT)
 
 
-def remove(folder):
+def package_names(folder):
     query = "rpm --query --queryformat '%{NAME} ' --package" if IS_RPM else "dpkg-deb --show --showformat '${Package} '"
-    names = "".join(shell(f"{query} {file}") for file in package_files(folder))
+    return "".join(shell(f"{query} {file}") for file in package_files(folder))
+
+
+def remove(folder):
+    names = package_names(folder)
     return shell(("rpm --erase " if IS_RPM else "dpkg --remove ") + names, 2 * LIMIT)
 
 
@@ -45,6 +54,27 @@ class Packages(CliTest):
     def compile_example(self):
         write("/srv/program.c", code_blocks("README.md", "c")[0])
         shell("cc /srv/program.c -o /srv/program $(pkg-config --cflags --libs clusapi)")
+
+    def refuse_removal(self):
+        """Makes this a stopped node of a cluster with a group, for a while."""
+        if not shutil.which("crm_mon"):
+            print("not tried without Pacemaker: a refused removal", file=sys.stderr)
+            return
+        write("/etc/corosync/corosync.conf", "")
+        cib = write("/var/lib/pacemaker/cib/cib.xml", CIB)
+        names = package_names(NEW)
+        erase = "rpm --erase" if IS_RPM else "apt-get remove --yes"
+        self.assertIn("\n  web\n", shell(f"! {erase} {names} 2>&1", 2 * LIMIT))
+        shell("systemctl is-active clusportd && clusport resource restart after --wait")
+        if IS_RPM:
+            shell("rpm --query clusport-pacemaker")
+        else:
+            states = shell("dpkg-query --show --showformat '${db:Status-Abbrev}' " + names)
+            self.assertEqual(states.split(), ["ii"] * len(names.split()))
+            shell(f"{erase} clusport-lab")
+        shell(f"CLUSPORT_FORCE_REMOVAL=1 {erase} clusport-pacemaker")
+        install(NEW)
+        os.unlink(cib)
 
     def test_life(self):
         machine.use_system_names()
@@ -93,6 +123,7 @@ class Packages(CliTest):
         shell("until clusport ports | grep -q group.at-risk; do :; done; clusport resource fail after")
         until(lambda: any(": g " in text for text in webhook.messages), lambda: webhook.messages)
 
+        self.refuse_removal()
         link = "/etc/systemd/system/multi-user.target.wants/clusport-hook@page.service"
         os.makedirs(os.path.dirname(link), exist_ok=True)
         os.symlink("/lib/systemd/system/clusport-hook@.service", link)
