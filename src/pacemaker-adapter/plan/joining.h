@@ -5,9 +5,10 @@
 #include "pacemaker-adapter/plan/plan.h"
 
 /* A stopped member of a <group> stops whatever is colocated with the group or ordered after it, and
- * crmsh moves a member's ban to the whole group when it regroups. So a new member is "joining" until
- * it runs: it is a primitive of its own, with constraints that make it act like the group's last
- * member. Programs see it as that. Moving it into the <group> while both run restarts nothing. */
+ * crmsh moves a member's ban to the whole group when it regroups. So a new member is "joining"
+ * until it runs: it is a primitive of its own, with constraints that make it act like the group's
+ * last member. Programs see it as that. Moving it into the <group> while both run restarts
+ * nothing. */
 
 /* `member` is a new primitive of the update. */
 void joining_tie_to_group(struct plan *p, xmlNode *member, const struct cib_group *g);
