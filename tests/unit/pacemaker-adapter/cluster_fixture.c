@@ -21,6 +21,7 @@ static void forget(struct cluster *c)
     if (c->snapshot.tree)
         xmlFreeDoc(c->snapshot.tree->doc);
     cib_state_destroy(c->snapshot.state);
+    objects_destroy(TAKE_PTR(c->snapshot.objects));
     c->snapshot.tree = NULL;
     c->snapshot.state = NULL;
 }
@@ -32,6 +33,7 @@ static void load(struct cluster *c)
     xmlDoc *doc = xmlReadFile(c->cib, NULL, XML_PARSE_NOBLANKS);
     assert_non_null(doc);
     c->snapshot.tree = xmlDocGetRootElement(doc);
+    c->snapshot.objects = objects_create();
     assert_int_equal(cib_state_create(c->snapshot.tree, time(NULL), &c->snapshot.state), 0);
 }
 
