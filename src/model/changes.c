@@ -302,7 +302,8 @@ bool object_set_state(struct model *m, struct object *o, uint32_t state, const c
     if (!object_change_state(m, o, state, reason) && has_new_detail)
         emit_text_property(m, change_property_kind(o->type, PROPERTIES_COMMON), o,
                            detail_property(o->type), replaced, o->detail);
-    if (o->has_moved && !object_is_in_transition(o))
+    const bool is_stopped = o->type == OBJECT_RESOURCE && state == RESOURCE_OFFLINE;
+    if (o->has_moved && !is_stopped && !object_is_in_transition(o))
         emit_shown_state(m, o, object_shown_state(o), object_shown_state(o), reason);
     return has_new_state;
 }
