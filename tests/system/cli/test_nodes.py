@@ -85,7 +85,10 @@ class Nodes(CliTest):
             watches.append(self.watch("--since", str(reached), socket=third.socket))
             cluster.network.merge()
             until(lambda: second.set_value("c"))
-            self.assertEqual(next_event()[1], "Test")
+            # The node can answer again, which is another RECONNECT.
+            events = {name: flag for flag, name in (next_event(), next_event())}
+            self.assertEqual(set(events), {"Test", "prod"})
+            self.assertEqual(events["prod"], RECONNECT)
             last = self.revision_at(second)
             for watch in watches:
                 self.assert_delivers(watch, reached + 1, last)
