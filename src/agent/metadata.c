@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/metadata.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -89,6 +90,24 @@ int metadata_add_defaults(const char *xml, struct parameters *ret)
             return -ENOMEM;
     }
     return 0;
+}
+
+bool metadata_wants_boolean(const char *text, const char *parameter, const char *value)
+{
+    for (const char *at = text; (at = strstr(at, "<parameter ")); at++) {
+        char name[ATTRIBUTE_SIZE], type[ATTRIBUTE_SIZE];
+        const char *content = strstr(at, "<content "), *end = strstr(at, "</parameter>");
+
+        read_xml_attribute(at, "name", name);
+        if (strcmp(name, parameter) != 0 || !content || !end || content > end)
+            continue;
+        for (const char *word = at + 1; (word = strstr(word, value)) && word < end; word++)
+            if (!isalnum((unsigned char)word[-1]) && !isalnum((unsigned char)word[strlen(value)]))
+                return false;
+        read_xml_attribute(content, "type", type);
+        return strcmp(type, "boolean") == 0;
+    }
+    return false;
 }
 
 /* Accepts any spelling of the attribute, because in doubt a parameter is secret. */
