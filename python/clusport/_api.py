@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import ctypes
+import logging
 import functools
 import sys
 from collections.abc import Callable
@@ -176,6 +177,13 @@ def why(code: int) -> str:
     from_system, ignore_inserts = 0x1000, 0x200
     lib.FormatMessageW(from_system | ignore_inserts, None, code, 0, text, len(text), None)
     return text.value.strip() or "unknown error"
+
+
+def log_warning(name: str) -> None:
+    """Logs the service's warning about this thread's last call, which has succeeded."""
+    warning = lib.ClusportGetReason().decode()
+    if warning:
+        logging.getLogger("clusport").warning("%s: %s", name, warning)
 
 
 def next_notification(port: int) -> tuple[int, Optional[Any]]:

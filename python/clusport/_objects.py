@@ -180,6 +180,7 @@ class _Configured(_Object):
         with self._opened() as handle:
             known = _values.read_formats(self._control(handle, formats))
             self._control(handle, code, _values.write_properties(properties, known))
+            _api.log_warning(self.name)
 
     @property
     def properties(self) -> dict[str, Value]:
@@ -229,6 +230,7 @@ class Group(_Configured):
         with self._opened() as handle:
             data = _first_properties(self._cluster._handle, type, properties)
             check_code(lib.ClusportCreateResource(handle, name, type, None, 0, data, len(data)), f"cannot create resource '{name}'")
+            _api.log_warning(name)
 
     @property
     def resources(self) -> list[Resource]:

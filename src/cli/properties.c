@@ -12,6 +12,7 @@
 #include "base/shell_words.h"
 #include "cli/diagnostics.h"
 #include "cli/quantity.h"
+#include "cli/request_options.h"
 #include "cli/suggest.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
@@ -571,6 +572,7 @@ static int store_property_list(struct cli *cli, const struct property_change *ch
                                DWORD size, const char *failure)
 {
     const DWORD r = control_by_code(change->handle, change->set_code, list, size, NULL, 0, NULL);
+    print_request_warning(cli, r);
     return r == ERROR_SUCCESS || r == ERROR_RESOURCE_PROPERTIES_STORED
                ? EXIT_DONE
                : cli_fail(cli, r, "%s", failure);

@@ -70,7 +70,9 @@ int take_request_options(struct cli *cli, int *argc, char **argv)
 
 void print_request_warning(const struct cli *cli, DWORD result)
 {
-    if ((result == ERROR_SUCCESS || result == ERROR_IO_PENDING) && *ClusportGetReason())
+    if ((result == ERROR_SUCCESS || result == ERROR_IO_PENDING ||
+         result == ERROR_RESOURCE_PROPERTIES_STORED) &&
+        *ClusportGetReason())
         cli_note(cli, "warning: %s", ClusportGetReason());
 }
 

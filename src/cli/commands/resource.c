@@ -210,6 +210,7 @@ static int send_new_resource(struct cli *cli, HGROUP group, const char *name, co
                                            common->list_size, own->list, own->list_size);
     free(wide_name);
     free(wide_type);
+    print_request_warning(cli, r);
     SetLastError(r);
     if (r == ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND)
         return cli_last_error(cli, "cannot use type", type);
