@@ -37,7 +37,8 @@ CLUSAPI_FUNCTION const char *WINAPI ClusportVersion(void);
 /* Returns why this thread's last call to the service failed, beyond its error code. The reason is one human-readable line
  * of UTF-8, such as "only root and members of the group wheel may change this cluster" or "the type 'Physical Disk' has
  * no property 'Devcie'; it has Device, Directory, FSType and Options". It is "" if nothing more is known, or if the call
- * succeeded. But a start, restart, cleanup or resume can leave a warning here about a replica with old data.
+ * succeeded. But a start, restart, cleanup or resume can leave a warning here about a replica with old data,
+ * and a call that sets properties about one that will not do what it says.
  * It is never NULL, and stays valid until the thread's next call. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportGetReason(void);
 

@@ -14,6 +14,9 @@ struct creation {
 
 /* Takes such a command apart; *ret borrows from it. Returns a Win32 code. */
 uint32_t creation_read(const struct model *m, const struct model_command *in, struct creation *ret);
+/* Does the same with a type that need not be in the model. */
+uint32_t creation_read_with_type(const struct model *m, const struct model_command *in,
+                                 struct resource_type *type, struct creation *ret);
 /* Checks the list of c->common or c->private_. Returns a Win32 code. */
 uint32_t creation_check_list(const struct model *m, const struct creation *c,
                              const struct model_command *set);

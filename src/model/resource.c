@@ -11,19 +11,24 @@
 
 uint32_t creation_read(const struct model *m, const struct model_command *in, struct creation *ret)
 {
-    struct creation c = {
-        .draft = {.o = {.type = OBJECT_RESOURCE,
-                        .id = (char *)in->new_id,
-                        .name = (char *)in->name,
-                        .state = RESOURCE_OFFLINE},
-                  .group = object_find(m, OBJECT_GROUP, in->parent_id),
-                  .resource_type = object_find(m, OBJECT_RESOURCE_TYPE, in->type_name)},
-        .common = {.kind = COMMAND_SET_COMMON_PROPERTIES,
-                   .object_type = OBJECT_RESOURCE,
-                   .object_id = in->new_id},
-        .private_ = {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
-                     .object_type = OBJECT_RESOURCE,
-                     .object_id = in->new_id}};
+    return creation_read_with_type(m, in, object_find(m, OBJECT_RESOURCE_TYPE, in->type_name), ret);
+}
+
+uint32_t creation_read_with_type(const struct model *m, const struct model_command *in,
+                                 struct resource_type *type, struct creation *ret)
+{
+    struct creation c = {.draft = {.o = {.type = OBJECT_RESOURCE,
+                                         .id = (char *)in->new_id,
+                                         .name = (char *)in->name,
+                                         .state = RESOURCE_OFFLINE},
+                                   .group = object_find(m, OBJECT_GROUP, in->parent_id),
+                                   .resource_type = type},
+                         .common = {.kind = COMMAND_SET_COMMON_PROPERTIES,
+                                    .object_type = OBJECT_RESOURCE,
+                                    .object_id = in->new_id},
+                         .private_ = {.kind = COMMAND_SET_PRIVATE_PROPERTIES,
+                                      .object_type = OBJECT_RESOURCE,
+                                      .object_id = in->new_id}};
     if (!c.draft.group)
         return ERR_GROUP_NOT_FOUND;
     if (!c.draft.resource_type)

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "service/ops/codes.h"
 #include "service/ops/disk_guard.h"
+#include "service/setting_warnings.h"
 
 static void service_client_close(void *data)
 {
@@ -237,12 +238,24 @@ void request_answer(struct request *r, uint32_t result)
         pipeline_when_durable(r->service->pipeline, &r->flight.wait);
 }
 
+/* Adds the service's warning to that of the engine, if the command has succeeded. */
+static void add_warning_to_reply(struct request *r)
+{
+    const char *first = r->flight.reason;
+    if (!r->warning || (r->flight.result && r->flight.result != ERR_RESOURCE_PROPERTIES_STORED))
+        return;
+    _cleanup_free_ char *both = first && *first ? text_format("%s; %s", first, r->warning) : NULL;
+    rpc_call_explain(r->call, both ? both : r->warning);
+}
+
 /* Replies to a command that is done. Opening a handle or sending the reply can still fail, but must not report
  * ERROR_NOT_ENOUGH_MEMORY: the client would conclude that nothing was done. */
 static void on_request_durable(struct pipeline_wait *w, uint32_t error)
 {
     struct request *r = container_of(w, struct request, flight.wait);
     rpc_call_explain(r->call, r->flight.reason);
+    if (!error)
+        add_warning_to_reply(r);
     free(TAKE_PTR(r->flight.reason));
     rpc_call_changed(r->call);
     if (error) {
@@ -278,6 +291,8 @@ static void request_submit(struct request *r, struct model_command *command, _un
 
 void request_end(struct request *r, struct model_command *command, uint32_t code)
 {
+    if (!code)
+        code = setting_warnings_prepare(r, command);
     if (!code && command->kind != COMMAND_NONE)
         code = disk_guard_check(r, command, 1, request_submit, NULL);
     if (code == REQUEST_PENDING)

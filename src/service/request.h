@@ -58,6 +58,7 @@ struct request {
     /* Turns the model's answer into the call's result, when that answer is durable. May be NULL. It returns
      * REQUEST_PENDING if it has passed another command to request_end(). */
     uint32_t (*finish)(struct request *r, uint32_t result);
+    char *warning; /* text for the caller if the command succeeds, or NULL */
     /* request_create() sets these for the object that the command creates. */
     char new_id[GUID_TEXT_SIZE];
     unsigned new_kind;

@@ -6,21 +6,11 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
+#include "model/property_effects.h"
 
 /* Decides when a failed resource starts again, and explains it to people. */
 
 #define MAX_BACKOFF_MS 120000u
-
-/* Returns whether the delay doubles with each restart. An administrator who has changed one of these properties gets
- * what they say instead. */
-static bool uses_backoff(const struct managed_resource *m)
-{
-    const struct object *o = &m->r->o;
-    return object_dword(o, "RestartDelay") == DEFAULT_RESTART_DELAY_MS &&
-           object_dword(o, "RestartThreshold") == DEFAULT_RESTART_THRESHOLD &&
-           object_dword(o, "RestartPeriod") == DEFAULT_RESTART_PERIOD_MS &&
-           object_dword(o, "RetryPeriodOnFailure") == DEFAULT_RETRY_PERIOD_MS;
-}
 
 /* Returns the number of restarts in the current RestartPeriod. */
 static uint32_t count_restarts(const struct failover *f, const struct managed_resource *m)
@@ -40,7 +30,7 @@ static uint32_t count_earlier_restarts(const struct failover *f, const struct ma
 static bool has_restart_left(const struct failover *f, const struct managed_resource *m)
 {
     return m->reason == REASON_ENGINE || m->has_prerequisite_back ||
-           (m->is_counted && !uses_backoff(m)) ||
+           (m->is_counted && !restart_uses_backoff(&m->r->o)) ||
            count_earlier_restarts(f, m) < object_dword(&m->r->o, "RestartThreshold");
 }
 
@@ -60,12 +50,11 @@ static uint32_t restart_delay(const struct failover *f, const struct managed_res
         return NEVER;
     if (m->has_prerequisite_back)
         return 0;
-    if (m->reason != REASON_ENGINE && uses_backoff(m))
+    if (m->reason != REASON_ENGINE && restart_uses_backoff(&m->r->o))
         return backoff_delay(count_earlier_restarts(f, m));
     if (has_restart_left(f, m))
         return object_dword(o, "RestartDelay");
-    uint32_t retry_ms = object_dword(o, "RetryPeriodOnFailure");
-    return retry_ms == NEVER ? NEVER : MAX(retry_ms, object_dword(o, "RestartPeriod"));
+    return restart_retry_ms(o);
 }
 
 bool managed_restarts_automatically(const struct failover *f, const struct managed_resource *m)
@@ -86,7 +75,7 @@ char *managed_explain_failure(struct failover *f, const struct managed_resource 
         text = text_format("%s; it will not restart automatically", failure);
     else if (has_restart_left(f, m))
         text = text_format("%s; next start at %s", failure, at);
-    else if (uses_backoff(m))
+    else if (restart_uses_backoff(&m->r->o))
         text = text_format("%s; next start at %s, after %" PRIu32 " restarts; to start it now: "
                            "clusport resource online %s",
                            failure, at, count_earlier_restarts(f, m), shell_name(m->r->o.name, ""));
@@ -110,7 +99,7 @@ void managed_plan_restart(struct failover *f, struct managed_resource *m)
 {
     uint32_t delay_ms = restart_delay(f, m);
     bool is_restart = managed_restarts_automatically(f, m);
-    bool is_backoff = delay_ms != NEVER && uses_backoff(m);
+    bool is_backoff = delay_ms != NEVER && restart_uses_backoff(&m->r->o);
     if ((is_restart || is_backoff) && !m->is_counted && m->reason != REASON_ENGINE &&
         !m->has_prerequisite_back) {
         uint32_t count = count_restarts(f, m);
@@ -126,7 +115,7 @@ void managed_plan_restart(struct failover *f, struct managed_resource *m)
 void managed_begin_time_online(struct failover *f, struct managed_resource *m)
 {
     m->online_ms = f->now_ms;
-    if (uses_backoff(m) && count_restarts(f, m) > 0)
+    if (restart_uses_backoff(&m->r->o) && count_restarts(f, m) > 0)
         model_record_restarts(f->model, m->r, m->r->restart_count, f->now_ms);
 }
 

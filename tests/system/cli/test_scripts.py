@@ -140,7 +140,7 @@ class Export(CliTest):
         self.new_service().start()
         self.do("group create db", "group create web", "group set web Priority=3000", "group depend web db",
                 f"resource create disk --group web {DUMMY} fake=dummy",
-                "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= RestartDelay=2s",
+                "resource create app --group web --type 'Generic Application' 'CommandLine=sleep 1000' CurrentDirectory= IsAlivePollInterval=2s",
                 "resource depend app disk")
         return self.done("export")
 
@@ -149,7 +149,7 @@ class Export(CliTest):
             "group create --or-update 'db'", "group create --or-update 'web'", "group set 'web' 'Priority=3000'",
             "resource create --or-update 'disk' --group 'web' --type 'ocf:heartbeat:Dummy' 'fake=dummy'",
             "resource create --or-update 'app' --group 'web' --type 'Generic Application' 'CommandLine=sleep 1000' 'CurrentDirectory='",
-            "resource set --common 'app' 'RestartDelay=2000'", "resource depend --or-update 'app' 'disk'",
+            "resource set --common 'app' 'IsAlivePollInterval=2000'", "resource depend --or-update 'app' 'disk'",
             "group depend --or-update 'web' 'db'"))])
         self.assertEqual(run("export").stderr, "")
         self.done("resource", "set", "app", "Environment=KEY=hunter2")

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/setting_warnings.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "agent/metadata.h"
+#include "agent/source.h"
+#include "base/text.h"
+#include "model/creation.h"
+#include "model/json_text.h"
+#include "model/property_effects.h"
+
+static bool is_yes_or_no(const char *text)
+{
+    static const char *const words[] = {"true", "false", "yes", "no", "on", "off", "1", "0"};
+    for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+        if (text_equal(text, words[i]))
+            return true;
+    return false;
+}
+
+/* Returns whether ClusPort or Pacemaker reads this private property as yes or no. */
+static bool is_cluster_switch(const char *name)
+{
+    static const char *const names[] = {"ShowPhysicalDisks",    "SingleNode",
+                                        "Pacemaker.is-managed", "Pacemaker.maintenance",
+                                        "Pacemaker.critical",   "Pacemaker.allow-migrate"};
+    for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+        if (text_equal(name, names[i]))
+            return true;
+    return false;
+}
+
+static int warn_of_unclear_switches(const struct request *r, const struct object *o,
+                                    const struct property_table *changes, struct buffer *warnings)
+{
+    _cleanup_(buffer_fini) struct buffer source = {0};
+    json_auto_t *definition = NULL;
+    if (o->type == OBJECT_RESOURCE) {
+        const struct agent_options agents = {.ocf_path = r->service->options->ocf_path};
+        const char *json = ((const struct resource *)o)->resource_type->definition;
+        if (json_text_parse(json, strlen(json), NULL, &definition) == -ENOMEM ||
+            agent_source_read(&agents, definition, &source) < 0)
+            return -ENOMEM;
+    }
+    for (size_t i = 0; i < changes->count; i++) {
+        const struct property *p = &changes->items[i], *old = property_find(&o->private_, p->name);
+        if (p->format != PROPERTY_SZ || p->size <= 1 || is_yes_or_no(p->data) ||
+            (old && property_equal(old, p)))
+            continue;
+        const json_t *declared = definition_find_property(definition, "name", p->name);
+        const char *parameter =
+            declared ? json_string_value(json_object_get(declared, "parameter")) : p->name;
+        /* The warning leaves the value out, because it may be a secret. */
+        if (is_cluster_switch(p->name) ||
+            (parameter && source.size > 0 &&
+             metadata_wants_boolean((const char *)source.data, parameter, p->data)))
+            buffer_printf(warnings, "; the value of %s is neither yes nor no: use true or false",
+                          p->name);
+    }
+    return 0;
+}
+
+/* Accepts an object of NULL and a malformed list, which the command itself refuses. */
+static int warn_of_property_list(const struct request *r, const struct object *o,
+                                 const struct model_command *set, struct buffer *warnings)
+{
+    _cleanup_(property_table_fini) struct property_table changes = {0};
+    if (!o || set->size == 0)
+        return 0;
+    const int result = property_list_decode(set->data, set->size, &changes);
+    if (result < 0)
+        return result == -ENOMEM ? result : 0;
+    if (set->kind == COMMAND_SET_COMMON_PROPERTIES)
+        return property_effects_warn(request_model(r), o, &changes, warnings);
+    return warn_of_unclear_switches(r, o, &changes, warnings);
+}
+
+static int warn_of_creation(const struct request *r, const struct model_command *in,
+                            struct buffer *warnings)
+{
+    struct creation c;
+    struct resource_type future = {.o.type = OBJECT_RESOURCE_TYPE};
+    _cleanup_free_ char *definition = NULL;
+    uint32_t code = creation_read(request_model(r), in, &c);
+    /* An agent becomes a type only with its first resource. */
+    if (code == ERR_CLUSTER_RESOURCE_TYPE_NOT_FOUND) {
+        json_auto_t *json = json_pack("{s:s}", "agent", in->type_name);
+        definition = json ? json_dumps(json, JSON_COMPACT) : NULL;
+        if (!definition)
+            return -ENOMEM;
+        future.definition = definition;
+        code = creation_read_with_type(request_model(r), in, &future, &c);
+    }
+    if (code)
+        return 0;
+    const int result = warn_of_property_list(r, &c.draft.o, &c.common, warnings);
+    return result < 0 ? result : warn_of_property_list(r, &c.draft.o, &c.private_, warnings);
+}
+
+static int warn_of_command(const struct request *r, const struct model_command *in,
+                           struct buffer *warnings)
+{
+    if (in->kind == COMMAND_SET_COMMON_PROPERTIES || in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
+        return warn_of_property_list(r, find_object(r, in->object_type, in->object_id), in,
+                                     warnings);
+    return in->kind == COMMAND_CREATE_RESOURCE && in->size > 0 ? warn_of_creation(r, in, warnings)
+                                                               : 0;
+}
+
+uint32_t setting_warnings_prepare(struct request *r, const struct model_command *command)
+{
+    _cleanup_(buffer_fini) struct buffer warnings = {0};
+    if (warn_of_command(r, command, &warnings) < 0 || buffer_failed(&warnings))
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (warnings.size == 0)
+        return ERR_SUCCESS;
+    if (buffer_append(&warnings, "", 1) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_text(r, (const char *)warnings.data + strlen("; "), &r->warning);
+}
