@@ -59,6 +59,7 @@ if has_adapter
     'plan/operation.c',
     'plan/order.c',
     'plan/new_group.c',
+    'plan/defeated.c', 'plan/first_start.c',
     'plan/parking.c',
     'plan/pause.c',
     'plan/plan.c',

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "pacemaker-adapter/plan/first_start.h"
 #include "pacemaker-adapter/plan/joining.h"
 #include "pacemaker-adapter/plan/new_group.h"
 #include "pacemaker-adapter/plan/parking.h"
@@ -55,11 +56,12 @@ static void clear_leftovers(struct upkeep *u)
         n = new_group_find_leftover(u->snapshot);
     if (!n && cluster_snapshot_may_write(u->snapshot))
         n = parking_find_leftover(u->snapshot);
-    if (!n)
-        return;
     cib_edit_begin(&e, u->snapshot->tree);
-    cib_edit_remove(&e, n);
-    if (!e.code)
+    if (n)
+        cib_edit_remove(&e, n);
+    if (cluster_snapshot_may_write(u->snapshot))
+        first_start_remove_leftovers(u->snapshot, &e);
+    if (!e.code && e.remove.size > 0)
         u->removal_path = strndup((const char *)e.remove.data, e.remove.size);
     if (u->removal_path &&
         cib_connection_write(u->connection, CIB_WRITE_REMOVE, u->removal_path, NULL,

@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "pacemaker-adapter/plan/config.h"
+#include "pacemaker-adapter/plan/defeated.h"
 #include "pacemaker-adapter/plan/maintenance.h"
 #include "pacemaker-adapter/plan/move.h"
 #include "pacemaker-adapter/plan/nested_disks.h"
@@ -75,6 +76,7 @@ void plan_request(struct plan *p)
                 plan_order_nested_disks(p);
             plan_keep_failures_of_replicas(p);
             plan_warn_of_incomplete(p);
+            plan_warn_of_defeated(p);
             return;
         }
     }

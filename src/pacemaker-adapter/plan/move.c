@@ -12,6 +12,7 @@
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/version.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/plan/first_start.h"
 #include "pacemaker-adapter/plan/new_group.h"
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/report/config.h"
@@ -172,11 +173,12 @@ static bool is_move_of_group(const xmlNode *constraint, const char *group)
     return id && g_str_has_prefix(id, CIB_MOVE) && cib_has(constraint, "rsc", group);
 }
 
-/* Returns the first constraint of a move of the group, or NULL. */
+/* Returns the first constraint that moves the group, also for its first start, or NULL. */
 static xmlNode *find_move_of_group(const xmlNode *constraints, const char *group)
 {
     CIB_FOREACH (n, constraints, NULL) {
-        if (is_move_of_group(n, group))
+        if (is_move_of_group(n, group) ||
+            (cib_id_has_prefix(n, FIRST_START) && cib_has(n, "rsc", group)))
             return n;
     }
     return NULL;

@@ -14,7 +14,7 @@ void plan_mark_new_group(struct plan *p, xmlNode *anchor);
 void plan_place_group(struct plan *p, const struct cib_group *g);
 /* Returns whether the group's anchor has been started. */
 bool plan_is_anchor_online(const struct plan *p, const struct cib_group *g);
-/* Returns the mark of a group that another tool has started, or NULL. */
+/* Returns the mark of a group that has begun to run, or NULL. */
 const xmlNode *new_group_find_leftover(const struct cluster_snapshot *snapshot);
 
 #endif

@@ -2,8 +2,8 @@
 #include "pacemaker-adapter/plan/parking.h"
 
 #include "pacemaker-adapter/cib/parking_ban.h"
+#include "pacemaker-adapter/plan/first_start.h"
 #include "pacemaker-adapter/plan/joining.h"
-#include "pacemaker-adapter/plan/new_group.h"
 
 static const xmlNode *find_parking_ban(const struct plan *p, const char *id)
 {
@@ -88,7 +88,7 @@ void plan_unpark(struct plan *p, const struct cib_resource *r)
         cib_edit_remove(&p->edit, ban);
     plan_remove_parking_twin(p, r->id);
     joining_restore_ties(p, r);
-    plan_place_group(p, r->in);
+    plan_first_start(p, r->in);
 }
 
 void plan_warn_of_incomplete(struct plan *p)

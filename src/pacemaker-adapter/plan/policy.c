@@ -60,6 +60,15 @@ static void keep_apart(struct plan *p, const char *a, const char *b)
     cib_edit_attribute(&p->edit, n, "score", APART_SCORE);
 }
 
+const char *policy_find_group_apart(const xmlNode *constraint, const char *group)
+{
+    if (!cib_id_has_prefix(constraint, APART))
+        return NULL;
+    if (cib_has(constraint, "rsc", group))
+        return cib_attribute(constraint, "with-rsc");
+    return cib_has(constraint, "with-rsc", group) ? cib_attribute(constraint, "rsc") : NULL;
+}
+
 /* Keeps the group apart from these groups and no others. */
 static void write_groups_apart(struct plan *p, const char *id, const json_t *groups)
 {
@@ -77,9 +86,8 @@ static void write_groups_apart(struct plan *p, const char *id, const json_t *gro
             cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
     }
     CIB_FOREACH (old, plan_constraints(p), NULL) {
-        const char *other = cib_attribute(old, cib_has(old, "rsc", id) ? "with-rsc" : "rsc");
-        bool is_own = cib_has(old, "rsc", id) || cib_has(old, "with-rsc", id);
-        if (cib_id_has_prefix(old, APART) && is_own && !json_object_get(stay, other))
+        const char *other = policy_find_group_apart(old, id);
+        if (other && !json_object_get(stay, other))
             cib_edit_remove(&p->edit, old);
     }
 }

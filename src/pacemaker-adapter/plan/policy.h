@@ -4,6 +4,12 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
+#define PREFER "clusapi-prefer-" /* prefix of the constraints for preferred owners */
+#define BEST_PREFERENCE 900      /* below STICKINESS: a preference alone moves no group */
+
+/* Returns the group that a constraint for class names keeps apart from this one, or NULL. */
+const char *policy_find_group_apart(const xmlNode *constraint, const char *group);
+
 /* Plans the policies that follow from the properties of a group, and the possible owners of a resource. */
 
 /* Writes the fields "failback" and "apart" of the command "set". */

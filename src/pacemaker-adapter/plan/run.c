@@ -12,10 +12,10 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/parking.h"
+#include "pacemaker-adapter/plan/policy.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/instance.h"
 
-#define BEST_PREFERENCE 900 /* below STICKINESS: a preference alone moves no group */
 /* A request that stops resources only until its next stage spells the role like "crm_resource --restart". Other tools write
  * "Stopped", so the CIB shows when an administrator disables such a resource meanwhile. */
 #define INTERIM_STOP "stopped"
@@ -435,14 +435,13 @@ static void prefer_node(struct plan *p, const char *group, const char *node, int
     xmlNode *n = NULL;
     snprintf(text, sizeof(text), "%d", score);
     CIB_FOREACH (old, plan_constraints(p), NULL) {
-        const char *id = cib_attribute(old, "id");
-        if (id && strncmp(id, "clusapi-prefer-", 15) == 0 && cib_has(old, "rsc", group) &&
+        if (cib_id_has_prefix(old, PREFER) && cib_has(old, "rsc", group) &&
             cib_has(old, "node", node))
             n = cib_edit_existing(&p->edit, old);
     }
     if (!n)
         n = cib_edit_new(&p->edit, cib_edit_section(&p->edit, "constraints"), "rsc_location",
-                         "clusapi-prefer-%s-%s", group, node);
+                         PREFER "%s-%s", group, node);
     cib_edit_attribute(&p->edit, n, "rsc", group);
     cib_edit_attribute(&p->edit, n, "node", node);
     cib_edit_attribute(&p->edit, n, "score", text);
@@ -472,9 +471,8 @@ void plan_prefer(struct plan *p)
         prefer_node(p, g->group->id, o->node->name, preference_of(i, json_array_size(nodes)));
     }
     CIB_FOREACH (old, plan_constraints(p), NULL) {
-        const char *own = cib_attribute(old, "id"), *node = cib_attribute(old, "node");
-        bool stays = !own || !node || strncmp(own, "clusapi-prefer-", 15) != 0 ||
-                     !cib_has(old, "rsc", g->group->id);
+        const char *node = cib_attribute(old, "node");
+        bool stays = !node || !cib_id_has_prefix(old, PREFER) || !cib_has(old, "rsc", g->group->id);
         json_array_foreach (nodes, i, id)
             stays = stays || strcmp(plan_named(p, id)->node->name, node) == 0;
         if (!stays)
