@@ -13,3 +13,7 @@ test('python-positions', files('test_positions.py'), args: meson.project_build_r
 # This test has several clusters at once, each with a history of its own.
 test('python-lab', files('test_lab.py'), args: meson.project_build_root(), depends: [clusapi_lib, clusport, clusportd, shipped_agents],
   env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib', 'CLUSPORT_UNCHECKED': '1'}, suite: 'plain', timeout: 180)
+
+test('python-effects', files('test_effects.py'), args: meson.project_build_root(),
+  depends: [clusapi_lib, clusport, clusportd, engine_stage, lone_group, shipped_agents],
+  env: {'LD_LIBRARY_PATH': meson.project_build_root() / 'src/lib'}, suite: 'plain', timeout: 180)

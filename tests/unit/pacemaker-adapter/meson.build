@@ -39,7 +39,7 @@ if has_adapter
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
   foreach name, file : {'requests': 'request', 'moves': 'plan_move', 'obstacle': 'obstacle', 'edits': 'cib_edit',
-      'previews': 'preview'}
+      'previews': 'preview', 'effects': 'effects'}
     test('pacemaker-' + name, executable('test_pacemaker_' + name, 'test_' + file + '.c', dependencies: requests_dep),
       suite: 'unit', timeout: 300)
   endforeach

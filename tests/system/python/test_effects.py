@@ -1,0 +1,169 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""Goes through src/model/property_effects.def: a property applies, or its change causes a warning.
+tests/unit/pacemaker-adapter/test_effects.c asks the scheduler about the rest."""
+
+import re
+import subprocess
+from ctypes import c_void_p
+
+import clusport
+from clusport import _api, _values
+from commands import CommandTest, outcome
+from files import read
+from harness import BUILD, LIMIT, SOURCE, main, until
+from scripted_adapter import PacemakerTest, group, resource
+
+DUMMY = "ocf:heartbeat:Dummy"
+VALUES = {"AntiAffinityClassNames": ["db"], "PreferredSite": "north", "NodeWeight": 0,
+          "DefaultOwner": 2}
+FORMATS = {int: 2, str: 3, list: 5}  # CLUSPROP_FORMAT_*
+STARTED = "online a; succeed; "
+FAILED_OFTEN = "set a RestartThreshold 0; " + STARTED + "fail a; succeed; "
+# The value for each property, and the steps of a scenario in which it changes the agent's calls.
+SCENARIOS = {
+    "PendingTimeout": (77000, "online a"),
+    "DeadlockTimeout": (77000, STARTED + "suspect a"),
+    "IsAlivePollInterval": (700, STARTED + "wait 700"),
+    "LooksAlivePollInterval": (700, STARTED + "wait 700"),
+    "RestartAction": (0, STARTED + "fail a; succeed; wait 500"),
+    "RestartThreshold": (0, STARTED + "fail a; succeed; wait 500"),
+    "RestartDelay": (700, STARTED + "fail a; succeed; wait 500"),
+    "RestartPeriod": (7200000, FAILED_OFTEN + "wait 3600000"),
+    "RetryPeriodOnFailure": (900000, FAILED_OFTEN + "wait 900000"),
+    "Priority": (0, STARTED + "boot; exit a 7"),
+}
+
+
+def read_source() -> dict[tuple[str, str], list[str]]:
+    """Returns the three cells of each object and property, in the manual's words."""
+    rows = re.findall(r"^(\w+)\((\w+), (\w+), (.*)\)$",
+                      re.sub('".*?"', "ADVICE", read(f"{SOURCE}/src/model/property_effects.def")),
+                      re.M)
+    short = {"NOWHERE": "-, -, -", "ONE_MACHINE": "APPLIES, -, -"}
+    words = {"APPLIES": "yes", "REFUSED": "refused"}
+    return {(kind.lower().replace("_", " "), name):
+            [words.get(cell, "no") for cell in short.get(macro, cells).split(", ")]
+            for macro, kind, name, cells in rows}
+
+
+TABLE = read_source()
+
+
+def set_common(cluster: clusport.Cluster, kind: str, name: str, key: str) -> str:
+    """Gives a property a new value through the C API, and returns the warning."""
+    usual = 1500 if key.endswith("Delay") else 777000 if re.search("Timeout|Interval", key) else 1
+    value = VALUES.get(key, usual)
+    data = _values.write_properties({key: value}, {key.lower(): FORMATS[type(value)]})
+    part, number = {"resource": ("Resource", 1), "resource type": ("ResourceType", 2),
+                    "group": ("Group", 3), "node": ("Node", 4), "cluster": ("", 7)}[kind]
+    target = [c_void_p(cluster._handle), *([name] if kind == "resource type" else [])]
+    if kind in ("resource", "group", "node"):
+        target = [c_void_p(getattr(_api.lib, f"OpenCluster{part}")(cluster._handle, name))]
+    code = getattr(_api.lib, f"Cluster{part}Control")(
+        *target, None, _api.SET_COMMON & 0xFFFFFF | number << 24, data, len(data), None, 0, None)
+    assert code == 0, (key, _api.why(code))
+    return _api.lib.ClusportGetReason().decode()
+
+
+def check_column(test: CommandTest, column: int, group_name: str, resource_name: str) -> None:
+    with clusport.Cluster() as cluster:
+        names = {"resource": resource_name, "group": group_name, "resource type": DUMMY,
+                 "node": cluster.groups[group_name].owner, "cluster": ""}
+        for (kind, key), cells in TABLE.items():
+            warning = set_common(cluster, kind, names[kind], key)
+            test.assertEqual(bool(re.search(f"{key} has no effect .+: .+", warning)),
+                             cells[column] == "no", (kind, key, warning))
+
+
+def list_agent_calls(steps: str) -> list[str]:
+    lines = f"group G a; {steps}\n\n".replace("; ", "\n")
+    output = subprocess.run([f"{BUILD}/tests/unit/engine/stage"], input=lines, text=True,
+                            capture_output=True, check=True, timeout=LIMIT).stdout
+    return re.findall(r"^\f*((?:start|look at|check) a\b.*)", output, re.M)
+
+
+class OneMachine(CommandTest):
+    def warning(self, *arguments: str) -> str:
+        code, _, errors = outcome(*arguments)
+        self.assertEqual(code, 0, errors)
+        return errors
+
+    def test_the_manual_has_the_table(self) -> None:
+        section = read(f"{SOURCE}/docs/COMPATIBILITY.md").split("### Where properties apply")[1]
+        rows = [line.strip("| ").split(" | ") for line in section.split("\n#")[0].splitlines()
+                if re.match(r"\| [a-z ]+ \| `", line)]
+        self.assertEqual({(kind, name): cells for kind, names, *cells in rows
+                          for name in re.findall(r"\w+", names)}, TABLE)
+
+    def test_warnings(self) -> None:
+        check_column(self, 0, self.group, self.dummy("app"))
+
+    def test_effects(self) -> None:
+        for kind, key in (row for row, cells in TABLE.items() if cells[0] == "yes"):
+            value, steps = SCENARIOS[key]
+            name = {"resource": "a", "group": "G", "resource type": "Type"}[kind]
+            self.assertNotEqual(list_agent_calls(f"set {name} {key} {value}; {steps}"),
+                                list_agent_calls(steps), (kind, key))
+
+    def test_only_a_new_value_warns(self) -> None:
+        with clusport.Cluster() as cluster, self.assertLogs("clusport") as logs:
+            for value in 1, 1, 0, None:
+                cluster.groups[self.group].set_common({"AutoFailbackType": value})
+        self.assertEqual(len(logs.output), 1)
+        self.assertNotIn("no effect", outcome("group", "set", self.group, "AutoFailbackType=7")[2])
+
+    def test_the_wait_without_backoff(self) -> None:
+        self.dummy("app")
+        for setting, expected in (("RestartDelay=1000", "after 3 restarts .* for 1 h"),
+                                  ("RestartDelay=1000", "^$"), ("RestartDelay=500", "^$"),
+                                  ("RestartThreshold=5", "after 5 restarts .* for 1 h"),
+                                  ("RetryPeriodOnFailure=30s", "for 15 min"),
+                                  ("RestartPeriod=30s", "^$")):
+            self.assertRegex(self.warning("resource", "set", "app", setting), expected)
+
+    def test_yes_or_no(self) -> None:
+        self.resources.append("files")
+        self.assertRegex(
+            self.warning("resource", "create", "files", "--group", self.group, "--type",
+                         "ocf:heartbeat:Filesystem", "device=none", "fstype=tmpfs",
+                         f"directory={self.service.folder}/files", "force_clones=ture",
+                         "RestartDelay=1s"), "backoff is off.*force_clones is neither yes nor no")
+        self.assertEqual(self.warning("resource", "set", "files", "force_clones=ture",
+                                      "force_unmount=safe", "fast_stop=no", "options=ture"), "")
+        with clusport.Cluster() as cluster, self.assertLogs("clusport") as logs:
+            cluster.groups[self.group].set({"SingleNode": "ture"})
+        self.assertIn("SingleNode is neither yes nor no", logs.output[0])
+
+
+class Pacemaker(PacemakerTest):
+    def start_web(self, **more: object) -> None:
+        self.start(groups=[group("web", **more)], resources=[resource("page", "web")])
+
+    def test_warnings_in_our_group(self) -> None:
+        self.start_web()
+        check_column(self, 1, "web", "page")
+
+    def test_warnings_in_a_group_of_pcs(self) -> None:
+        self.start_web(kind="group", settings={"kind": "group"})
+        check_column(self, 2, "web", "page")
+
+    def test_the_engine_warns_too(self) -> None:
+        self.start_web()
+        self.reason = "that is short"
+        self.assertRegex(outcome("resource", "set", "page", "RestartDelay=5s")[2],
+                         "warning: that is short; RestartDelay has no effect on Pacemaker")
+
+    def test_failovers_are_limited(self) -> None:
+        common = {"free": {}, "past": {"FailoverThreshold": "1", "FailoverPeriod": "0"},
+                  "held": {"FailoverThreshold": "1"}}
+        self.start(groups=[group(name, common=common[name]) for name in common])
+        self.report(groups=[group(name, owner="2", failed={"1": True}, common=common[name])
+                            for name in common])
+        until(lambda: self.requests)
+        self.assertEqual((self.requests[0]["command"], self.requests[0]["group"]),
+                         ("hold", group("held")["id"]))
+
+
+if __name__ == "__main__":
+    main()
