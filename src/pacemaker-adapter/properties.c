@@ -97,7 +97,7 @@ static void report_dword(json_t *common, const char *name, int64_t n)
     json_set_text(common, name, text);
 }
 
-/* ---- PendingTimeout and IsAlivePollInterval ---- */
+/* ---- time limits and IsAlivePollInterval ---- */
 
 static void request_time(json_t *request, const char *operation, const char *property)
 {
@@ -106,11 +106,16 @@ static void request_time(json_t *request, const char *operation, const char *pro
                        json_integer(dword_of(value_after(request, property))));
 }
 
+/* Services up to 1.3 send no "timeouts", and their PendingTimeout is written as it is. */
 static void request_times(json_t *request)
 {
     request_time(request, "start", "PendingTimeout");
     request_time(request, "stop", "PendingTimeout");
     request_time(request, "monitor-interval", "IsAlivePollInterval");
+    const char *name;
+    json_t *limit;
+    json_object_foreach (json_object_get(request, "timeouts"), name, limit)
+        json_object_set(object_in_field(request, "operations"), name, json_object_get(limit, "ms"));
 }
 
 /* Returns the last enabled operation with this name, or NULL. Those of the resource replace those of its template. */
@@ -129,23 +134,43 @@ static const xmlNode *find_effective_operation(const struct cib_resource *r, con
     return found;
 }
 
-static void report_times(json_t *common, const xmlNode *cib, const struct cib_resource *r)
+int64_t properties_read_timeout_ms(const xmlNode *configuration, const xmlNode *op,
+                                   const struct cib_subject *about)
 {
-    const xmlNode *defaults = cib_first(cib_first(cib, "configuration"), "op_defaults");
-    const xmlNode *start = find_effective_operation(r, "start");
-    const char *timeout = cib_attribute(start, "timeout");
+    const char *own = cib_attribute(op, "timeout");
+    own = own ? own : cib_option(op, META, "timeout", NULL, about);
+    if (own)
+        return cib_duration_ms(own);
+    const int64_t usual = cib_duration_ms(
+        cib_option(cib_first(configuration, "op_defaults"), META, "timeout", NULL, about));
+    return usual > 0 ? usual : PACEMAKER_TIMEOUT_MS;
+}
+
+static json_int_t find_effective_timeout(const xmlNode *cib, const struct cib_resource *r,
+                                         const char *name)
+{
+    const xmlNode *op = find_effective_operation(r, name);
     struct cib_subject about = cib_edit_subject(r->xml);
     about.now = r->state->now;
-    about.operation = "start";
-    const int64_t usual = cib_duration_ms(cib_option(defaults, META, "timeout", NULL, &about));
-    timeout = timeout ? timeout : cib_option_xml(start, META, "timeout");
-    report_dword(common, "PendingTimeout",
-                 timeout     ? cib_duration_ms(timeout)
-                 : usual > 0 ? usual
-                             : PACEMAKER_TIMEOUT_MS);
-    report_dword(
-        common, "IsAlivePollInterval",
-        cib_duration_ms(cib_attribute(find_effective_operation(r, "monitor"), "interval")));
+    about.operation = name;
+    about.interval_ms = cib_duration_ms(cib_attribute(op, "interval"));
+    const int64_t ms = properties_read_timeout_ms(cib_first(cib, "configuration"), op, &about);
+    return CLAMP(ms, 0, UINT32_MAX);
+}
+
+static void report_times(json_t *object, const xmlNode *cib, const struct cib_resource *r)
+{
+    json_t *common = object_in_field(object, "common");
+    const xmlNode *monitor = find_effective_operation(r, "monitor");
+    const json_int_t start_ms = find_effective_timeout(cib, r, "start");
+    report_dword(common, "PendingTimeout", start_ms);
+    report_dword(common, "IsAlivePollInterval",
+                 cib_duration_ms(cib_attribute(monitor, "interval")));
+    json_set_value(object, "timeouts",
+                   json_pack("{s:I, s:I, s:I, s:b}", "start", start_ms, "stop",
+                             find_effective_timeout(cib, r, "stop"), "monitor",
+                             monitor ? find_effective_timeout(cib, r, "monitor") : 0, "own",
+                             cib_plain_meta(r->xml, "clusapi-id") != NULL));
 }
 
 /* ---- RestartAction, RestartThreshold and RestartPeriod ----
@@ -379,7 +404,7 @@ void properties_report_lone_group(json_t *object, const xmlNode *xml)
 
 void properties_report_limits(json_t *object, const xmlNode *cib, const struct cib_resource *r)
 {
-    report_times(object_in_field(object, "common"), cib, r);
+    report_times(object, cib, r);
     report_restarts(object_in_field(object, "common"), r);
 }
 

@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/cib/state.h"
 
 /* Translates between the properties of the API and Pacemaker's configuration, in both directions. */
@@ -44,6 +45,10 @@ void properties_report(json_t *object, const xmlNode *xml, int64_t now);
 void properties_report_lone_group(json_t *object, const xmlNode *xml);
 /* Adds the common properties of a resource that follow from Pacemaker's own limits. PRE: properties_report() has run. */
 void properties_report_limits(json_t *object, const xmlNode *cib, const struct cib_resource *r);
+
+/* Returns the time limit of an <op>, or for NULL that of the cluster's defaults. */
+int64_t properties_read_timeout_ms(const xmlNode *configuration, const xmlNode *op,
+                                   const struct cib_subject *about);
 
 /* Rewrites a `state` report for a service that speaks protocol 1 (README.md). The objects in its lists are not changed. */
 void properties_convert_to_protocol_1(json_t *report);

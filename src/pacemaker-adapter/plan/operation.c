@@ -7,6 +7,8 @@
 
 #include "base/error.h"
 #include "pacemaker-adapter/cib/rule.h"
+#include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/properties.h"
 
 /* Changes the time limit or the interval of an operation, and keeps everything else that the operation has. */
 
@@ -125,6 +127,44 @@ static void put_check_level(struct plan *p, xmlNode *op, const xmlNode *old)
     cib_edit_option(&p->edit, op, "instance_attributes", "OCF_CHECK_LEVEL", text);
 }
 
+static const json_t *requested_monitor_interval(const struct plan *p)
+{
+    return json_object_get(json_object_get(p->in, "operations"), "monitor-interval");
+}
+
+/* Returns the time limit below which the request must not take an operation. `old` may be NULL. */
+static int64_t find_least_timeout(const struct plan *p, const xmlNode *primitive, const char *name,
+                                  const xmlNode *old)
+{
+    const char *at_least =
+        json_field_text(json_object_get(json_object_get(p->in, "timeouts"), name), "at_least");
+    if (!*at_least)
+        return 0;
+    struct cib_subject about = cib_edit_subject(primitive);
+    about.operation = name;
+    about.interval_ms = cib_duration_ms(cib_attribute(old, "interval"));
+    if (strcmp(name, "monitor") == 0 && requested_monitor_interval(p))
+        about.interval_ms = json_integer_value(requested_monitor_interval(p));
+    return properties_read_timeout_ms(p->edit.configuration,
+                                      strcmp(at_least, "present") == 0 ? old : NULL, &about);
+}
+
+/* Returns whether the monitor can get a time limit, and warns otherwise. A refusal would break
+ * programs, because releases up to 1.3 have accepted DeadlockTimeout for any resource. */
+static bool check_monitor_timeout(struct plan *p, const xmlNode *primitive, const xmlNode *old,
+                                  unsigned count)
+{
+    const bool has_one = count == 1 || (count == 0 && requested_monitor_interval(p));
+    if (has_one && !shares_operations(p, primitive) && !has_rule_for(old, "timeout"))
+        return true;
+    p->warning = p->warning ? g_string_append(p->warning, "; ") : g_string_new(NULL);
+    g_string_append_printf(p->warning,
+                           "DeadlockTimeout has no effect, because %s has no monitor, several, or "
+                           "one that is shared or has a rule; set the timeout with " CIB_EDITORS,
+                           cib_attribute(primitive, "id"));
+    return false;
+}
+
 /* `attribute` is "timeout" or "interval". */
 static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
                           const char *attribute, int64_t ms)
@@ -139,6 +179,12 @@ static void set_operation(struct plan *p, xmlNode *primitive, const char *name,
     const xmlNode *own = find_operation(cib_first(present, "operations"), name, &count);
     const xmlNode *old =
         own ? own : find_operation(cib_first(cib_template_of(present), "operations"), name, &count);
+    if (!is_interval) {
+        if (strcmp(name, "monitor") == 0 && !check_monitor_timeout(p, present, old, count))
+            return;
+        const int64_t least_ms = find_least_timeout(p, present ? present : primitive, name, old);
+        ms = MAX(ms, least_ms);
+    }
     if (shares_operations(p, present))
         cib_edit_refuse(&p->edit, ERR_NOT_SUPPORTED,
                         "%s shares its operations with other resources by id-ref; change them "

@@ -387,6 +387,15 @@ static void values_of_all_formats_come_back(void **state)
     }
 }
 
+static void time_limits_are_reported(void **state)
+{
+    json_auto_t *report = report_of(DISK_WITH("", OPERATIONS("name='stop' timeout='15min'")));
+    (void)state;
+    expect_json(
+        json_object_get(json_array_get(json_object_get(report, "resources"), 0), "timeouts"),
+        "{'start':20000,'stop':900000,'monitor':0,'own':false}");
+}
+
 /* In `shown`, null means that the object has no such property. */
 static void the_configuration_is_shown_as_properties(void **state)
 {
@@ -508,6 +517,7 @@ int main(void)
         cmocka_unit_test(new_objects_and_maintenance_are_written),
         cmocka_unit_test(some_properties_cannot_be_set),
         cmocka_unit_test(values_of_all_formats_come_back),
+        cmocka_unit_test(time_limits_are_reported),
         cmocka_unit_test(the_configuration_is_shown_as_properties),
         cmocka_unit_test(a_service_of_protocol_1_finds_its_properties),
     };
