@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
+#include "agent/timeouts.h"
 #include "model/model.h"
 
 /* Runs the operations of resources: OCF agents as processes, systemd units over D-Bus. It works asynchronously, on
@@ -26,11 +27,18 @@ enum operation_kind {
     OPERATION_PROBE,       /* monitor, to find the running resources when the service starts */
 };
 
+static inline enum timeout_kind agent_timeout_kind(enum operation_kind kind)
+{
+    if (kind == OPERATION_START)
+        return TIMEOUT_START;
+    return kind == OPERATION_STOP ? TIMEOUT_STOP : TIMEOUT_MONITOR;
+}
+
 /* A task is one operation of an agent for a resource. */
 struct agent_task {
     uint64_t id; /* the caller's id, returned with the result; never used twice */
     enum operation_kind kind;
-    uint32_t timeout_ms; /* 0 for the agent's own limit, see agent_start() */
+    uint32_t timeout_ms; /* the result of timeout_setting() */
     bool is_restart;     /* a start that follows a failure */
     char *resource_id, *resource_name;
     struct property_table properties; /* private properties, with their defaults filled in */
@@ -106,13 +114,15 @@ void agent_runner_shut_down(struct agent_runner *r);
  * AGENT_START_PATIENCE_MS. The start or poll of an address ends with AGENT_NOT_RUN when its link has had no carrier for
  * AGENT_CARRIER_PATIENCE_MS. A restart does not wait for that again.
  *
- * Without a timeout_ms, a start or stop has the type's pending_timeout_ms, or the limit of the agent's metadata if
- * that is longer. A check has the limit of the metadata, or else AGENT_CHECK_TIMEOUT_MS. */
+ * timeout_choose() gives the time limit. */
 #define AGENT_START_PATIENCE_MS 2000
 #define AGENT_CARRIER_PATIENCE_MS 3000
 #define AGENT_CHECK_TIMEOUT_MS 20000
 int agent_start(struct agent_runner *r, const struct agent_task *task,
                 const struct resource_type *type);
+/* Gives the limits that the type's agent advertises. Returns false before its first operation. */
+bool agent_recall_timeouts(const struct agent_runner *r, const struct resource_type *type,
+                           struct timeouts *ret);
 /* Tells the agent that a stop follows its operation, whose result no longer matters. The empty file
  * HA_RSCTMP/overtaken-INSTANCE exists from now until the operation ends. An agent that only waits can then return
  * at once, also an orphan for which the operation waits. Ignores an operation that has ended. */

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "agent/metadata.h"
 #include "agent/operation.h"
 #include "agent/orphan.h"
 #include "agent/output.h"
@@ -221,13 +220,10 @@ static uint32_t operation_choose_timeout(const struct operation *o)
 {
     const struct agent_metadata *m =
         o->class->has_metadata ? map_get(o->runner->metadata, o->spec) : NULL;
-    uint32_t asked = m && m->xml ? metadata_timeout_ms(m->xml, o->name, o->check_level) : 0;
+    const struct timeouts asked = timeouts_in_metadata(m && m->xml ? m->xml : "", o->check_level);
+    const enum timeout_kind kind = agent_timeout_kind(o->kind);
 
-    if (o->timeout_ms > 0)
-        return o->timeout_ms;
-    if (o->kind == OPERATION_START || o->kind == OPERATION_STOP)
-        return MAX(o->pending_timeout_ms, asked);
-    return asked ? asked : AGENT_CHECK_TIMEOUT_MS;
+    return timeout_choose(kind, o->timeout_ms, o->pending_timeout_ms, asked.ms[kind]);
 }
 
 static int on_operation_deadline(sd_event_source *source, uint64_t usec, void *userdata);
@@ -496,6 +492,22 @@ static int operation_create(struct agent_runner *r, const struct agent_task *tas
     d.parameters = (struct parameters){0};
     *ret = o;
     return 0;
+}
+
+bool agent_recall_timeouts(const struct agent_runner *r, const struct resource_type *type,
+                           struct timeouts *ret)
+{
+    _cleanup_(definition_fini) struct definition d = {0};
+
+    if (definition_resolve(type->definition, &(struct property_table){0}, &d) < 0)
+        return false;
+    const struct agent_class *class = agent_class_of(d.agent);
+    const struct agent_metadata *m =
+        class && class->has_metadata ? map_get(r->metadata, d.agent + strlen(class->prefix)) : NULL;
+    if (!m || m->question)
+        return false;
+    *ret = timeouts_in_metadata(m->xml ? m->xml : "", d.check_level);
+    return true;
 }
 
 void agent_overtake(struct agent_runner *r, uint64_t operation)

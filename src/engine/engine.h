@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
+#include "agent/timeouts.h"
 #include "base/corosync_wait.h"
 #include "model/model.h"
 
@@ -31,6 +32,11 @@ struct engine_preview {
     void (*done)(struct engine_preview *p, uint32_t code, const char *text);
     uint64_t token; /* the engine may set it for a move, whose command then needs no second check */
     size_t refused; /* index of the command for which preview() has returned an error */
+};
+
+struct engine_timeouts {
+    struct timeouts limits;
+    bool is_own; /* the resource was created through ClusPort */
 };
 
 struct engine_host {
@@ -122,6 +128,10 @@ struct engine_methods {
     char *(*describe_watch)(const struct engine *e, const char *resource_id);
     /* Returns whether the resource will be probed on all nodes before it starts. May be NULL. */
     bool (*awaits_probe)(const struct engine *e, const char *resource_id);
+    /* Gives the time limits that apply to the resource, or returns false if the engine does not
+     * know them yet. May be NULL. */
+    bool (*find_timeouts)(const struct engine *e, const struct resource *r,
+                          struct engine_timeouts *ret);
     /* Reads the type definitions again. The service calls it between start() and stop(). */
     void (*reload)(struct engine *e);
 

@@ -20,6 +20,9 @@ struct agent_verdict {
     char *definition, *resource_id, *resource_name;
     struct property_table properties;
     struct completeness result;
+    /* A question about a type has the resource_id "", and these results. */
+    struct timeouts advertised;
+    int error;
     int64_t expires_ms; /* 0 until all agents have answered */
     struct agent_verdict *next;
 };
@@ -247,32 +250,78 @@ static uint32_t copy_completeness(const struct completeness *c, struct completen
     return ERR_SUCCESS;
 }
 
+static const struct agent_verdict *find_known_verdict(struct validator *v,
+                                                      const struct agent_verdict *a)
+{
+    /* A repeated call needs all its earlier answers, however long the latest one has taken. */
+    if (v->open_questions == 0 && !v->is_repeating)
+        drop_expired_verdicts(v);
+    for (const struct agent_verdict *known = v->verdicts; known; known = known->next)
+        if (is_same_question(a, known))
+            return known;
+    return NULL;
+}
+
+/* Takes the question, unless it fails. */
+static uint32_t submit_agent_question(struct validator *v, struct agent_verdict **a)
+{
+    if (!v->worker &&
+        worker_create(v->options->loop, "validate", MAX_AGENTS_AT_ONCE, &v->worker) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    (*a)->next = v->verdicts;
+    v->verdicts = TAKE_PTR(*a);
+    v->open_questions++;
+    worker_submit(v->worker, &v->verdicts->job);
+    return VALIDATOR_ASKS;
+}
+
 uint32_t validator_check(struct validator *v, const struct resource *r,
                          const struct property_table *changes, struct completeness *ret)
 {
     _cleanup_(agent_verdict_freep) struct agent_verdict *a = agent_verdict_create(v, r, changes);
     if (!a)
         return ERR_NOT_ENOUGH_MEMORY;
-    /* A repeated call needs all its earlier answers, however long the latest one has taken. */
-    if (v->open_questions == 0 && !v->is_repeating)
-        drop_expired_verdicts(v);
-    for (const struct agent_verdict *known = v->verdicts; known; known = known->next)
-        if (is_same_question(a, known))
-            return known->expires_ms ? copy_completeness(&known->result, ret) : VALIDATOR_ASKS;
+    const struct agent_verdict *known = find_known_verdict(v, a);
+    if (known)
+        return known->expires_ms ? copy_completeness(&known->result, ret) : VALIDATOR_ASKS;
 
     const struct agent_question q = question_of_verdict(a);
     if (completeness_examine(&a->agents, &q, v->rules, &a->result) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (!a->result.needs_agent)
         return copy_completeness(&a->result, ret);
-    if (!v->worker &&
-        worker_create(v->options->loop, "validate", MAX_AGENTS_AT_ONCE, &v->worker) < 0)
+    return submit_agent_question(v, &a);
+}
+
+static void ask_for_advertised_timeouts(struct worker_job *job)
+{
+    struct agent_verdict *a = container_of(job, struct agent_verdict, job);
+    a->error = timeouts_ask_agent(a->agents.ocf_path, a->definition, &a->advertised);
+}
+
+uint32_t validator_read_timeouts(struct validator *v, const struct resource_type *t,
+                                 struct timeouts *ret)
+{
+    _cleanup_(agent_verdict_freep) struct agent_verdict *a = malloc(sizeof(*a));
+    if (!a)
         return ERR_NOT_ENOUGH_MEMORY;
-    a->next = v->verdicts;
-    v->verdicts = TAKE_PTR(a);
-    v->open_questions++;
-    worker_submit(v->worker, &v->verdicts->job);
-    return VALIDATOR_ASKS;
+    *a = (struct agent_verdict){
+        .job = {.run = ask_for_advertised_timeouts, .done = on_verdict_given},
+        .validator = v,
+        .agents.ocf_path = v->options->ocf_path,
+        .definition = strdup(t->definition),
+        .resource_id = strdup("")};
+    if (!a->definition || !a->resource_id)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const struct agent_verdict *known = find_known_verdict(v, a);
+    if (!known)
+        return submit_agent_question(v, &a);
+    if (!known->expires_ms)
+        return VALIDATOR_ASKS;
+    if (known->error < 0)
+        return ERR_CAN_NOT_COMPLETE;
+    *ret = known->advertised;
+    return ERR_SUCCESS;
 }
 
 /* ---- beginning and end ---- */

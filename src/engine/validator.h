@@ -24,6 +24,10 @@ void validator_destroy(struct validator *v); /* accepts NULL */
 uint32_t validator_check(struct validator *v, const struct resource *r,
                          const struct property_table *changes, struct completeness *ret);
 
+/* Gives the limits that the type's agent advertises, or ERR_CAN_NOT_COMPLETE if the agent fails. */
+uint32_t validator_read_timeouts(struct validator *v, const struct resource_type *t,
+                                 struct timeouts *ret);
+
 /* These put something off after VALIDATOR_ASKS. They return ENGINE_ANSWERS_LATER or a Win32 code.
  * The strings and data of a preview's commands must stay valid until its end. */
 uint32_t validator_defer_request(struct validator *v, uint64_t number,

@@ -29,10 +29,12 @@ static uint64_t default_number(const struct object *o, const struct property_sch
         const struct node *owner = ((const struct group *)o)->owner;
         return owner ? strtoul(owner->o.id, NULL, 10) : s->number;
     }
-    if (o->type == OBJECT_RESOURCE && text_equal(s->name, "PendingTimeout")) {
-        const struct object *t = &((const struct resource *)o)->resource_type->o;
-        const struct property *p = property_find(&t->common, s->name);
-        return p ? (uint32_t)p->number : ((const struct resource_type *)t)->pending_timeout_ms;
+    if (o->type == OBJECT_RESOURCE &&
+        (text_equal(s->name, "PendingTimeout") || text_equal(s->name, "DeadlockTimeout"))) {
+        o = &((const struct resource *)o)->resource_type->o;
+        const struct property *p = property_find(&o->common, s->name);
+        if (p)
+            return p->number;
     }
     if (o->type == OBJECT_RESOURCE_TYPE) {
         const struct resource_type *t = (const struct resource_type *)o;

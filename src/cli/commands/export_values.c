@@ -73,13 +73,14 @@ static json_t *common_defaults(struct cli *cli, const char *type)
         return or_exit(json_pack("{s:I, s:I, s:i, s:I, s:i}", "FailbackWindowEnd", none,
                                  "FailbackWindowStart", none, "FailoverPeriod", 6,
                                  "FailoverThreshold", none, "Priority", 2000));
-    json_t *defaults = or_exit(
-        json_pack("{s:i, s:i, s:I, s:I, s:i, s:i, s:i, s:i, s:i}", "DeadlockTimeout", 300000,
-                  "EmbeddedFailureAction", 2, "IsAlivePollInterval", none, "LooksAlivePollInterval",
-                  none, "RestartAction", 2, "RestartDelay", 500, "RestartPeriod", 900000,
-                  "RestartThreshold", 3, "RetryPeriodOnFailure", 3600000));
+    json_t *defaults =
+        or_exit(json_pack("{s:i, s:I, s:I, s:i, s:i, s:i, s:i, s:i}", "EmbeddedFailureAction", 2,
+                          "IsAlivePollInterval", none, "LooksAlivePollInterval", none,
+                          "RestartAction", 2, "RestartDelay", 500, "RestartPeriod", 900000,
+                          "RestartThreshold", 3, "RetryPeriodOnFailure", 3600000));
     json_t *of_type =
         ask_type(cli, type, CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, properties_to_json);
+    json_object_set(defaults, "DeadlockTimeout", json_object_get(of_type, "DeadlockTimeout"));
     json_object_set(defaults, "PendingTimeout", json_object_get(of_type, "PendingTimeout"));
     json_decref(of_type);
     return defaults;

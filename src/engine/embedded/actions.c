@@ -43,17 +43,6 @@ static uint64_t new_action_id(struct failover *f, struct managed_resource *m)
     return id;
 }
 
-/* Returns the time limit that is set for the resource or its type, or 0 if the agent is to choose. */
-static uint32_t chosen_timeout(const struct resource *r, enum operation_kind kind)
-{
-    bool is_change = kind == OPERATION_START || kind == OPERATION_STOP;
-    const char *name = is_change ? "PendingTimeout" : "DeadlockTimeout";
-    const struct property *p = property_find(&r->o.common, name);
-    if (!p)
-        p = property_find(&r->resource_type->o.common, name);
-    return p ? (uint32_t)p->number : 0;
-}
-
 /* Copies the private properties for an operation. A running resource keeps the values that it was started with,
  * except those that take effect at once. */
 static int copy_settings(struct failover *f, const struct resource *r, struct property_table *ret)
@@ -87,7 +76,7 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
     a->operation.id = m->operation;
     a->operation.kind = kind;
     a->operation.is_restart = kind == OPERATION_START && m->reason == REASON_FAILOVER;
-    a->operation.timeout_ms = chosen_timeout(m->r, kind);
+    a->operation.timeout_ms = timeout_setting(m->r, agent_timeout_kind(kind));
     a->operation.resource_id = strdup(m->r->o.id);
     a->operation.resource_name = strdup(m->r->o.name);
     a->type_name = strdup(m->r->resource_type->o.name);

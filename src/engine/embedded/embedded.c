@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "engine/embedded/internal.h"
 #include "engine/property_guard.h"
+#include "engine/timeout_change.h"
 #include "engine/transaction.h"
 #include "engine/types.h"
 #include "engine/watching.h"
@@ -563,7 +564,10 @@ static uint32_t embedded_request(struct engine *e, uint64_t number, const struct
     uint32_t code = in->kind == COMMAND_CREATE_RESOURCE
                         ? types_define_agent(m->options, in->type_name, embedded_report, m)
                         : embedded_guard_command(m, in, &reason);
+    _cleanup_(timeout_change_fini) struct timeout_change timeouts = {0};
 
+    if (code == ERR_SUCCESS && !m->model_is_broken && m->validator)
+        code = timeout_change_foresee(m->validator, m->options->model, in, NULL, &timeouts);
     if (code == VALIDATOR_ASKS)
         return validator_defer_request(m->validator, number, in);
     if (reason)
@@ -573,6 +577,8 @@ static uint32_t embedded_request(struct engine *e, uint64_t number, const struct
         code = ERR_NOT_ENOUGH_MEMORY;
     if (code == ERR_SUCCESS)
         code = embedded_apply(m, in);
+    if (code == ERR_SUCCESS && timeouts.warning.size > 0)
+        m->options->host.explain(m->options->host.context, (const char *)timeouts.warning.data);
     if (incidents_may_follow(in->kind))
         recorder_end_request(&m->recorder, number);
     return in->kind == COMMAND_DESTROY_GROUP && code == ERR_IO_PENDING
@@ -613,6 +619,18 @@ static char *embedded_describe_watch(const struct engine *e, const char *resourc
     return m->runner && is_checked_at_once(m, resource_id)
                ? agent_describe_watch(m->runner, resource_id)
                : NULL;
+}
+
+static bool embedded_find_timeouts(const struct engine *e, const struct resource *r,
+                                   struct engine_timeouts *ret)
+{
+    const struct embedded *m = container_of(e, const struct embedded, e);
+    struct timeouts advertised;
+
+    if (!m->runner || !agent_recall_timeouts(m->runner, r->resource_type, &advertised))
+        return false;
+    *ret = (struct engine_timeouts){.limits = timeouts_choose_all(r, &advertised), .is_own = true};
+    return true;
 }
 
 static void embedded_reload(struct engine *e)
@@ -695,6 +713,7 @@ static const struct engine_methods methods = {
     .stop = embedded_stop,
     .free = embedded_free,
     .describe_watch = embedded_describe_watch,
+    .find_timeouts = embedded_find_timeouts,
     .reload = embedded_reload,
 };
 

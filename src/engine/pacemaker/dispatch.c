@@ -54,7 +54,15 @@ static bool is_for_order(enum command_kind kind)
     }
 }
 
-/* Lets parking.c amend a line for the adapter, which may be empty. Returns as that does. */
+/* Returns as parking_guard_request(). */
+static uint32_t amend_adapter_request(struct pacemaker *p, const struct model_command *in,
+                                      json_t *request, char **ret_reason)
+{
+    const uint32_t code = timeouts_amend_request(p, in, request);
+    return code ? code : parking_guard_request(p, in, request, ret_reason);
+}
+
+/* Does the same for a line, which may be empty. */
 static uint32_t guard_adapter_line(struct pacemaker *p, const struct model_command *in,
                                    struct buffer *line, char **ret_reason)
 {
@@ -63,7 +71,7 @@ static uint32_t guard_adapter_line(struct pacemaker *p, const struct model_comma
         return ERR_SUCCESS;
     if (json_text_parse((const char *)line->data, line->size, NULL, &request) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    const uint32_t code = parking_guard_request(p, in, request, ret_reason);
+    const uint32_t code = amend_adapter_request(p, in, request, ret_reason);
     if (code)
         return code;
     buffer_clear(line);
@@ -142,7 +150,7 @@ static uint32_t append_previewed_line(struct pacemaker *p, const struct model_co
         json_array_append(requests, request) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     json_object_del(request, "request");
-    return parking_guard_request(p, in, request, ret_reason);
+    return amend_adapter_request(p, in, request, ret_reason);
 }
 
 /* Appends a command's request to `now`, and one that follows when that has settled to `later`. */

@@ -48,6 +48,7 @@ struct pacemaker {
     struct recorder recorder;  /* is open while the node leads */
     struct adapter_waits waits;
     struct validator *validator;
+    json_t *timeouts;       /* resource id → "timeouts" of its last report */
     struct map *parked;     /* its keys are the ids of the parked resources */
     bool has_wanted_parked; /* one of them is wanted, and has not been checked since its report */
     bool is_suspended;      /* the tracker knows that the engine does not see the cluster */
@@ -75,6 +76,15 @@ void parking_release_wanted(struct engine *e);
  * a malloc'ed reason. */
 uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *in, json_t *request,
                                char **ret_reason);
+
+/* ---- timeouts.c ---- */
+
+int timeouts_read_report(struct pacemaker *p, const json_t *report); /* 0 or -ENOMEM */
+bool pacemaker_find_timeouts(const struct engine *e, const struct resource *r,
+                             struct engine_timeouts *ret);
+/* Adds "timeouts" and "warning" to the adapter's request. Returns a Win32 code or VALIDATOR_ASKS. */
+uint32_t timeouts_amend_request(struct pacemaker *p, const struct model_command *in,
+                                json_t *request);
 
 /* ---- pending.c ---- */
 

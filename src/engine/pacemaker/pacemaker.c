@@ -110,7 +110,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     /* After a quick reboot the CIB is empty for some seconds, while the other nodes know better. */
     if (!p->is_available && !(is_joining && model_cluster(p->options->model)))
         announce_availability(p, true);
-    if (parking_read_report(p, line) < 0) {
+    if (parking_read_report(p, line) < 0 || timeouts_read_report(p, line) < 0) {
         p->model_is_broken = true;
         p->options->host.fail(p->options->host.context);
         return;
@@ -309,8 +309,9 @@ static int pacemaker_start(struct engine *e, const struct engine_options *option
     }
     model_report_group_states(options->model);
     p->parked = map_create();
+    p->timeouts = json_object();
     p->validator = validator_create(e, options, COMPLETE_FOR_PACEMAKER, parking_release_wanted);
-    int r = p->parked && p->validator ? pending_init(p) : -ENOMEM;
+    int r = p->parked && p->timeouts && p->validator ? pending_init(p) : -ENOMEM;
     if (r == 0)
         r = local_watch_create(options, on_local_watch_command, p, &p->local);
     if (r == 0 && options->keeps_record)
@@ -419,6 +420,7 @@ static void pacemaker_free(struct engine *e)
     pending_fini(p);
     validator_destroy(p->validator);
     map_destroy(p->parked);
+    json_decref(p->timeouts);
     while (p->watched) {
         struct watched_node *w = p->watched;
         p->watched = w->next;
@@ -436,6 +438,7 @@ static const struct engine_methods methods = {
     .free = pacemaker_free,
     .describe_watch = pacemaker_describe_watch,
     .awaits_probe = pacemaker_awaits_probe,
+    .find_timeouts = pacemaker_find_timeouts,
     .reload = pacemaker_reload,
     .lead = pacemaker_lead,
     .watch_node = pacemaker_watch_node,

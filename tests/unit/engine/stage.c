@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "engine/embedded/internal.h"
+#include "engine/validator.h"
 #include "model/json_text.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
@@ -120,6 +121,14 @@ WRAP(char *, agent_describe_watch, const struct agent_runner *r, const char *res
 {
     assert_non_null(r);
     return strdup(resource_id);
+}
+
+/* The agents of a scenario advertise nothing, and no thread has to ask them. */
+WRAP(uint32_t, validator_read_timeouts, _unused_ struct validator *v,
+     _unused_ const struct resource_type *t, struct timeouts *ret)
+{
+    *ret = (struct timeouts){0};
+    return ERR_SUCCESS;
 }
 
 WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,

@@ -139,6 +139,7 @@ static void the_start_order_is_written_after_each_change(void **state)
     assert_int_equal(ASK(f, .kind = COMMAND_CREATE_RESOURCE, .new_id = "n", .name = "new",
                          .parent_id = "db", .type_name = "ocf:clusport:generic-application"),
                      ENGINE_ANSWERS_LATER);
+    await_command(f); /* the engine first asks the agent for its time limits */
     expect_command_with("create-resource");
     expect_answers(f, ANSWER(1, 0), 0, 0);
     expect_command(DB_THEN_WEB);
