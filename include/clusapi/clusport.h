@@ -197,6 +197,11 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 
 /* ---- resources ---- */
 
+/* This code of ClusterResourceControl() returns the time limits that apply, as three DWORDs of
+ * milliseconds: for start, stop and monitor. The last is 0 if there is no monitor. The error is
+ * ERROR_CAN_NOT_COMPLETE if they are unknown, and ERROR_INVALID_FUNCTION up to release 1.3. */
+#define CLUSPORT_RESOURCE_GET_TIMEOUTS 0x010ff001
+
 /* Windows does not have these bits of a resource's read-only common property StatusInformation. */
 /* The resource is online, and a private property has changed since it started. This bit is never set on a
  * Pacemaker cluster, which applies such a change automatically. It exists since 1.0. */

@@ -6,9 +6,11 @@
 
 #include <clusport.h>
 
+#include "base/macro.h"
 #include "cli/names.h"
 #include "cli/object.h"
 #include "cli/properties.h"
+#include "cli/quantity.h"
 #include "cli/text.h"
 
 json_t *describe_resource(HRESOURCE resource, const char *name)
@@ -87,4 +89,22 @@ json_t *resource_details(struct cli *cli, const char *name)
     add_properties(j, "properties", resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
     add_properties(j, "common", resource, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES);
     return j;
+}
+
+void resource_add_timeouts(struct cli *cli, const char *name, json_t *details)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+    static const char *const operations[] = {"start", "stop", "monitor"};
+    DWORD ms[ARRAY_SIZE(operations)] = {0}, size;
+    if (ClusterResourceControl(o.resource, NULL, CLUSPORT_RESOURCE_GET_TIMEOUTS, NULL, 0, ms,
+                               sizeof(ms), &size) != ERROR_SUCCESS)
+        return;
+    json_t *limits = or_exit(json_object());
+    for (size_t i = 0; i < ARRAY_SIZE(operations); i++) {
+        _cleanup_free_ char *text = duration_text(ms[i]);
+        if (ms[i] > 0)
+            json_object_set_new(limits, operations[i],
+                                cli->json ? json_integer(ms[i]) : json_string(text));
+    }
+    json_object_set_new(details, cli->json ? "timeouts_ms" : "timeouts", limits);
 }

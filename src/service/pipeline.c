@@ -685,6 +685,13 @@ char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id)
     return p->engine ? p->engine->methods->describe_watch(p->engine, resource_id) : NULL;
 }
 
+bool pipeline_find_timeouts(const struct pipeline *p, const struct resource *r,
+                            struct engine_timeouts *ret)
+{
+    const struct engine *e = p->engine;
+    return e && e->methods->find_timeouts && e->methods->find_timeouts(e, r, ret);
+}
+
 bool pipeline_awaits_probe(const struct pipeline *p, const char *resource_id)
 {
     const struct engine *e = p->engine;

@@ -120,6 +120,9 @@ uint32_t pipeline_recover(struct pipeline *p, uint32_t flags, struct buffer *tex
  * result is ERROR_CLUSTER_NODE_UP if the service runs on other nodes, unless is_forced is set. */
 uint32_t pipeline_restore(const struct pipeline *p, struct journal *restored, bool is_forced,
                           struct buffer *text);
+/* Gives the time limits of a resource, as engine_methods.find_timeouts does. */
+bool pipeline_find_timeouts(const struct pipeline *p, const struct resource *r,
+                            struct engine_timeouts *ret);
 /* Returns what this node watches for a resource, as engine_methods.describe_watch does. */
 char *pipeline_describe_watch(const struct pipeline *p, const char *resource_id);
 bool pipeline_awaits_probe(const struct pipeline *p, const char *resource_id);

@@ -73,6 +73,8 @@ static node_work find_node_work(uint32_t code)
         return identify_disks;
     case LIST_MOUNTS:
         return list_node_mounts;
+    case READ_TIMEOUTS:
+        return read_advertised_timeouts;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

@@ -53,6 +53,10 @@ uint32_t check_new_resource(const struct node_question *q, struct buffer *answer
  * IDENTIFY_DISKS. The answer is a JSON array with the fields of `struct node_mount`. */
 #define LIST_MOUNTS 8
 uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
+/* Asks which time limits an agent advertises. `input` is the definition of its type, without a NUL.
+ * The answer has a u32 of milliseconds each for start, stop and monitor. */
+#define READ_TIMEOUTS 9
+uint32_t read_advertised_timeouts(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

@@ -53,7 +53,8 @@ uint32_t ask_for_path(struct control *c);
 uint32_t set_disk_by_signature(struct control *c, const struct model_command *command);
 uint32_t ask_for_account(struct control *c);
 uint32_t ask_for_move_time(struct control *c);
-uint32_t pass_to_agent(struct control *c); /* for codes that agents define */
+uint32_t control_get_timeouts(struct control *c); /* asks only if the engine does not know them */
+uint32_t pass_to_agent(struct control *c);        /* for codes that agents define */
 
 /* These are of the type node_work, and run on the asked node. disk.h has those for disks. */
 uint32_t account_name(const struct node_question *q, struct buffer *answer);

@@ -65,7 +65,8 @@ void survey_unref(struct survey *s)
         survey_report(s);
     json_t *const owned[] = {s->forecast,      s->needs,  s->nodes,      s->codes,
                              s->provided,      s->clocks, s->devices,    s->silent,
-                             s->fence_devices, s->disks,  s->conditions, s->mounts};
+                             s->fence_devices, s->disks,  s->conditions, s->mounts,
+                             s->unread_types};
     for (size_t i = 0; i < ARRAY_SIZE(owned); i++)
         json_decref(owned[i]);
     free(s);
@@ -173,5 +174,6 @@ void survey_run(struct request *r, json_t *forecast, survey_done *done)
     }
     s->done = done;
     survey_ask_all(s, forecast);
+    survey_ask_for_timeouts(s);
     survey_unref(s);
 }

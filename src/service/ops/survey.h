@@ -34,9 +34,10 @@ struct survey {
     void *context; /* belongs to report() */
     survey_done *done;
     json_t *forecast;
-    json_t *conditions; /* what it has found */
-    json_t *disks;      /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
-    json_t *mounts;     /* the same for LIST_MOUNTS */
+    json_t *conditions;   /* what it has found */
+    json_t *disks;        /* {NODE: its answer to IDENTIFY_DISKS, or a Win32 code}: disk_claims.c */
+    json_t *mounts;       /* the same for LIST_MOUNTS */
+    json_t *unread_types; /* its keys are the definitions for which timeouts.c awaits an answer */
     /* These belong to survey_files.c. */
     json_t *needs;    /* [{"name", "active", "standby", "subject", "text"}] */
     json_t *nodes;    /* {NODE: {NAME: enum file_presence}} */
@@ -94,5 +95,7 @@ void survey_report_machines(struct survey *s);
 /* Warns of file systems that have two owners, and notes disks that would not start again. */
 void survey_ask_for_disks(struct survey *s);
 void survey_report_disks(struct survey *s);
+/* Notes our resources that have less time than their agents advertise. */
+void survey_ask_for_timeouts(struct survey *s);
 
 #endif

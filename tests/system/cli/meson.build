@@ -27,6 +27,8 @@ endforeach
 test('cli-serve-refusals', files('test_serve.py'), args: [meson.project_build_root(), 'Serve.test_refuses'],
   depends: [clusport, clusportd], suite: 'plain', timeout: 60)
 
+test('cli-timeouts', files('test_timeouts.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'plain', timeout: 300)
 test('cli-completeness', files('test_completeness.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group, shipped_agents], suite: 'system', timeout: 180)
 
