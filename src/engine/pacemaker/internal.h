@@ -82,7 +82,7 @@ uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *
 int timeouts_read_report(struct pacemaker *p, const json_t *report); /* 0 or -ENOMEM */
 bool pacemaker_find_timeouts(const struct engine *e, const struct resource *r,
                              struct engine_timeouts *ret);
-/* Adds "timeouts" and "warning" to the adapter's request. Returns a Win32 code or VALIDATOR_ASKS. */
+/* Adds "timeouts" and "warning" to the request. Returns a Win32 code or VALIDATOR_ASKS. */
 uint32_t timeouts_amend_request(struct pacemaker *p, const struct model_command *in,
                                 json_t *request);
 
