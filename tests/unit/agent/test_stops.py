@@ -180,8 +180,9 @@ class Script(AgentTest):
     def test_script_may_have_understood_a_call(self) -> None:
         for first in ("exit 2", "echo disk usage: 100%; exit 2", "[ $1 != Online ] || exit 2",
                       "[ $1 != Online ] || echo mounted", "[ $1 != Offline ] || echo busy",
-                      "[ $1 != Terminate ] || code=1", "[ $1 != LooksAlive ] || exit 0"):
-            self.stop_after_failed_start(f"{first}; echo usage: job; exit ${{code:-2}}", GENERIC)
+                      "[ $1 != Terminate ] || code=1", "[ $1 != LooksAlive ] || exit 0",
+                      "grep -q; exit"):
+            self.stop_after_failed_start(f"{first}; echo usage: $0; exit ${{code:-2}}", GENERIC)
 
     def test_daemon_keeps_the_output_open(self) -> None:
         write_script("/run/script", """case $1 in
