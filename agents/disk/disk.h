@@ -193,6 +193,8 @@ struct unmounts {
  * The mounts below them are included. */
 struct unmounts unmounts_list(const struct mounts *own, const struct mount *ours, dev_t block,
                               bool in_all_namespaces);
+/* Lists what other namespaces, even private ones, have inherited of a bind mount. */
+struct unmounts unmounts_list_copies(const struct mounts *own, const struct mount *ours);
 bool unmounts_have_id(const struct unmounts *list, int id);
 /* Leaves busy mounts. Forcing a network mount aborts the requests of all mounts of its superblock,
  * so with a bystander that is done only as the last resort. */

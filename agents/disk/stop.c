@@ -254,6 +254,11 @@ int disk_stop(const struct disk *d)
     users_fini(&s.signalled);
     if (code != OCF_SUCCESS)
         return code;
+    if (ours && s.block == 0 && mount_block_device(ours) != 0) {
+        /* The stop of the disk below this bind would take a leftover copy for a volume. */
+        _cleanup_(unmounts_fini) struct unmounts copies = unmounts_list_copies(&all, ours);
+        unmounts_run(&copies, false);
+    }
     note_remove(d);
     if (*names)
         because(OCF_SUCCESS, "these programs used %s and were terminated: %s", s.directory, names);

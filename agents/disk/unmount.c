@@ -21,11 +21,13 @@ struct unmount_search {
     const struct mount *ours;
     dev_t block;
     struct unmounts found;
+    bool includes_private; /* copies count although no unmount propagates to them */
 };
 
 /* Finds the path of a mount point within its file system, which is the same in all namespaces.
- * Returns the mount of that file system, or NULL if no unmount propagates there. */
-static const struct mount *locate_mount_point(const struct mounts *all, const struct mount *m,
+ * Returns the mount of that file system, or NULL if the search leaves it out. */
+static const struct mount *locate_mount_point(const struct unmount_search *s,
+                                              const struct mounts *all, const struct mount *m,
                                               char ret[PATH_MAX])
 {
     const struct mount *parent = mounts_find_id(all, m->parent_id);
@@ -34,9 +36,9 @@ static const struct mount *locate_mount_point(const struct mounts *all, const st
     if (!parent)
         return NULL;
     mnt_fs_get_propagation(parent->entry, &propagation);
-    if (!(propagation & (MS_SHARED | MS_SLAVE)) || !mount_translate_path(parent, m->target, ret))
+    if (!s->includes_private && !(propagation & (MS_SHARED | MS_SLAVE)))
         return NULL;
-    return parent;
+    return mount_translate_path(parent, m->target, ret) ? parent : NULL;
 }
 
 static bool is_mount_of_resource(const struct unmount_search *s, const struct mounts *all,
@@ -51,8 +53,8 @@ static bool is_mount_of_resource(const struct unmount_search *s, const struct mo
     if (!s->ours || m->filesystem != s->ours->filesystem || strcmp(m->root, s->ours->root) != 0)
         return false;
     /* Only the mount point distinguishes a copy of a bind mount from its source. */
-    const struct mount *our_parent = locate_mount_point(s->own, s->ours, our_place);
-    const struct mount *parent = locate_mount_point(all, m, place);
+    const struct mount *our_parent = locate_mount_point(s, s->own, s->ours, our_place);
+    const struct mount *parent = locate_mount_point(s, all, m, place);
     if (!our_parent || !parent)
         return false;
     return parent->filesystem == our_parent->filesystem && strcmp(place, our_place) == 0;
@@ -172,6 +174,14 @@ struct unmounts unmounts_list(const struct mounts *own, const struct mount *ours
     mark_bystanders(&s);
     if (in_all_namespaces)
         namespaces_visit_others(on_namespace_with_mounts, &s);
+    return s.found;
+}
+
+struct unmounts unmounts_list_copies(const struct mounts *own, const struct mount *ours)
+{
+    struct unmount_search s = {.own = own, .ours = ours, .includes_private = true};
+
+    namespaces_visit_others(on_namespace_with_mounts, &s);
     return s.found;
 }
 

@@ -326,6 +326,16 @@ class Offline(DiskTest):
         shell("umount data")
         self.expect_stop(spared=copies, force_unmount="false")
 
+    def test_copy_of_a_stopped_bind_is_no_volume(self):
+        self.online()
+        os.mkdir("data/a")
+        bind = {"instance": "bind", "device": f"{self.folder}/data/a", "fstype": "none",
+                "directory": f"{self.folder}/other", "options": "bind"}
+        self.expect("start", **bind)
+        heir = self.program(":", PRIVATE)
+        self.expect("stop", **bind)
+        self.expect_stop(spared=[heir], force_unmount="false")
+
     def test_namespace_of_a_daemon_is_no_container(self):
         self.online()
         daemon = self.program("printf corosync >/proc/self/comm; mount --bind data other", PRIVATE)
