@@ -57,10 +57,46 @@ static int starts_add_retries(struct starts *s, const struct model *m,
     return e;
 }
 
+bool command_lifts_hold(const struct model_command *in)
+{
+    struct reader info = reader_over(in->data, in->size);
+    if (in->kind == COMMAND_SET_MAINTENANCE)
+        return reader_u32(&info) == 0 && !info.failed;
+    return in->kind == COMMAND_RESUME_NODE ||
+           (in->kind == COMMAND_SET_MAINTENANCE_MODE && in->number == 0);
+}
+
+/* In maintenance a resource may have stopped unseen, so its state does not count. */
+static bool is_released_by(const struct model *m, const struct model_command *in,
+                           const struct resource *r)
+{
+    if (in->kind == COMMAND_SET_MAINTENANCE)
+        return r == model_resource(m, in->object_id);
+    if (in->kind == COMMAND_SET_MAINTENANCE_MODE)
+        return true;
+    const struct node *n = model_node(m, in->object_id);
+    return n && r->o.state == RESOURCE_OFFLINE && resource_may_run_on(r, n);
+}
+
+static int starts_add_released(struct starts *s, const struct model *m,
+                               const struct model_command *in)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    int e = 0;
+    for (const struct map_entry *i = map_first(all); i && e == 0; i = map_next(all, i)) {
+        struct resource *r = i->value;
+        if (r->want_online && is_released_by(m, in, r))
+            e = list_append_once(&s->resources, r);
+    }
+    return e;
+}
+
 int command_list_starts(const struct model *m, const struct model_command *in, struct starts *ret)
 {
     const struct group *g = command_find_started_group(m, in);
     int e;
+    if (command_lifts_hold(in))
+        return starts_add_released(ret, m, in);
     if (!g)
         return starts_add_retries(ret, m, in);
     if (in->kind == COMMAND_ONLINE_GROUP)

@@ -14,6 +14,9 @@ struct starts {
 /* Returns the group in which the command brings something online, or NULL. */
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in);
+/* Returns whether the command ends a pause or maintenance, after which Pacemaker may start what is
+ * wanted. */
+bool command_lifts_hold(const struct model_command *in);
 /* Lists what the command brings online, with providers and earlier groups, or what it gives
  * another attempt. Returns 0 or -ENOMEM; the caller calls starts_fini() in both cases. */
 int command_list_starts(const struct model *m, const struct model_command *in, struct starts *ret);

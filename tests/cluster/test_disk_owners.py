@@ -66,6 +66,28 @@ class Owners(Nodes):
         self.assertIn("MOUNTED TWICE", self.attempt("node1", "status").stdout)
         self.inside("node1", "umount", "/run/files")
 
+    def test_mount_by_hand_during_maintenance(self):
+        device = self.share_disk("held")
+        self.own_group("kept", "held", "Physical Disk", f"Device={device}", "Directory=/run/held")
+        self.clusport("node1", "group", "online", "kept", "--node", "node1", "--wait")
+
+        def refused_until_unmounted(line):
+            self.inside("node2", "mount", device, "/run/held")
+            self.assertIn("outside the cluster", self.refused("node1", *line.split()))
+            self.inside("node2", "umount", "/run/held")
+        for command in "resource maintenance held", "cluster maintenance":
+            self.clusport("node1", *command.split(), "on")
+            self.settle()
+            self.inside("node1", "umount", "/run/held")
+            refused_until_unmounted(f"{command} off")
+            self.inside("node1", "mount", device, "/run/held")
+            self.clusport("node1", *command.split(), "off")
+        self.clusport("node1", "resource", "owners", "held", "node1")
+        self.clusport("node1", "node", "pause", "node1", "--drain")
+        self.wait(self.nodes, "state=offline", "resource", "held")
+        refused_until_unmounted("node resume node1")
+        self.clusport("node1", "node", "resume", "node1")
+
     def test_failed_disk_keeps_its_own_mount(self):
         self.own_group("db", "data", "Physical Disk", f"Device={self.share_disk('data')}",
                        "Directory=/run/data")

@@ -99,7 +99,7 @@ static int apply_to_claims(const struct model *m, const struct model_command *in
         if (list_contains(&edited, c->resource) && apply_edit_to_claim(m, in, c) < 0)
             return -ENOMEM;
         if (list_contains(&starts.resources, c->resource) && !c->is_of_directory)
-            c->is_requested |= c->resource->o.state != RESOURCE_ONLINE;
+            c->is_requested |= c->resource->o.state != RESOURCE_ONLINE || command_lifts_hold(in);
     }
     return 0;
 }
@@ -223,6 +223,9 @@ static uint32_t judge_guarded_commands(const struct survey *s, struct disk_guard
     _cleanup_(buffer_fini) struct buffer rivals = {0};
     if (list_claims_after(request_model(s->request), g->commands, g->count, &all) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
+    /* Such a command adds no owner, and must not fail because some device hangs. */
+    if (command_lifts_hold(&g->commands[0]))
+        return judge_mounts_by_hand(s, &all);
     DISK_CLAIM_FOREACH (c, &all) {
         const uint32_t code = c->is_requested ? judge_requested_claim(s, &all, c, &rivals) : 0;
         if (code)
@@ -253,7 +256,7 @@ static bool copy_guarded_command(const struct request *r, const struct model_com
     *ret = *in;
     ret->object_id = request_text(r, in->object_id);
     ret->parent_id = request_text(r, in->parent_id);
-    return ret->object_id && (ret->parent_id || !in->parent_id);
+    return (ret->object_id || !in->object_id) && (ret->parent_id || !in->parent_id);
 }
 
 uint32_t disk_guard_check(struct request *r, const struct model_command *commands, size_t count,
