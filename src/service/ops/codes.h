@@ -112,7 +112,7 @@ enum control_function {
     CONTROL_GROUPSET_GET_PROVIDER_GROUPSETS = 0x002d79,
     CONTROL_GROUP_GET_PROVIDER_GROUPS = 0x002d7d,
     CONTROL_GROUP_GET_PROVIDER_GROUPSETS = 0x002d81,
-    CONTROL_GET_TIMEOUTS = 0x0ff001, /* our own: CLUSPORT_RESOURCE_GET_TIMEOUTS */
+    OWN_CONTROL_GET_TIMEOUTS = 0x0ff001, /* CLUSPORT_RESOURCE_GET_TIMEOUTS */
 };
 /* CLUS_OBJECT_*: the kind of object in bits 24 to 31 of a code. The numbers differ from CLUSTER_OBJECT_TYPE's. */
 enum control_object {

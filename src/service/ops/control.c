@@ -515,7 +515,7 @@ static const struct {
     {CONTROL_STORAGE_GET_RESOURCEID, BIT(ON_TYPE), find_resource_of_path},
     {CONTROL_GET_STATE_CHANGE_TIME, BIT(ON_RESOURCE) | BIT(ON_GROUP), get_state_change_time},
     {CONTROL_GROUP_GET_LAST_MOVE_TIME, BIT(ON_GROUP), ask_for_move_time, .work = move_time},
-    {CONTROL_GET_TIMEOUTS, BIT(ON_RESOURCE), control_get_timeouts},
+    {OWN_CONTROL_GET_TIMEOUTS, BIT(ON_RESOURCE), control_get_timeouts},
     {CONTROL_VALIDATE_PATH, BIT(ON_TYPE), ask_for_path, .work = path_is_program},
     {CONTROL_VALIDATE_DIRECTORY, BIT(ON_TYPE), ask_for_path, .work = path_is_directory},
 };
