@@ -48,15 +48,14 @@ EXPORT void faults_spare(bool spare)
 
 /* ---- the decision ---- */
 
-static void note_place(const void *address)
+static bool note_place(const void *address, struct fault_place *place)
 {
     Dl_info info;
-    struct fault_place *place = &page->places[page->depth];
     if (!dladdr(address, &info) || !info.dli_fname)
-        return;
+        return false;
     snprintf(place->module, sizeof(place->module), "%s", info.dli_fname);
     place->offset = (uint64_t)((const char *)address - (const char *)info.dli_fbase) - 1;
-    page->depth++;
+    return true;
 }
 
 static void note(const char *function, int error, unsigned ways)
@@ -66,9 +65,12 @@ static void note(const char *function, int error, unsigned ways)
     page->error = error;
     page->ways = ways;
     snprintf(page->function, sizeof(page->function), "%s", function);
-    page->depth = 0;
+    /* A thread of the previous run may still be here, so each one counts for itself. */
+    unsigned count = 0;
     for (int i = 3; i < depth; i++)
-        note_place(trace[i]);
+        if (note_place(trace[i], &page->places[count]))
+            count++;
+    page->depth = count;
 }
 
 /* 0: the call is to be made; else what it fails with. */
