@@ -214,8 +214,8 @@ static const char *find_given_id(const struct cib_resource *r)
     return report_is_plain(r) ? cib_plain_meta(r->xml, "clusapi-id") : NULL;
 }
 
-/* What this adapter has seen overrules the state's verdict: an original stays one wherever its copy
- * is put, and a copy does not become the original when that is deleted. */
+/* Updates the tables of originals and copies. Their last entries overrule the state: an original
+ * stays one wherever its copy is put, and a copy stays one when the original is deleted. */
 static void tell_copies_from_originals(struct reported_objects *all, const struct cluster_state *s)
 {
     g_autoptr(GHashTable) holders = all->holders;
