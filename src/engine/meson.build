@@ -5,7 +5,7 @@ engine_lib = static_library('engine',
   'embedded/nested_disks.c', 'embedded/preview.c', 'embedded/restart.c',
   'pacemaker/adapter.c', 'pacemaker/causes.c', 'pacemaker/dispatch.c', 'pacemaker/local_watch.c', 'pacemaker/mirror.c', 'pacemaker/pacemaker.c',
   'pacemaker/pending.c', 'pacemaker/properties.c', 'pacemaker/recording.c', 'pacemaker/request.c',
-  'timeout_change.c', 'pacemaker/timeouts.c',
+  'preview_warning.c', 'timeout_change.c', 'pacemaker/timeouts.c',
   'pacemaker/daemons.c', 'pacemaker/mismatch.c', 'pacemaker/own_record.c', 'pacemaker/request_note.c', 'pacemaker/waits.c',
   include_directories: include_dir,
   dependencies: [systemd_dep, jansson_dep, mnl_dep])

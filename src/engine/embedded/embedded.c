@@ -13,6 +13,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "engine/embedded/internal.h"
+#include "engine/preview_warning.h"
 #include "engine/property_guard.h"
 #include "engine/timeout_change.h"
 #include "engine/transaction.h"
@@ -557,6 +558,14 @@ static uint32_t embedded_guard_command(const struct embedded *m, const struct mo
     return property_guard_check(m->validator, r, in, ret_reason);
 }
 
+static uint32_t foresee_embedded_timeouts(const struct embedded *m, const struct model_command *in,
+                                          struct timeout_change *out)
+{
+    if (m->model_is_broken || !m->validator)
+        return ERR_SUCCESS;
+    return timeout_change_foresee(m->validator, m->options->model, in, NULL, out);
+}
+
 static uint32_t embedded_request(struct engine *e, uint64_t number, const struct model_command *in)
 {
     struct embedded *m = embedded_of(e);
@@ -566,8 +575,8 @@ static uint32_t embedded_request(struct engine *e, uint64_t number, const struct
                         : embedded_guard_command(m, in, &reason);
     _cleanup_(timeout_change_fini) struct timeout_change timeouts = {0};
 
-    if (code == ERR_SUCCESS && !m->model_is_broken && m->validator)
-        code = timeout_change_foresee(m->validator, m->options->model, in, NULL, &timeouts);
+    if (code == ERR_SUCCESS)
+        code = foresee_embedded_timeouts(m, in, &timeouts);
     if (code == VALIDATOR_ASKS)
         return validator_defer_request(m->validator, number, in);
     if (reason)
@@ -591,10 +600,13 @@ static uint32_t embedded_preview(struct engine *e, const struct model_command *i
 {
     const struct embedded *m = embedded_of(e);
     _cleanup_(buffer_fini) struct buffer json = {0};
+    _cleanup_(timeout_change_fini) struct timeout_change timeouts = {0};
 
     for (size_t i = 0; i < count; i++) {
         _cleanup_free_ char *reason = NULL;
-        const uint32_t refusal = embedded_guard_command(m, &in[i], &reason);
+        uint32_t refusal = embedded_guard_command(m, &in[i], &reason);
+        if (!refusal)
+            refusal = foresee_embedded_timeouts(m, &in[i], &timeouts);
         if (refusal == VALIDATOR_ASKS)
             return validator_defer_preview(m->validator, in, count, p);
         if (refusal) {
@@ -608,6 +620,10 @@ static uint32_t embedded_preview(struct engine *e, const struct model_command *i
 
     if (code)
         return code;
+    json.size--; /* the final NUL */
+    if (preview_add_warning(&json, (const char *)timeouts.warning.data) < 0 ||
+        buffer_append(&json, "", 1) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
     p->done(p, ERR_SUCCESS, (const char *)json.data);
     return ENGINE_ANSWERS_LATER;
 }

@@ -3,11 +3,13 @@
 
 #include "base/clock.h"
 #include "base/text.h"
+#include "engine/preview_warning.h"
 #include "model/forecast.h"
 #include "model/json_text.h"
 #include "service/ops/disk_guard.h"
 #include "service/ops/disk_paths.h"
 #include "service/request.h"
+#include "service/setting_warnings.h"
 
 /* The operations that say what a call would do. They give the engine the commands that the call
  * would become. A preview runs Pacemaker's scheduler, and real requests wait for theirs. So a user
@@ -55,7 +57,8 @@ static uint32_t set_preview(const struct preview_call *c, const char *text)
 {
     const struct model *m = request_model(c->request);
     _cleanup_(buffer_fini) struct buffer whole = {0};
-    if (disk_paths_complete_preview(m, text, &whole) < 0)
+    if (disk_paths_complete_preview(m, text, &whole) < 0 ||
+        preview_add_warning(&whole, c->request->warning) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (c->drained_id && excuse_bound_groups(m, c->drained_id, &whole) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
@@ -85,6 +88,8 @@ static uint32_t preview_commands(struct request *r, const struct model_command *
                                  struct rpc_bytes *answer)
 {
     uint32_t code = request_check_states(r);
+    for (size_t i = 0; !code && i < count; i++)
+        code = setting_warnings_prepare(r, &in[i]);
     if (code)
         return code;
     struct preview_call *c = request_alloc(r, sizeof(*c));

@@ -57,6 +57,13 @@ class Embedded(CliTest):
                               for name in ("start", "stop")], limits[:2])
         self.assertIn("  monitor: 30 s\n", self.do("resource show db"))
 
+    def test_dry_run_has_the_same_warnings(self) -> None:
+        command = (SET + "PendingTimeout=60s RestartDelay=1s").split()
+        warning = self.json(*command, "--dry-run")["warning"]
+        self.assertRegex(warning, "asks for 900 s.*; .*backoff")
+        self.assertEqual(self.limits(), [600, 900, 120])
+        self.assertEqual(outcome(*command)[2].count(warning), 1)
+
     def test_lowered_limit_warns(self) -> None:
         code, _, errors = outcome(*(SET + "PendingTimeout=60s").split())
         self.assertEqual(code, 0)
