@@ -1,13 +1,16 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""One file system has one owner on real nodes. test_disk_owners.py BUILD"""
+"""A shared file system and its one owner, on real nodes. test_disk_owners.py BUILD"""
 
 import os
+import signal
 import subprocess
 import tempfile
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import nodes
+from harness import until
 from nodes import Nodes
 
 
@@ -26,18 +29,46 @@ class Owners(Nodes):
         subprocess.run(["mkfs.ext4", "-q", image, "4M"], check=True)
         return self.attach(image)
 
-    def share_disk(self, name):
-        """Returns a path at which each node has its own device for one new file system."""
+    def new_folder(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
-        image = f"{folder.name}/image"
-        for node, device in zip(self.nodes, (self.create_file_system(image), self.attach(image))):
+        return folder.name
+
+    def share_disk(self, name, folders=None):
+        """Returns a path at which each node has its own device for one new file system."""
+        first, second = (f"{each}/image" for each in folders or [self.new_folder()] * 2)
+        for node, device in zip(self.nodes, (self.create_file_system(first), self.attach(second))):
             self.inside(node, "sh", "-ec", f"ln -s {device} /run/{name}.dev; mkdir /run/{name}")
         return f"/run/{name}.dev"
 
     def hosts(self, directory):
         return [node for node in self.nodes
                 if f" {directory} " in self.inside(node, "cat", "/proc/mounts")]
+
+    def test_storage_pauses_and_then_dies(self):
+        path, storage = self.new_folder(), self.new_folder()  # only node1 uses that path
+        carrier = self.spawn([], "bindfs", "-f", storage, path)
+        until(lambda: os.path.ismount(path), "the path to the storage")
+        self.addCleanup(subprocess.run, ["umount", "--lazy", path], check=True)
+        device = self.share_disk("san", (path, storage))
+        self.inside("node1", "losetup", "--direct-io=on", device)  # a cache would hide the death
+        self.own_group("app", "san", "Physical Disk", f"Device={device}", "Directory=/run/san")
+        self.addCleanup(carrier.kill)
+        self.clusport("node1", "resource", "set", "san", "--common", "IsAlivePollInterval=1s")
+        self.clusport("node1", "group", "online", "app", "--node", "node1", "--wait")
+        self.settle()
+        self.since = self.revision()
+
+        carrier.send_signal(signal.SIGSTOP)
+        time.sleep(32)  # the length of the pause
+        carrier.send_signal(signal.SIGCONT)
+        self.settle()
+        self.assertEqual(self.states("node2", "resource/san"), [])
+
+        carrier.kill()
+        until(lambda: self.owner("node2", "app") == "node2", "the failover")
+        self.wait(self.nodes, "state=online", "resource", "san")
+        self.assertEqual(self.hosts("/run/san"), ["node2"])
 
     def test_mount_by_hand(self):
         device = self.share_disk("files")
