@@ -8,6 +8,7 @@
 struct timeout_request {
     const struct resource *resource;
     bool is_new;
+    bool is_of_type; /* the values are for the type, and `resource` stands for its resources */
     const struct property_table *values;
     const struct timeouts *written;
     struct timeouts advertised;
@@ -27,9 +28,22 @@ static const struct property *find_changed_time(const struct timeout_request *q,
     return p->number == object_dword(&q->resource->o, name) ? NULL : p;
 }
 
+/* Returns a DeadlockTimeout that the resource has already, or 0. Alone it is a request to apply it,
+ * because the monitor may have another limit. Among other properties it is only written back. */
+static uint32_t find_repeated_deadlock_ms(const struct timeout_request *q)
+{
+    const struct property *p = property_find(q->values, "DeadlockTimeout");
+    const size_t alone = property_find(q->values, "PendingTimeout") ? 2 : 1;
+    return p && q->values->count == alone && !find_changed_time(q, p->name) ? (uint32_t)p->number
+                                                                            : 0;
+}
+
 static bool is_timeout_touched(const struct timeout_request *q, enum timeout_kind kind)
 {
     if (find_changed_time(q, timeout_property(kind)))
+        return true;
+    if (kind == TIMEOUT_MONITOR && find_repeated_deadlock_ms(q) > 0 &&
+        timeout_setting(q->resource, kind) > 0)
         return true;
     if (!q->written)
         return false;
@@ -46,21 +60,20 @@ static void warn_of_timeout(struct timeout_change *c, enum timeout_kind kind, ui
                   other_ms / 1000.0);
 }
 
-/* On Pacemaker the property shows a limit of the CIB, so a new value is measured against that.
- * Returns the limit that results. */
+/* Other tools change the limits in the CIB too, so a resource may have more than its property
+ * says. Only a lower value takes that away. Returns the limit that results. */
 static uint32_t change_written_timeout(const struct timeout_request *q, enum timeout_kind kind,
                                        uint32_t setting_ms, struct timeout_change *c)
 {
     const uint32_t shown_ms = object_dword(&q->resource->o, timeout_property(kind));
-    const uint32_t present_ms = q->written->ms[kind];
-    c->after.ms[kind] = setting_ms;
-    if (setting_ms > shown_ms) {
+    const uint32_t present_ms = q->written->ms[kind], ms = c->after.ms[kind];
+    if (setting_ms >= shown_ms) {
         c->at_least[kind] = "present";
-        return MAX(setting_ms, present_ms);
+        return MAX(ms, present_ms);
     }
-    if (present_ms > shown_ms && setting_ms >= q->advertised.ms[kind])
-        warn_of_timeout(c, kind, setting_ms, "it had", present_ms);
-    return setting_ms;
+    if (present_ms > ms && present_ms != shown_ms && ms >= q->advertised.ms[kind])
+        warn_of_timeout(c, kind, ms, "it had", present_ms);
+    return ms;
 }
 
 /* Returns the limit that results. */
@@ -70,21 +83,22 @@ static uint32_t change_one_timeout(const struct timeout_request *q, enum timeout
     const struct resource_type *t = q->resource->resource_type;
     const struct property *p = find_changed_time(q, timeout_property(kind));
     const bool is_set = p && !property_asks_for_default(p);
-    if (is_set && q->written && !q->is_new)
-        return change_written_timeout(q, kind, (uint32_t)p->number, c);
-
     uint32_t setting_ms = timeout_setting(q->resource, kind);
     if (p) {
-        const struct property *value = is_set ? p : property_find(&t->o.common, p->name);
+        const struct property *value =
+            is_set || q->is_of_type ? p : property_find(&t->o.common, p->name);
         setting_ms = value ? (uint32_t)value->number : 0;
     }
-    const uint32_t ms =
-        timeout_choose(kind, setting_ms, t->pending_timeout_ms, q->advertised.ms[kind]);
-    if (!timeout_is_lowered(kind, setting_ms, t->pending_timeout_ms))
-        c->at_least[kind] = p ? "default" : "present";
+    uint32_t ms = timeout_choose(kind, setting_ms, t->pending_timeout_ms, q->advertised.ms[kind]);
+    c->after.ms[kind] = ms;
     if (is_set && ms > setting_ms)
         warn_of_timeout(c, kind, ms, "the setting is only", setting_ms);
-    c->after.ms[kind] = ms;
+    if ((is_set || !p) && q->written && q->written->ms[kind] > 0)
+        ms = change_written_timeout(q, kind, setting_ms, c);
+    else if (!timeout_is_lowered(kind, setting_ms, t->pending_timeout_ms))
+        c->at_least[kind] = p ? "default" : "present";
+    if (kind == TIMEOUT_MONITOR && ms > c->after.ms[kind])
+        warn_of_timeout(c, kind, ms, "the setting is only", setting_ms);
     return ms;
 }
 
@@ -109,9 +123,7 @@ static uint32_t change_all_timeouts(struct validator *v, struct timeout_request 
         if (k == TIMEOUT_STOP && q->written)
             buffer_printf(&c->warning, ", and a stop that times out can fence its node");
     }
-    if (c->warning.size > 0)
-        buffer_append(&c->warning, "", 1);
-    return buffer_failed(&c->warning) ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    return ERR_SUCCESS;
 }
 
 uint32_t timeout_change_foresee(struct validator *v, const struct model *m,
@@ -121,22 +133,38 @@ uint32_t timeout_change_foresee(struct validator *v, const struct model *m,
     _cleanup_(property_table_fini) struct property_table values = {0};
     struct timeout_request q = {.values = &values, .written = written};
     struct creation first;
+    const struct object *changed = NULL;
     if (in->kind == COMMAND_CREATE_RESOURCE && creation_read(m, in, &first) == ERR_SUCCESS) {
         q.resource = &first.draft;
         q.is_new = true;
         in = &first.common;
     } else if (in->kind == COMMAND_SET_COMMON_PROPERTIES && in->object_type == OBJECT_RESOURCE) {
         q.resource = model_resource(m, in->object_id);
+    } else if (in->kind == COMMAND_SET_COMMON_PROPERTIES &&
+               in->object_type == OBJECT_RESOURCE_TYPE && !written) {
+        /* On one machine a type's value applies to each resource that has none. */
+        changed = model_object(m, OBJECT_RESOURCE_TYPE, in->object_id);
+        first.draft = (struct resource){.o.type = OBJECT_RESOURCE,
+                                        .resource_type = (struct resource_type *)changed};
+        q.resource = changed ? &first.draft : NULL;
+        q.is_of_type = true;
     }
     if (!q.resource)
         return ERR_SUCCESS;
     if (in->size > 0) {
-        const uint32_t code =
-            model_validate_properties(m, &q.resource->o, PROPERTIES_COMMON, in->data, in->size);
+        const uint32_t code = model_validate_properties(m, changed ? changed : &q.resource->o,
+                                                        PROPERTIES_COMMON, in->data, in->size);
         if (code) /* the model refuses the command itself */
             return code == ERR_NOT_ENOUGH_MEMORY ? code : ERR_SUCCESS;
         if (property_list_decode(in->data, in->size, &values) < 0)
             return ERR_NOT_ENOUGH_MEMORY;
     }
-    return change_all_timeouts(v, &q, out);
+    const uint32_t code = change_all_timeouts(v, &q, out);
+    if (find_repeated_deadlock_ms(&q) > 0 && timeout_setting(q.resource, TIMEOUT_MONITOR) == 0)
+        buffer_printf(&out->warning,
+                      "%sthe default of DeadlockTimeout has no effect: set any other value",
+                      out->warning.size > 0 ? "; " : "");
+    if (out->warning.size > 0)
+        buffer_append(&out->warning, "", 1);
+    return buffer_failed(&out->warning) ? ERR_NOT_ENOUGH_MEMORY : code;
 }

@@ -4,6 +4,7 @@
 
 #include "base/quote.h"
 #include "base/text.h"
+#include "model/schema.h"
 #include "service/ops/control.h"
 #include "service/ops/survey.h"
 
@@ -139,8 +140,9 @@ static int note_short_timeouts(const struct resource *r, const struct timeouts *
         append_timeout_setting(&remedy, TIMEOUT_START, MAX(ms, shown_ms), shown_ms);
     }
     if (is_timeout_short(has, asked, TIMEOUT_MONITOR))
-        append_timeout_setting(&remedy, TIMEOUT_MONITOR, asked->ms[TIMEOUT_MONITOR],
-                               object_dword(&r->o, "DeadlockTimeout"));
+        append_timeout_setting(&remedy, TIMEOUT_MONITOR,
+                               MAX(asked->ms[TIMEOUT_MONITOR], timeout_setting(r, TIMEOUT_MONITOR)),
+                               (uint32_t)schema_find(OBJECT_RESOURCE, "DeadlockTimeout")->number);
     if (buffer_failed(&text) || buffer_failed(&remedy))
         return -1;
     return json_array_append_new(

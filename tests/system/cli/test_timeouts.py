@@ -72,13 +72,14 @@ class Embedded(CliTest):
 
 
 class Pacemaker(PacemakerTest):
-    def start_with(self, *seconds: int) -> None:
+    def start_with(self, *seconds: int, **common: str) -> None:
         """The resource "db" is ours, and "other" is one of pcs with the same limits."""
         install_agent(self.service)
         limits = {name: s * 1000 for name, s in zip(OPERATIONS, seconds)}
         self.start(groups=[group("web")], resources=[
             resource(name, "web", agent=APP, timeouts={**limits, "own": name == "db"},
-                     common={"PendingTimeout": str(limits["start"])}) for name in ("db", "other")])
+                     common={"PendingTimeout": str(limits["start"]), **common})
+            for name in ("db", "other")])
 
     def written(self, command: str) -> dict[str, tuple[float, str]]:
         self.requests.clear()
@@ -100,6 +101,25 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(self.written("resource unset db --common PendingTimeout"),
                          {"start": (600, "default"), "stop": (900, "default")})
         self.assertNotIn("warning", self.requests[0])
+
+    def test_value_above_the_default_leaves_the_agent_its_time(self) -> None:
+        self.start_with(600, 900, 120)
+        self.assertEqual(self.written(SET + "PendingTimeout=200s"),
+                         {"start": (600, ""), "stop": (900, "")})
+        self.assertIn("the setting is only 200 s", self.requests[0]["warning"])
+
+    def test_stored_value_that_the_monitor_lacks(self) -> None:
+        self.start_with(600, 900, 20, DeadlockTimeout="200000")
+        self.assertEqual(self.written(SET + "DeadlockTimeout=200s RestartAction=2"), {})
+        note, = self.json("check")["notes"]
+        self.assertEqual(self.written(note["remedy"].removeprefix("clusport ")),
+                         {"monitor": (200, "present")})
+
+    def test_monitor_that_another_tool_has_raised(self) -> None:
+        self.start_with(600, 900, 200)
+        for value, warning in ("130s", "it had 200 s"), ("300s", "has no effect"):
+            self.written(f"{SET}DeadlockTimeout={value}")
+            self.assertIn(warning, self.requests[0]["warning"])
 
     def test_check_notes_our_short_limits(self) -> None:
         self.start_with(180, 180, 20)

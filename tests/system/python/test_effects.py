@@ -50,18 +50,19 @@ def read_source() -> dict[tuple[str, str], list[str]]:
 TABLE = read_source()
 
 
-def set_common(cluster: clusport.Cluster, kind: str, name: str, key: str) -> str:
+def set_common(cluster: clusport.Cluster, kind: str, name: str, key: str, number: int = 0) -> str:
     """Gives a property a new value through the C API, and returns the warning."""
     usual = 1500 if key.endswith("Delay") else 777000 if re.search("Timeout|Interval", key) else 1
-    value = VALUES.get(key, usual)
+    value = number or VALUES.get(key, usual)
     data = _values.write_properties({key: value}, {key.lower(): FORMATS[type(value)]})
-    part, number = {"resource": ("Resource", 1), "resource type": ("ResourceType", 2),
-                    "group": ("Group", 3), "node": ("Node", 4), "cluster": ("", 7)}[kind]
+    part, target_code = {"resource": ("Resource", 1), "resource type": ("ResourceType", 2),
+                         "group": ("Group", 3), "node": ("Node", 4), "cluster": ("", 7)}[kind]
     target = [c_void_p(cluster._handle), *([name] if kind == "resource type" else [])]
     if kind in ("resource", "group", "node"):
         target = [c_void_p(getattr(_api.lib, f"OpenCluster{part}")(cluster._handle, name))]
     code = getattr(_api.lib, f"Cluster{part}Control")(
-        *target, None, _api.SET_COMMON & 0xFFFFFF | number << 24, data, len(data), None, 0, None)
+        *target, None, _api.SET_COMMON & 0xFFFFFF | target_code << 24, data, len(data),
+        None, 0, None)
     assert code == 0, (key, _api.why(code))
     return _api.lib.ClusportGetReason().decode()
 
@@ -105,6 +106,13 @@ class OneMachine(CommandTest):
             name = {"resource": "a", "group": "G", "resource type": "Type"}[kind]
             self.assertNotEqual(list_agent_calls(f"set {name} {key} {value}; {steps}"),
                                 list_agent_calls(steps), (kind, key))
+
+    def test_lowered_timeout_of_a_type(self) -> None:
+        self.dummy("app")
+        with clusport.Cluster() as cluster:
+            for ms, expected in (5000, "a stop gets 5 s, although the agent"), (180000, "^$"):
+                self.assertRegex(set_common(cluster, "resource type", DUMMY, "PendingTimeout", ms),
+                                 expected)
 
     def test_only_a_new_value_warns(self) -> None:
         with clusport.Cluster() as cluster, self.assertLogs("clusport") as logs:
