@@ -46,6 +46,8 @@ class Owners(Nodes):
                 if f" {directory} " in self.inside(node, "cat", "/proc/mounts")]
 
     def test_storage_pauses_and_then_dies(self):
+        if not os.access("/dev/fuse", os.W_OK):
+            self.skipTest("this needs FUSE")
         path, storage = self.new_folder(), self.new_folder()  # only node1 uses that path
         carrier = self.spawn([], "bindfs", "-f", storage, path)
         until(lambda: os.path.ismount(path), "the path to the storage")
