@@ -2,7 +2,7 @@ replication_sources = files('admission.c', 'election.c', 'message.c', 'renumberi
   'corosync/backlog.c', 'corosync/calls.c', 'corosync/catch_up.c',
   'corosync/channel.c', 'corosync/copy.c', 'corosync/corosync.c', 'corosync/disk.c', 'corosync/explain.c',
   'corosync/group.c', 'corosync/heartbeat.c', 'corosync/jobs.c', 'corosync/leader.c', 'corosync/marks.c',
-  'corosync/membership.c',
+  'corosync/membership.c', 'corosync/recovery.c',
   'corosync/requests.c', 'corosync/waiting.c', 'local/local.c')
 replication_needs = [zstd_dep, base_dep, worker_dep, change_dep, model_dep, journal_dep, jansson_dep, dl_dep]
 replication_lib = static_library('replication', replication_sources,

@@ -337,6 +337,13 @@ char *corosync_explain_no_leader(const struct corosync_replication *c); /* mallo
 uint32_t corosync_leader(const struct replication *r);
 char *corosync_needs(const struct replication *r, uint32_t node);
 int corosync_describe(const struct replication *r, const char *trouble, struct buffer *json);
+bool has_majority_here(const struct corosync_replication *c, const struct replica_info *info);
+bool may_have_majority_elsewhere(const struct corosync_replication *c);
+void list_missing_voters(const struct corosync_replication *c, const struct replica_info *info,
+                         struct buffer *out);
+
+/* recovery.c */
+char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info);
 uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *text);
 uint32_t corosync_restore(struct replication *r, struct journal *restored, bool is_forced,
                           struct buffer *text);

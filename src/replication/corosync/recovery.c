@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: MIT */
+#include <inttypes.h>
+#include <time.h>
+
+#include "base/clock.h"
+#include "base/error.h"
+#include "base/text.h"
+#include "replication/corosync/internal.h"
+
+/* Lets the administrator decide with which journal the cluster continues. */
+
+#define WAY_BACK                                                                                   \
+    "stays in the state directory as set-aside-TIME.db; to get it back, copy it to "               \
+    "DIR/clusport.db and run 'clusport backup --restore --force DIR'"
+
+static void put_change_time(uint64_t ns, struct buffer *out)
+{
+    const time_t seconds = (time_t)(ns / NS_PER_S);
+    struct tm parts;
+    char text[32];
+    if (gmtime_r(&seconds, &parts) && strftime(text, sizeof(text), "%F %R", &parts) > 0)
+        buffer_printf(out, "%s", text);
+}
+
+static void put_age_and_size(const struct journal_summary *s, struct buffer *out)
+{
+    if (s->last.revision == 0) {
+        buffer_printf(out, "age and size unknown");
+        return;
+    }
+    buffer_printf(out, "%" PRIu64 " revisions, ", s->last.revision);
+    put_change_time(s->first_ns, out);
+    buffer_printf(out, " to ");
+    put_change_time(s->last_ns, out);
+    buffer_printf(out, " UTC, %" PRIu64 " registry key%s", s->key_count,
+                  s->key_count == 1 ? "" : "s");
+}
+
+static void put_both_journals(const struct replica_info *info, struct buffer *out)
+{
+    buffer_printf(out, "(this node's: ");
+    put_age_and_size(&info->own, out);
+    buffer_printf(out, "; the other: ");
+    put_age_and_size(&info->other, out);
+    buffer_printf(out, ")");
+}
+
+/* Only a journal that has a leader is worth joining. */
+char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info)
+{
+    _cleanup_(buffer_fini) struct buffer both = {0};
+    const bool is_ahead = c->membership.participation == NODE_OUT_AHEAD;
+    put_both_journals(info, &both);
+    buffer_append(&both, "", 1);
+    if (buffer_failed(&both))
+        return NULL;
+    if (info->is_usurped && info->primary)
+        return text_format("%s has brought another history, and leads because its ClusPort is "
+                           "older; keep this node's journal, and stop or upgrade clusportd there",
+                           configured_node_name(c, info->primary));
+    if (!is_ahead && !info->is_foreign)
+        return text_format("this node waits for %s, whose journal differs and seems to be the "
+                           "cluster's %s; see 'clusport status' there",
+                           configured_node_name(c, info->rival), (const char *)both.data);
+    return text_format("this node's journal %s %s; 'clusport recover --join' sets it aside and "
+                       "takes the cluster's. It " WAY_BACK,
+                       is_ahead ? "has changes that the cluster's lacks"
+                                : "belongs to another history, not the cluster's",
+                       (const char *)both.data);
+}
+
+/* ---- the administrator decides ---- */
+
+enum { RECOVER_DO_IT = 1, RECOVER_JOIN = 2 }; /* CLUSPORT_RECOVER_* of clusport.h */
+
+uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *text)
+{
+    struct corosync_replication *c = corosync_of(r);
+    struct replica_info info = {0};
+    _cleanup_(buffer_fini) struct buffer missing = {0};
+    if (c->replica)
+        replica_get_info(c->replica, &info);
+    if (flags & RECOVER_JOIN) {
+        if (!info.is_foreign && c->membership.participation != NODE_OUT_AHEAD) {
+            buffer_printf(text, "%s",
+                          c->leader.leadership == LEADER_MISSING
+                              ? "the nodes have not agreed on a history yet; ask again when "
+                                "'clusport status' says that this node has another history"
+                              : "this node's journal has the same history as the "
+                                "cluster's; there is nothing to do");
+            return ERR_INVALID_STATE;
+        }
+        buffer_printf(text, "This node sets its journal aside and takes the cluster's ");
+        put_both_journals(&info, text);
+        buffer_printf(text,
+                      ". Changes that only this node has are lost. Its journal " WAY_BACK ".");
+        if (flags & RECOVER_DO_IT)
+            c->host.ended(c->host.context, 0, END_AND_START_EMPTY);
+        return ERR_SUCCESS;
+    }
+    if (c->leader.leadership != LEADER_MISSING || !c->replica || has_running_job(c)) {
+        buffer_printf(text, "%s",
+                      c->leader.leadership == LEADER_MISSING
+                          ? "Corosync is not running, or the disk is busy"
+                          : "the cluster has a leader; there is nothing to "
+                            "recover");
+        return ERR_INVALID_STATE;
+    }
+    if (info.is_foreign) {
+        buffer_printf(text,
+                      "the cluster has another history, and a leader; 'clusport recover --join' "
+                      "takes part in it");
+        return ERR_INVALID_STATE;
+    }
+    if (info.elder) {
+        buffer_printf(
+            text,
+            "%s has a better journal than this node; 'clusport recover' there continues with it",
+            configured_node_name(c, info.elder));
+        return ERR_INVALID_STATE;
+    }
+    if (has_majority_here(c, &info)) {
+        buffer_printf(text,
+                      "enough nodes are present, and are electing a leader; there is nothing to "
+                      "recover");
+        return ERR_INVALID_STATE;
+    }
+    list_missing_voters(c, &info, &missing);
+    buffer_printf(text,
+                  "This node continues alone from revision %" PRIu64
+                  ", with a new history. What %s "
+                  "had on disk after it is lost, and their journals are no longer used.",
+                  journal_last_revision(c->options.journal),
+                  missing.size > 1 ? (const char *)missing.data : "the nodes");
+    if (may_have_majority_elsewhere(c))
+        buffer_printf(text, " Make sure that they are switched off: if only the network is down, "
+                            "they may be working, and this splits the cluster.");
+    int e = flags & RECOVER_DO_IT
+                ? corosync_begin_history(c->options.journal, channel_self(c->channel),
+                                         MAX(info.promised, info.cluster_promised),
+                                         info.rival ? info.cluster_history : 0)
+                : 0;
+    if (e < 0)
+        return error_from_errno(e);
+    if (flags & RECOVER_DO_IT)
+        c->host.ended(c->host.context, 0, END_AND_START);
+    return ERR_SUCCESS;
+}
+
+uint32_t corosync_restore(struct replication *r, struct journal *restored, bool is_forced,
+                          struct buffer *text)
+{
+    struct corosync_replication *c = corosync_of(r);
+    if (!c->replica || c->membership.member_count == 0) {
+        buffer_printf(text, "Corosync is not running on this node; start the cluster first");
+        return ERR_CLUSTER_NODE_NOT_READY;
+    }
+    if (c->membership.member_count > 1 && !is_forced) {
+        buffer_printf(
+            text, "clusportd runs on other nodes; stop it there, or force it: then they wait until "
+                  "'clusport recover --join' sets their journals aside");
+        return ERR_CLUSTER_NODE_UP;
+    }
+    struct replica_info info;
+    replica_get_info(c->replica, &info);
+    int e = corosync_begin_history(restored, channel_self(c->channel),
+                                   MAX(info.promised, info.cluster_promised), info.cluster_history);
+    return e < 0 ? error_from_errno(e) : ERR_SUCCESS;
+}
