@@ -211,8 +211,9 @@ int journal_load(struct journal *j, journal_each_row each, void *context)
 
 int journal_count_objects(struct journal *j, enum object_type type, uint64_t *ret)
 {
-    char sql[80];
-    snprintf(sql, sizeof(sql), "SELECT count(*) FROM object WHERE type = %d AND key > ''", type);
+    char sql[128];
+    snprintf(sql, sizeof(sql), "SELECT count(*) FROM object WHERE type = %d AND key > ''%s", type,
+             type == OBJECT_REGISTRY ? " AND key || '\\' NOT LIKE 'ClusPort\\%'" : "");
     return journal_query_number(j, sql, ret);
 }
 
