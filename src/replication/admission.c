@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include "base/clock.h"
 #include "replication/replica_internal.h"
 
 /* Keeps a journal out of the election if the members have another one with a better claim to be
  * the cluster's. Each node decides only about its own STATE, so all releases still elect alike. */
-
-#define INFANCY_NS (600 * NS_PER_S)
 
 const struct candidate *candidate_of(const struct replica *r, uint32_t node)
 {
@@ -15,12 +12,38 @@ const struct candidate *candidate_of(const struct replica *r, uint32_t node)
     return NULL;
 }
 
+static bool has_own_vote(const struct candidate *c)
+{
+    return is_voter_in(&c->hello.voters, c->node, c->hello.journal);
+}
+
+static bool runs_release_1_3(const struct candidate *c)
+{
+    return c->hello.type == MESSAGE_HELLO && !c->hello.keeps_leader;
+}
+
+void admission_make_hello(const struct replica *r, struct message *state)
+{
+    state->type = MESSAGE_HELLO;
+    state->keeps_leader = true;
+    state->has_served = r->has_served;
+    state->has_yielded = r->admission.rival != 0;
+    /* A node of release 1.3.0 would displace a young cluster that admits it has never met it. */
+    for (size_t i = 0; i < state->voters.count; i++)
+        if (state->voters.items[i].journal == 0)
+            state->voters.items[i].journal = UINT64_MAX;
+}
+
 /* ---- whether two journals agree ---- */
 
-/* Nothing is committed without an only voter. So one that lacks applied entries was rolled back. */
-static bool has_continued_its_past(const struct message *a, const struct message *b)
+/* Nothing is committed without an only voter. So one that lacks applied entries was rolled back.
+ * Release 1.3.0 concludes the same of that voter's followers, and then sends no verdict. */
+static bool has_continued_its_past(const struct candidate *a, const struct candidate *b)
 {
-    return a->voters.count == 1 && a->followed > b->followed && a->number < b->summary.applied;
+    const struct message *x = &a->hello, *y = &b->hello;
+    if (!has_own_vote(a) && !runs_release_1_3(a) && !runs_release_1_3(b))
+        return false;
+    return x->voters.count == 1 && x->followed > y->followed && x->number < y->summary.applied;
 }
 
 static enum agreement compare_candidates(const struct replica *r, const struct candidate *a,
@@ -31,7 +54,7 @@ static enum agreement compare_candidates(const struct replica *r, const struct c
         return JOURNALS_AGREE;
     if (x->history != y->history)
         return JOURNALS_DIFFER;
-    if (has_continued_its_past(x, y) || has_continued_its_past(y, x))
+    if (has_continued_its_past(a, b) || has_continued_its_past(b, a))
         return JOURNALS_DIFFER;
     if (!x->summary.last.checksum || !y->summary.last.checksum)
         return JOURNALS_AGREE;
@@ -98,11 +121,6 @@ void admission_on_verdict(struct replica *r, uint32_t from, const struct message
 
 /* ---- which of two journals is the cluster's ---- */
 
-static bool has_own_vote(const struct candidate *c)
-{
-    return is_voter_in(&c->hello.voters, c->node, c->hello.journal);
-}
-
 /* Counts the members that share a journal. Clones of a single machine do not count. */
 static size_t count_supporters(const struct replica *r, const struct candidate *of)
 {
@@ -145,35 +163,9 @@ static bool replaces_history_of(const struct replica *r, const struct candidate 
     return is_recovered_from(a, b) && (has_own_vote(a) || count_supporters(r, a) > 1);
 }
 
-/* The longer branch of a history, which has also seen later voters, was not rolled back. */
-static bool has_outlived(const struct candidate *a, const struct candidate *b)
-{
-    return has_later_voters(a, b) && is_larger_journal(a, b);
-}
-
 static bool was_put_to_use(const struct candidate *c)
 {
     return c->hello.summary.key_count > 0 || c->hello.summary.resource_count > 0;
-}
-
-/* Such a history has little to lose: Pacemaker has its resources. */
-static bool has_just_begun_without(const struct candidate *c, uint32_t node)
-{
-    const struct journal_summary *s = &c->hello.summary;
-    return c->hello.type == MESSAGE_HELLO && is_voter_in(&c->hello.voters, node, 0) &&
-           s->key_count == 0 && s->last_ns < s->first_ns + INFANCY_NS;
-}
-
-/* New or reinstalled nodes may be a majority that starts first. */
-static bool was_overtaken_by(const struct replica *r, const struct candidate *a,
-                             const struct candidate *b)
-{
-    if (!has_just_begun_without(b, a->node) || !has_own_vote(a))
-        return false;
-    const bool can_continue = is_majority(count_supporters(r, a), a->hello.voters.count);
-    if (!can_continue && a->hello.summary.key_count == 0)
-        return false;
-    return b->hello.summary.last.revision == 0 || (is_older_journal(a, b) && was_put_to_use(a));
 }
 
 /* An installation leaves such a journal, if Corosync has run with its stock configuration. */
@@ -188,6 +180,42 @@ static bool is_leftover_beside(const struct candidate *a, const struct candidate
     return !is_older_journal(a, b) || !is_larger_journal(a, b);
 }
 
+/* A cluster of one node that is in use is no leftover beside a node that has just started. */
+static bool loses_as_leftover(const struct candidate *a, const struct candidate *b)
+{
+    const bool is_running = was_put_to_use(a) && a->hello.has_served && !b->hello.has_served;
+    return is_leftover_beside(a, b) && !is_running;
+}
+
+static bool can_elect_primary(const struct replica *r, const struct candidate *c)
+{
+    return is_majority(count_supporters(r, c), c->hello.voters.count);
+}
+
+/* Release 1.3.0 takes part for these reasons even beside a running node. That node must then
+ * yield, or both journals would get a leader. */
+static bool insists_on_leading(const struct replica *r, const struct candidate *a,
+                               const struct candidate *b)
+{
+    return runs_release_1_3(a) && can_elect_primary(r, a) &&
+           (is_leftover_beside(b, a) || (has_later_voters(a, b) && is_larger_journal(a, b)));
+}
+
+/* Breaks a tie in the same way for all who share a journal. Release 1.3.0 has another way, so it
+ * comes first. */
+static uint32_t rank_in_tie(const struct replica *r, const struct candidate *of)
+{
+    uint32_t rank = of->node;
+    for (size_t i = 0; i < r->admission.count; i++) {
+        const struct candidate *c = &r->admission.candidates[i];
+        if (c->hello.formed && compare_candidates(r, of, c) == JOURNALS_AGREE)
+            rank = MIN(rank, c->node);
+    }
+    return runs_release_1_3(of) ? 0 : rank;
+}
+
+/* This decides only who leads until the administrator has chosen. Each reason has a scenario in
+ * test_admission.c. */
 static bool has_better_claim(const struct replica *r, const struct candidate *a,
                              const struct candidate *b)
 {
@@ -195,21 +223,20 @@ static bool has_better_claim(const struct replica *r, const struct candidate *a,
     const bool reasons[][2] = {
         /* for a, and for b; the first difference decides */
         {replaces_history_of(r, a, b), replaces_history_of(r, b, a)},
-        {was_overtaken_by(r, a, b), was_overtaken_by(r, b, a)},
         {for_a > for_b, for_b > for_a},
         {!a->hello.has_yielded, !b->hello.has_yielded},
-        {is_leftover_beside(b, a), is_leftover_beside(a, b)},
-        {has_outlived(a, b), has_outlived(b, a)},
+        {insists_on_leading(r, a, b), insists_on_leading(r, b, a)},
+        {loses_as_leftover(b, a), loses_as_leftover(a, b)},
         {a->hello.has_served, b->hello.has_served},
-        {is_majority(for_a, a->hello.voters.count), is_majority(for_b, b->hello.voters.count)},
+        {can_elect_primary(r, a), can_elect_primary(r, b)},
         {has_later_voters(a, b), has_later_voters(b, a)},
         {is_older_journal(a, b), is_older_journal(b, a)},
-        {is_larger_journal(a, b), is_larger_journal(b, a)},
     };
     for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
         if (reasons[i][0] != reasons[i][1])
             return reasons[i][0];
-    return a->node < b->node;
+    const uint32_t rank_a = rank_in_tie(r, a), rank_b = rank_in_tie(r, b);
+    return rank_a != rank_b ? rank_a < rank_b : a->node < b->node;
 }
 
 /* A first start that was interrupted leaves a history that any other one may replace. */
@@ -234,7 +261,7 @@ static uint32_t find_rival(const struct replica *r, const struct candidate *of)
     return best ? best->node : 0;
 }
 
-bool admission_is_usurped(const struct replica *r)
+static bool admission_is_usurped(const struct replica *r)
 {
     const struct candidate *own = candidate_of(r, r->self), *p = candidate_of(r, r->primary);
     return own && p && p->hello.type == MESSAGE_STATE && own->hello.history != p->hello.history &&
@@ -259,10 +286,7 @@ static bool has_most_supporters(const struct replica *r, const struct candidate 
     size_t possible = 0;
     for (size_t i = 0; i < r->node_count; i++) {
         const struct candidate *c = candidate_of(r, r->nodes[i]);
-        const bool may_differ = !c || compare_candidates(r, own, c) != JOURNALS_AGREE;
-        if (may_differ && has_just_begun_without(own, r->nodes[i]))
-            return false;
-        possible += may_differ;
+        possible += !c || compare_candidates(r, own, c) != JOURNALS_AGREE;
     }
     return count_supporters(r, own) > possible;
 }
@@ -307,8 +331,10 @@ static enum standing judge_own_journal(struct replica *r)
     const bool yields = rival || awaits_rival(r, count_supporters(r, own));
     if ((yields || !has_most_supporters(r, own)) && !are_all_compared(r))
         return STANDING_OPEN;
-    if (rival)
+    if (rival) {
         r->admission.rival = rival;
+        admission_remember(r, rival);
+    }
     if (yields)
         return STANDING_KEPT_OUT;
     const uint32_t successor = find_successor(r, own);
@@ -332,4 +358,51 @@ void admission_on_members(struct replica *r)
     r->admission.count = 0;
     r->admission.standing = STANDING_OPEN;
     r->admission.owes_hello = r->host.reader && r->node_count > 1;
+}
+
+/* ---- what the administrator is told ---- */
+
+void admission_remember(struct replica *r, uint32_t node)
+{
+    const struct candidate *c = candidate_of(r, node);
+    r->admission.last_met = c ? *c : (struct candidate){.node = node};
+}
+
+/* Returns the node whose journal the administrator may choose instead of this one, or NULL. */
+static const struct candidate *find_contender(const struct replica *r,
+                                              const struct replica_info *info)
+{
+    const struct admission *a = &r->admission;
+    if (info->is_foreign)
+        return candidate_of(r, r->primary);
+    if (info->rival)
+        return &a->last_met;
+    for (size_t i = 0; i < a->count && !r->primary; i++)
+        if (has_claim(&a->candidates[i]) &&
+            admission_compare(r, r->self, a->candidates[i].node) == JOURNALS_DIFFER)
+            return &a->candidates[i];
+    return NULL;
+}
+
+void admission_describe(const struct replica *r, struct replica_info *info)
+{
+    const struct admission *a = &r->admission;
+    const struct voters *v = &r->last_head.voters;
+    if (a->standing == STANDING_KEPT_OUT) {
+        info->rival = a->rival;
+        info->must_rejoin = r->node_count > 1 && peer_of(r, r->self);
+    }
+    const struct candidate *contender = find_contender(r, info);
+    const struct candidate *other = contender ? contender : candidate_of(r, r->primary);
+    info->contender = contender ? contender->node : 0;
+    info->is_usurped = admission_is_usurped(r);
+    info->own = r->own;
+    info->other = (other ? other : &a->last_met)->hello.summary;
+    if (other)
+        info->cluster_history = other->hello.history;
+    else if (v->count > 0 && !was_always_alone(v))
+        info->cluster_history = r->disk.history;
+    info->cluster_promised = a->last_met.hello.epoch;
+    for (size_t i = 0; i < a->count; i++)
+        info->cluster_promised = MAX(info->cluster_promised, a->candidates[i].hello.epoch);
 }

@@ -10,6 +10,7 @@
 #define FLAG_SAYS_HELLO 8u
 #define FLAG_HAS_SERVED 16u
 #define FLAG_HAS_YIELDED 32u
+#define FLAG_KEEPS_LEADER 64u
 
 void entries_free(struct entry *e)
 {
@@ -148,7 +149,8 @@ int message_encode(const struct message *m, struct buffer *out)
                                    (m->misses_journal ? FLAG_MISSES_JOURNAL : 0) |
                                    (m->says_hello ? FLAG_SAYS_HELLO : 0) |
                                    (m->has_served ? FLAG_HAS_SERVED : 0) |
-                                   (m->has_yielded ? FLAG_HAS_YIELDED : 0));
+                                   (m->has_yielded ? FLAG_HAS_YIELDED : 0) |
+                                   (m->keeps_leader ? FLAG_KEEPS_LEADER : 0));
         encode_voters(out, &m->voters);
     }
     if (m->type == MESSAGE_HELLO)
@@ -178,6 +180,7 @@ int message_decode(const void *data, size_t size, struct message *ret)
         m.says_hello = flags & FLAG_SAYS_HELLO;
         m.has_served = flags & FLAG_HAS_SERVED;
         m.has_yielded = flags & FLAG_HAS_YIELDED;
+        m.keeps_leader = flags & FLAG_KEEPS_LEADER;
         decode_voters(&r, &m.voters);
     }
     if (m.type == MESSAGE_HELLO)

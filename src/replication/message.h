@@ -55,7 +55,7 @@ struct journal_summary {
     uint64_t applied; /* the last entry */
     struct change_mark last;
     uint64_t first_ns, last_ns; /* times of the oldest kept change and of the last one, or 0 */
-    uint64_t key_count, resource_count; /* registry keys and resources */
+    uint64_t key_count, resource_count; /* registry keys, except ClusPort's own, and resources */
 };
 
 enum message_type {
@@ -82,9 +82,10 @@ struct message {
     bool can_lead;   /* STATE */
     bool
         misses_journal; /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its own */
-    bool says_hello;  /* STATE: the sender sends a HELLO whenever it meets other members */
-    bool has_served;  /* HELLO: this service has followed an epoch */
-    bool has_yielded; /* HELLO: its journal was kept out of the last election */
+    bool says_hello;   /* STATE: the sender sends a HELLO whenever it meets other members */
+    bool has_served;   /* HELLO: this service has followed an epoch */
+    bool has_yielded;  /* HELLO: its journal was kept out of the last election */
+    bool keeps_leader; /* HELLO: the sender ranks journals as releases after 1.3.0 do */
     struct journal_summary summary; /* HELLO */
     struct voters voters;           /* STATE */
     struct entry *entries;          /* FOLLOW, ENTRY; the message owns them */

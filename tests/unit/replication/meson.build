@@ -9,6 +9,7 @@ simulated_nodes = {'sources': ['nodes.c', 'nodes_assert.c', journal_fixture], 'n
     'journal_batch_encode', 'journal_batch_decode', 'journal_load_protocol', 'journal_read_tail',
     'worker_create']}
 replication_tests = {
+  'admission': {},
   'channel': {},
   'copy': {'sources': journal_fixture},
   'explain': {'wrap': ['replica_get_info', 'journal_last_revision', 'channel_self', 'channel_reaches_corosync', 'corosync_begin_history']},
