@@ -577,6 +577,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetJournalStatus(HCLUSTER hCluster, LPSTR 
 #define CLUSPORT_RECOVER_DO 1u /* without this flag the call only says what would be lost */
 #define CLUSPORT_RECOVER_JOIN                                                                      \
     2u /* this node sets its own journal aside and takes the cluster's history */
+/* After 1.3: this node's journal replaces the one that it conflicts with. This excludes JOIN. */
+#define CLUSPORT_RECOVER_KEEP 8u
 
 /* Lets this node continue without the nodes that it waits for, when an administrator knows that they are permanently
  * lost. The cluster begins a new history. Changes that only those nodes have are lost.

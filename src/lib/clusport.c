@@ -391,7 +391,8 @@ DWORD WINAPI ClusportRecover(HCLUSTER hCluster, DWORD dwFlags, LPSTR *ppszLoss)
     struct private_Recover a = {.flags = dwFlags};
     if (!cluster)
         return ERR_INVALID_HANDLE;
-    if (!ppszLoss || (dwFlags & ~(CLUSPORT_RECOVER_DO | CLUSPORT_RECOVER_JOIN)))
+    if (!ppszLoss ||
+        (dwFlags & ~(CLUSPORT_RECOVER_DO | CLUSPORT_RECOVER_JOIN | CLUSPORT_RECOVER_KEEP)))
         return ERR_INVALID_PARAMETER;
     uint32_t error = object_ask(cluster, &private_op_Recover, &a, &arena);
     if (error != 0)

@@ -5,6 +5,7 @@ Pacemaker."""
 import itertools
 import json
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -65,6 +66,19 @@ class Node(Service):
 
     def await_away(self, reason=""):
         until(lambda: (away := self.away()) and reason in away, lambda: f"'{reason}' on {self.name}: {self.journals()}")
+
+    def follow_advice(self, choice):
+        """Runs the command that the status prints for `--join` or `--keep`."""
+        printed = until(lambda: re.search(f"'clusport (recover {choice}[^']*)'", self.away()),
+                        lambda: f"'{choice}' on {self.name}: {self.journals()}")
+        result = self.run(*printed[1].split())
+        if result.returncode != 0:
+            raise Broken(f"{printed[0]} on {self.name}: {result.stderr}")
+
+    def join(self):
+        """Joins the leader of another history, in any release."""
+        self.await_away("another history")
+        until(lambda: self.run("recover", "--join", "--yes").returncode == 0)
 
     def set_value(self, value):
         """Returns whether the cluster has taken a change."""
@@ -137,6 +151,27 @@ class Cluster:
         for node in self.nodes:
             node.start()
         self.wait_until_well()
+
+    def run_alone(self, node, value=None):
+        """Gives the node the journal of a cluster of one."""
+        node.variables["TEST_NODES"] = "1"
+        node.start()
+        until(lambda: node.name in node.run("node", "list").stdout)
+        if value:
+            until(lambda: node.set_value(value))
+        until(lambda: (b"Test" if value else node.name.encode()) in node.dump())  # it is applied
+        node.stop()
+        node.variables["TEST_NODES"] = str(self.count)
+
+    def leave_survivor(self, value):
+        """Of two nodes, makes node2 the only voter and wipes node1. Both are stopped then."""
+        first, second = self.nodes
+        self.start_all()
+        first.stop()
+        until(lambda: second.set_value(value))
+        until(lambda: b"Test" in second.dump())
+        second.stop()
+        shutil.rmtree(first.state)
 
     def is_well(self):
         for node in self.nodes:

@@ -15,9 +15,11 @@
 
 static int verb_recover(struct cli *cli, int argc, char **argv)
 {
-    bool done = false, joins = false;
-    const struct option options[] = {
-        {.name = "--yes", .is_given = &done}, {.name = "--join", .is_given = &joins}, {0}};
+    bool done = false, joins = false, keeps = false;
+    const struct option options[] = {{.name = "--yes", .is_given = &done},
+                                     {.name = "--join", .is_given = &joins},
+                                     {.name = "--keep", .is_given = &keeps},
+                                     {0}};
     int exit_code = cli_take_options(cli, &argc, argv, options, 0);
     if (exit_code == 0 && argc > 1)
         exit_code = cli_bad_argument(cli, argv[1]);
@@ -30,9 +32,11 @@ static int verb_recover(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, ERROR_SUCCESS,
                         "recovery applies to one node; run it on that node, or with --host NODE");
     char *loss = NULL;
-    DWORD r = ClusportRecover(
-        cli->cluster, (done ? CLUSPORT_RECOVER_DO : 0) | (joins ? CLUSPORT_RECOVER_JOIN : 0),
-        &loss);
+    DWORD r =
+        ClusportRecover(cli->cluster,
+                        (done ? CLUSPORT_RECOVER_DO : 0) | (joins ? CLUSPORT_RECOVER_JOIN : 0) |
+                            (keeps ? CLUSPORT_RECOVER_KEEP : 0),
+                        &loss);
     if (r != ERROR_SUCCESS)
         return cli_fail(cli, r, "nothing was done");
     if (cli->json) {
@@ -50,12 +54,14 @@ static int verb_recover(struct cli *cli, int argc, char **argv)
 
 const struct command command_recover = {
     .name = "recover",
-    .arguments = "[--join] [--yes]",
+    .arguments = "[--join | --keep] [--yes]",
     .summary = "continue without nodes that are permanently lost",
-    .help = "Use this when `clusport status` says that the node is waiting for other nodes.\n"
+    .help = "Use this when `clusport status` says that the node is waiting for other nodes,\n"
+            "or that its journal conflicts with another.\n"
             "Without --yes, it only prints what would be lost.\n"
             "\n"
-            "--join  set this node's journal aside and adopt the cluster's\n"
+            "--join  set this node's journal aside and adopt the other\n"
+            "--keep  make this node's journal the cluster's; the other nodes must join it\n"
             "--yes   perform the recovery",
     .run = verb_recover,
 };

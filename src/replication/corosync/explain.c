@@ -143,7 +143,7 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
     if (is_corosync_waiting(c) && c->waiting.wait.is_overdue)
         return text_format("Corosync delivers no messages, and a new membership is overdue; check "
                            "Corosync on this node, and the network");
-    if (info.is_foreign || info.rival)
+    if (has_journal_conflict(c, &info))
         return explain_other_journal(c, &info);
     const enum stall stall = heartbeat_lasting_stall(c);
     if (stall != STALL_NONE)

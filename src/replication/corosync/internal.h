@@ -343,6 +343,8 @@ void list_missing_voters(const struct corosync_replication *c, const struct repl
                          struct buffer *out);
 
 /* recovery.c */
+/* Returns whether this node waits for the choice between its journal and another one. */
+bool has_journal_conflict(const struct corosync_replication *c, const struct replica_info *info);
 char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info);
 uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *text);
 uint32_t corosync_restore(struct replication *r, struct journal *restored, bool is_forced,

@@ -40,38 +40,109 @@ static void put_both_journals(const struct replica_info *info, struct buffer *ou
 {
     buffer_printf(out, "(this node's: ");
     put_age_and_size(&info->own, out);
-    buffer_printf(out, "; the other: ");
+    buffer_printf(out, " / the other: ");
     put_age_and_size(&info->other, out);
     buffer_printf(out, ")");
 }
 
-/* Only a journal that has a leader is worth joining. */
+bool has_journal_conflict(const struct corosync_replication *c, const struct replica_info *info)
+{
+    return c->membership.participation == NODE_OUT_AHEAD || info->is_foreign ||
+           (info->contender && (info->elder || !has_majority_here(c, info)));
+}
+
+#define BOTH_CHOICES                                                                               \
+    "compare them, and run one command on this node: 'clusport recover --join --yes' sets this "   \
+    "journal aside and takes the other, or 'clusport recover --keep --yes' makes this one the "    \
+    "cluster's, which the other nodes must then join"
+
 char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info)
 {
-    _cleanup_(buffer_fini) struct buffer both = {0};
-    const bool is_ahead = c->membership.participation == NODE_OUT_AHEAD;
-    put_both_journals(info, &both);
-    buffer_append(&both, "", 1);
-    if (buffer_failed(&both))
-        return NULL;
+    _cleanup_(buffer_fini) struct buffer text = {0};
     if (info->is_usurped && info->primary)
         return text_format("%s has brought another history, and leads because its ClusPort is "
                            "older; keep this node's journal, and stop or upgrade clusportd there",
                            configured_node_name(c, info->primary));
-    if (!is_ahead && !info->is_foreign)
-        return text_format("this node waits for %s, whose journal differs and seems to be the "
-                           "cluster's %s; see 'clusport status' there",
-                           configured_node_name(c, info->rival), (const char *)both.data);
-    return text_format("this node's journal %s %s; 'clusport recover --join' sets it aside and "
-                       "takes the cluster's. It " WAY_BACK,
-                       is_ahead ? "has changes that the cluster's lacks"
-                                : "belongs to another history, not the cluster's",
-                       (const char *)both.data);
+    if (c->membership.participation == NODE_OUT_AHEAD)
+        buffer_printf(&text, "this node's journal has changes that the cluster's lacks ");
+    else if (info->is_foreign)
+        buffer_printf(&text, "this node's journal belongs to another history, not the cluster's ");
+    else
+        buffer_printf(&text, "this node's journal differs from that of %s, %s ",
+                      configured_node_name(c, info->contender),
+                      membership_has_node(c, info->contender) ? "and neither has a leader"
+                                                              : "which is absent now");
+    put_both_journals(info, &text);
+    buffer_append(&text, "", 1);
+    return buffer_failed(&text) ? NULL : text_format("%s; " BOTH_CHOICES, (const char *)text.data);
 }
 
 /* ---- the administrator decides ---- */
 
-enum { RECOVER_DO_IT = 1, RECOVER_JOIN = 2 }; /* CLUSPORT_RECOVER_* of clusport.h */
+/* These are CLUSPORT_RECOVER_* of clusport.h. */
+enum { RECOVER_DO_IT = 1, RECOVER_JOIN = 2, RECOVER_KEEP = 8 };
+
+#define MAY_SPLIT                                                                                  \
+    " Make sure that they are switched off: if only the network is down, they may be working, "    \
+    "and this splits the cluster."
+
+/* The new history wins over the one that this node has a conflict with. */
+static uint32_t continue_with_own_journal(struct corosync_replication *c,
+                                          const struct replica_info *info)
+{
+    const int e = corosync_begin_history(c->options.journal, channel_self(c->channel),
+                                         MAX(info->promised, info->cluster_promised),
+                                         info->contender ? info->cluster_history : 0);
+    if (e < 0)
+        return error_from_errno(e);
+    c->host.ended(c->host.context, 0, END_AND_START);
+    return ERR_SUCCESS;
+}
+
+static uint32_t join_other_journal(struct corosync_replication *c, const struct replica_info *info,
+                                   uint32_t flags, struct buffer *text)
+{
+    buffer_printf(text, "This node sets its journal aside and takes the other ");
+    put_both_journals(info, text);
+    buffer_printf(text, ". Changes that only this node has are lost. Its journal " WAY_BACK ".");
+    if (info->contender && !info->is_foreign)
+        buffer_printf(text, " If %s cannot continue then, 'clusport status' there says why.",
+                      configured_node_name(c, info->contender));
+    if (flags & RECOVER_DO_IT)
+        c->host.ended(c->host.context, 0, END_AND_START_EMPTY);
+    return ERR_SUCCESS;
+}
+
+static uint32_t keep_own_journal(struct corosync_replication *c, const struct replica_info *info,
+                                 uint32_t flags, struct buffer *text)
+{
+    if (has_running_job(c)) {
+        buffer_printf(text, "the disk is busy; try again");
+        return ERR_INVALID_STATE;
+    }
+    buffer_printf(text, "The cluster continues with this node's journal, in a new history ");
+    put_both_journals(info, text);
+    buffer_printf(text, ". Each other node then waits for 'clusport recover --join --yes', and "
+                        "changes that only those nodes have are lost.");
+    if (c->membership.member_count > 0 && may_have_majority_elsewhere(c))
+        buffer_printf(text, " Some nodes are absent." MAY_SPLIT);
+    return flags & RECOVER_DO_IT ? continue_with_own_journal(c, info) : ERR_SUCCESS;
+}
+
+static uint32_t choose_journal(struct corosync_replication *c, const struct replica_info *info,
+                               uint32_t flags, struct buffer *text)
+{
+    if (has_journal_conflict(c, info))
+        return flags & RECOVER_JOIN ? join_other_journal(c, info, flags, text)
+                                    : keep_own_journal(c, info, flags, text);
+    buffer_printf(text, "%s",
+                  c->leader.leadership == LEADER_MISSING
+                      ? "the nodes have not agreed on a history yet; ask again when "
+                        "'clusport status' offers this choice"
+                      : "this node's journal has the same history as the cluster's; there is "
+                        "nothing to do");
+    return ERR_INVALID_STATE;
+}
 
 uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *text)
 {
@@ -80,24 +151,12 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     _cleanup_(buffer_fini) struct buffer missing = {0};
     if (c->replica)
         replica_get_info(c->replica, &info);
-    if (flags & RECOVER_JOIN) {
-        if (!info.is_foreign && c->membership.participation != NODE_OUT_AHEAD) {
-            buffer_printf(text, "%s",
-                          c->leader.leadership == LEADER_MISSING
-                              ? "the nodes have not agreed on a history yet; ask again when "
-                                "'clusport status' says that this node has another history"
-                              : "this node's journal has the same history as the "
-                                "cluster's; there is nothing to do");
-            return ERR_INVALID_STATE;
-        }
-        buffer_printf(text, "This node sets its journal aside and takes the cluster's ");
-        put_both_journals(&info, text);
-        buffer_printf(text,
-                      ". Changes that only this node has are lost. Its journal " WAY_BACK ".");
-        if (flags & RECOVER_DO_IT)
-            c->host.ended(c->host.context, 0, END_AND_START_EMPTY);
-        return ERR_SUCCESS;
+    if ((flags & RECOVER_JOIN) && (flags & RECOVER_KEEP)) {
+        buffer_printf(text, "a node either joins or keeps its journal; choose one");
+        return ERR_INVALID_PARAMETER;
     }
+    if (flags & (RECOVER_JOIN | RECOVER_KEEP))
+        return choose_journal(c, &info, flags, text);
     if (c->leader.leadership != LEADER_MISSING || !c->replica || has_running_job(c)) {
         buffer_printf(text, "%s",
                       c->leader.leadership == LEADER_MISSING
@@ -109,7 +168,7 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     if (info.is_foreign) {
         buffer_printf(text,
                       "the cluster has another history, and a leader; 'clusport recover --join' "
-                      "takes part in it");
+                      "takes part in it, and 'clusport recover --keep' replaces it");
         return ERR_INVALID_STATE;
     }
     if (info.elder) {
@@ -133,18 +192,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                   journal_last_revision(c->options.journal),
                   missing.size > 1 ? (const char *)missing.data : "the nodes");
     if (may_have_majority_elsewhere(c))
-        buffer_printf(text, " Make sure that they are switched off: if only the network is down, "
-                            "they may be working, and this splits the cluster.");
-    int e = flags & RECOVER_DO_IT
-                ? corosync_begin_history(c->options.journal, channel_self(c->channel),
-                                         MAX(info.promised, info.cluster_promised),
-                                         info.rival ? info.cluster_history : 0)
-                : 0;
-    if (e < 0)
-        return error_from_errno(e);
-    if (flags & RECOVER_DO_IT)
-        c->host.ended(c->host.context, 0, END_AND_START);
-    return ERR_SUCCESS;
+        buffer_printf(text, MAY_SPLIT);
+    return flags & RECOVER_DO_IT ? continue_with_own_journal(c, &info) : ERR_SUCCESS;
 }
 
 uint32_t corosync_restore(struct replication *r, struct journal *restored, bool is_forced,

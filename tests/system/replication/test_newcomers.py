@@ -11,16 +11,18 @@ from replicated import ClusterTest
 
 
 class NewcomerTest(ClusterTest):
-    def run_alone(self, node, value=None):
-        """Gives the node the journal of a cluster of one."""
-        node.variables["TEST_NODES"] = "1"
-        node.start()
-        until(lambda: node.name in node.run("node", "list").stdout)
-        if value:
-            until(lambda: node.set_value(value))
-        until(lambda: (b"Test" if value else node.name.encode()) in node.dump())  # it is applied
-        node.stop()
-        node.variables["TEST_NODES"] = str(self.count)
+    def start_new_cluster(self, nodes):
+        for node in nodes:
+            node.start()
+        for node in nodes:
+            until(lambda: "node3" in node.run("node", "list").stdout)
+
+    def expect_keeps(self, node, value):
+        node.follow_advice("--keep")
+        others = [other for other in self.nodes if other is not node]
+        for other in others:
+            other.await_away("another history")
+        self.expect_joins(others, value)
 
     def expect_joins(self, nodes, value):
         """Only these nodes are told to join, and then all have the value."""
@@ -30,7 +32,7 @@ class NewcomerTest(ClusterTest):
         for node in set(self.nodes) - set(nodes):
             self.assertNotIn("--join", node.away())
         for node in nodes:
-            until(lambda: node.run("recover", "--join", "--yes").returncode == 0)
+            node.follow_advice("--join")
         self.wait_until_well()
         self.compare_journals()
         for node in self.nodes:
@@ -60,12 +62,9 @@ class ThreeNodes(NewcomerTest):
     def test_new_nodes_start_before_the_only_old_one(self):
         first, *others = self.nodes
         self.run_alone(first, "precious")
-        for node in others:
-            node.start()
-        for node in others:
-            until(lambda: "node3" in node.run("node", "list").stdout)
+        self.start_new_cluster(others)
         first.start()
-        self.expect_joins(others, "precious")
+        self.expect_keeps(first, "precious")
 
     def test_older_journal_meets_a_young_cluster_with_a_registry(self):
         first, *others = self.nodes
@@ -79,16 +78,14 @@ class ThreeNodes(NewcomerTest):
     def test_unused_journal_meets_a_young_cluster(self):
         first, *others = self.nodes
         self.run_alone(first)
-        for node in others:
-            node.start()
-        for node in others:
-            until(lambda: "node3" in node.run("node", "list").stdout)
+        self.start_new_cluster(others)
         first.start()
         first.await_away("recover --join")
         until(lambda: others[0].set_value("precious"))
         self.expect_joins([first], "precious")
 
-    def test_reinstalled_majority_starts_before_the_survivor(self):
+    def reinstall_majority(self):
+        """Returns the survivor, which has met the running cluster."""
         *others, third = self.nodes
         self.start_all()
         until(lambda: third.set_value("precious"))
@@ -97,15 +94,69 @@ class ThreeNodes(NewcomerTest):
             node.stop()
         for node in others:
             shutil.rmtree(node.state)
-            node.start()
-        for node in others:
-            until(lambda: "node3" in node.run("node", "list").stdout)
+        self.start_new_cluster(others)
         third.start()
-        others[0].await_away("waits for node3")
-        third.await_away("clusport recover")
-        self.assertNotIn("--join", third.away())
-        until(lambda: third.run("recover", "--yes").returncode == 0)
-        self.expect_joins(others, "precious")
+        third.await_away("another history")
+        until(lambda: others[0].set_value("running"))
+        return third
+
+    def test_survivor_of_a_reinstallation_keeps_its_journal(self):
+        self.expect_keeps(self.reinstall_majority(), "precious")
+
+    def test_reused_node_joins_a_young_cluster(self):
+        self.expect_joins([self.reinstall_majority()], "running")
+
+    def test_journal_is_kept_while_the_other_is_absent(self):
+        third = self.reinstall_majority()
+        self.network.cut([0, 0, 1])
+        self.network.tell()
+        third.await_away("is absent now")
+        self.assertIn("splits the cluster", third.run("recover", "--keep").stdout)
+        third.follow_advice("--keep")
+        until(lambda: third.set_value("kept"))
+        self.network.merge()
+        self.expect_joins(self.nodes[:2], "kept")
+
+    def meet_without_leader(self):
+        """Leaves node2 and node3 with different journals, each without its majority."""
+        self.reinstall_majority()
+        until(lambda: b"Test" in self.nodes[1].dump())
+        self.nodes[0].stop()
+        for node in self.nodes[1:]:
+            node.await_away("neither has a leader")
+        return self.nodes
+
+    def test_no_leader_and_the_loser_keeps(self):
+        first, second, third = self.meet_without_leader()
+        third.follow_advice("--keep")
+        second.await_away("another history")
+        first.start()
+        self.expect_joins([first, second], "precious")
+
+    def test_no_leader_and_the_winner_keeps(self):
+        first, second, third = self.meet_without_leader()
+        second.follow_advice("--keep")
+        third.await_away("another history")
+        first.start()
+        self.expect_joins([first, third], "running")
+
+    def test_no_leader_and_the_loser_joins(self):
+        first, second, third = self.meet_without_leader()
+        third.follow_advice("--join")
+        third.await_away("takes the journal of node2")
+        self.assertEqual(second.run("recover", "--join", "--yes").returncode, 1)
+        first.start()
+        self.expect_joins([], "running")
+
+    def test_no_leader_and_the_winner_joins(self):
+        first, second, third = self.meet_without_leader()
+        second.follow_advice("--join")
+        second.await_away("takes the journal of node3")
+        third.await_away("node2's former journal")
+        self.assertEqual(third.run("recover", "--yes").returncode, 0)
+        until(lambda: "precious" in second.get_value())
+        first.start()
+        self.expect_joins([first], "precious")
 
     def test_copy_of_a_recovered_journal(self):
         first = self.nodes[0]
@@ -165,7 +216,17 @@ class TwoNodes(NewcomerTest):
         first.start()
         until(lambda: first.set_value("past"))
         second.start()
-        self.expect_joins([first], "precious 19")
+        self.expect_keeps(second, "precious 19")
+
+    def test_leftover_has_only_the_keys_of_a_notifier(self):
+        first, second = self.nodes
+        self.leave_survivor("precious")
+        self.run_alone(first)
+        first.start()
+        until(lambda: first.run("registry", "set", "ClusPort\\Notify", "mail", "1").returncode == 0)
+        second.start()
+        first.await_away("0 registry keys")
+        self.expect_joins([first], "precious")
 
 
 if __name__ == "__main__":

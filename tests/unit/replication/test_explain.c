@@ -7,6 +7,7 @@
 
 #define DO_IT 1u
 #define JOIN 2u
+#define KEEP 8u
 #define NOT_ENDED (-1)
 
 static struct corosync_replication c;
@@ -265,6 +266,28 @@ static void test_recovery(void **state)
     assert_int_equal(histories, 0);
 }
 
+static void test_keeping_a_journal(void **state)
+{
+    static const char keeps[] = "The cluster continues with this node's journal";
+    (void)state;
+    set_nodes("VVM");
+    info.contender = 3;
+    assert_reason("the nodes are electing");
+    assert_recovery(DO_IT | KEEP, ERR_INVALID_STATE, NOT_ENDED, "the nodes have not agreed");
+    info.elder = 3;
+    assert_reason("this node's journal differs from that of c, and neither has a leader");
+    assert_recovery(DO_IT | KEEP | JOIN, ERR_INVALID_PARAMETER, NOT_ENDED, "a node either");
+    assert_recovery(KEEP, ERR_SUCCESS, NOT_ENDED, keeps);
+    c.jobs.job.kind = JOB_WRITE;
+    assert_recovery(DO_IT | KEEP, ERR_INVALID_STATE, NOT_ENDED, "the disk is busy");
+    assert_int_equal(histories, 0);
+
+    set_nodes("vvv");
+    c.membership.participation = NODE_OUT_AHEAD;
+    assert_recovery(DO_IT | KEEP, ERR_SUCCESS, END_AND_START, keeps);
+    assert_int_equal(histories, 1);
+}
+
 static void test_restore(void **state)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
@@ -304,6 +327,7 @@ int main(void)
         cmocka_unit_test(test_description),
         cmocka_unit_test(test_whether_a_node_may_be_evicted),
         cmocka_unit_test(test_recovery),
+        cmocka_unit_test(test_keeping_a_journal),
         cmocka_unit_test(test_restore),
         cmocka_unit_test(test_module_that_cannot_be_used),
     };
