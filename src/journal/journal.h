@@ -116,7 +116,7 @@ uint64_t journal_damaged_change(const struct journal *j);
 typedef int (*journal_each_row)(void *context, enum object_type type, const char *key,
                                 const char *json, size_t size);
 int journal_load(struct journal *j, journal_each_row each, void *context);
-/* The root of the registry does not count, nor does the key ClusPort, which our own programs fill. */
+/* The root of the registry does not count, nor do our own keys, in ClusPort. */
 int journal_count_objects(struct journal *j, enum object_type type, uint64_t *ret);
 
 /* Checks all that the journal stores. Damaged old changes are no error: *ret_lost is the revision of the newest one, or 0. */

@@ -329,11 +329,11 @@ static enum standing judge_own_journal(struct replica *r)
         return STANDING_ADMITTED;
     const uint32_t rival = find_rival(r, own);
     const bool yields = rival || awaits_rival(r, count_supporters(r, own));
-    if ((yields || !has_most_supporters(r, own)) && !are_all_compared(r))
+    if ((yields || r->admission.rival || !has_most_supporters(r, own)) && !are_all_compared(r))
         return STANDING_OPEN;
     if (rival) {
         r->admission.rival = rival;
-        admission_remember(r, rival);
+        r->admission.last_met = *candidate_of(r, rival);
     }
     if (yields)
         return STANDING_KEPT_OUT;
@@ -362,10 +362,14 @@ void admission_on_members(struct replica *r)
 
 /* ---- what the administrator is told ---- */
 
-void admission_remember(struct replica *r, uint32_t node)
+void admission_on_follow(struct replica *r)
 {
-    const struct candidate *c = candidate_of(r, node);
-    r->admission.last_met = c ? *c : (struct candidate){.node = node};
+    const struct candidate *own = candidate_of(r, r->self), *p = candidate_of(r, r->primary);
+    r->admission.last_met = p ? *p : (struct candidate){0};
+    /* Most members were admitted before the HELLO of the recovered journal arrived. */
+    if (own && p && has_claim(own) && own->hello.history != p->hello.history &&
+        replaces_history_of(r, p, own))
+        r->admission.rival = p->node;
 }
 
 /* Returns the node whose journal the administrator may choose instead of this one, or NULL. */
@@ -388,10 +392,11 @@ void admission_describe(const struct replica *r, struct replica_info *info)
 {
     const struct admission *a = &r->admission;
     const struct voters *v = &r->last_head.voters;
-    if (a->standing == STANDING_KEPT_OUT) {
+    /* The choice stays open while the members change, as when one after the other joins. */
+    if (a->standing != STANDING_ADMITTED && r->node_count > 0)
         info->rival = a->rival;
-        info->must_rejoin = r->node_count > 1 && peer_of(r, r->self);
-    }
+    info->must_rejoin =
+        a->standing == STANDING_KEPT_OUT && r->node_count > 1 && peer_of(r, r->self);
     const struct candidate *contender = find_contender(r, info);
     const struct candidate *other = contender ? contender : candidate_of(r, r->primary);
     info->contender = contender ? contender->node : 0;

@@ -103,6 +103,16 @@ class ThreeNodes(NewcomerTest):
     def test_survivor_of_a_reinstallation_keeps_its_journal(self):
         self.expect_keeps(self.reinstall_majority(), "precious")
 
+    def test_node_joins_while_the_members_change(self):
+        first, second, third = self.nodes
+        self.reinstall_majority()
+        self.network.slow(3, 1)  # the others are admitted before they know its journal
+        third.follow_advice("--keep")
+        until(lambda: until(second.journals)["leader"] == third.name)
+        self.network.slow(3, 2)
+        first.stop()
+        self.assertIn("sets its journal aside", second.run("recover", "--join", "--yes").stdout)
+
     def test_reused_node_joins_a_young_cluster(self):
         self.expect_joins([self.reinstall_majority()], "running")
 

@@ -82,6 +82,15 @@ static struct replica *create_arrival(uint32_t node)
     return r;
 }
 
+static void assert_choice_outlasts_members(struct replica *r, const uint32_t *ids, size_t count)
+{
+    struct replica_info info;
+    replica_hold(r); /* it sends nothing */
+    assert_int_equal(replica_members(r, ids, count), 0);
+    replica_get_info(r, &info);
+    assert_true(info.contender && info.other.last.revision);
+}
+
 static void assert_admitted(const char *expected, const struct arrival list[NODE_COUNT])
 {
     static const uint32_t ids[NODE_COUNT] = {1, 2, 3, 4};
@@ -103,6 +112,8 @@ static void assert_admitted(const char *expected, const struct arrival list[NODE
     for (size_t i = 0; i < count; i++) {
         if (peer_of(replicas[i], ids[i]))
             admitted[strlen(admitted)] = (char)('1' + i);
+        else
+            assert_choice_outlasts_members(replicas[i], ids, count);
         replica_destroy(replicas[i]);
     }
     assert_string_equal(admitted, expected);
