@@ -15,7 +15,8 @@
  * nodes, those that are enough for it have answered everything (last lines).
  *
  * Simpler than the code: a FOLLOW message and a copy of the journal are one with the write that follows (write), several
- * entries can be under way, and all nodes have journals that vote from the start.
+ * entries can be under way, and all nodes have journals that vote from the start. Half of the voters are one node of
+ * two here; voters.pml has more.
  *
  * How to run a check, here the largest:
  *   spin -a -DR=2 -DD=2 replica.pml && gcc -O2 -w -DSAFETY -DHC4 -DMEMLIM=11000 -o pan pan.c && ./pan -m200000 -w28
@@ -190,6 +191,8 @@ inline begin(c) {       /* the journal of the primary, as it told it, is where E
 #else
 #define UNBROKEN(n) unb[n]
 #endif
+#define MAY_HALVE(c,n) (V[c].got==BIT(n) && V[c].mem==BIT(n) && !V[c].chg && FENCED(n) && UNBROKEN(n) && V[c].blen<L-1)
+inline halve(c,n) { V[c].vot=BIT(n); V[c].exc=1; V[c].E=NEXT(V[c].mp) }
 inline deliver(c) {
   q[c]?t,f,a,b,x,y; SAY("side %d: message %d",c,t) SAY(" from %d: %d",f,a) SAY(" %d %d\n",b,x)
   if
@@ -203,7 +206,7 @@ inline deliver(c) {
                  V[c].got=V[c].got|BIT(f);
                  if :: MAJ(V[c].got,V[c].bvot) -> V[c].vot=V[c].bvot; V[c].E=NEXT(V[c].mp)
 #if NN==2
-                    :: !MAJ(V[c].got,V[c].bvot) && V[c].mem==BIT(f) && !V[c].chg && FENCED(f) && UNBROKEN(f) && V[c].blen<L-1 -> V[c].vot=BIT(f); V[c].exc=1; V[c].E=NEXT(V[c].mp)
+                    :: !MAJ(V[c].got,V[c].bvot) && MAY_HALVE(c,f) -> halve(c,f)
 #endif
                     :: else fi
               :: else -> V[c].got=V[c].got|BIT(f) fi
@@ -324,7 +327,8 @@ inline mk(c1,r) { q[c1]!ENTRY,V[c1].best,V[c1].E,r,0,0; V[c1].made=V[c1].made|BI
 #endif
 #define ADD(c)   :: d_step { V[c].on && V[c].mem==ALL && !V[c].chg && V[c].vot!=ALL && CAUGHT(c) && !(V[c].made & 128) && ROOM(c) && FITS(c) -> SAY("side %d: both are to count, epoch %d\n",c,V[c].E) mk(c,7); skip }
 #define FENCE(n) :: d_step { UP(n) && V[at[n]].mem==BIT(n) && !V[at[n]].chg && !fok[n] && V[at[n]].E==0 -> \
-                        SAY("node %d: fences the other (%d: up)\n",n,UP(1-n)) if :: UP(1-n) -> dist--; crash(1-n) :: else fi; fok[n]=1; V[at[n]].got=0; V[at[n]].owe=BIT(n); skip }
+                        SAY("node %d: fences the other (%d: up)\n",n,UP(1-n)) if :: UP(1-n) -> dist--; crash(1-n) :: else fi; fok[n]=1; \
+                        if :: MAY_HALVE(n,n) -> halve(n,n) :: else fi; skip }
 #else
 #define FITS(c) true
 #define REST(n)  :: d_step { solo==n+1 -> SAY("node %d: is alone, cut off %d\n",n,0) rest(n); skip }
