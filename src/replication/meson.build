@@ -1,5 +1,5 @@
 replication_sources = files('admission.c', 'election.c', 'message.c', 'renumbering.c', 'replica.c',
-  'corosync/backlog.c', 'corosync/calls.c', 'corosync/catch_up.c',
+  'voters.c', 'corosync/backlog.c', 'corosync/calls.c', 'corosync/catch_up.c',
   'corosync/channel.c', 'corosync/copy.c', 'corosync/corosync.c', 'corosync/disk.c', 'corosync/explain.c',
   'corosync/group.c', 'corosync/heartbeat.c', 'corosync/jobs.c', 'corosync/leader.c', 'corosync/marks.c',
   'corosync/membership.c', 'corosync/recovery.c',

@@ -1,7 +1,11 @@
-test('replication-replica',
-  executable('test_replica', 'test_replica.c', 'simulation.c', '../../support/rounds.c',
-    include_directories: tests_include, dependencies: replication_dep),
-  suite: ['unit', 'long'], timeout: 300)
+simulation = static_library('simulation', 'simulation.c', 'rules.c', '../../support/rounds.c',
+  include_directories: tests_include, dependencies: replication_dep)
+foreach name : ['replica', 'half']
+  test('replication-' + name,
+    executable('test_' + name, 'test_' + name + '.c', link_with: simulation,
+      include_directories: tests_include, dependencies: replication_dep),
+    suite: ['unit', 'long'], timeout: 300)
+endforeach
 
 journal_fixture = '../journal/fixture.c'
 simulated_nodes = {'sources': ['nodes.c', 'nodes_assert.c', journal_fixture], 'needs': frozen_clock_dep,

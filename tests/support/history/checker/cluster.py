@@ -59,7 +59,7 @@ def differences(history, cluster):
                     return [("ordered", r.where, "%s is %s at another node (%s)" % (r, other, other.where))]
                 # One that joined late, or came back, has only what the others still kept.
                 have += other.bytes == r.bytes if other else bool(node.play) and r.revision < node.play[0].revision
-            if 2 * have <= len(cluster.nodes) > 2:  # the survivor of two may continue alone
+            if 2 * have < len(cluster.nodes):  # half of the nodes may continue
                 return [("durable", r.where, "%s was committed, and is at only %d of %d nodes" % (
                     r, have, len(cluster.nodes)))]
     return []
