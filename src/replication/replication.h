@@ -76,7 +76,7 @@ struct replication_host {
      * sender only waits for all earlier commits. */
     void (*execute)(void *context, uint64_t number, const struct model_command *command);
     /* Tells why the cluster has no leader and what to do, in a sentence for people. reason is NULL when it has one
-     * again. */
+     * again. The call is repeated when set_able() or set_quorum() may have changed the reason. */
     void (*away)(void *context, const char *reason);
     /* Tells the leader that a node's service is absent. */
     void (*gone)(void *context, const char *node_name);
@@ -133,6 +133,8 @@ struct replication_methods {
     void (*fenced_without_proof)(struct replication *r, uint32_t node);
     /* Tells whether this node's engine can work, so that the node may lead. */
     void (*set_able)(struct replication *r, bool is_able);
+    /* Tells whether Corosync has quorum. It changes only explanations. May be NULL. */
+    void (*set_quorum)(struct replication *r, bool has_quorum);
     /* Tells whether this node's engine may miss changes. If the leader's does for long, all nodes get away(). */
     void (*set_lagging)(struct replication *r, bool lags);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */

@@ -490,6 +490,8 @@ static void on_engine_quorum(void *context, bool quorate)
 {
     struct pipeline *p = context;
     p->has_quorum = quorate;
+    if (p->replication->methods->set_quorum)
+        p->replication->methods->set_quorum(p->replication, quorate);
     pipeline_show_quorum(p);
 }
 

@@ -205,7 +205,7 @@ static void corosync_fenced_without_proof(struct replication *r, uint32_t node)
 {
     struct corosync_replication *c = corosync_of(r);
     if (!membership_has_node(c, node))
-        c->membership.has_unproven_fencing = true;
+        c->membership.fenced_unproven = node;
 }
 
 static void corosync_set_able(struct replication *r, bool is_able)
@@ -323,6 +323,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .fenced_without_proof =
                                                            corosync_fenced_without_proof,
                                                        .set_able = corosync_set_able,
+                                                       .set_quorum = leader_set_quorum,
                                                        .set_lagging = heartbeat_set_lagging,
                                                        .leader = corosync_leader,
                                                        .needs = corosync_needs,

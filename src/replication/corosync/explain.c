@@ -86,7 +86,8 @@ void list_missing_voters(const struct corosync_replication *c, const struct repl
     "the cluster may be working without this node, so check the network and 'clusport status' "    \
     "there; for nodes that are permanently lost, see 'man clusport'"
 
-/* Returns whether the absent nodes may be a working cluster. Half of the nodes suffice, because one of two can continue alone. */
+/* Returns whether the absent nodes may be a working cluster. Half of the nodes suffice, because
+ * they can continue after a fencing. */
 bool may_have_majority_elsewhere(const struct corosync_replication *c)
 {
     return 2 * c->membership.member_count <= c->membership.configured_count;
@@ -117,6 +118,46 @@ static char *explain_stall(enum stall stall, const char *leader)
         return text_format("%s leads, but does not answer; check clusportd and Corosync there",
                            leader);
     }
+}
+
+/* Without quorum, the other half is probably the one that works. */
+static bool would_fencing_help(const struct corosync_replication *c,
+                               const struct replica_info *info)
+{
+    return info->awaits_fencing && !c->leader.lacks_quorum;
+}
+
+static bool awaits_confirmation(const struct corosync_replication *c,
+                                const struct replica_info *info)
+{
+    return would_fencing_help(c, info) && is_voter_missing(c, info, c->membership.fenced_unproven);
+}
+
+static char *explain_awaited_fencing(const struct corosync_replication *c,
+                                     const struct replica_info *info)
+{
+    _cleanup_(buffer_fini) struct buffer names = {0}, command = {0};
+    if (awaits_confirmation(c, info)) {
+        const char *name = configured_node_name(c, c->membership.fenced_unproven);
+        return text_format("this node waits for %s, which was fenced, but had rejoined during that "
+                           "fencing and so may be running; if it is switched off, "
+                           "'stonith_admin --confirm %s' lets this node continue",
+                           name, shell_escaped(name));
+    }
+    list_missing_voters(c, info, &names);
+    for (size_t i = 0; i < c->membership.configured_count; i++) {
+        const struct group_node *n = &c->membership.configured[i];
+        if (is_voter_missing(c, info, n->id))
+            buffer_printf(&command, "%sstonith_admin --confirm %s", command.size > 0 ? " && " : "",
+                          shell_escaped(n->name));
+    }
+    buffer_append(&command, "", 1);
+    if (buffer_failed(&names) || buffer_failed(&command))
+        return NULL;
+    return text_format("this node waits for %s to come back or to be fenced; if %s switched off, "
+                       "'%s' tells the cluster so",
+                       (const char *)names.data, info->voter_count == 2 ? "it is" : "they are",
+                       (const char *)command.data);
 }
 
 char *corosync_explain_no_leader(const struct corosync_replication *c)
@@ -182,16 +223,15 @@ char *corosync_explain_no_leader(const struct corosync_replication *c)
         return text_format("this node waits for %s, because a majority of the configured nodes "
                            "must be present at the first start; %s",
                            names, CHECK_OTHER_NODES);
-    if (info.awaits_fencing && c->membership.has_unproven_fencing)
-        return text_format("this node waits for %s, which was fenced, but had rejoined during that "
-                           "fencing and so may be running; if it is switched off, "
-                           "'stonith_admin --confirm %s' lets this node continue",
-                           names, shell_escaped(names));
-    if (info.awaits_fencing)
+    if (would_fencing_help(c, &info))
+        return explain_awaited_fencing(c, &info);
+    if (c->leader.is_engine_able && !c->leader.lacks_quorum && may_have_majority_elsewhere(c))
         return text_format(
-            "this node waits for %s to come back or to be fenced; if it is switched off, "
-            "'stonith_admin --confirm %s' tells the cluster so",
-            names, shell_escaped(names));
+            "Pacemaker works, but programs get no events: this node waits for %s, because a "
+            "majority of the nodes that have the cluster's journal must be present; start the "
+            "missing nodes, which may have newer changes; if they are switched off and "
+            "permanently lost, 'clusport recover' continues without those changes",
+            names);
     return text_format(
         "this node waits for %s, because a majority of the nodes that have the "
         "cluster's journal must be present; %s",
@@ -244,7 +284,7 @@ uint32_t corosync_leader(const struct replication *r)
 }
 
 /* When a service leaves, the nodes elect a new leader, and unanswered requests start over. So a service must leave
- * before its node is evicted. Of two nodes, one then continues alone. */
+ * before its node is evicted. Half of the voters then continue. */
 char *corosync_needs(const struct replication *r, uint32_t node)
 {
     const struct corosync_replication *c = corosync_of(r);
@@ -256,7 +296,7 @@ char *corosync_needs(const struct replication *r, uint32_t node)
     replica_get_info(c->replica, &info);
     for (size_t i = 0; i < info.voter_count; i++)
         others += info.members[i].node != node && is_voter_here(&info.members[i]);
-    if (2 * others > info.voter_count || info.voter_count == 2)
+    if (2 * others >= info.voter_count)
         return text_format("its clusportd still runs; first 'systemctl disable --now clusportd' on "
                            "%s, then ask again on another node",
                            configured_node_name(c, node));
@@ -266,14 +306,10 @@ char *corosync_needs(const struct replication *r, uint32_t node)
 }
 
 /* Appends the field "conditions" for a survivor whose peer was fenced without a proof. */
-static int put_fenced_peer(const struct corosync_replication *c, const struct replica_info *info,
-                           const char *reason, struct buffer *json)
+static int put_fenced_peer(const struct corosync_replication *c, const char *reason,
+                           struct buffer *json)
 {
-    _cleanup_(buffer_fini) struct buffer missing = {0};
-    list_missing_voters(c, info, &missing);
-    if (buffer_failed(&missing))
-        return -ENOMEM;
-    const char *name = (const char *)missing.data;
+    const char *name = configured_node_name(c, c->membership.fenced_unproven);
     _cleanup_free_ char *remedy =
         text_format("Start the cluster on %s. Or make sure that it is switched off, and only then "
                     "run 'stonith_admin --confirm %s'.",
@@ -309,8 +345,7 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
     json_put_text(json, info.primary ? configured_node_name(c, info.primary) : "");
     json_key(json, "away");
     json_put_text(json, reason ? reason : trouble);
-    const bool awaits_confirmation = info.awaits_fencing && c->membership.has_unproven_fencing;
-    if (reason && awaits_confirmation && put_fenced_peer(c, &info, reason, json) < 0)
+    if (reason && awaits_confirmation(c, &info) && put_fenced_peer(c, reason, json) < 0)
         return -ENOMEM;
     json_key(json, "format");
     json_put_number(json, info.format);

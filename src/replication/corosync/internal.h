@@ -72,9 +72,9 @@ struct membership {
     size_t ring_count;
     struct group_node configured[GROUP_MAX_NODES]; /* nodes of corosync.conf */
     size_t configured_count;
-    bool has_unproven_fencing; /* an absent node was fenced since the members last changed */
-    uint64_t left_usec;        /* time of the last change to OUT_UNTIL_RETRY */
-    uint64_t retry_usec;       /* delay of the first retry after it */
+    uint32_t fenced_unproven; /* an absent node that was fenced since the members changed, or 0 */
+    uint64_t left_usec;       /* time of the last change to OUT_UNTIL_RETRY */
+    uint64_t retry_usec;      /* delay of the first retry after it */
     sd_event_source *retry;
 };
 
@@ -109,6 +109,7 @@ struct leader {
     uint64_t batch_entry;        /* PROPOSER: number of the entry that contains `batch` */
     uint64_t batch_count;        /* batches that this service has stored as the leader */
     bool is_engine_able;         /* the last value of set_able() */
+    bool lacks_quorum;           /* the opposite of the last value of set_quorum() */
     bool can_lead;               /* the engine is able, and the disk has room */
 };
 
@@ -268,6 +269,7 @@ void leader_end_epoch(struct corosync_replication *c); /* forgets the leader and
 void leader_miss(struct corosync_replication *c);      /* changes to LEADER_MISSING */
 void leader_take_lead(struct corosync_replication *c);
 void leader_set_able(struct corosync_replication *c, bool is_able);
+void leader_set_quorum(struct replication *r, bool has_quorum);
 void leader_update_offer(struct corosync_replication *c); /* after a change of jobs.room */
 void leader_yield_if_unable(struct corosync_replication *c);
 void leader_store(struct corosync_replication *c, struct journal_batch *b);

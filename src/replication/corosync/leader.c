@@ -13,11 +13,19 @@
 
 /* ---- the leader, as this node knows it ---- */
 
+/* The service gives this reason to the requests that it refuses. */
+static void report_missing_leader(const struct corosync_replication *c)
+{
+    if (c->leader.leadership != LEADER_MISSING)
+        return;
+    _cleanup_free_ char *reason = corosync_explain_no_leader(c);
+    c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
+}
+
 void leader_miss(struct corosync_replication *c)
 {
-    _cleanup_free_ char *reason = corosync_explain_no_leader(c);
     c->leader.leadership = LEADER_MISSING;
-    c->host.away(c->host.context, reason ? reason : "the cluster has no leader");
+    report_missing_leader(c);
     corosync_start_timer(c->leader.timeout, REQUEST_PATIENCE_USEC);
 }
 
@@ -113,8 +121,20 @@ void leader_update_offer(struct corosync_replication *c)
 
 void leader_set_able(struct corosync_replication *c, bool is_able)
 {
+    if (c->leader.is_engine_able == is_able)
+        return;
     c->leader.is_engine_able = is_able;
     leader_update_offer(c);
+    report_missing_leader(c);
+}
+
+void leader_set_quorum(struct replication *r, bool has_quorum)
+{
+    struct corosync_replication *c = corosync_of(r);
+    if (c->leader.lacks_quorum == !has_quorum)
+        return;
+    c->leader.lacks_quorum = !has_quorum;
+    report_missing_leader(c);
 }
 
 /* Causes an election by leaving the group and joining it again. After a wait of Corosync the heartbeats lead to that. */

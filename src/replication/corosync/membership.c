@@ -185,7 +185,7 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
     for (size_t i = 0; i < count; i++)
         m->members[i] = nodes[i];
     m->member_count = count;
-    m->has_unproven_fencing = false;
+    m->fenced_unproven = 0;
     waiting_note_members(c);
     if (count > 0 && m->participation == NODE_REJOINS)
         m->participation = NODE_TAKES_PART;

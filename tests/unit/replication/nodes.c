@@ -410,7 +410,7 @@ static void on_execute(void *context, uint64_t number, const struct model_comman
 static void on_away(void *context, const char *reason)
 {
     struct test_node *n = context;
-    assert_true(!reason != !n->away[0]);
+    assert_true(reason || n->away[0]);
     n->was_away = true;
     snprintf(n->away, sizeof(n->away), "%s", reason ? reason : "");
 }

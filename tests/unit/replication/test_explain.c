@@ -158,6 +158,31 @@ static void test_why_there_is_no_leader(void **state)
     }
 }
 
+static void test_half_awaits_fencings(void **state)
+{
+    (void)state;
+    set_nodes("VVvv");
+    info.awaits_fencing = true;
+    assert_reason("this node waits for c and d to come back or to be fenced; if they are switched "
+                  "off, 'stonith_admin --confirm c && stonith_admin --confirm d' tells");
+    c.membership.fenced_unproven = 3;
+    assert_reason("this node waits for c, which was fenced");
+    c.leader.lacks_quorum = true;
+    assert_reason("this node waits for c and d, because a majority");
+}
+
+static void test_pacemaker_works_without_events(void **state)
+{
+    (void)state;
+    set_nodes("Vv");
+    c.leader.is_engine_able = true;
+    _cleanup_free_ char *text = corosync_explain_no_leader(&c);
+    assert_beginning(text, "Pacemaker works, but programs get no events: this node waits for b,");
+    assert_non_null(strstr(text, "'clusport recover'"));
+    c.leader.lacks_quorum = true;
+    assert_reason("this node waits for b, because a majority");
+}
+
 /* The expected text has ' in place of ". */
 static void assert_description(const char *expected)
 {
@@ -208,7 +233,8 @@ static void test_whether_a_node_may_be_evicted(void **state)
         {"VVV", runs},
         {"FVV", runs},
         {"VVv", "without it ClusPort would lose its majority; first start clusportd on c"},
-        {"VVVv", "without it ClusPort would lose its majority; first start clusportd on d"}};
+        {"VVVv", runs},
+        {"VVVvv", "without it ClusPort would lose its majority; first start clusportd on d"}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         set_nodes(cases[i][0]);
@@ -324,6 +350,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_why_there_is_no_leader),
         cmocka_unit_test(test_no_recovery_is_suggested_beside_a_majority),
+        cmocka_unit_test(test_half_awaits_fencings),
+        cmocka_unit_test(test_pacemaker_works_without_events),
         cmocka_unit_test(test_description),
         cmocka_unit_test(test_whether_a_node_may_be_evicted),
         cmocka_unit_test(test_recovery),

@@ -166,7 +166,9 @@ static void requests_wait_for_a_leader_and_then_fail(void **state)
     AWAIT(!n->leads);
     assert_int_equal(node_request(n, 10, &first), 0);
     assert_recover(n, 0, ERR_INVALID_STATE, "has a leader");
-    assert_away(n, "because a majority of the nodes");
+    assert_away(n, "Pacemaker works");
+    n->r->methods->set_quorum(n->r, false);
+    assert_non_null(strstr(n->away, "may be working without this node"));
     assert_true(node_describes(n, "\"leader\":\"\",\"away\":\"this node waits for node"));
     assert_int_equal(node_request(n, 10, &second), ERR_CLUSTER_NODE_NOT_READY);
     assert_false(first.has_failed);
