@@ -152,12 +152,12 @@ void forecast_record_report(struct model *m, const char *leader, const json_t *r
         model_record_json_note(m, NOTE_MEMORY, memory);
     if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
         return;
-    json_auto_t *note =
-        json_pack("{s:O, s:O*, s:O*, s:O*, s:O*}", "groups", groups, "warnings",
-                  json_object_get(report, "warnings"), "stopped_by_design",
-                  json_object_get(report, "stopped_by_design"), "unpromoted_by_design",
-                  json_object_get(report, "unpromoted_by_design"), "complete_clones",
-                  json_object_get(report, "complete_clones"));
+    json_auto_t *note = json_pack(
+        "{s:O, s:O*, s:O*, s:O*, s:O*, s:O*}", "groups", groups, "warnings",
+        json_object_get(report, "warnings"), "stopped_by_design",
+        json_object_get(report, "stopped_by_design"), "unpromoted_by_design",
+        json_object_get(report, "unpromoted_by_design"), "complete_clones",
+        json_object_get(report, "complete_clones"), "notes", json_object_get(report, "notes"));
     model_record_json_note(m, NOTE_GROUPS, note);
     forecast_record_risks(m);
 }
@@ -275,6 +275,16 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
                  : json_pack("{s:s, s:s, s:b, s:O, s:O, s:O}", "state", state, "detail", detail,
                              "single_machine", is_single, "warnings", warnings, "groups", groups,
                              "stopped_by_design", stopped);
+}
+
+int forecast_add_notes(const struct model *m, json_t *answer)
+{
+    json_auto_t *stored = NULL;
+    const int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    json_t *notes = json_object_get(stored, "notes");
+    if (r < 0 || !json_is_array(notes))
+        return r;
+    return json_array_extend(json_object_get(answer, "notes"), notes) < 0 ? -ENOMEM : 0;
 }
 
 /* ---- health ---- */

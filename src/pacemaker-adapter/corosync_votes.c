@@ -56,6 +56,7 @@ bool corosync_read_votes(const struct external_state *external, struct votes *vo
     *votes = (struct votes){.expected = info.node_expected_votes,
                             .needed = info.quorum,
                             .device_votes = info.qdevice_votes,
+                            .can_start_incomplete = !(info.flags & VOTEQUORUM_INFO_WAIT_FOR_ALL),
                             .is_two_node = info.flags & VOTEQUORUM_INFO_TWONODE,
                             .is_last_man_standing = info.flags & VOTEQUORUM_INFO_LAST_MAN_STANDING};
     is_known =

@@ -477,6 +477,17 @@ static void append_id_if(json_t *ids, const char *id, bool applies)
         abort();
 }
 
+/* Returns NULL if there are none. */
+static json_t *build_cluster_notes(const struct assessment *a)
+{
+    g_autofree char *limit = a->q->votes ? votes_explain_journal_limit(a->q->votes) : NULL;
+    if (!limit)
+        return NULL;
+    json_t *notes = json_must(json_array());
+    reason_add(notes, (struct risk_reason){.kind = "journal"}, "%s", limit);
+    return notes;
+}
+
 static json_t *build_assessment(const struct assessment *a, json_t *entries)
 {
     const struct cluster_snapshot *s = a->q->snapshot;
@@ -488,9 +499,10 @@ static json_t *build_assessment(const struct assessment *a, json_t *entries)
         append_id_if(unpromoted, id, g->is_unpromoted_by_design);
         append_id_if(complete, id, g->is_complete);
     }
-    return json_must(json_pack("{s:O, s:O, s:o, s:o, s:o}", "groups", entries, "warnings",
+    return json_must(json_pack("{s:O, s:O, s:o, s:o, s:o, s:o*}", "groups", entries, "warnings",
                                a->warnings, "stopped_by_design", stopped, "unpromoted_by_design",
-                               unpromoted, "complete_clones", complete));
+                               unpromoted, "complete_clones", complete, "notes",
+                               build_cluster_notes(a)));
 }
 
 json_t *risk_assess(const struct risk_question *q)

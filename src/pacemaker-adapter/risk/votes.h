@@ -20,6 +20,7 @@ struct votes {
     uint32_t device_votes;
     uint32_t tie_breaker; /* id of the node whose half wins a tie, or 0 */
     bool has_device, is_two_node, is_last_man_standing;
+    bool can_start_incomplete; /* wait_for_all is known to be off */
     unsigned count;
     struct voter voters[MAX_VOTERS]; /* all configured nodes */
 };
@@ -32,5 +33,9 @@ char *votes_fingerprint(const struct votes *v);
 
 /* Returns why the other members would have no quorum without this one, for g_free(), or NULL if they would. */
 char *votes_explain_loss(const struct votes *v, uint32_t node_id);
+
+/* Returns when Pacemaker would have quorum while the journal has no majority, for g_free(), or NULL
+ * if that cannot happen. */
+char *votes_explain_journal_limit(const struct votes *v);
 
 #endif

@@ -18,7 +18,7 @@
 
 /* ---- the forecast ---- */
 
-/* Returns whether the journal has a majority without the node. One of two nodes continues alone when the other is fenced. */
+/* Returns whether the journal continues without the node. Half of the voters suffice. */
 static bool keeps_journal_majority(const json_t *nodes, const char *lost)
 {
     const json_t *node;
@@ -31,8 +31,7 @@ static bool keeps_journal_majority(const json_t *nodes, const char *lost)
         is_member = is_member || is_lost;
         left += !is_lost && state && strcmp(state, "voter") == 0;
     }
-    return !is_member || 2 * left > json_array_size(nodes) ||
-           (left == 1 && json_array_size(nodes) == 2);
+    return !is_member || 2 * left >= json_array_size(nodes);
 }
 
 /* Appends a clause such as "; clusportd is missing on a, b", if any node is in that state. */
@@ -147,6 +146,8 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     const struct private_GetForecast *a = r->args;
     if (a->max_wait > 0 &&
         disk_paths_add_notes(request_model(r), !r->service->options->is_replayed, forecast) < 0)
+        return NULL;
+    if (a->max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
         return NULL;
     return json_incref(forecast);
 }

@@ -146,6 +146,12 @@ if node2 fails, groups on other nodes STOP too: web
         until(lambda: self.json("status")["stale"])
         self.assertEqual(self.health("db"), "unknown")
 
+    def test_a_note_is_no_problem(self):
+        note = {"kind": "journal", "node": None, "text": "few nodes", "time": None, "remedy": None}
+        self.forecast(groups=[], warnings=[], notes=[note])
+        self.assertIn("note: few nodes\n", self.done("check", "--strict"))
+        self.assertEqual(self.json("status")["problems"], [])
+
     def test_a_paused_node_is_a_cure_for_a_failed_group(self):
         paused = {"kind": "standby", "node": "node3", "text": "it is in standby", "time": None,
                   "remedy": "clusport node resume node3"}

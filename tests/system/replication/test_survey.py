@@ -128,5 +128,23 @@ class Survey(ClusterTest):
         until(lambda: "; clusportd is missing on node3" in self.nodes[0].run("check").stdout)
 
 
+class FourNodes(ClusterTest):
+    count = 4
+
+    def test_half_that_would_continue_gets_no_warning(self):
+        group = {"id": "g", "name": "g", "state": "Online", "owner": "1", "wanted": True}
+        for node in self.nodes:
+            node.variables.update(TEST_FATES=json.dumps(fate("g", "node1", "node2", id="g")),
+                                  TEST_STATE=f', "groups": [{json.dumps(group)}]')
+        self.start_all()
+        self.network.cut([0, 0, 0, 1])
+        self.network.tell()
+        until(lambda: all(node.set_value("three") for node in self.nodes[:3]))
+        shown = until(lambda: (done := self.nodes[1].run("check")).returncode == 0 and done.stdout)
+        self.assertNotIn("too few nodes", shown)
+        self.nodes[0].stop()
+        until(lambda: self.nodes[1].set_value("two"))
+
+
 if __name__ == "__main__":
     main()

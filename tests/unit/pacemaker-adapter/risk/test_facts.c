@@ -55,6 +55,38 @@ static void test_quorum_after_a_loss(void **state)
     }
 }
 
+static void test_quorum_without_events(void **state)
+{
+    static const struct {
+        const char *votes; /* a digit for each node; 0 if it is no member */
+        struct votes settings;
+        const char *says; /* NULL if each quorum gets events */
+    } cases[] = {
+        {"1", {1, 1, .can_start_incomplete = true}, NULL},
+        {"11", {2, 1, .is_two_node = true}, NULL},
+        {"110", {3, 2, .can_start_incomplete = true}, NULL},
+        {"1111", {4, 3, .can_start_incomplete = true}, NULL},
+        {"1111", {4, 3, .tie_breaker = 1}, NULL},
+        {"1111", {4, 3, .is_last_man_standing = true}, NULL},
+        {"112", {4, 3, .can_start_incomplete = true}, NULL},
+        {"113", {5, 3}, "1 of 3 nodes can have quorum"},
+        {"111", {5, 3, .device_votes = 2}, "1 of 3 nodes can have quorum"},
+        {"11111", {5, 3, .is_last_man_standing = true}, "continue on 2 of 5 nodes"},
+        {"11", {3, 2, .device_votes = 1, .can_start_incomplete = true}, "until 2 are up"},
+        {"1111", {4, 3, .tie_breaker = 1, .can_start_incomplete = true}, "until 3 are up"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct votes v = cases[i].settings;
+        for (const char *digit = cases[i].votes; *digit; digit++, v.count++)
+            v.voters[v.count] =
+                (struct voter){v.count + 1, (uint32_t)(*digit - '0'), *digit != '0'};
+        g_autofree char *says = votes_explain_journal_limit(&v);
+        if (cases[i].says ? !says || !strstr(says, cases[i].says) : says != NULL)
+            fail_msg("case %zu: %s", i, says ? says : "no limit");
+    }
+}
+
 static xmlDoc *parse_facts(const char *text)
 {
     xmlDoc *doc = NULL;
@@ -138,6 +170,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_quorum_after_a_loss),
+        cmocka_unit_test(test_quorum_without_events),
         cmocka_unit_test(test_only_deciding_changes_count),
         cmocka_unit_test(test_authors_of_bans_reach_the_next_leader),
     };
