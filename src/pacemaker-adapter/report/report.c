@@ -300,6 +300,18 @@ static char *cluster_warning(const struct cluster_state *s)
     return g_string_free(notes, FALSE);
 }
 
+/* Returns whether absent nodes may have the quorum, and run what this CIB calls stopped. */
+static bool is_cut_off_from_quorum(const struct report_builder *b)
+{
+    const struct cluster_state *s = b->state;
+    if (!b->external->cluster || b->external->is_quorate)
+        return false;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (report_is_lost(b, n) && !n->is_dismissed)
+            return true;
+    return false;
+}
+
 static void report_cluster(struct report_builder *b)
 {
     char id[REPORT_ID_SIZE];
@@ -316,6 +328,8 @@ static void report_cluster(struct report_builder *b)
                             id, "local", external->local ? external->local : "", "quorate",
                             external->cluster ? external->is_quorate : b->state->has_quorum,
                             "detail", warning, "settings", settings));
+    if (is_cut_off_from_quorum(b))
+        json_set_value(j, "cut_off", json_true());
     json_set_value(j, "timing", report_timing(b));
     e->is_there = true;
     bool is_known = e->last && json_equal(e->last, j);

@@ -414,6 +414,17 @@ class Pacemaker(PacemakerTest):
         self.send(report="quorum", quorate=True)
         self.assertEqual(waiter.wait(LIMIT), 0)
 
+    def test_leader_that_is_cut_off_keeps_the_last_states(self):
+        self.start(**WEB)
+        since = str(self.json("status")["revision"])
+        self.report(quorate=False, cut_off=True)
+        self.send(report="state", groups=[group("web", "Offline")],
+                  resources=[resource("page", "web", "Offline")])
+        self.first["resources"] = [resource("page", "web", "Failed")]
+        self.report()
+        event = self.json("watch", "--since", since, "--filter", "resource.state", "--count", "1")
+        self.assertEqual((event["old"], event["new"]), ("Online", "Failed"))
+
     def test_networks(self):
         self.start(networks=[{"id": guid("net"), "name": "lan", "state": "Partitioned", "subnet": "10.0.0.0/24"}],
                    interfaces=[{"id": guid("if"), "name": "eth", "network": guid("net"), "node": "1", "address": "10.0.0.1",
