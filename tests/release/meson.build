@@ -42,7 +42,7 @@ cluster = {
 }
 foreach name : ['harmless', 'check', 'why', 'preview', 'one_history', 'life', 'watch', 'hangs',
   'contract', 'reasons', 'requests', 'replicas', 'disk_owners', 'paging', 'shown', 'site', 'remote',
-  'listening']
+  'listening', 'rooms']
   cluster += {name: f'tests/cluster/test_@name@.py "$BUILD"'}
 endforeach
 cluster += {
