@@ -236,8 +236,11 @@ static struct obstacle sum_scores(const struct obstacle_search *s)
     count_health(s, &sum);
     if (sum.total < 0)
         return sum.worst;
-    if (exclusive && !is_included)
-        return blame_constraint(exclusive);
+    if (exclusive && !is_included) {
+        struct obstacle o = blame_constraint(exclusive);
+        o.is_exclusive = true;
+        return o;
+    }
     return (struct obstacle){
         .kind = sum.is_chosen ? OBSTACLE_NONE : OBSTACLE_NOT_CHOSEN,
         .resource = cib_attribute(obstacle_outermost(obstacle_element_of(s, s->r)), "id")};

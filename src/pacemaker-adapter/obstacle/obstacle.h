@@ -32,6 +32,7 @@ struct obstacle {
     const char *resource;   /* id of the resource, parent or anchor that the obstacle concerns */
     bool may_pass;          /* Pacemaker may remove it, for example by moving other resources */
     bool is_promoted;       /* the subject is the promoted instance of that resource */
+    bool is_exclusive;      /* the constraint bans nothing, but allows only other nodes */
     const char *shared;     /* node attribute by which a colocation compares nodes, or NULL */
     const char *colocation; /* id of the constraint behind OBSTACLE_APART or OBSTACLE_AWAY */
 };

@@ -9,8 +9,9 @@
 
 /* ---- the obstacles on each node ---- */
 
-/* The number of a sentence is that of an enum obstacle_kind, or this one. */
+/* The number of a sentence is that of an enum obstacle_kind, or one of these. */
 #define SENTENCE_SHARED (OBSTACLE_CAPACITY + 1)
+#define SENTENCE_EXCLUSIVE (OBSTACLE_CAPACITY + 2)
 
 struct node_obstacle {
     const struct cib_node *node;
@@ -51,6 +52,7 @@ static const char *const sentences[] = {
     [OBSTACLE_AWAY] = "must run with %s, which is not on %n",
     [OBSTACLE_CAPACITY] = "too little %s on %n",
     [SENTENCE_SHARED] = "must not share %s, which rules out %n",
+    [SENTENCE_EXCLUSIVE] = "resource-discovery=exclusive in %s rules out %n",
 };
 
 /* Appends a sentence for the nodes that have its obstacle, and marks them as done. A sentence that says where another resource is
@@ -87,7 +89,7 @@ static struct node_obstacle word_obstacle(const struct cib_node *n, struct obsta
     if (o.kind == OBSTACLE_APART && o.shared)
         return (struct node_obstacle){n, SENTENCE_SHARED,
                                       text_format("its %s with %s%s", o.shared, role, o.subject)};
-    return (struct node_obstacle){n, o.kind,
+    return (struct node_obstacle){n, o.is_exclusive ? SENTENCE_EXCLUSIVE : o.kind,
                                   o.subject ? text_format("%s%s", role, o.subject) : NULL};
 }
 

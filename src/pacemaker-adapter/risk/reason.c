@@ -64,22 +64,6 @@ static char *command_to_delete(const struct risk_view *view, const char *id)
     return g_strdup_printf("cibadmin --delete --scope constraints --xml-text %s", shell_word(xml));
 }
 
-static char *command_to_allow(const struct risk_view *view, const char *resource,
-                              const struct cib_node *n)
-{
-    g_autofree char *id = g_strdup_printf("%s-on-%s", resource, n->name);
-    g_strcanon(id, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "-.", '_');
-    if (view->editor == RISK_EDITOR_PCS)
-        return g_strdup_printf("pcs constraint location %s prefers %s=0", shell_escaped(resource),
-                               shell_escaped(n->name));
-    if (view->editor == RISK_EDITOR_CRM)
-        return g_strdup_printf("crm configure location %s %s 0: %s", id, shell_escaped(resource),
-                               shell_escaped(n->name));
-    g_autofree char *xml = g_markup_printf_escaped(
-        "<rsc_location id=\"%s\" rsc=\"%s\" node=\"%s\" score=\"0\"/>", id, resource, n->name);
-    return g_strdup_printf("cibadmin --create --scope constraints --xml-text %s", shell_word(xml));
-}
-
 static const xmlNode *find_location(const struct risk_view *view, const char *id)
 {
     CIB_FOREACH (c, cib_first(cib_first(view->cib, "configuration"), "constraints"), NULL) {
@@ -239,29 +223,13 @@ static void add_bad_health(json_t *reasons, const struct cib_node *n, const char
                "the node is in bad health (%s is %s)", attribute, value ? value : "negative");
 }
 
-/* The command replaces the list. It names all nodes, or the remedy for one node would undo that for another. */
-static void add_missing_owner(json_t *reasons, const struct risk_view *view,
-                              const struct cib_resource *r, const struct cib_node *n)
-{
-    const struct cluster_state *s = view->state;
-    const char *name = obstacle_resource_name(r);
-    g_autoptr(GString) remedy = g_string_new(NULL);
-    g_string_printf(remedy, "clusport resource owners %s", shell_escaped_name(name));
-    for (const struct cib_node *each = s->nodes; each < s->nodes + s->node_count; each++)
-        if (!each->internal)
-            g_string_append_printf(remedy, " %s", shell_escaped(each->name));
-    reason_add(reasons,
-               (struct risk_reason){.kind = "constraint", .node = n, .remedy = remedy->str},
-               "the node is not a possible owner of %s", name);
-}
-
+/* A limit to certain nodes has no remedy: the others may lack a disk, a cable or a licence. */
 void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
                          const struct cib_resource *r, const struct cib_node *n,
                          const struct obstacle *o)
 {
     const char *name = obstacle_resource_name(r),
                *role = o->is_promoted ? "the promoted instance of " : "";
-    g_autofree char *remedy = NULL;
     struct risk_reason reason = {.kind = "constraint", .node = n};
     switch (o->kind) {
     case OBSTACLE_NONE:
@@ -282,17 +250,20 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
         add_bad_health(reasons, n, o->subject);
         break;
     case OBSTACLE_CONSTRAINT:
+        reason.group = r->in;
         if (g_str_has_prefix(o->subject, PAUSE_PREFIX))
             add_pause(reasons, view, n);
+        else if (o->is_exclusive)
+            reason_add(reasons, reason,
+                       "%s is limited to other nodes by the exclusive constraint %s",
+                       o->resource ? o->resource : name, o->subject);
         else
             add_ban(reasons, view, r, n, o->subject);
         break;
     case OBSTACLE_NO_OWNER:
-        add_missing_owner(reasons, view, r, n);
+        reason_add(reasons, reason, "the node is not a possible owner of %s", name);
         break;
     case OBSTACLE_NOT_CHOSEN:
-        remedy = command_to_allow(view, o->resource ? o->resource : r->id, n);
-        reason.remedy = remedy;
         reason_add(reasons, reason, "no constraint allows %s there (symmetric-cluster=false)",
                    o->resource ? o->resource : name);
         break;
