@@ -254,6 +254,8 @@ static int load_node(struct model *m, struct object *o, const json_t *j)
     int r = row_get_flag(j, "paused", &n->paused);
     if (r == 0)
         r = row_get_optional_copy(j, "drains_to", &n->drains_to);
+    if (r == 0)
+        r = row_get_optional_copy(j, "fencing", &n->fencing);
     return r < 0 ? r : row_get_optional_copy(j, "boot_id", &n->boot_id);
 }
 
@@ -330,6 +332,8 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
         result = row_get_optional_flag(j, "restarts", &r->restarts);
     if (result == 0)
         result = row_get_optional_flag(j, "maintenance", &r->in_maintenance);
+    if (result == 0)
+        result = row_get_optional_u32(j, "management", &r->management);
     if (result == 0)
         result = row_get_optional_copy(j, "failure", &r->failure);
     if (result == 0 && r->failure)

@@ -298,6 +298,7 @@ void object_free(struct object *o)
     case OBJECT_NODE:
         free(((struct node *)o)->boot_id);
         free(((struct node *)o)->drains_to);
+        free(((struct node *)o)->fencing);
         list_fini(&((struct node *)o)->groups);
         break;
     case OBJECT_REGISTRY:

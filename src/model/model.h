@@ -138,6 +138,9 @@ void model_record_role(struct model *m, const struct resource *r, bool is_promot
 void model_record_degraded(struct model *m, const struct resource *r, bool degraded);
 /* Records whether a resource that is online is in maintenance, and so not checked. */
 void model_record_maintenance(struct model *m, const struct resource *r, bool is_on);
+void model_record_management(struct model *m, const struct resource *r, enum management management);
+/* Records the fencing that a node still needs, which may be NULL: see struct node. */
+void model_record_due_fencing(struct model *m, const struct node *n, const char *fencing);
 /* Records the last failure. The time is in nanoseconds since 1970, or 0 for now. The reason is a sentence for
  * people. */
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,

@@ -137,6 +137,9 @@ struct node {
     bool paused;                /* the pause lasts while the service is stopped */
     /* The id of the node to which the groups of a paused node go, "" for any node, or NULL if they stay. */
     char *drains_to;
+    /* The fencing that it still needs: "pending", "failed" or "none". This is NULL unless the node
+     * is down, and with a leader up to release 1.3. */
+    char *fencing;
     struct drain_progress noted_drain; /* the drain before the current report; not stored */
     char *boot_id; /* boot id of the machine at the last start of the service, or NULL */
 };
@@ -183,6 +186,9 @@ enum restart_action { RESTART_NOT = 0, RESTART_NO_NOTIFY = 1, RESTART_NOTIFY = 2
 #define DEFAULT_RESTART_DELAY_MS 500
 #define DEFAULT_RETRY_PERIOD_MS 3600000
 
+/* Says whether Pacemaker manages a resource. A leader up to release 1.3 does not tell. */
+enum management { MANAGEMENT_UNKNOWN, MANAGEMENT_ON, MANAGEMENT_OFF };
+
 struct resource {
     struct object o;
     struct group *group;
@@ -203,6 +209,7 @@ struct resource {
     bool degraded;       /* online, but with a problem */
     bool restarts;       /* failed, and will restart automatically */
     bool in_maintenance; /* online, and not checked while an administrator works on it */
+    uint32_t management; /* an enum management */
     /* The time of the agent's last check, or 0 if there was none since the service started. This is not stored,
      * and unknown in a mirror. */
     int64_t checked_ns;

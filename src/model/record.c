@@ -160,6 +160,24 @@ void model_record_maintenance(struct model *m, const struct resource *r, bool is
     object_touch(m, &((struct resource *)r)->o);
 }
 
+void model_record_management(struct model *m, const struct resource *r, enum management management)
+{
+    if (r->management == management)
+        return;
+    ((struct resource *)r)->management = management;
+    object_touch(m, &((struct resource *)r)->o);
+}
+
+void model_record_due_fencing(struct model *m, const struct node *n, const char *fencing)
+{
+    struct node *own = (struct node *)n;
+    if (text_equal(n->fencing, fencing))
+        return;
+    free(own->fencing);
+    own->fencing = fencing ? text_copy(m, fencing) : NULL;
+    object_touch(m, &own->o);
+}
+
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns)
 {

@@ -161,6 +161,8 @@ static void row_put_resource(struct buffer *b, const struct resource *r)
         row_put_flag(b, "degraded", true);
     if (r->restarts)
         row_put_flag(b, "restarts", true);
+    if (r->management != MANAGEMENT_UNKNOWN)
+        row_put_number(b, "management", r->management);
     if (r->in_maintenance)
         row_put_flag(b, "maintenance", true);
     if (r->failure) {
@@ -237,6 +239,8 @@ static void row_put_type_fields(struct buffer *b, const struct object *o)
         row_put_flag(b, "paused", ((const struct node *)o)->paused);
         if (((const struct node *)o)->drains_to)
             row_put_text(b, "drains_to", ((const struct node *)o)->drains_to);
+        if (((const struct node *)o)->fencing)
+            row_put_text(b, "fencing", ((const struct node *)o)->fencing);
         if (((const struct node *)o)->boot_id)
             row_put_text(b, "boot_id", ((const struct node *)o)->boot_id);
         break;

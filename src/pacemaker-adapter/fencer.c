@@ -21,7 +21,6 @@
 
 struct fencer {
     struct external_state *external;
-    json_t *is_off; /* name of a node → whether its outcome in external->fenced is a success */
     json_t *event_times; /* name of a node → when the last event about it came, in seconds */
     time_t connected_at;
     struct fencer_events events;
@@ -93,9 +92,9 @@ static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
     if (strcmp(e->action, "on") == 0)
         return;
     if (e->result != 0 && json_object_get(f->external->fenced, e->target) &&
-        json_is_true(json_object_get(f->is_off, e->target)))
+        json_is_true(json_object_get(f->external->is_off, e->target)))
         return; /* the node was already fenced, or confirmed to be off */
-    json_set_value(f->is_off, e->target, json_boolean(e->result == 0));
+    json_set_value(f->external->is_off, e->target, json_boolean(e->result == 0));
     if (e->result != 0)
         json_set_text(f->external->fencing_errors, e->target, describe_fencing_error(e->result));
     g_autofree char *text = describe_fencing_outcome(e);
@@ -237,7 +236,7 @@ struct fencer *fencer_create(struct external_state *external, const struct fence
     if (!f->api || !f->external->fenced)
         abort();
     f->external->fencing_errors = json_must(json_object());
-    f->is_off = json_must(json_object());
+    f->external->is_off = json_must(json_object());
     f->event_times = json_must(json_object());
     the_fencer = f;
     if (on_fencer_retry(f))
@@ -255,7 +254,7 @@ void fencer_destroy(struct fencer *f)
     stonith_api_delete(f->api);
     json_decref(f->external->fenced);
     json_decref(f->external->fencing_errors);
-    json_decref(f->is_off);
+    json_decref(f->external->is_off);
     json_decref(f->event_times);
     g_free(f);
 }

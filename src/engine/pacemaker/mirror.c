@@ -111,8 +111,10 @@ static void mirror_node(struct mirror *c, const json_t *o)
                                    .number = reported_state(OBJECT_NODE, o),
                                    .detail = reported_text(o, "detail")});
     const struct node *n = model_node(c->m, reported_text(o, "id"));
-    if (n)
-        properties_show(c->m, &n->o, o);
+    if (!n)
+        return;
+    model_record_due_fencing(c->m, n, json_string_value(json_object_get(o, "fencing")));
+    properties_show(c->m, &n->o, o);
 }
 
 /* A known network keeps its name, because programs can rename it. */
@@ -410,6 +412,14 @@ static void mirror_fail_counts(const struct mirror *c, const struct resource *r,
         model_record_fail_counts(c->m, r, counts.size > 0 ? (const char *)counts.data : "");
 }
 
+static enum management reported_management(const json_t *o)
+{
+    const json_t *is_unmanaged = json_object_get(o, "unmanaged");
+    if (!is_unmanaged)
+        return MANAGEMENT_UNKNOWN;
+    return json_is_true(is_unmanaged) ? MANAGEMENT_OFF : MANAGEMENT_ON;
+}
+
 static void mirror_resource_state(struct mirror *c, const struct resource *r, const json_t *o)
 {
     uint32_t state = reported_state(OBJECT_RESOURCE, o);
@@ -439,6 +449,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
         model_forget_failure(c->m, r); /* the failure was cleaned up or has expired */
     mirror_fail_counts(c, r, o);
     model_record_degraded(c->m, r, json_is_true(json_object_get(o, "degraded")));
+    model_record_management(c->m, r, reported_management(o));
     model_record_verified(c->m, r, true);
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));
     model_record_state(c->m, r, state, detail ? detail : reported_text(o, "detail"),

@@ -25,6 +25,7 @@ struct external_state {
     json_t *interfaces; /* like `networks`, for interfaces */
     json_t *author;     /* author of the last change; NULL if <cib> names it */
     json_t *fenced;     /* object: name of a node → outcome of its last fencing */
+    json_t *is_off;     /* object: name of a node → whether that was a success; may be NULL */
     /* This object maps the name of a node to the error of a fencing, or to "", until a device has fenced the node. */
     json_t *fencing_errors;
     /* The keys of this object are the ids of nodes that have changed their history since they came back. */

@@ -120,6 +120,13 @@ static void note_node_failure(struct reported_object *e, GString *notes, const s
     add_note(notes, e->failure ? e->failure : is_down ? "" : failure);
 }
 
+static const char *name_due_fencing(const struct report_builder *b, const struct cib_node *n)
+{
+    if (!*json_field_text(b->external->fenced, n->name))
+        return n->unclean ? "pending" : "none";
+    return json_is_false(json_object_get(b->external->is_off, n->name)) ? "failed" : "none";
+}
+
 static void report_node(struct report_builder *b, const struct cib_node *n)
 {
     if (!*report_node_id(n)) /* the entry without an id belongs to the cluster */
@@ -162,6 +169,8 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
                                     config_node_settings(n)));
     if (e->is_stopping)
         json_set_value(o, "stopping", json_true());
+    if (is_down)
+        json_set_text(o, "fencing", name_due_fencing(b, n));
     if (n->standby)
         json_set_text(o, "drains_to", n->drain_target ? n->drain_target : "");
     report_show(b, "nodes", (struct cib_object){.kind = OBJECT_NODE, .node = n}, o);

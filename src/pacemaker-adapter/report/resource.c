@@ -464,6 +464,7 @@ static json_t *left_running(const struct reported_object *e, const struct cib_no
     g_autoptr(GString) notes = g_string_new("unmanaged");
     note_left_running(notes, n);
     json_set_text(j, "detail", notes->str);
+    json_set_value(j, "unmanaged", json_true());
     return j;
 }
 
@@ -555,6 +556,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                     "wanted", r->wanted, "depends", reported_providers(b, r)));
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     json_set_value(j, "promotable", json_boolean(r->awaits_promotion));
+    json_set_value(j, "unmanaged", json_boolean(!r->managed && !r->blocked));
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
     if (b->state->has_ruled_parameters)
         put_ruled_parameters(b, e, j, r);
