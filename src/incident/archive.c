@@ -234,6 +234,8 @@ void archive_cut_steps(struct buffer *json)
 
 /* ---- what only the model has ---- */
 
+#define FAILURES_OF_ONE_FAULT 3 /* on one node: a monitor, a demotion and a start */
+
 /* Returns the resource for which a group waits: a failed one, else one that starts or stops, else one that should run. */
 static const struct resource *find_awaited_resource(const struct group *g)
 {
@@ -253,12 +255,41 @@ static const struct resource *find_awaited_resource(const struct group *g)
     return found;
 }
 
+static bool is_pacemaker_recovering(const struct model *m, const struct group *g)
+{
+    bool is_busy = g->o.state == GROUP_PENDING;
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        is_busy |= r->restarts || r->o.state > RESOURCE_PENDING;
+    }
+    return is_busy && model_cluster(m)->is_mirror;
+}
+
+/* Pacemaker gets somewhere as long as it tries other nodes. */
+static bool goes_round_in_circles(const struct model *m, const struct incident *i,
+                                  const struct resource *r)
+{
+    if (i->cause != CAUSE_RESOURCE_FAILED || !r->want_online || (r->is_instance && !i->is_down))
+        return false;
+    if (!model_cluster(m)->is_mirror)
+        return i->count > 1;
+    size_t count = 0;
+    for (const struct incident_step *s = i->steps; s < i->steps + i->step_count; s++)
+        count += s->kind == STEP_FAIL && is_same_text(s->resource, r->o.name) &&
+                 is_same_text(s->node, name_of_node(resource_node(r)));
+    /* A cause that has advice is a failure that ends the attempts on its node. */
+    return count > FAILURES_OF_ONE_FAULT && !i->advice;
+}
+
 /* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty; or NULL if out of memory. */
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
 {
     const struct node *left = i->from ? model_node(m, i->from) : NULL;
     const bool is_given_up = r->o.state == RESOURCE_FAILED && !r->restarts;
+    const bool is_circling = goes_round_in_circles(m, i, r);
+    if (is_pacemaker_recovering(m, r->group) && !is_circling)
+        return strdup("");
     /* The primary may be gone by the time that a command is pasted, even if Pacemaker has not noticed that yet. */
     if (is_given_up && (r->is_promotable || (r->is_instance && i->promoted_from)))
         return strdup(
@@ -272,35 +303,52 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
         return text_format("When the reason is gone, 'clusport resource %s %s' lets it try again.",
                            model_cluster(m)->is_mirror ? "cleanup" : "online",
                            shell_escaped_name(r->o.name));
-    if (r->o.state == RESOURCE_OFFLINE)
-        return strdup("");
-    if (i->cause == CAUSE_RESOURCE_FAILED && i->count > 1 && r->want_online &&
-        (i->is_down || !r->is_instance))
+    if (is_circling && r->o.state != RESOURCE_OFFLINE)
         return text_format("It keeps failing. Fix the cause, or end the "
                            "attempts with 'clusport group offline %s'.",
                            shell_escaped_name(i->name));
-    return strdup(r->o.state == RESOURCE_FAILED || r->o.detail ? "" : "Wait for that to finish.");
+    return strdup("");
 }
 
-/* Replaces the advice by what the group waits for now. */
+/* Replaces the advice by what the group waits for now. Released clients read only that phrase. */
 static int advise_on_open(const struct model *m, struct incident *i)
 {
-    const struct group *g = i->is_outage ? NULL : model_group(m, i->object_id);
+    const struct group *g = model_group(m, i->object_id);
     const struct resource *r = g ? find_awaited_resource(g) : NULL;
-    if (!r)
-        return 0;
+    if (!r) {
+        i->remedy = strdup(i->advice && g && !is_pacemaker_recovering(m, g) ? i->advice : "");
+        return i->remedy ? 0 : -ENOMEM;
+    }
     const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"
                         : r->o.state == RESOURCE_OFFLINE_PENDING ? "stopping"
                                                                  : "not running";
-    _cleanup_free_ char *remedy = describe_remedy(m, i, r);
-    char *advice = remedy ? text_format("%s: %s%s%s", r->o.name, r->o.detail ? r->o.detail : state,
-                                        *remedy ? ". " : "", remedy)
-                          : NULL;
-    if (!advice)
+    i->detail = text_format("%s: %s", r->o.name, r->o.detail ? r->o.detail : state);
+    i->remedy = describe_remedy(m, i, r);
+    if (!i->detail || !i->remedy)
         return -ENOMEM;
+    const bool only_waits = !*i->remedy && !r->o.detail && r->o.state > RESOURCE_PENDING;
+    const char *action = only_waits ? "Wait for that to finish." : i->remedy;
     free(i->advice);
-    i->advice = advice;
-    return 0;
+    i->advice = text_format("%s%s%s", i->detail, *action ? ". " : "", action);
+    return i->advice ? 0 : -ENOMEM;
+}
+
+static int describe_open_incident(const struct model *m, struct incident *i)
+{
+    const struct incident_step *failure = steps_last(i, STEPS(FAIL), NULL);
+    i->last_failure = strdup(failure && failure->text ? failure->text : "");
+    return i->last_failure ? advise_on_open(m, i) : -ENOMEM;
+}
+
+/* A failed fencing may be older than the outage, so it counts only if that has an attempt. */
+static int describe_open_outage(const struct model *m, struct incident *i)
+{
+    const struct node *n = model_node(m, i->object_id);
+    if (!n || !n->fencing)
+        return 0;
+    const bool is_old = is_same_text(n->fencing, "failed") && !steps_last(i, STEPS(FENCE), NULL);
+    i->fencing = strdup(is_old ? "pending" : n->fencing);
+    return i->fencing ? 0 : -ENOMEM;
 }
 
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
@@ -315,7 +363,10 @@ int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
         incident_set_clock(i, clock, now_ns);
         incident_advance(i, MAX(clock->now_ms - MAX(unknown_ms, 0), i->until_ms));
         i->has_gap |= unknown_ms >= 0;
-        r = unknown_ms < 0 ? advise_on_open(m, i) : 0;
+        if (i->is_outage)
+            r = describe_open_outage(m, i);
+        else if (unknown_ms < 0)
+            r = describe_open_incident(m, i);
     }
     return r == -EBADMSG ? -ENOENT : r < 0 ? r : incident_encode(i, out);
 }

@@ -81,6 +81,10 @@ static const struct record_field public_fields[] = {
     {FIELD("estimated", FLAG, is_estimated), .is_optional = true},
     {FIELD("old_data", FLAG, has_old_data), .is_optional = true},
     {FIELD("lead_ms", NUMBER, lead_ms), .is_optional = true},
+    {FIELD("detail", STRING, detail), .is_optional = true},
+    {FIELD("remedy", STRING, remedy), .is_optional = true},
+    {FIELD("last_failure", STRING, last_failure), .is_optional = true},
+    {FIELD("fencing", STRING, fencing), .is_optional = true},
     {0},
 };
 static const struct record_field note_fields[] = {

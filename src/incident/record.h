@@ -79,6 +79,10 @@ struct incident {
     struct incident_step *steps; /* in the order of their beginnings */
     size_t step_count;
 
+    /* Only the answer about an open one has these fields: archive_encode_open(). */
+    char *detail, *remedy; /* the two parts of `advice` */
+    char *last_failure, *fencing;
+
     /* Only the note has these fields. */
     enum incident_phase phase;
     char *clock;        /* name of its clock */
