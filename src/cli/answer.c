@@ -32,6 +32,13 @@ static json_t *take_field(json_t *object, const char *key)
     return field;
 }
 
+json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error)
+{
+    const CLUSPORT_INCIDENT_FILTER filter = {.ullId = (ULONGLONG)id};
+    json_auto_t *found = id > 0 ? fetch_incidents(cluster, filter, NULL, ret_error) : NULL;
+    return json_incref(json_array_get(found, 0));
+}
+
 json_t *fetch_journal_status(HCLUSTER cluster)
 {
     json_t *journals = NULL;

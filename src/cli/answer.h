@@ -22,6 +22,8 @@ DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, cons
 /* Works as fetch_history(), and returns only the array of incidents. */
 json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                         DWORD *ret_error);
+/* Returns the incident without its steps. The result is also NULL if it is no longer kept. */
+json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error);
 /* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
 json_t *fetch_journal_status(HCLUSTER cluster);
 /* Returns a malloc'ed sentence while Corosync is waiting, and otherwise NULL. */

@@ -15,6 +15,7 @@
 #include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/diagnostics.h"
+#include "cli/incident_text.h"
 #include "cli/names.h"
 #include "cli/own_program.h"
 #include "cli/problems/problems.h"
@@ -294,6 +295,18 @@ static json_t *read_first_causes(HCLUSTER cluster, const json_t *incidents)
     return by_group;
 }
 
+/* Adds "down_since" to the incidents whose group was already down in the one that they supersede. */
+static void date_by_superseded(HCLUSTER cluster, const json_t *incidents)
+{
+    JSON_FOREACH (incident, incidents) {
+        DWORD ignored;
+        json_auto_t *earlier =
+            fetch_incident_by_id(cluster, json_number_field(incident, "supersedes"), &ignored);
+        if (incident_was_all_downtime(earlier))
+            json_object_set(incident, "down_since", json_object_get(earlier, "began"));
+    }
+}
+
 /* A sound cluster costs no further calls. Only a single machine has resources that need a restart, and they have a note. */
 static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecast, int64_t read_ns)
 {
@@ -309,13 +322,14 @@ static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecas
     /* An incident that has ended since the states were read still explains them. */
     CLUSPORT_INCIDENT_FILTER ongoing = {.llSince = reconstruction() ? INT64_MAX / 2 : read_ns};
     JSON_FOREACH (row, json_object_get(status, "nodes"))
-        if (strstr(json_text_field(row, "detail"), "fencing failed"))
+        if (note_has_failed_fencing(json_text_field(row, "detail")))
             ongoing.dwFlags = CLUSPORT_INCIDENTS_STEPS;
     DWORD error;
     json_auto_t *history =
                     is_hurt || lacks_node ? fetch_history(cluster, ongoing, NULL, &error) : NULL,
                 *causes = read_first_causes(cluster, json_object_get(history, "incidents")),
                 *properties = is_hurt || has_note ? read_status_properties(cluster) : NULL;
+    date_by_superseded(cluster, json_object_get(history, "incidents"));
     const struct problem_facts facts = {status, forecast,   history,
                                         causes, properties, read_ns / NS_PER_MS};
     json_put(status, "problems", problems_derive(&facts));

@@ -12,6 +12,7 @@
 #include "cli/times.h"
 
 #define SHORTEST_WAIT_MS 100 /* a shorter time between two steps gets no row */
+#define ACCURACY_MS 1000     /* accuracy of the times in an incident */
 #define MAX_UNFOLDED 4       /* more incidents that are alike share a row */
 #define MAX_TOTALS 3         /* `history NAME` has the total of any other group */
 
@@ -70,6 +71,13 @@ int64_t incident_max_downtime_ms(const json_t *incident)
 {
     return MAX(json_number_field(incident, "max_downtime_ms"),
                json_number_field(incident, "downtime_ms"));
+}
+
+bool incident_was_all_downtime(const json_t *incident)
+{
+    const int64_t downtime_ms = json_number_field(incident, "downtime_ms");
+    return downtime_ms > 0 &&
+           json_number_field(incident, "duration_ms") - downtime_ms < ACCURACY_MS;
 }
 
 char *downtime_text(int64_t least_ms, int64_t most_ms)

@@ -26,6 +26,9 @@ json_t *outage_rows(const json_t *outages);
 const char *describe_outage_end(const json_t *outage);
 /* Returns the upper bound of the downtime. The records of release 1.0 have only one value. */
 int64_t incident_max_downtime_ms(const json_t *incident);
+/* Returns whether the group was down throughout, so that the incident that supersedes this one
+ * continues its outage. clusport-notify has the same rule. Accepts NULL. */
+bool incident_was_all_downtime(const json_t *incident);
 /* Returns "41 s", or "1.2 s to 26 s" if the bounds differ by more than a second and by more than a quarter of the lower one. */
 char *downtime_text(int64_t least_ms, int64_t most_ms);
 /* Returns "down for 41 s so far", or other words if the group serves. `is_last_known` says that the present is unknown. */

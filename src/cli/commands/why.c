@@ -49,6 +49,14 @@ static void print_succession(const char *label, const char *relation, long long 
     free(why);
 }
 
+static void print_whole_outage(const json_t *earlier, const json_t *incident)
+{
+    json_auto_t *both = or_exit(json_pack("[O, O]", earlier, incident));
+    _cleanup_free_ char *total = describe_total_downtime(both);
+    _cleanup_free_ char *when = incident_when(earlier);
+    print_labeled("Total:", formatted_text("%s in both, from %s", total, when));
+}
+
 static void print_incident_head(const struct explanation *e)
 {
     const json_t *incident = e->incident;
@@ -80,6 +88,8 @@ static void print_incident_head(const struct explanation *e)
     if (json_number_field(incident, "supersedes") > 0)
         print_succession("After:", "this superseded", json_number_field(incident, "supersedes"),
                          e->earlier);
+    if (incident_was_all_downtime(e->earlier))
+        print_whole_outage(e->earlier, incident);
     if (e->later)
         print_succession("Then:", "it got worse, in", json_number_field(e->later, "id"), e->later);
     free(when);
@@ -127,10 +137,11 @@ static void print_advice_line(const char *label, const char *text, size_t length
 /* Prints what an open incident waits for, and then the advice that `status` gives. */
 static void print_current_advice(HCLUSTER cluster, const json_t *incident)
 {
-    const char *state = json_text_field(incident, "advice");
-    const size_t state_length = strlen(state) - strlen(incident_action(incident));
-    if (state_length > 0)
-        print_advice_line("\nState of ", state, state_length - (state[state_length - 1] == ' '));
+    _cleanup_free_ char *state = json_object_get(incident, "remedy")
+                                     ? or_exit(strdup(json_text_field(incident, "detail")))
+                                     : state_in_advice(json_text_field(incident, "advice"));
+    if (*state)
+        print_advice_line("\nState of ", state, strlen(state));
     _cleanup_free_ char *advice = read_current_advice(cluster, incident);
     const char *label = "\nWhat to do: ";
     for (const char *line = advice; *line; line += strspn(line, "\n")) {

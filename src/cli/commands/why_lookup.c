@@ -55,14 +55,6 @@ static DWORD read_incident_of(struct explanation *e, HCLUSTER cluster, const cha
 
 /* ---- the incidents around it ---- */
 
-/* Returns the incident without its steps, or NULL if it is no longer kept or *ret_error is set. */
-static json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error)
-{
-    const CLUSPORT_INCIDENT_FILTER filter = {.ullId = (ULONGLONG)id};
-    json_auto_t *found = id > 0 ? fetch_incidents(cluster, filter, NULL, ret_error) : NULL;
-    return json_incref(json_array_get(found, 0));
-}
-
 static DWORD read_affected_incidents(struct explanation *e, HCLUSTER cluster)
 {
     const json_t *ids = json_object_get(e->incident, "affected");

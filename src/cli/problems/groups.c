@@ -37,6 +37,9 @@ static void add_forecast_reasons(const struct cluster_view *v, struct problem *p
             is_cure = g->is_blocked || is_same_string(reason->node, p->root.name);
         else if (g->is_blocked && !may_hold_replicas(g))
             is_cure |= is_same_string(p->root.name, g->name);
+        /* A cleanup alone would send the group back to where it cannot run. */
+        if (is_cure && reason->kind == OBSTACLE_FAILURES && *reason->remedy)
+            problem_add_line(p, &p->advice, "Repair the cause of the failure before the cleanup.");
         if (is_cure)
             problem_add_line(p, &p->advice, reason->remedy);
     }
@@ -48,7 +51,7 @@ enum intention { INTENTION_UNKNOWN, INTENTION_PLANNED, INTENTION_FAULT };
 
 static enum intention find_intention(const struct cluster_view *v, const struct diagnosis *d)
 {
-    if (d->failed)
+    if (d->failed || (d->has_old_failure && d->is_stuck))
         return INTENTION_FAULT;
     if (d->cause == CAUSE_TIME || d->cause == CAUSE_REBALANCE)
         return INTENTION_PLANNED;
@@ -106,10 +109,20 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
     return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
 }
 
+/* The failure that has begun the outage may have been mended since. */
+static bool has_later_failure(const struct diagnosis *d)
+{
+    return d->is_down && d->incident && d->origin && d->root.type == ROOT_GROUP &&
+           is_same_string(d->root.name, d->group->name) && *d->incident->last_failure &&
+           !strstr(d->origin->summary, d->incident->last_failure);
+}
+
 static const char *name_trouble_cause(const struct cluster_view *v, const struct diagnosis *d,
                                       enum effect effect)
 {
     const struct view_group *g = d->group;
+    if (has_later_failure(d))
+        return d->incident->last_failure;
     if (d->failed && d->cause != CAUSE_RESOURCE_FAILED)
         return view_keep(v, join_two(d->failed->name, " ", "has failed"));
     if (d->origin && d->cause != CAUSE_UNKNOWN && *d->origin->summary)
@@ -138,25 +151,47 @@ static void add_troubled_members(struct problem *p, const struct diagnosis *d)
     }
 }
 
+/* Returns whether the group could run on the node if that were back. */
+static bool lacks_only_node(const struct view_group *g, const char *node)
+{
+    bool is_missed = false;
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (!is_same_string(reason->node, node))
+            continue;
+        if (reason->kind == OBSTACLE_CONSTRAINT && !*reason->remedy)
+            return false;
+        is_missed |= reason->kind == OBSTACLE_DOWN;
+    }
+    return is_missed;
+}
+
+/* A replica that has been away since before the outage could be promoted with old data. */
+static void advise_starting_nodes(const struct cluster_view *v, struct problem *p,
+                                  const struct view_group *g)
+{
+    VECTOR_FOREACH (n, v->nodes) {
+        if (n->state != STATE_DOWN || n->fencing != FENCING_NONE)
+            continue;
+        const bool is_root = p->root.type == ROOT_NODE && is_same_string(p->root.name, n->name);
+        const bool is_independent =
+            !may_hold_replicas(g) && !find_group_reason(g, OBSTACLE_DEPENDENCY);
+        if ((is_root && p->is_node_lost) || (is_independent && lacks_only_node(g, n->name))) {
+            char *advice = formatted_text("Start %s and its cluster services.", n->name);
+            problem_add_line(p, &p->advice, view_keep(v, advice));
+        }
+    }
+}
+
 static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
                               const struct diagnosis *d)
 {
-    const bool is_first = d->incident && d->origin && d->incident->id == d->origin->id;
-    const bool awaits_takeover = d->is_down && d->down_node && p->is_node_lost;
-    if (d->group->is_blocked)
+    const struct view_record *i = d->incident;
+    if (d->group->is_blocked && d->is_stuck) {
+        advise_starting_nodes(v, p, d->group);
         add_forecast_reasons(v, p, d->group, &p->why);
-    else if (is_first && d->root.type == ROOT_GROUP)
-        problem_add_line(p, &p->advice, action_in_advice(d->incident->advice, d->group));
-    else if (awaits_takeover && p->fencing != FENCING_FAILED)
+    } else if (i && d->origin && i->id == d->origin->id && d->root.type == ROOT_GROUP) {
         problem_add_line(p, &p->advice,
-                         "A takeover waits for the fencing. If that takes long, see "
-                         "\"stonith_admin --history '*'\".");
-
-    const bool needs_lost_node =
-        d->group->is_blocked && p->is_node_lost && p->fencing == FENCING_NONE;
-    if (needs_lost_node && p->advice.count == 0) {
-        char *advice = formatted_text("Start %s and its cluster services.", p->root.name);
-        problem_add_line(p, &p->advice, view_keep(v, advice));
+                         i->remedy ? i->remedy : action_in_advice(i->advice, d->group));
     }
 }
 
@@ -167,10 +202,16 @@ static void add_group_trouble(struct problem_list *list, const struct diagnosis 
     struct problem *p = problem_raise(list, d->root, weights);
     problem_set_cause(p, name_trouble_kind(d, effect), name_trouble_cause(list->view, d, effect));
     add_affected_group(p, d->group, effect, problem_effect_name(effect), d->group->blocked_by);
+    if (d->origin && d->cause != CAUSE_UNKNOWN && has_later_failure(d)) {
+        char *beginning = join_two("it began with", ": ", d->origin->summary);
+        problem_add_line(p, &p->why, view_keep(list->view, beginning));
+    }
     add_troubled_members(p, d);
     advise_on_trouble(list->view, p, d);
     if (d->origin)
         problem_note_time(p, d->origin->began);
+    if (d->incident && d->root.type == ROOT_GROUP)
+        problem_note_time(p, d->incident->down_since);
     if (d->incident)
         problem_add_incident(p, d->incident->id);
 }

@@ -37,6 +37,13 @@ static const char *const obstacle_words[] = {
     [OBSTACLE_TICKET] = "ticket",
     [OBSTACLE_QUORUM] = "quorum",
     [OBSTACLE_FENCING] = "fencing",
+    [OBSTACLE_FAILURES] = "failures",
+};
+
+static const char *const fencing_words[] = {
+    [FENCING_PENDING] = "pending",
+    [FENCING_ORDERED] = "ordered",
+    [FENCING_FAILED] = "failed",
 };
 
 static unsigned parse_enum_word(const char *word, const char *const *words, size_t count)
@@ -78,6 +85,12 @@ static struct view_record parse_view_record(const json_t *row)
         .began = json_text_field(row, "began"),
         .summary = json_text_field(row, "summary"),
         .advice = json_text_field(row, "advice"),
+        .down_since = json_text_field(row, "down_since"),
+        .last_failure = json_text_field(row, "last_failure"),
+        .fencing = json_text_field(row, "fencing"),
+        .remedy = json_object_get(row, "remedy") ? json_text_field(row, "remedy") : NULL,
+        .is_without_failure =
+            json_object_get(row, "last_failure") && !*json_text_field(row, "last_failure"),
         .is_planned = json_is_set(row, "planned"),
         .has_tried_fencing = json_find(json_object_get(row, "steps"), "kind", "fence"),
     };
@@ -116,6 +129,17 @@ enum view_state view_node_state(const struct cluster_view *v, const char *node)
     return STATE_OTHER;
 }
 
+static enum view_fencing parse_due_fencing(const struct view_node *n)
+{
+    if (!n->outage)
+        return FENCING_NONE;
+    const enum view_fencing due =
+        *n->outage->fencing
+            ? parse_enum_word(n->outage->fencing, fencing_words, ARRAY_SIZE(fencing_words))
+            : fencing_from_note(n);
+    return due == FENCING_PENDING && n->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : due;
+}
+
 static void parse_view_nodes(struct cluster_view *v, const json_t *status)
 {
     const json_t *journals = json_object_get(json_object_get(status, "journals"), "nodes");
@@ -130,7 +154,7 @@ static void parse_view_nodes(struct cluster_view *v, const json_t *status)
             .lacks_service = json_has_text(journal, "state", "absent") ||
                              json_has_text(journal, "state", "other history"),
         };
-        n.fencing = fencing_from_note(&n);
+        n.fencing = parse_due_fencing(&n);
         if (n.state != STATE_UP && n.state != STATE_PAUSED)
             v->down_node = name;
         VECTOR_APPEND(v->nodes, n);
@@ -153,6 +177,19 @@ static uint64_t property_of_row(const struct problem_facts *f, const json_t *row
 {
     const json_t *properties = json_object_get(f->properties, json_text_field(row, "id"));
     return (uint64_t)json_number_field(properties, name);
+}
+
+/* A resource whose process is gone has the status bit of a degraded one. Administrators take a
+ * resource out of Pacemaker's hands in order to stop it themselves. */
+static void parse_view_loss(struct view_resource *r, const json_t *crashed)
+{
+    const json_t *loss = json_find(crashed, "name", r->name);
+    if (!crashed) {
+        read_loss_from_note(r);
+    } else if (loss) {
+        r->is_degraded = false;
+        r->has_crashed = json_is_set(loss, "managed");
+    }
 }
 
 static struct view_resource parse_view_resource(const struct cluster_view *v,
@@ -179,7 +216,8 @@ static struct view_resource parse_view_resource(const struct cluster_view *v,
         r.is_promoted = bits & CLUSPORT_STATUS_PROMOTED;
         r.is_degraded = bits & CLUSPORT_STATUS_DEGRADED;
         r.needs_restart = bits & CLUSPORT_STATUS_NEEDS_RESTART;
-        read_loss_from_note(&r);
+        if (r.is_degraded)
+            parse_view_loss(&r, json_object_get(f->forecast, "crashed"));
     }
     return r;
 }

@@ -2,6 +2,7 @@
 #ifndef CLI_PROBLEMS_PROBLEMS_H
 #define CLI_PROBLEMS_PROBLEMS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <jansson.h>
@@ -28,7 +29,9 @@ struct problem_facts {
 
 json_t *problems_derive(const struct problem_facts *facts);
 
-/* Returns the advice of an open incident without the state with which it begins. It may be "". */
-const char *incident_action(const json_t *incident);
+/* These two are for services up to release 1.3. The first returns the malloc'ed state with which
+ * the advice of an open incident begins, which may be "". */
+char *state_in_advice(const char *advice);
+bool note_has_failed_fencing(const char *note);
 
 #endif

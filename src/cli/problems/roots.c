@@ -45,8 +45,7 @@ bool reason_closes_node(const struct view_reason *reason)
     }
 }
 
-static const struct view_reason *find_group_reason(const struct view_group *g,
-                                                   enum view_obstacle kind)
+const struct view_reason *find_group_reason(const struct view_group *g, enum view_obstacle kind)
 {
     VECTOR_FOREACH (reason, g->reasons) {
         if (reason->kind == kind)
@@ -279,6 +278,14 @@ static bool is_group_stuck(const struct cluster_view *v, const struct view_group
     return !v->has_forecast && !v->is_busy && v->staleness == STALE_NO;
 }
 
+/* A failure from before the incident is an obstacle, and not why the group went down. */
+static bool is_failure_older(const struct diagnosis *d)
+{
+    return d->is_down && d->failed && !has_crash_ended_service(d->group) && d->incident &&
+           d->incident->is_without_failure && d->cause != CAUSE_UNKNOWN &&
+           d->cause != CAUSE_RESOURCE_FAILED;
+}
+
 struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g)
 {
     struct diagnosis d = {.group = g, .root = unknown_root};
@@ -289,6 +296,9 @@ struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_
         d.is_degraded = true;
     d.is_down = is_diagnosed_down(v, &d);
     d.is_stuck = is_group_stuck(v, g);
+    d.has_old_failure = is_failure_older(&d);
+    if (d.has_old_failure)
+        d.failed = NULL;
     if (d.is_down || d.is_degraded)
         d.root = trace_group(v, &d);
     return d;

@@ -12,8 +12,9 @@ struct diagnosis {
     const struct view_resource *failed;          /* it has failed, and not just lost its node */
     const char *down_node;                       /* it is down, and had one of the resources */
     bool is_fence_device, is_down, is_degraded;
-    bool is_stuck;    /* no start is coming */
-    struct root root; /* known if the group is down or degraded */
+    bool has_old_failure; /* a member had failed before the incident; `failed` is then NULL */
+    bool is_stuck;        /* no start is coming */
+    struct root root;     /* known if the group is down or degraded */
 };
 
 struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_group *g);
@@ -21,6 +22,7 @@ struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_
 struct root trace_forecast(const struct cluster_view *v, const struct view_group *g);
 /* Returns whether the forecast is not current, and no other problem explains that. */
 bool is_forecast_a_problem(const struct cluster_view *v);
+const struct view_reason *find_group_reason(const struct view_group *g, enum view_obstacle kind);
 bool has_member_failed(const struct view_resource *r);
 bool is_member_missing(const struct view_resource *r);
 /* Returns whether the reason keeps all groups away from its node. */

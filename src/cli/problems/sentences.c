@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/problems/view.h"
 
-/* This file reads what is said only in words: the warnings of services up to 1.2, and the notes and
- * the advice, whose stored form is a sentence. No other file here looks into a text. */
+/* This file reads what is said only in words. No other file here looks into a text.
+ *
+ * Services up to 1.3 have no fields for a fencing, a crash or the parts of the advice, and those up
+ * to 1.2 none for the subject of a warning. The lists of clauses at the end come from all releases. */
+
+bool note_has_failed_fencing(const char *note)
+{
+    return strstr(note, "fencing failed");
+}
 
 /* The note may be older than the outage, so a failure counts only if the outage has an attempt. */
 enum view_fencing fencing_from_note(const struct view_node *node)
 {
-    const bool has_failed = strstr(node->note, "fencing failed");
-    if (!node->outage)
-        return FENCING_NONE;
-    if (!has_failed && !strstr(node->note, "not yet fenced"))
-        return FENCING_NONE;
-    if (has_failed && node->outage->has_tried_fencing)
-        return FENCING_FAILED;
-    return node->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : FENCING_PENDING;
+    if (note_has_failed_fencing(node->note))
+        return node->outage->has_tried_fencing ? FENCING_FAILED : FENCING_PENDING;
+    return strstr(node->note, "not yet fenced") ? FENCING_PENDING : FENCING_NONE;
 }
 
-/* Administrators take a resource out of Pacemaker's hands in order to stop it themselves. */
 void read_loss_from_note(struct view_resource *r)
 {
-    if (!r->is_degraded || !strstr(r->note, " has not checked it yet"))
+    if (!strstr(r->note, " has not checked it yet"))
         return;
     r->is_degraded = false;
     r->has_crashed = !strstr(r->note, "unmanaged;");
@@ -52,9 +53,12 @@ const char *action_in_advice(const char *advice, const struct view_group *g)
     return has_quoted_command(state) ? advice : "";
 }
 
-const char *incident_action(const json_t *incident)
+char *state_in_advice(const char *advice)
 {
-    return action_in_advice(json_text_field(incident, "advice"), &(struct view_group){0});
+    size_t length = strlen(advice) - strlen(action_in_advice(advice, &(struct view_group){0}));
+    if (length > 0 && advice[length - 1] == ' ')
+        length--;
+    return or_exit(strndup(advice, length));
 }
 
 /* ---- warnings ---- */

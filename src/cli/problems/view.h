@@ -72,6 +72,7 @@ enum view_obstacle {
     OBSTACLE_TICKET,
     OBSTACLE_QUORUM,
     OBSTACLE_FENCING,
+    OBSTACLE_FAILURES,
 };
 
 enum view_fencing { FENCING_NONE, FENCING_PENDING, FENCING_ORDERED, FENCING_FAILED };
@@ -97,7 +98,12 @@ struct view_record {
     int64_t id, cause_id;
     enum view_cause cause;
     const char *group, *node, *from, *began, *summary, *advice;
+    const char *down_since;   /* beginning of the superseded incident, if that was all downtime */
+    const char *last_failure; /* the latest one during the incident */
+    const char *fencing;      /* what the node of an outage still needs */
+    const char *remedy;       /* NULL if the service has only `advice` */
     bool is_planned, has_tried_fencing;
+    bool is_without_failure;  /* the service says that no resource has failed during it */
     VECTOR(int64_t) affected; /* the incidents of an outage */
 };
 

@@ -70,11 +70,10 @@ def shows_outage(incident: Json) -> bool:
     return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
 
 
-def is_planned_downtime(incident: Json) -> bool:
-    """Returns whether planned work kept the group down throughout. A clone may have served."""
+def was_all_downtime(incident: Json) -> bool:
+    """Returns whether the group was down throughout. `why` and `status` have the same rule."""
     downtime_ms = incident["downtime_ms"]
-    return bool(incident["planned"] and downtime_ms and
-                incident["duration_ms"] - downtime_ms < ACCURACY_MS)
+    return bool(downtime_ms and incident["duration_ms"] - downtime_ms < ACCURACY_MS)
 
 
 def item_of_record(kind: str, record: Json) -> Item:
@@ -211,7 +210,7 @@ class Survey:
         mine = {each["id"]: each.get("supersedes") for each in incidents if is_mine(each)}
         superseded = set(mine.values())
         return [each for each in incidents
-                if each["id"] in mine or (each["id"] in superseded and is_planned_downtime(each))]
+                if each["id"] in mine or (each["id"] in superseded and was_all_downtime(each))]
 
     def follow_group(self, item: Item, is_listed: bool) -> Item:
         mine = self.find_incidents(item, is_listed)
