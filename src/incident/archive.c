@@ -333,10 +333,24 @@ static int advise_on_open(const struct model *m, struct incident *i)
     return i->advice ? 0 : -ENOMEM;
 }
 
+/* Returns a malloc'ed text, which is empty only if all failures are known to be older. */
+static char *describe_last_failure(const struct group *g, const struct incident *i)
+{
+    const struct incident_step *step = steps_last(i, STEPS(FAIL), NULL);
+    if (step && step->text)
+        return strdup(step->text);
+    for (size_t k = 0; g && k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        const int64_t failed_ns = r->failure ? r->failure_time_ns : r->o.state_ns;
+        if (r->o.state == RESOURCE_FAILED && failed_ns > i->began_ns - NS_PER_S)
+            return steps_describe_failure(r);
+    }
+    return strdup("");
+}
+
 static int describe_open_incident(const struct model *m, struct incident *i)
 {
-    const struct incident_step *failure = steps_last(i, STEPS(FAIL), NULL);
-    i->last_failure = strdup(failure && failure->text ? failure->text : "");
+    i->last_failure = describe_last_failure(model_group(m, i->object_id), i);
     return i->last_failure ? advise_on_open(m, i) : -ENOMEM;
 }
 
