@@ -295,7 +295,7 @@ static json_t *read_first_causes(HCLUSTER cluster, const json_t *incidents)
     return by_group;
 }
 
-/* Adds "down_since" to the incidents whose group was already down in the one that they supersede. */
+/* Adds "down_since" to each incident whose group was already down in the superseded one. */
 static void date_by_superseded(HCLUSTER cluster, const json_t *incidents)
 {
     JSON_FOREACH (incident, incidents) {

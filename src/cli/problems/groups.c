@@ -112,7 +112,7 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
 /* The failure that has begun the outage may have been mended since. */
 static bool has_later_failure(const struct diagnosis *d)
 {
-    return d->is_down && d->incident && d->origin && d->root.type == ROOT_GROUP &&
+    return (d->is_down || d->failed) && d->incident && d->origin && d->root.type == ROOT_GROUP &&
            is_same_string(d->root.name, d->group->name) && *d->incident->last_failure &&
            !strstr(d->origin->summary, d->incident->last_failure);
 }
@@ -151,8 +151,8 @@ static void add_troubled_members(struct problem *p, const struct diagnosis *d)
     }
 }
 
-/* Returns whether the group could run on the node if that were back. */
-static bool lacks_only_node(const struct view_group *g, const char *node)
+/* Returns whether the node is down, and the design lets the group run there. */
+static bool group_misses_node(const struct view_group *g, const char *node)
 {
     bool is_missed = false;
     VECTOR_FOREACH (reason, g->reasons) {
@@ -175,7 +175,7 @@ static void advise_starting_nodes(const struct cluster_view *v, struct problem *
         const bool is_root = p->root.type == ROOT_NODE && is_same_string(p->root.name, n->name);
         const bool is_independent =
             !may_hold_replicas(g) && !find_group_reason(g, OBSTACLE_DEPENDENCY);
-        if ((is_root && p->is_node_lost) || (is_independent && lacks_only_node(g, n->name))) {
+        if ((is_root && p->is_node_lost) || (is_independent && group_misses_node(g, n->name))) {
             char *advice = formatted_text("Start %s and its cluster services.", n->name);
             problem_add_line(p, &p->advice, view_keep(v, advice));
         }

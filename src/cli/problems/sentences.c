@@ -4,7 +4,8 @@
 /* This file reads what is said only in words. No other file here looks into a text.
  *
  * Services up to 1.3 have no fields for a fencing, a crash or the parts of the advice, and those up
- * to 1.2 none for the subject of a warning. The lists of clauses at the end come from all releases. */
+ * to 1.2 none for the subject of a warning. All releases still join clauses for a node's health,
+ * the cluster's warning and the reason why this node is away. */
 
 bool note_has_failed_fencing(const char *note)
 {
@@ -69,11 +70,16 @@ static const char *text_before(const struct cluster_view *v, const char *text, c
     return end ? view_keep(v, or_exit(strndup(text, (size_t)(end - text)))) : text;
 }
 
-/* Returns the text up to the next semicolon, and moves *rest behind that. */
+/* Returns the text up to the next semicolon outside parentheses, and moves *rest behind that. */
 static const char *take_clause(const struct cluster_view *v, const char **rest)
 {
-    const char *clause = text_before(v, *rest, ";");
-    *rest += strlen(clause);
+    const char *end = *rest;
+    for (; *end && *end != ';'; end++) {
+        const char *closing = *end == '(' ? strchr(end, ')') : NULL;
+        end = closing ? closing : end;
+    }
+    const char *clause = view_keep(v, or_exit(strndup(*rest, (size_t)(end - *rest))));
+    *rest = end;
     *rest += strspn(*rest, "; ");
     return clause;
 }
