@@ -20,6 +20,8 @@ def summarize_steps(record: Json) -> Json:
     if "steps" in record:
         steps = record.pop("steps")
         record["failed"] = sorted({step["resource"] for step in steps if step["kind"] == "fail" and step["resource"]})
+        failures = [step["text"] for step in steps if step["kind"] == "fail"]
+        record["last_failure"] = failures[-1] if failures else ""
         record["was_fenced"] = any(step["kind"] == "fence" for step in steps)
     return record
 

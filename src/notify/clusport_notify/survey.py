@@ -90,7 +90,8 @@ def end_with_records(item: Item, records: List[Json]) -> Item:
     faults = [each for each in records if count_faults(each) and each["cause"] != "rebalance"]
     cause, failures = describe_record((faults or records)[-1]), sum(map(count_faults, faults))
     if failures > 1:
-        cause += f" ({failures} failures in all)"
+        last = faults[-1].get("last_failure") or ""  # a failed restart often has the real reason
+        cause += f" ({failures} failures in all" + f"; the last: {last}" * (last not in cause) + ")"
     bounds = [sum(max(each.get(field) or 0, each["downtime_ms"] or 0) for each in records) for field in ("downtime_ms", "max_downtime_ms")]
     is_estimate = item.kind != "node" and any(each.get("estimated") for each in records)  # a cut-off node may have served on
     problem = item.problem._replace(cause=cause, since=records[0]["began"])

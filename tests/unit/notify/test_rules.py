@@ -341,6 +341,10 @@ class Failures(Cluster):
             first = work if planned_ms == 6000 else failure
             self.assertIn(f"Began: {moment(seconds_of(first['began']))}", self.texts[-1])
 
+    def test_a_failover_names_the_error_of_the_restart(self):
+        self.end(self.begin("db"), count=2, last_failure="no space")
+        self.assertRegex(*self.wait(9), r": app failed \(2 failures in all; the last: no space\)$")
+
     def test_good_news_does_not_overtake_an_alarm(self):
         self.end(self.begin("web"))
         self.wait(2)
