@@ -60,6 +60,11 @@ def cure(reason):
         return reason["remedy"]
     if reason["kind"] == "health":
         return f"attrd_updater --node {reason['node']} --name '#health-disk' --update green"
+    if owned := re.search(r"possible owner of (\S+)", reason["text"]):
+        return f"clusport resource owners {owned[1]} node1 node2 node3"
+    if chosen := re.search(r"no constraint allows (\S+)", reason["text"]):
+        allowed = at(chosen[1], reason["node"], "0")
+        return f"cibadmin --create --scope constraints --xml-text '{allowed}'"
     named = re.search(r"(?:constraint|rule of) ([\w.-]+)", reason["text"])
     return named and f"""cibadmin --delete --xpath '//constraints/*[@id="{named[1]}"]'"""
 
@@ -222,7 +227,9 @@ class ThreeNodes(Losses):
                        f"clusport group online {name} --wait && clusport group move {name} --node node1 --wait")
         self.shell("node1", "clusport resource owners owned.app node1 && clusport resource owners closed.app node1 node2 && clusport node pause node2")
         expected = {"free": "node3", "owned": {"constraint", "standby"}, "closed": {"constraint", "standby"}}
-        self.shell("node2", self.predict(expected)["owned"]["reasons"][-1]["remedy"])  # it works while the group runs, too
+        limit = self.predict(expected)["owned"]["reasons"][-1]
+        self.assertIsNone(limit["remedy"])
+        self.shell("node2", cure(limit))  # it works while the group runs, too
         self.compare({**expected, "owned": "node3"}, cured=["closed"])
 
     def test_asymmetric_cluster(self):

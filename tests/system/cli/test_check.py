@@ -159,7 +159,8 @@ if node2 fails, groups on other nodes STOP too: web
         self.forecast(groups=[fate("web", "", None, outcome="down", summary="app does not run",
                                    reasons=[REASONS[0], paused])])
         self.assertEqual(self.json("status")["problems"][0]["advice"].splitlines(),
-                         [REASONS[0]["remedy"], paused["remedy"]])
+                         ["Repair the cause of the failure before the cleanup.",
+                          REASONS[0]["remedy"], paused["remedy"]])
 
     def report_clone(self, state, first, second, promoted, **forecast):
         self.report(groups=[group("sql", state)],

@@ -177,6 +177,57 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(self.history_text("--filter", "incident.*", "--exec", hook),
                          f"1 - - -\n1 superseded - {self.json('why', '1')['incident']['max_downtime_ms']}\n2 - 1 -\n")
 
+    def problem(self):
+        self.forecast()
+        return self.json("status")["problems"][0]
+
+    def fail_web(self, failure, number, **more):
+        self.causes[guid("web")] = {"cause": "resource-failed", "resource": guid("page")}
+        self.report_web("Failed", detail=failure, failure=failure,
+                        failure_time=int(time.time()) + number, **more)
+        until(lambda: failure in (self.json("why")["incident"] or {}).get("last_failure", ""))
+
+    def test_an_outage_includes_the_work_that_it_supersedes(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.causes[guid("web")] = {"cause": "standby", "planned": True, "began_ago_ms": 9000}
+        self.report_web("OfflinePending")
+        work = until(lambda: self.json("why")["incident"])
+        self.fail_web("busy", 1)
+        until(lambda: self.json("why")["incident"]["supersedes"])
+        self.assertEqual(self.problem()["since"], work["began"])
+        self.assertRegex(self.done("why"), r"\nTotal: [\d.]+ s.* down in both, from ")
+
+    def test_the_status_has_the_latest_error_and_the_history_the_first(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.fail_web("no configuration", 1)
+        self.report_web("OnlinePending")
+        self.fail_web("Aborted. Port in use", 2)
+        self.assertEqual(self.problem()["summary"], "web is DOWN: page: Aborted. Port in use")
+        text = self.done("why")
+        self.assertIn("\nWhy:   page: no configuration\n", text)
+        self.assertIn("\nState of page: Aborted. Port in use\n\nWhat to do: When the reason", text)
+
+    def test_a_recovery_gets_no_advice_until_it_goes_round_in_circles(self):
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        for number in 1, 2, 3:
+            self.fail_web(f"crash {number}", number, restarts=True)
+            self.assertEqual(self.problem()["advice"], "")
+            self.report_web("OnlinePending")
+        self.fail_web("crash 4", 4, restarts=True)
+        self.assertIn("It keeps failing", self.problem()["advice"])
+        self.report_web("OnlinePending", "2")
+        self.assertEqual(self.problem()["advice"], "")
+
+    def test_a_failed_fencing_needs_no_phrase(self):
+        self.start()
+        self.causes["2"] = {"cause": "node-lost", "summary": "node2 was lost", "node": "2"}
+        self.report(nodes=[{**NODES[1], "state": "Down", "fencing": "failed"}])
+        until(lambda: self.json("why", "node2")["incident"])
+        self.assertEqual(self.problem()["fencing"], "pending")  # that attempt is an older one
+        self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=False,
+                  error="no answer", ago_ms=0, duration_ms=0)
+        self.assertEqual(self.problem()["fencing"], "failed")
+
     def test_the_advice_to_resume_ends_with_the_standby(self):
         advice = "node1 takes no groups until 'clusport node resume node1'."
         self.start(groups=[group("web")], resources=[resource("page", "web")])

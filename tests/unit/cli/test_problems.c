@@ -255,6 +255,7 @@ static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
                     "cluster:quorum critical/critical!");
     expect_problems("'stale':true,'journals':null", "cluster:quorum critical/critical!");
     expect_field("'stale':true,'journals':{'away':'it waits; start n2'}", "advice", "start n2");
+    expect_field("'stale':true,'journals':{'away':'they differ (a; b); join'}", "advice", "join");
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }
 
@@ -285,6 +286,47 @@ static void test_a_seen_crash_is_a_failure(_unused_ void **state)
     expect_problems(CRASH("r", DEGRADED, "unmanaged; "), "group:a warning/warning");
     expect_problems(CRASH("r@n1", DEGRADED_PRIMARY, ""), "group:a critical/critical! a");
     expect_problems(CRASH("r@n1", DEGRADED, ""), "group:a warning/warning! a");
+}
+
+#define CRASHED(managed) "'crashed':[{'name':'r','managed':" managed "}],"
+
+static void test_fields_prevail_over_phrases(_unused_ void **state)
+{
+    expect_problems(CRASHED("true") CRASH("r", DEGRADED, "unmanaged; "),
+                    "group:a critical/critical! a");
+    expect_problems(CRASHED("false") CRASH("r", DEGRADED, ""), "group:a warning/warning");
+    expect_field(UNFENCED("", "'fencing':'failed'"), "fencing", "failed");
+    expect_field(UNFENCED("fencing failed", "'fencing':'none'," TRIED), "fencing", "");
+}
+
+#define BESIDE_FAILURE(incident) FAILED("db") CAUSE("db", "db", incident) "'groups':["
+#define SWITCH "'cause':'request','planned':true,'last_failure':''"
+
+static void test_an_older_failure_is_no_cause(_unused_ void **state)
+{
+    expect_field(LOST BESIDE_FAILURE("'cause':'node-lost','last_failure':''") PENDING("db") "]",
+                 "summary", "db is DOWN: n2 was lost");
+    expect_problems(LOST BESIDE_FAILURE("'cause':'node-lost','last_failure':'x'") PENDING("db") "]",
+                    "group:db critical/critical! db; node:n2 warning/warning!");
+    expect_problems(BESIDE_FAILURE(SWITCH) PENDING("db") "]", "group:db info/critical db");
+    expect_problems(BESIDE_FAILURE(SWITCH) STUCK("db", "") "]", "group:db critical/critical! db");
+}
+
+#define WITHOUT_N2(member, reason)                                                                 \
+    NODES("Down", "Up")                                                                            \
+    "'resources':[{'name':'" member "','group':'a','state':'Failed'}],"                            \
+    "'groups':[" STUCK("a", reason "," REASON("down", "n2")) "]"
+
+static void test_a_missing_node_comes_first(_unused_ void **state)
+{
+    expect_problems(WITHOUT_N2("r", RESUME),
+                    "group:a critical/critical! a -> Start n2 and its cluster services.\nresume; "
+                    "node:n2 warning/warning");
+    const char *silent = "group:a critical/critical! a; node:n2 warning/warning";
+    expect_problems(WITHOUT_N2("r@n1", RESUME), silent); /* its data may be old */
+    expect_problems(WITHOUT_N2("r", "{'kind':'constraint','node':'n2','remedy':null}"), silent);
+    expect_field(LOST "'resources':[{'group':'a','owner':'n2'}],'groups':[" PENDING("a") "]",
+                 "advice", "");
 }
 
 #define OVERLOOKED(health)                                                                         \
@@ -353,6 +395,9 @@ int main(void)
         cmocka_unit_test(test_a_forecast_is_no_cause),
         cmocka_unit_test(test_a_seen_crash_is_a_failure),
         cmocka_unit_test(test_an_overlooked_failure_is_urgent_once),
+        cmocka_unit_test(test_fields_prevail_over_phrases),
+        cmocka_unit_test(test_an_older_failure_is_no_cause),
+        cmocka_unit_test(test_a_missing_node_comes_first),
         cmocka_unit_test(test_unknown_is_not_well),
         cmocka_unit_test(test_each_health_attribute_is_a_condition),
         cmocka_unit_test(test_the_heaviest_condition_is_the_cause),

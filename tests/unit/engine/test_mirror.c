@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "mirror_fixture.h"
+#include "model/forecast.h"
 #include "model/shown_state.h"
 
 /* Tests how reports of the Pacemaker adapter become changes of the model. */
@@ -597,6 +598,30 @@ static void resources_swap_names_and_providers(void **state)
 #define SIMULATED(seconds)                                                                         \
     ",'simulated':true,'failure':'told','detail':'a; told; b','failure_time':" seconds
 
+static void a_loss_says_whether_its_resource_is_managed(void **state)
+{
+    struct fixture *f = *state;
+    const struct {
+        const char *report;
+        const json_t *is_managed;
+    } cases[] = {{DISK_AFTER_LOSS("Online", "1", ", 'unmanaged': false"), json_true()},
+                 {DISK_AFTER_LOSS("Online", "1", ", 'unmanaged': true"), json_false()},
+                 {DISK_AFTER_LOSS("Online", "1", ""), NULL}};
+    show_cluster(f);
+    SET(f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"));
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        show(f, cases[i].report);
+        fixture_reload(f);
+        model_report_group_states(f->m);
+        json_auto_t *answer = json_object();
+        assert_int_equal(forecast_add_health(f->m, true, answer), 0);
+        const json_t *crashed = json_object_get(answer, "crashed");
+        assert_int_equal(!crashed, !cases[i].is_managed);
+        assert_ptr_equal(json_object_get(json_array_get(crashed, 0), "managed"),
+                         cases[i].is_managed);
+    }
+}
+
 static void a_loss_is_a_note_and_then_the_reason(void **state)
 {
     struct fixture *f = *state;
@@ -696,6 +721,7 @@ int main(void)
         MIRROR_TEST(an_awaited_resource_is_pending_until_its_result),
         MIRROR_TEST(an_awaited_resource_hides_no_actual_state),
         MIRROR_TEST(a_new_node_is_a_state_event),
+        MIRROR_TEST(a_loss_says_whether_its_resource_is_managed),
         MIRROR_TEST(a_loss_is_a_note_and_then_the_reason),
         MIRROR_TEST(a_promotion_is_an_event),
         MIRROR_TEST(what_should_run_says_why_it_does_not),

@@ -173,7 +173,7 @@ static const struct reason_case {
     {APP,
      "<rsc_location id='c' rsc='app' node='node1' score='1' resource-discovery='exclusive'/>" BAN(
          "one", "node1"),
-     "banned from node1, node2 and node3 by one and c"},
+     "banned from node1 by one; resource-discovery=exclusive in c rules out node2 and node3"},
     {APP, ONLY_NODE1,
      "node1 is in bad health (#health-disk); banned from node2 and node3 by two and three",
      "//nvpair[@name='#health-disk']",

@@ -130,6 +130,11 @@ static void a_fencing_is_told_until_the_node_is_back(void **state)
     show(f, RUNS_NOT, RUNS_NOT);
     show(f, OFF, RUNS_NOT);
     EXPECT(f, "nodes/node1", "detail", "fenced");
+    EXPECT(f, "nodes/node1", "fencing", "none");
+    json_auto_t *is_off = json_pack("{s:b}", "node1", false);
+    f->external.is_off = is_off;
+    show(f, OFF, RUNS_NOT);
+    EXPECT(f, "nodes/node1", "fencing", "failed");
 }
 
 static void a_dependent_is_pending_while_its_provider_starts(void **state)

@@ -117,6 +117,14 @@ class Risks(unittest.TestCase):
             (APP + ONLY_2 + "options(shutdown-lock=true) $fencing", "node2"),
         ])
 
+    def test_a_limit_to_certain_nodes_has_no_remedy(self):
+        only_1 = APP + TWO + "constraints(location(home app node1 score=100 %s)) "
+        self.check([
+            (only_1 % "" + "options(symmetric-cluster=false)", None,
+             "node2 | no constraint allows app there (symmetric-cluster=false)"),
+            (only_1 % "resource-discovery=exclusive", None,
+             "node2 | app is limited to other nodes by the exclusive constraint home")])
+
     def test_a_node_in_maintenance_keeps_its_groups(self):
         group = forecast(APP + "permanent(1 maintenance=true) $fencing")["app"]
         self.assertEqual((group["would_run_on"], group["reasons"][0]["kind"]), (None, "maintenance"))
