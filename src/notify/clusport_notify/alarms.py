@@ -8,18 +8,19 @@ import os
 from typing import Iterator, List, NamedTuple
 
 from .decide import PAGES, Entry, Series, Told
-from .item import GATHER_S, STEADY_S, Problem
+from .item import GATHER_S, STEADY_S, Item, Problem
 from .symptoms import find_forecast, find_symptoms, is_condition
-from .text import duration
+from .text import duration, name_some
 from .wording import Context
 
 LASTING_S = 30  # an outage of this length pages even if its group is flapping
+BLINDNESS = "sight:"  # no group of Pacemaker has such a name
 
 
 class Alarm(NamedTuple):
     problem: Problem  # its key and its severity select the alert
     may_fire: bool = True  # otherwise the alarm only keeps an alert that is already firing
-    group: str = ""  # the group that is down
+    outage: str = ""  # the group that is down, or BLINDNESS
     mark: str = ""  # set if the alarm is about one symptom of the problem
 
 
@@ -59,18 +60,37 @@ def set_apart(problem: Problem) -> Problem:
     return problem
 
 
-def find_outage_alarms(entry: Entry, series: Series, now: float, quiet_s: int) -> Iterator[Alarm]:
-    item, problem = entry.item, entry.item.problem
-    group = item.name if item.kind == "group" else ""
-    if not group:
-        problem = set_apart(problem)
-    elif problem.key == "sight":  # only this node can end that page, and it may be fenced before
-        summary = f"{group} is DOWN: {problem.cause or 'Pacemaker does not run it'}"
-        problem = problem._replace(key=f"group:{group}@{os.uname().nodename}", summary=summary)
+def make_own_page(item: Item, told: Told) -> Alarm:
+    """Its key names this node, which alone can end the page, and may be fenced before that."""
+    problem, loss, host = item.problem, item.find_loss(), os.uname().nodename
+    if item.kind == "sight":
+        return Alarm(problem._replace(key=f"{loss}@{host}") if loss else problem, outage=BLINDNESS)
+    key, names = f"group:{item.name}", [item.name]
+    if loss:
+        key, names = loss, sorted(each.name for each in told.items().values()
+                                  if each.is_down() and each.find_loss() == loss)
+    summary = (f"{name_some(names)} {'are' if len(names) > 1 else 'is'} DOWN: "
+               f"{problem.cause or 'Pacemaker does not run it'}")
+    return Alarm(problem._replace(key=f"{key}@{host}", summary=summary), outage=item.name)
+
+
+def make_page(item: Item, told: Told) -> Alarm:
+    root, _, name = item.problem.key.partition(":")
+    if root == "sight":
+        return make_own_page(item, told)
+    if item.kind == "group":
+        return Alarm(item.problem, outage=item.name)
+    if root == "fencing":  # it is news, but of the same incident as the node's groups
+        return Alarm(item.problem._replace(key=f"node:{name}"), mark="fencing")
+    return Alarm(set_apart(item.problem))
+
+
+def find_outage_alarms(entry: Entry, told: Told, now: float, quiet_s: int) -> Iterator[Alarm]:
+    item, series = entry.item, told.series.get(entry.series_of_pages(), Series())
     steady_s = STEADY_S if item.kind == "sight" else GATHER_S
     has_ended = bool(item.ending) and now - entry.changed_at >= steady_s
     if not has_ended:
-        yield Alarm(problem, may_page(entry, series, now, quiet_s), group)
+        yield make_page(item, told)._replace(may_fire=may_page(entry, series, now, quiet_s))
         yield Alarm(item.problem._replace(severity="warning"), may_fire=False)
 
 
@@ -96,14 +116,14 @@ def find_symptom_alarms(entry: Entry, context: Context) -> Iterator[Alarm]:
 def find_alarms(told: Told, now: float, context: Context) -> List[Alarm]:
     """The alarms come in the order in which their words should be preferred."""
     lasting = [each for each in told.entries.values() if not each.item.ending]
+    lasting.sort(key=lambda each: not each.item.is_down())
     ended = [each for each in told.entries.values() if each.item.ending and each.told is not None]
     outages: List[Alarm] = []
     warnings: List[Alarm] = []
     for entry in lasting + ended:
         item = entry.item
         if item.can_page():
-            series = told.series.get(entry.series_of_pages(), Series())
-            outages += find_outage_alarms(entry, series, now, context.quiet_s)
+            outages += find_outage_alarms(entry, told, now, context.quiet_s)
         else:
             # A lost node is a warning once the page for its groups has ended.
             may_fire = entry.told is not None and item.problem.severity != "critical"

@@ -12,7 +12,7 @@ import zlib
 from typing import Dict, List, Optional, Set
 
 from . import node_state
-from .alarms import Alarm
+from .alarms import BLINDNESS, Alarm
 from .attempt import Attempt, Result
 from .item import Json
 from .library import CallFailed, Library
@@ -20,7 +20,7 @@ from .log import complain_once
 from .symptoms import is_condition
 
 # An alert is named by its severity, its key and perhaps a mark. It has "endsAt" once it is over.
-# "covers" lists the groups and symptoms that it stands for; release 1.2 has not stored that.
+# "covers" lists the outages and symptoms that it stands for; release 1.2 has not stored that.
 Alerts = Dict[str, Json]
 
 NAME = "alerts"
@@ -52,19 +52,19 @@ def name_subject(alarm: Alarm) -> str:
         return alarm.mark
     if alarm.mark:
         return f"{alarm.problem.key} {alarm.mark}"
-    return alarm.group
+    return alarm.outage
 
 
 def find_homes(firing: Alerts, alarms: List[Alarm]) -> Dict[str, str]:
     """Returns the names of the alerts that keep their subjects, by subject. A group keeps its page
     even if its root changes, unless that page would swallow a new outage."""
     homes = {subject: name for name, each in firing.items() for subject in each.get("covers", [])}
-    down = [each for each in alarms if each.group and each.may_fire]
-    needed = {name_alert(each) for each in down if each.group not in homes}
+    down = [each for each in alarms if each.outage and each.may_fire]
+    needed = {name_alert(each) for each in down if each.outage not in homes}
     for alarm in down:
-        home = homes.get(alarm.group, "")
+        home = homes.get(alarm.outage, "")
         if home in needed or home.startswith("warning"):
-            homes.pop(alarm.group)
+            homes.pop(alarm.outage)
     return homes
 
 
@@ -143,9 +143,10 @@ class Feed:
     def update_own(self, alarms: List[Alarm], is_clear: bool) -> None:
         old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
         self.own = follow_alarms(self.without_old_ends(old), alarms, labels)
-        has_lost_alarm = SIGHT in select_firing(old) and "endsAt" in self.own[SIGHT]
-        if has_lost_alarm and not is_clear:  # a crash has come before the lookout's state was saved
-            self.own[SIGHT] = old[SIGHT]
+        for name, alert in select_firing(old).items():
+            is_blindness = name == SIGHT or BLINDNESS in alert.get("covers", [])
+            if is_blindness and "endsAt" in self.own[name] and not is_clear:
+                self.own[name] = alert  # a crash has come before the lookout's state was saved
         if outline(self.own) != outline(old):
             node_state.save(NAME, self.own)
 
@@ -161,7 +162,7 @@ class Feed:
         self.shared = self.without_old_ends(self.shared)
         if not is_silenced:
             paged = self.find_own_subjects()  # this node has paged for them while it had no leader
-            alarms = [each._replace(may_fire=False) if each.group in paged else each
+            alarms = [each._replace(may_fire=False) if each.outage in paged else each
                       for each in alarms]
             self.shared = follow_alarms(self.shared, alarms, {"cluster": self.cluster})
         if serial is not None and outline(self.shared) != outline(stored):

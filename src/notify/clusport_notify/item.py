@@ -8,6 +8,7 @@ Json = Dict[str, Any]
 GATHER_S = 2  # what has one cause shares a message even if it is this far apart
 STEADY_S = 4  # a state that no incident confirms counts when it has lasted this long
 STUCK = "nothing is starting it"
+LOSS = "node:"  # with names, this marks the items of a lookout that share the page for those nodes
 
 
 class Problem(NamedTuple):
@@ -41,6 +42,9 @@ class Item(NamedTuple):
 
     def is_down(self) -> bool:
         return self.kind == "group" and not self.ending
+
+    def find_loss(self) -> str:
+        return next((mark for mark in self.marks if mark.startswith(LOSS)), "")
 
     def can_page(self) -> bool:
         """A lost node pages only through its groups, or its failed fencing."""

@@ -3,10 +3,11 @@
 `now` as a parameter is the time of day, and all other times are monotonic."""
 
 import math
+import shlex
 from typing import Dict, Iterator, List, NamedTuple, Optional, Set
 
 from .decide import Entry, Told, decide
-from .item import STEADY_S, Item, Json, Problem, is_up
+from .item import LOSS, STEADY_S, Item, Json, Problem, is_up
 from .outbox import Message
 from .pacemaker import NO_DC, View
 from .survey import Check, Survey, explain_problem
@@ -54,13 +55,19 @@ class Sight(NamedTuple):
 
 def with_current_words(item: Item, status: Json) -> Item:
     """Once the node sees the cluster again, its blindness no longer explains a group."""
-    item = item._replace(is_hidden=False)
+    item = item._replace(is_hidden=False,
+                         marks=[mark for mark in item.marks if not mark.startswith(LOSS)])
     for listed in status["problems"] if item.kind == "group" else []:
         if any(each["name"] == item.name and each["down"] for each in listed["affects"]):
             now = explain_problem(listed)
             words = item.problem._replace(cause=now.cause, why=now.why, advice=now.advice)
             return item._replace(problem=words)
     return item
+
+
+def advise_on_fencing(view: View) -> str:
+    return "\n".join(f"If the fencing does not succeed, switch {name} off, and only then run "
+                     f"'stonith_admin --confirm {shlex.quote(name)}'." for name in view.unfenced)
 
 
 class Blindness:
@@ -124,7 +131,7 @@ class Lookout:
         listed = sight.explain()
         lines = [" ".join(why), *listed.get("why", "").splitlines()]
         tools = "check clusportd and run crm_mon -1" if self.has_pacemaker else "check clusportd"
-        advice = listed.get("advice") or f"on {self.host}, {tools}"
+        advice = advise_on_fencing(view) or listed.get("advice") or f"on {self.host}, {tools}"
         cause = "; ".join(facts[:3]) or disk or lack
         summary = f"{self.host} cannot see the cluster: {cause}"
         return Problem("sight", "critical", summary, cause, "\n".join(lines), advice)
@@ -151,7 +158,7 @@ class Lookout:
         advice = [f"on {self.host}, crm_mon -1 shows what has failed"]
         advice += [f"for ClusPort itself: {each}" for each in sight_item.problem.advice.splitlines()]
         problem = sight_item.problem._replace(cause="; ".join(view.losses[:3]),
-                                              advice="\n".join(advice))
+                                              advice=advise_on_fencing(view) or "\n".join(advice))
         if view.serves:  # a disabled group is missing there, and counts once it is enabled
             self.kept_stopped.intersection_update(view.serves)
         for name, serves in view.serves.items():
@@ -163,6 +170,20 @@ class Lookout:
                 yield group.end()
             elif name not in self.kept_stopped:
                 yield group
+
+    def mark_loss(self, items: List[Item], view: View) -> Iterator[Item]:
+        """What is new when the loss of a node is told shares one page. What came earlier or comes
+        later may have another cause, which that page must not swallow."""
+        standing = {key: each.item.find_loss() for key, each in self.told.entries.items()
+                    if each.told is not None and not each.item.ending}
+        loss = LOSS + ",".join(view.unfenced)
+        for item in items:
+            mark = standing.get(item.key(), "" if loss in standing.values() else loss)
+            if view.unfenced:
+                is_marked = mark == loss
+            else:  # a Pacemaker that shows nothing does not end a loss
+                is_marked = bool(standing.get(item.key())) and not view.serves
+            yield item._replace(marks=[*item.marks, mark]) if is_marked else item
 
     def survey_blind(self, sight: Sight, quiet_s: int) -> List[Item]:
         b = self.blindness = self.blindness or Blindness(sight.began, self.is_starting)
@@ -181,8 +202,8 @@ class Lookout:
                 marks += view.losses + view.troubles
             wait_s = STEADY_S if was_due else 0
             item = Item("sight", self.host, self.describe(sight, view, b), wait_s, marks)
-            items[item.key()] = item
-            items.update({each.key(): each for each in self.find_groups(view, item)})
+            found = self.mark_loss([item, *self.find_groups(view, item)], view)
+            items.update({each.key(): each for each in found})
         return list(items.values())
 
     def survey_clear(self, sight: Sight, status: Json) -> List[Item]:

@@ -12,6 +12,7 @@ class View(NamedTuple):
     troubles: List[str] = []  # sentences about other things that are not well
     notes: List[str] = []
     serves: Dict[str, bool] = {}  # by group, unless in doubt; empty without quorum, because other nodes may have taken over
+    unfenced: List[str] = []  # the machines whose fencing Pacemaker awaits; empty without quorum
 
 
 NO_DC = View(troubles=["Pacemaker has no DC"])
@@ -79,4 +80,9 @@ def parse_view(xml: bytes) -> Optional[View]:
     for top in root.iterfind("resources/*"):
         describe_resource(top, healthy, view)
         describe_resource(top, [name for name in healthy if name not in doubtful], proven)
-    return view._replace(serves=dict(view.serves.items() & proven.serves.items()) if is_true(dc, "with_quorum") else {})
+    if not is_true(dc, "with_quorum"):
+        return view._replace(serves={})
+    unfenced = [plain(node.get("name", "")) for node in root.iterfind("nodes/node[@unclean='true']")
+                if not node.get("id_as_resource")]  # a guest ends with its resource
+    return view._replace(serves=dict(view.serves.items() & proven.serves.items()),
+                         unfenced=sorted(unfenced))

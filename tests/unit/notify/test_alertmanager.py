@@ -13,7 +13,7 @@ from harness import SOURCE, main
 
 sys.path.insert(0, f"{SOURCE}/src/notify")
 from clusport_notify import alertmanager, silence
-from clusport_notify.alarms import Alarm
+from clusport_notify.alarms import BLINDNESS, Alarm
 from clusport_notify.attempt import Result
 from clusport_notify.item import Problem
 from clusport_notify.library import CallFailed
@@ -63,7 +63,7 @@ class Node(unittest.TestCase):
         self.assertEqual([each["startsAt"] for each in new.values()], ["then"])
 
     def test_the_sender_does_not_repeat_the_page_of_its_lookout(self):
-        own, shared = ([Alarm(Problem(key, "critical", "", ""), group="db")]
+        own, shared = ([Alarm(Problem(key, "critical", "", ""), outage="db")]
                        for key in ("group:db", "node:node1"))
         self.feed.update({"cluster": "prod"}, shared, own, True, False)
         self.assertEqual([*self.feed.own, *self.feed.shared], ["critical group:db"])
@@ -101,6 +101,13 @@ class Node(unittest.TestCase):
         self.feed = alertmanager.Feed(self.registry)
         self.assertEqual(self.post(is_sender=False), ["sight critical"])
         self.assertEqual(self.post(), ["sight critical ended"])
+
+    def test_only_sight_ends_the_page_for_a_lost_peer(self):
+        alarm = Alarm(Problem("node:a@b", "critical", "", ""), outage=BLINDNESS)
+        self.feed.update(None, None, [alarm], False, False)
+        self.feed = alertmanager.Feed(self.registry)
+        self.assertEqual(self.post(is_sender=False), ["node:a@b critical"])
+        self.assertEqual(self.post(), ["node:a@b critical ended"])
 
     def test_the_copy_of_a_silence_expires(self):
         status = {"silence": {"until": "1970-02-01T00:00:00.000Z"}}

@@ -26,12 +26,13 @@ def view(node1='online="false" unclean="true"', fencing="true", quorum="true", r
         <fence_event target="node1" status="success" completed="{fenced_at}"/></fence_history></pacemaker-result>""".encode())
 
 
-class OwnView(unittest.TestCase):
+class Node(unittest.TestCase):
     PAGE = f"critical group:db@{os.uname().nodename}"
+    LOSS = f"critical node:node1@{os.uname().nodename}"
 
     def setUp(self):
         self.now, self.lookout = 0, Lookout("node2", False)
-        self.pager = Pager()
+        self.pager, self.fields = Pager(), {}
         self.wait(5)
 
     def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, problems=(), **more):
@@ -39,6 +40,7 @@ class OwnView(unittest.TestCase):
                   "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
                   "journals": {"follows_crash": follows_crash}, "timing": {"membership_ms": 66000},
                   **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
+        status.update(self.fields)
         sent = []
         for self.now in range(self.now + 1, self.now + 1 + seconds):
             sight = Sight(self.now, self.now, status if answers else None, **more)
@@ -48,6 +50,8 @@ class OwnView(unittest.TestCase):
         self.text = "\n".join(line for each in sent for line in each.lines)
         return [each.lines[0].removeprefix("Cluster prod: ").removeprefix("node2 ") for each in sent]
 
+
+class OwnView(Node):
     def test_fencing_fails(self):
         self.assertEqual(self.wait(15, True, view=view()) + self.wait(10), [])
         self.assertEqual(self.wait(25, True, view=view()), ["db is DOWN: node1 is lost and its fencing fails"])
@@ -56,7 +60,7 @@ class OwnView(unittest.TestCase):
         self.assertIn("node2 sees the cluster again after 10 min 25 s", self.text)
 
     def test_a_group_that_stays_down_is_no_blindness(self):
-        for seconds, pages in (1, set()), (9, {self.PAGE}):
+        for seconds, pages in (1, set()), (9, {self.LOSS}):
             self.setUp()
             self.wait(25, True, view=view(quorum="false"))
             self.wait(seconds, True, view=view())
@@ -118,7 +122,7 @@ class OwnView(unittest.TestCase):
     def test_both_may_be_primary(self):
         shown = view('online="false" expected_up="true"', fencing="false", role="Promoted")
         self.assertEqual(shown, (["node1 is lost, and may still run its resources because fencing is disabled"], [],
-                                     ["db has its primary on node2"], {"db": True}))
+                                     ["db has its primary on node2"], {"db": True}, []))
         self.assertIsNone(parse_view(b'<pacemaker-result><status code="102"/></pacemaker-result>'))
 
     def test_it_gets_worse(self):
@@ -177,6 +181,68 @@ class OwnView(unittest.TestCase):
     def test_flapping(self):
         self.assertEqual(len([each for _ in range(10) for each in self.wait(30, True) + self.wait(30)]), 5)
         self.assertRegex(*self.wait(QUIET), "^sees")
+
+
+class LostPeer(Node):
+    GROUPS = "db", "mail", "web"
+
+    def show(self, seconds, *down, is_fenced=False):
+        self.fields = {"groups": [{"name": name, "health": "whole"} for name in self.GROUPS]}
+        shown = view('online="false"') if is_fenced else view()
+        serves = {name: name not in down for name in self.GROUPS}
+        self.wait(seconds, True, view=shown._replace(serves=serves))
+        return self.pager.take()
+
+    def test_one_page_has_the_groups_and_the_cure(self):
+        self.assertEqual(self.show(QUIET, "mail", "web"), ["+" + self.LOSS])
+        words = self.pager.alerts[self.LOSS]["annotations"]
+        self.assertEqual(words["summary"],
+                         "mail, web are DOWN: node1 is lost and its fencing fails")
+        self.assertRegex(words["description"], "\nIf .* only then .*--confirm node1'.$")
+        self.assertEqual(self.show(9, "mail", "web", is_fenced=True), [])
+        self.fields["groups"][2]["health"] = "down"
+        self.wait(30)
+        self.assertEqual(self.pager.take(), [])
+        self.fields["groups"][2]["health"] = "whole"
+        self.wait(9)
+        self.assertEqual(self.pager.take(), ["-" + self.LOSS])
+
+    def test_a_later_outage_pages(self):
+        def restart():
+            told, self.lookout = through_storage(self.lookout.told), Lookout("node2", False)
+            self.lookout.told = told
+        for lost in [], ["web"]:
+            for interruption in lambda: None, lambda: self.wait(9, True), restart:
+                self.setUp()
+                self.assertEqual(self.show(25, *lost), ["+" + self.LOSS])
+                interruption()
+                self.assertEqual(self.show(30, "db", *lost), ["+" + self.PAGE])
+                self.assertEqual(self.show(9, *lost), ["-" + self.PAGE])
+
+    def test_a_group_fails_after_its_takeover(self):
+        self.show(25, "db", "web")
+        self.assertEqual(self.show(9, "web", is_fenced=True), [])
+        self.assertEqual(self.show(9, "db", "web", is_fenced=True), ["+" + self.PAGE])
+
+    def test_the_page_of_a_group_that_stays_down_swallows_no_blindness(self):
+        for shown, page in (None, "critical sight"), (view(), self.PAGE):
+            self.setUp()
+            self.wait(25, True, view=view())
+            self.wait(60, health="down")
+            self.assertEqual(self.pager.take(), ["+" + self.LOSS])
+            self.wait(25, True, view=shown)
+            self.assertEqual(self.pager.take(), ["+" + page])
+
+    def test_a_node_that_stays_blind_pages_for_a_second_loss(self):
+        self.show(25, "db")
+        self.assertEqual(self.show(60, is_fenced=True), [])
+        self.assertEqual(self.show(9, "db"), ["+critical sight"])
+
+    def test_neither_a_minority_nor_a_guest_gets_a_confirmation(self):
+        for shown in view(quorum="false"), view('unclean="true" id_as_resource="vm"'):
+            self.setUp()
+            self.assertEqual(len(self.wait(25, True, view=shown)), 1)
+            self.assertNotIn("--confirm", self.text)
 
 
 if __name__ == "__main__":

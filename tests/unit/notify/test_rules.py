@@ -500,6 +500,25 @@ class Pages(Cluster):
         self.end(outage)
         self.assert_alerts("-warning node:node2", within=20)
 
+    def test_a_failed_fencing_belongs_to_the_incident_of_its_node(self):
+        page = "critical node:node2"
+        for groups, alert in ([], page), (["db", "mail"], f"{page} fencing"):
+            self.setUp()
+            self.lose("node2", *groups)
+            self.assert_alerts(f"+{page}" if groups else "+warning node:node2")
+            self.problems["node:node2"].update(fencing="failed", severity="critical", advice="cure")
+            self.assert_alerts(f"+{alert}")
+            self.assertEqual(self.pager.alerts[alert]["labels"]["problem"], "node:node2")
+            self.assertEqual(self.pager.alerts[page]["annotations"]["description"], "cure")
+            self.begin("web")
+            self.problems["node:node2"]["severity"] = "critical"
+            self.assert_alerts(self.PAGE)
+            self.lose("node3", "shop")
+            self.problems["node:node2"]["severity"] = "critical"
+            self.assert_alerts("+critical node:node3")
+            del self.problems["node:node2"]["fencing"]
+            self.assert_alerts(f"-{alert}")
+
     def test_a_page_does_not_wait_for_the_message(self):
         web, _ = self.begin("web"), self.begin("db")
         self.assert_alerts(self.PAGE, "+critical group:db")
