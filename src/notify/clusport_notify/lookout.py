@@ -28,6 +28,7 @@ class Sight(NamedTuple):
     status: Optional[Json]  # None if the service does not answer
     view: Optional[View] = None  # only needed without a current status
     is_orderly: Optional[bool] = None  # whether this node's daemons were stopped on purpose, or have failed; None if unknown
+    own_node: str = ""  # this node's name in the cluster; only needed with a stale status
 
     def is_clear(self) -> bool:
         return self.status is not None and not self.status["stale"] and self.status["quorate"] is not False
@@ -51,6 +52,28 @@ class Sight(NamedTuple):
 
     def is_corosync_waiting(self) -> bool:
         return not (self.status or {}).get("corosync_wait", {"overdue": True})["overdue"]
+
+    def joining_s(self) -> float:
+        """Returns how long a node that has started may take to find the others."""
+        membership_ms = (self.status or {}).get("timing", {}).get("membership_ms", 0)
+        return float(CRASHED_S + membership_ms / 1000)
+
+    def has_left_others(self) -> bool:
+        """Returns whether this node was stopped in order while another went on. All journals have
+        the stops in the same order, so this is never true of the last node."""
+        status = self.status or {}
+        journals = status.get("journals") or {}
+        members = {each["name"]: each["state"] for each in journals.get("nodes", [])}
+        if members.get(self.own_node) != "absent":  # Corosync runs here, so the others have gone
+            return False
+        up = [each for each in status["nodes"] if is_up(each) and each["name"] in members]
+        stopping = {each["name"] for each in up if SHUTTING_DOWN in each["detail"]}
+        if self.own_node in stopping:
+            has_left = not journals.get("follows_crash")
+        else:
+            has_left = any(each["name"] == self.own_node and each["kind"] == "node-down" and
+                           each["outage"] for each in status["problems"])
+        return has_left and len(up) > len(stopping)
 
 
 def with_current_words(item: Item, status: Json) -> Item:
@@ -83,6 +106,7 @@ class Blindness:
         self.running_since: Optional[float] = None  # when Pacemaker first answered
         self.losses_since: Optional[float] = None
         self.clear_since: Optional[float] = None
+        self.rests_until = -math.inf  # it has left the others, and needs no sight
         self.is_due = False
 
 
@@ -147,11 +171,27 @@ class Lookout:
         b.follows_crash |= not self.up_at and bool(((sight.status or {}).get("journals") or {}).get("follows_crash"))
         if sight.view and b.running_since is None:
             b.running_since = sight.began
-        membership_s = (sight.status or {}).get("timing", {}).get("membership_ms", 0) / 1000
-        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= CRASHED_S + membership_s:
+        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= sight.joining_s():
             return True
         return (sight.now - b.began - b.waited_s >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))
+
+    def follow_rest(self, sight: Sight, b: Blindness) -> bool:
+        """Returns whether the node has left the cluster to the others, or is about to rejoin. A
+        stop does not end a page."""
+        known = self.told.items().get(f"sight {self.host}")
+        if sight.is_orderly is False or (known and known.can_page() and not known.ending):
+            return False
+        is_resting = sight.now < b.rests_until
+        if sight.has_left_others() or (is_resting and not sight.status and sight.is_orderly):
+            b.rests_until, b.is_excused = sight.now + sight.joining_s(), True
+        return sight.now < b.rests_until
+
+    def describe_rest(self) -> Problem:
+        cause = "its cluster software was stopped"
+        why = f"Other nodes went on. {self.host} would not notice their loss."
+        summary = f"{self.host} cannot see the cluster: {cause}"
+        return Problem("sight", "warning", summary, cause, why)
 
     def find_groups(self, view: View, sight_item: Item) -> Iterator[Item]:
         """Yields the groups as Pacemaker shows them, which it does only while it has quorum."""
@@ -190,14 +230,18 @@ class Lookout:
         b.waited_s += (sight.now - b.seen_at) * sight.is_corosync_waiting()
         b.clear_since, b.seen_at, was_due = None, sight.now, b.is_due
         items = {key: each._replace(is_hidden=True) for key, each in self.told.items().items()}
+        is_resting = self.follow_rest(sight, b)
         b.is_due = b.is_due or (not sight.is_corosync_waiting() and self.is_due(sight, b, quiet_s))
         if not sight.is_supervised():  # no election or boot explains that, so it does not wait
             problem = to_problem(sight.explain())
             item = Item("problem", problem.key, problem, 0)
             items[item.key()] = item
+        elif b.is_due and is_resting:
+            item = Item("sight", self.host, self.describe_rest(), 0)
+            items[item.key()] = item
         elif b.is_due:
             view = sight.view or View(troubles=["Pacemaker does not answer there"] * self.has_pacemaker)
-            marks = [each["id"] for each in sight.explain().get("conditions", [])]
+            marks = ["critical", *(each["id"] for each in sight.explain().get("conditions", []))]
             if sight.view not in (None, NO_DC):
                 marks += view.losses + view.troubles
             wait_s = STEADY_S if was_due else 0

@@ -83,11 +83,12 @@ class Notifier:
             return sight
         view = None if sight.is_clear() or sight.is_corosync_waiting() else commands.read_view()
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
-        return Sight(began, time.monotonic(), status, view, is_orderly)
+        own_node = self.find_own_node() if status else ""
+        return Sight(began, time.monotonic(), status, view, is_orderly, own_node)
 
     def find_own_node(self) -> str:
-        """Returns this node's name in the cluster. It matters only while nodes are awaited."""
-        if self.lookout.awaited:
+        """Returns this node's name in the cluster. It matters only while nodes are missing."""
+        if self.lookout.awaited or self.lookout.blindness:
             with contextlib.suppress(CallFailed):
                 return self.sender.library.read_node_name()
         return self.lookout.host

@@ -245,5 +245,62 @@ class LostPeer(Node):
             self.assertNotIn("--confirm", self.text)
 
 
+class StoppedNode(Node):
+    def stop(self, own="Down", other="Up", kind="node-down", journal="absent", **journals):
+        """Sets the last known status. A remote node is up, but cannot go on alone."""
+        states = {"node1": other, "node2": own, "remote": "Up"}
+        members = [{"name": "node1", "state": "absent"}, {"name": "node2", "state": journal}]
+        self.fields = {
+            "nodes": [{"name": name, "state": "Down" if state == "Down" else "Up", "detail": state}
+                      for name, state in states.items()],
+            "journals": {"nodes": members, **journals},
+            "problems": [{"name": "node2", "kind": kind, "outage": 1}] * (own == "Down")}
+
+    def stay(self, seconds, **more):
+        self.wait(seconds, True, own_node="node2", **more)
+        return self.pager.take()
+
+    def rest(self, **how):
+        self.setUp()
+        self.stop(**how)
+        self.assertEqual(self.stay(QUIET - 1), [])
+        self.assertEqual(self.stay(9), ["+warning sight"])
+
+    def test_it_stays_a_warning_until_it_has_joined(self):
+        for own in "Down", "shutting down":
+            self.rest(own=own)
+            self.assertNotIn("Next:", self.text)
+            self.assertEqual(self.stay(QUIET, answers=False, is_orderly=True), [])
+            told, self.lookout = through_storage(self.lookout.told), Lookout("node2", True)
+            self.lookout.told = told
+            self.assertEqual(self.stay(QUIET + 9), [])
+            self.stop(own, journal="voter")
+            self.assertEqual(self.stay(100, view=view(quorum="false")), [])
+            self.fields = {}
+            self.assertRegex(*self.wait(9), "^sees the cluster again")
+            self.assertEqual(self.pager.take(), ["-warning sight"])
+
+    def test_other_stops_page(self):
+        for how in ({"other": "Down"}, {"other": "shutting down"}, {"own": "Up"},
+                    {"kind": "node-lost"}, {"own": "shutting down", "follows_crash": True},
+                    {"journal": "voter"}):
+            self.setUp()
+            self.stop(**how)
+            self.assertEqual(self.stay(QUIET + 9), ["+critical sight"], how)
+
+    def test_it_starts_and_finds_nobody(self):
+        self.rest()
+        self.stop(journal="voter")
+        self.assertEqual(self.stay(45 + 66 + 5), ["+critical sight"])
+        self.assertIn("it has no quorum", self.text)
+        self.stop()
+        self.assertEqual(self.stay(QUIET + 9), [])
+
+    def test_a_daemon_fails_meanwhile(self):
+        for seconds, fault in (9, {"is_orderly": False}), (45 + 66 + 5, {"answers": False}):
+            self.rest()
+            self.assertEqual(self.stay(seconds, **fault), ["+critical sight"])
+
+
 if __name__ == "__main__":
     main()
