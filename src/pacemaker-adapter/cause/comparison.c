@@ -151,6 +151,7 @@ struct comparison *comparison_create(const struct recollection *past, struct mom
     findings_add_failed_operations(c);
     if (from.position < to.position) {
         findings_add_second_copies(c);
+        findings_add_erased_failures(c);
         compare_membership(c);
         findings_add_edits(c);
     }

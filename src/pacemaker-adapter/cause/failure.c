@@ -267,6 +267,38 @@ void findings_add_expired_failures(struct comparison *c)
     }
 }
 
+/* Returns whether the resource runs away from the node of its failure, whose record is now gone.
+ * Pacemaker erases the records of a node that returns, which is no cleanup. */
+static bool is_failure_cleaned_up(const struct comparison *c, const struct cib_resource *r)
+{
+    if (!r->failed_node || r->condition != CIB_ONLINE || r->owner == r->failed_node)
+        return false;
+    const struct cib_node *n = scope_find_node(c->after, r->failed_node->id);
+    const struct cib_resource *now = n ? find_failed_instance(c->after, r->id, n) : NULL;
+    if (!now || now->failed_node == n)
+        return false;
+    const struct outage *o = outages_find(c->past->outages, n->id);
+    return !o || (o->ended_ms && o->ended_ms < c->at_ms && !finding_is_returning(c, n));
+}
+
+/* A hard error, such as "not installed", and on-fail=standby bar a node without a fail count. */
+void findings_add_erased_failures(struct comparison *c)
+{
+    if (!timeline_get(c->past->timeline, c->to.position)->is_erasure)
+        return;
+    SCOPE_FOREACH_RESOURCE (r, c->before) {
+        if (!is_failure_cleaned_up(c, r))
+            continue;
+        json_t *answer = cause_answer_create(CAUSE_ATTRIBUTE, "the failure of %s on %s was cleared",
+                                             obstacle_resource_name(r), r->failed_node->name);
+        json_set_value(answer, "planned", json_true());
+        struct finding *f = finding_add(c, answer);
+        g_hash_table_add(f->groups, (char *)r->group);
+        if (r->failed_node->failed_resource)
+            scope_add_located(c->after, f->groups);
+    }
+}
+
 void findings_add_fail_count(struct comparison *c, const struct cib_node *n, const char *name,
                              const char *old_value, const char *new_value)
 {
@@ -285,6 +317,7 @@ void findings_add_fail_count(struct comparison *c, const struct cib_node *n, con
     } else {
         answer = cause_answer_create(CAUSE_ATTRIBUTE, "the fail count of %s on %s was cleared",
                                      obstacle_resource_name(r), n->name);
+        json_set_value(answer, "planned", json_true());
     }
     g_hash_table_add(finding_add(c, answer)->groups, (char *)r->group);
 }

@@ -34,6 +34,7 @@ void finding_add_return(struct comparison *c, const struct cib_node *n, const ch
 void findings_add_failed_operations(struct comparison *c);
 /* Pacemaker restarts a resource that a probe has found on a second node, and demotes a second primary. */
 void findings_add_second_copies(struct comparison *c);
+void findings_add_erased_failures(struct comparison *c);
 void findings_add_expired_failures(struct comparison *c);
 /* Handles a change of the attribute `name` that counts failures. The values may be NULL. */
 void findings_add_fail_count(struct comparison *c, const struct cib_node *n, const char *name,
