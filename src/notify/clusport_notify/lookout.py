@@ -171,7 +171,8 @@ class Lookout:
         b.follows_crash |= not self.up_at and bool(((sight.status or {}).get("journals") or {}).get("follows_crash"))
         if sight.view and b.running_since is None:
             b.running_since = sight.began
-        if b.follows_crash and b.running_since is not None and sight.now - b.running_since >= sight.joining_s():
+        running_s = 0 if b.running_since is None else sight.now - b.running_since
+        if b.follows_crash and running_s >= sight.joining_s():
             return True
         return (sight.now - b.began - b.waited_s >= (max(quiet_s, GRACE_S) if b.is_excused else GRACE_S) or
                 (b.losses_since is not None and sight.now - b.losses_since >= GRACE_S))
