@@ -197,8 +197,15 @@ def messages_are_few(case):
 
 def unplanned_troubles(truth):
     """Yields a group or node, whether it was down, a description, the earliest time for its message, and when the cluster has noticed."""
-    def is_work(time, group, *causes):
-        return touches((time, time), [each.span for each in truth.events() if group in each.groups and (each.is_planned or each.causes in causes)])
+    def is_return(event):
+        """A failback needs no alarm, and neither does the move after a cleanup."""
+        is_cleanup = event.causes == {"attribute"} and event.is_planned is None
+        return is_cleanup or event.causes == {"rebalance"}
+
+    def is_work(time, group, or_return=False):
+        work = [each for each in truth.events()
+                if each.is_planned or (or_return and is_return(each))]
+        return touches((time, time), [each.span for each in work if group in each.groups])
     for (began, ended), group, text, needs_incident in truth.failures():
         outages = [span for span in truth.surely_down(group) if touches(span, [(began, min(began + 1, ended))]) and not is_work(span[0], group)]
         if needs_incident:
@@ -207,7 +214,7 @@ def unplanned_troubles(truth):
         for began, ended in truth.surely_down(group):
             start = max(span[0] for span in truth.outages(group) if span[0] <= began)  # a pause may have hidden the first part
             noticed = max(noticed_at(truth, time, group) for time in (start, began))
-            if ended > noticed + PROMISED / 2 and not is_work(began, group, {"rebalance"}):
+            if ended > noticed + PROMISED / 2 and not is_work(began, group, or_return=True):
                 yield group, True, f"{group} was down for {ended - began:.1f} s", began, noticed
     for each in truth.departures:
         is_seen = not any(touches((each.span[0], each.back), times_lost(truth, node)) for node in truth.nodes if node != each.node)
