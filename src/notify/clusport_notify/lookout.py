@@ -63,10 +63,11 @@ class Sight(NamedTuple):
         the stops in the same order, so this is never true of the last node."""
         status = self.status or {}
         journals = status.get("journals") or {}
-        members = {each["name"]: each["state"] for each in journals.get("nodes", [])}
-        if members.get(self.own_node) != "absent":  # Corosync runs here, so the others have gone
+        has_corosync = any(each["state"] != "absent" for each in journals.get("nodes", []))
+        if "nodes" not in journals or has_corosync or self.view:
             return False
-        up = [each for each in status["nodes"] if is_up(each) and each["name"] in members]
+        # A remote node, whose id is its name, cannot go on alone.
+        up = [each for each in status["nodes"] if is_up(each) and each["id"].isdigit()]
         stopping = {each["name"] for each in up if SHUTTING_DOWN in each["detail"]}
         if self.own_node in stopping:
             has_left = not journals.get("follows_crash")

@@ -251,8 +251,8 @@ class StoppedNode(Node):
         states = {"node1": other, "node2": own, "remote": "Up"}
         members = [{"name": "node1", "state": "absent"}, {"name": "node2", "state": journal}]
         self.fields = {
-            "nodes": [{"name": name, "state": "Down" if state == "Down" else "Up", "detail": state}
-                      for name, state in states.items()],
+            "nodes": [{"name": name, "state": "Down" if state == "Down" else "Up", "detail": state,
+                       "id": name.removeprefix("node")} for name, state in states.items()],
             "journals": {"nodes": members, **journals},
             "problems": [{"name": "node2", "kind": kind, "outage": 1}] * (own == "Down")}
 
@@ -273,6 +273,7 @@ class StoppedNode(Node):
             self.assertEqual(self.stay(QUIET, answers=False, is_orderly=True), [])
             told, self.lookout = through_storage(self.lookout.told), Lookout("node2", True)
             self.lookout.told = told
+            self.stop(own, nodes=[])  # the service has not seen Corosync since the boot
             self.assertEqual(self.stay(QUIET + 9), [])
             self.stop(own, journal="voter")
             self.assertEqual(self.stay(100, view=view(quorum="false")), [])
