@@ -38,13 +38,28 @@ def may_page(entry: Entry, series: Series, now: float, quiet_s: int) -> bool:
     return not entry.is_flapping or lasted_s >= GATHER_S
 
 
+def comes_with_lost_node(entry: Entry, told: Told) -> bool:
+    """A failed stop has the same root as the crashes before it, but its fencing is no flapping."""
+    return entry.item.problem.key.startswith("group:") and any(
+        each.item.kind == "node" and each.item.cause and not each.item.ending and
+        abs(each.changed_at - entry.changed_at) < LASTING_S for each in told.entries.values())
+
+
+def name_flapping(entry: Entry) -> str:
+    """A node in standby can become the root of a group whose resources have flapped."""
+    item = entry.item
+    if item.cause == "resource-failed" and item.problem.key.startswith("node:"):
+        return item.name
+    return entry.series_of_pages().rpartition("\n")[2]
+
+
 def find_flapping_alarms(told: Told, quiet_s: int) -> Iterator[Alarm]:
     why = (f"A further outage pages only if it lasts {LASTING_S} s. This alert ends after "
            f"{duration(quiet_s * 1000)} without one.")
     names = {key.rpartition("\n")[2] for key, series in told.series.items()
              if key.startswith(PAGES) and series.is_flapping()}
     # A crash loop can be too quick for any page.
-    names.update(each.series_of_pages().rpartition("\n")[2] for each in told.entries.values()
+    names.update(name_flapping(each) for each in told.entries.values()
                  if each.is_flapping and each.item.can_page())
     for name in sorted(names):
         summary = f"{name} is flapping"
@@ -87,6 +102,8 @@ def make_page(item: Item, told: Told) -> Alarm:
 
 def find_outage_alarms(entry: Entry, told: Told, now: float, quiet_s: int) -> Iterator[Alarm]:
     item, series = entry.item, told.series.get(entry.series_of_pages(), Series())
+    if series.is_flapping() and comes_with_lost_node(entry, told):
+        series = Series()
     steady_s = STEADY_S if item.kind == "sight" else GATHER_S
     has_ended = bool(item.ending) and now - entry.changed_at >= steady_s
     if not has_ended:

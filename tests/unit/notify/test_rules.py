@@ -558,6 +558,20 @@ class Pages(Cluster):
         self.begin("web")
         self.assert_alerts(self.PAGE)
 
+    def test_a_fencing_during_a_standby_is_no_flapping(self):
+        self.flap(9)
+        standby = self.begin("web", planned=True, cause="standby")
+        self.problem("node:node2", "node2 is paused", "web", urgent=False)
+        self.assert_alerts()
+        self.end(standby)
+        incident = self.begin("web", supersedes=standby["id"])
+        self.lose("node2", cause="fenced")
+        self.assert_alerts(self.PAGE, "+warning node:node2")
+        self.end(incident)
+        self.assert_alerts(self.END, within=30)
+        self.begin("web")
+        self.assert_alerts()
+
     def test_an_outage_that_lasts_pages_despite_flapping(self):
         for length_s in 9, 200:
             self.setUp()
