@@ -112,9 +112,14 @@ class PlannedWork(Notifiers):
 
     def test_a_stopped_node_pages_only_if_it_cannot_rejoin(self):
         manager = Alertmanager(self, FOLDER)
-        self.notify("node2", "alertmanager", manager.url, "QUIET=20\n")
+        notifier = self.notify("node2", "alertmanager", manager.url, "QUIET=20\n")
+        until(lambda: os.path.exists(f"{FOLDER}/node2/clusport.sock.node") or HOST == "node2")
+        notifier.terminate()
+        notifier.wait(LIMIT)
         for daemon in "pacemakerd", "corosync":
             self.stop_daemon("node2", daemon)
+        self.spawn(["node2"], *notifier.args,  # it has not seen the stop, as after a reboot
+                   env=notify_environment(self.environment("node2"), f"{FOLDER}/node2"))
         until(lambda: "firing warning sight" in manager.notifications(), manager.notifications)
         self.assertEqual(pages(manager), [])
         lab("kill", "node1", check=True)

@@ -12,7 +12,7 @@ from . import alertmanager, commands, machine, node_state, silence, stored
 from .alarms import find_alarms
 from .attempt import Attempt
 from .courier import Courier
-from .item import STEADY_S, is_up
+from .item import STEADY_S, Json, is_up
 from .library import CallFailed
 from .log import complain, complain_once
 from .lookout import Lookout, Sight
@@ -41,6 +41,7 @@ class Notifier:
         self.outbox = Outbox()
         self.events, self.courier = commands.Events(clusport, self.wake), Courier(program, self.wake)
         self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s)
+        self.own_node = str(node_state.load("node").get("name", self.lookout.host))
         self.sender = Sender(clusport, channel, self.outbox, hook_position)
         self.feed = alertmanager.Feed(self.sender.library) if channel == "alertmanager" else None
         self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()
@@ -83,28 +84,29 @@ class Notifier:
             return sight
         view = None if sight.is_clear() or sight.is_corosync_waiting() else commands.read_view()
         is_orderly = machine.has_stopped_orderly(status is not None, self.lookout.has_pacemaker)
-        own_node = self.find_own_node() if status else ""
-        return Sight(began, time.monotonic(), status, view, is_orderly, own_node)
+        return Sight(began, time.monotonic(), status, view, is_orderly, self.own_node)
 
-    def find_own_node(self) -> str:
-        """Returns this node's name in the cluster. It matters only while nodes are missing."""
-        if self.lookout.awaited or self.lookout.blindness:
-            with contextlib.suppress(CallFailed):
-                return self.sender.library.read_node_name()
-        return self.lookout.host
+    def learn_own_node(self, status: Json) -> None:
+        """After a boot the service knows this node's name in the cluster only from Corosync."""
+        with contextlib.suppress(CallFailed):
+            before, self.own_node = self.own_node, self.sender.library.read_node_name()
+            if self.own_node != before and status.get("journals"):
+                node_state.save("node", {"name": self.own_node})
 
     def check(self, began: float) -> None:
         self.check_began, last_event = began, self.events.last_incident
         self.reread_settings()
         sight, lookout, settings, is_sender = self.look(began), self.lookout, self.settings, False
-        self.is_clear = sight.is_clear()
+        was_clear, self.is_clear = self.is_clear, sight.is_clear()
         self.is_silenced = silence.is_on(sight.status, self.is_clear)
         context = lookout.make_context(sight, settings.quiet_s, self.is_silenced)
         messages = lookout.decide(sight, self.now(), context, self.failed_at is not None)
         self.outbox.post([] if self.feed else messages, False, self.now())
         if sight.status and self.is_clear:
+            if lookout.awaited or not was_clear:
+                self.learn_own_node(sight.status)
             check = Check(self.now(), sight.status, None, settings.reports_risks, frozenset(lookout.stopped), frozenset(lookout.awaited),
-                          sight.now - lookout.started_at < settings.quiet_s, self.find_own_node())
+                          sight.now - lookout.started_at < settings.quiet_s, self.own_node)
             alarms = {} if self.feed else lookout.select_for_sender()
             try:
                 is_sender = self.sender.check(check, context, last_event, alarms)
