@@ -134,7 +134,7 @@ static void add_connection_monitor(const struct timeline *t, const struct outage
                 continue;
             if (!op->has_failed || op->interval_ms == 0)
                 return;
-            cause_answer_add_monitor(answer, o->node, op->interval_ms + op->duration_ms);
+            cause_answer_add_monitor(answer, o->node, op->unnoticed_ms);
             const json_t *steps = json_object_get(answer, "steps");
             json_set_value(json_array_get(steps, json_array_size(steps) - 1), "ago_ms",
                            json_integer(adapter_now_ms() - o->began_ms));

@@ -98,8 +98,7 @@ static void add_failed_operation(struct comparison *c, const struct timeline_ope
     if (o->interval_ms > 0)
         cause_answer_add_monitor(
             f->answer, n->name,
-            o->interval_ms + o->duration_ms +
-                timeline_measure_unwatched_ms(c->past->timeline, c->to.position, o));
+            o->unnoticed_ms + timeline_measure_unwatched_ms(c->past->timeline, c->to.position, o));
     scope_add_named(c->after, o->resource, f->groups);
     if (n->failed_resource && n->on_fail == ON_FAIL_STANDBY)
         scope_add_hosted(c->before, n->id, f->groups);
@@ -132,7 +131,7 @@ static bool add_unmanaged_stop(struct comparison *c, const struct timeline_opera
         answer, "advice",
         "When the reason is gone, start %s by hand, or let Pacemaker manage it again.%s",
         obstacle_resource_name(r), r->awaits_promotion ? OBSTACLE_RETURN_CAUTION : "");
-    cause_answer_add_monitor(answer, n->name, o->interval_ms + o->duration_ms);
+    cause_answer_add_monitor(answer, n->name, o->unnoticed_ms);
     scope_add_named(c->after, o->resource, finding_add(c, answer)->groups);
     return true;
 }

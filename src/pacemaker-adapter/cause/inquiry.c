@@ -756,7 +756,7 @@ struct inquiry_result inquiry_explain_failure(const struct recollection *past,
             if (find_direct_finding(compare_entry(past, cache, n), d->group))
                 return conclude_with_dependents(compare_entry(past, cache, n), d->group);
             if (o->interval_ms > 0)
-                unnoticed_ms = o->interval_ms + o->duration_ms;
+                unnoticed_ms = o->unnoticed_ms;
         }
     }
     /* The service itself names a failure that Pacemaker ignores, but cannot date it. */

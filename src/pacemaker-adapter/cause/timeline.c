@@ -107,16 +107,23 @@ static int64_t read_duration_ms(const xmlNode *record, const char *name)
     return CLAMP(cib_number(cib_attribute(record, name), 0), 0, INT32_MAX);
 }
 
-/* Returns the time from the beginning of a failed monitor until its result arrived. Pacemaker records no duration for one that has
- * timed out. While Corosync waits for a lost node no result arrives, which the date of its end shows in whole seconds. */
-static int64_t estimate_monitor_ms(const struct timeline_entry *e, const xmlNode *cib,
-                                   const struct timeline_operation *o)
+/* Sets the time from the beginning of a failed monitor until its result arrived, and how old the
+ * failure can be. Pacemaker records a duration only for a monitor's first run, so a later one may
+ * have taken up to its timeout. While Corosync waits for a lost node no result arrives, which the
+ * date of its end shows in whole seconds. */
+static void date_failed_monitor(const struct timeline_entry *e, const xmlNode *cib,
+                                struct timeline_operation *o)
 {
     const int64_t late_ms =
         o->age_s > 0 && o->age_s <= MAX_DELAY_S + e->stall_ms / 1000 ? o->age_s * 1000 : 0;
+    const int64_t longest_ms =
+        monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
+    const bool is_measured = o->duration_ms > 0;
     if (o->has_timed_out)
-        return monitors_read_timeout_ms(cib, o->resource, o->interval_ms, e->time) + late_ms;
-    return o->age_s > 1 ? late_ms : 0;
+        o->duration_ms = MAX(o->duration_ms, longest_ms);
+    else if (o->age_s > 1)
+        o->duration_ms = MAX(o->duration_ms, late_ms);
+    o->unnoticed_ms = MIN(o->interval_ms, UINT32_MAX) + (is_measured ? o->duration_ms : longest_ms);
 }
 
 static const xmlNode *find_node_state(const xmlNode *cib, const char *node)
@@ -182,7 +189,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
                                         cib_number(cib_attribute(record, "op-status"), 0) ==
                                             STATUS_NOT_CONNECTED)};
     if (has_failed && o.interval_ms > 0) {
-        o.duration_ms = MAX(o.duration_ms, estimate_monitor_ms(e, cib, &o));
+        date_failed_monitor(e, cib, &o);
         o.has_found_stopped = cib_has(record, "rc-code", "7");
         o.is_first_run = !has_monitor_succeeded(cib, record, resource, node);
     }

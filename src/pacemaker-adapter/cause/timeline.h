@@ -24,7 +24,8 @@ struct timeline_operation {
     char *node;       /* id of the node */
     char *transition; /* the same for all operations that one run of the scheduler has planned */
     int64_t interval_ms, duration_ms;
-    int64_t age_s; /* from its date, which is by its node's clock, to its arrival */
+    int64_t unnoticed_ms; /* what a recurring monitor has found can be this old; otherwise 0 */
+    int64_t age_s;        /* from its date, which is by its node's clock, to its arrival */
     /* "start", "stop", "promote", "demote" or "fail" if the operation has ended just now; otherwise NULL. */
     const char *result;
     uint32_t id; /* the same on all nodes */

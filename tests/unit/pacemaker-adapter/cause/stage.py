@@ -119,9 +119,10 @@ class CauseStage(base.Stage):
         if ends:
             self.apply(lambda cib: self.replace_status(cib, status))
 
-    def do_fail(self, resource, node, operation="monitor", count=1, status=0, code=1):
+    def do_fail(self, resource, node, operation="monitor", count=1, status=0, code=1, took=0):
         call = 1 + max(int(each.get("call-id")) for each in self.cib.iterfind(f"status/node_state[@id='{node}']//lrm_rsc_op"))
-        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", f"{operation}={code},call-id={call},op-status={status}"))
+        result = f"{operation}={code},call-id={call},op-status={status},exec-time={took}"
+        self.apply(lambda cib: self.record(cib, resource, f"node{node}", "last_failure_0", result))
         name = f"{resource}#{operation}_{10000 if operation == 'monitor' else 0}"
         self.play(f"change transient({node} fail-count-{name}={count} last-failure-{name}={self.now()})")
 
