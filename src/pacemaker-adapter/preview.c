@@ -10,6 +10,7 @@
 #include "pacemaker-adapter/preview/rehearsal.h"
 #include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/scheduler/run.h"
+#include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
 #define MAX_PREVIEWS 64        /* with those that wait */
@@ -147,6 +148,8 @@ static void simulate_copy(struct preview *v, enum preview_phase phase)
 {
     const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
     v->phase = phase;
+    if (v->copy)
+        simulated_cib_keep_remotes_down(v->copy, v->runner->snapshot->state);
     v->job = v->copy ? scheduler_run(v->copy, options, on_preview_simulated, v) : NULL;
     rehearsal_snapshot_fini(&v->rehearsed);
     g_clear_pointer(&v->copy, xmlFreeDoc);

@@ -77,6 +77,43 @@ xmlNode *simulated_cib_find_history(const xmlNode *node_state, const char *resou
     return find_simulated_element(histories_of(node_state), "lrm_resource", resource);
 }
 
+/* ---- remote nodes ---- */
+
+static void ban_remote_connection(xmlDoc *copy, const struct cib_node *n)
+{
+    xmlNode *constraints = simulated_cib_section(copy, "constraints");
+    g_autofree char *ban_id = g_strconcat(OWN_ID "-ban-", n->name, NULL);
+    g_autofree char *rule_id = g_strconcat(OWN_ID "-rule-", n->name, NULL);
+    g_autofree char *expression_id = g_strconcat(OWN_ID "-expression-", n->name, NULL);
+    if (!cib_find_primitive(simulated_cib_section(copy, "resources"), n->name))
+        return; /* the connection was removed, and a ban of it would not be valid */
+    xmlNode *ban = ensure_simulated_element(constraints, "rsc_location", ban_id);
+    xmlNode *rule = ensure_simulated_element(ban, "rule", rule_id);
+    xmlNode *everywhere = ensure_simulated_element(rule, "expression", expression_id);
+    set_simulated_attribute(ban, "rsc", n->name);
+    set_simulated_attribute(rule, "score", "-INFINITY");
+    set_simulated_attribute(everywhere, "attribute", "#uname");
+    set_simulated_attribute(everywhere, "operation", "defined");
+}
+
+/* A node whose connection only moves to another member keeps its resources meanwhile. */
+static bool is_remote_node_down(const struct cluster_state *s, const struct cib_node *n)
+{
+    if (n->kind != CIB_NODE_REMOTE || (n->online && !n->connecting))
+        return false;
+    for (size_t i = 0; i < s->resource_count; i++)
+        if (s->resources[i].owner == n)
+            return n->unclean;
+    return true;
+}
+
+void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s)
+{
+    for (size_t i = 0; i < s->node_count; i++)
+        if (is_remote_node_down(s, &s->nodes[i]))
+            ban_remote_connection(copy, &s->nodes[i]);
+}
+
 /* ---- the copy ---- */
 
 /* A probe that found nothing matters only to a clone, whose promotion score counts where it was probed. */
@@ -130,6 +167,7 @@ xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s)
         if (cib_id_has_prefix(c, CIB_MOVE))
             cib_drop_element(c);
     }
+    simulated_cib_keep_remotes_down(copy, s);
     return copy;
 }
 
@@ -170,16 +208,7 @@ static void lose_remote_node(xmlDoc *copy, const struct cib_node *n)
     CIB_FOREACH (state, simulated_cib_status(copy), "node_state") {
         cib_drop_element(simulated_cib_find_history(state, n->name));
     }
-    if (!cib_find_primitive(simulated_cib_section(copy, "resources"), n->name))
-        return; /* the connection was removed, and a ban of it would not be valid */
-    xmlNode *ban = add_simulated_element(simulated_cib_section(copy, "constraints"), "rsc_location",
-                                         OWN_ID "-ban");
-    xmlNode *rule = add_simulated_element(ban, "rule", OWN_ID "-rule");
-    xmlNode *everywhere = add_simulated_element(rule, "expression", OWN_ID "-expression");
-    set_simulated_attribute(ban, "rsc", n->name);
-    set_simulated_attribute(rule, "score", "-INFINITY");
-    set_simulated_attribute(everywhere, "attribute", "#uname");
-    set_simulated_attribute(everywhere, "operation", "defined");
+    ban_remote_connection(copy, n);
 }
 
 /* A rule can test "#is_dc". Which member wins the election is unknown. */

@@ -10,6 +10,10 @@
 /* Returns a copy of the CIB without what is only passing, and without what only makes the scheduler slow. */
 xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
 
+/* Bans the connections to the remote nodes that are down in `s`, because the scheduler assumes
+ * that each attempt to connect succeeds. simulated_cib_create() includes this. */
+void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s);
+
 /* Records that a member or remote node has lost its power. `s` is the state from which the copy was created. */
 void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const struct cib_node *n,
                              bool keeps_quorum);

@@ -115,6 +115,19 @@ static void a_setting_is_not_blamed_for_a_pending_restart(void **state)
                    "restart db/db node2>node2");
 }
 
+static void a_drain_does_not_count_on_a_remote_node_that_is_down(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, DB APP,
+                       ONLY_ON_2("db") LIKES("db", "node2") LIKES("app", "node2")
+                           BANNED("app", "node1") ON("app", "node3", "1"));
+    cluster_run(c, "cibadmin --create --scope resources --xml-text \"<primitive id='far' "
+                   "class='ocf' provider='pacemaker' type='remote'/>\"");
+    expect_preview(c, DRAIN_2, "stop db/db node2>!, move app/app node2>node3");
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, "move db/db node2>far, move app/app node2>node3");
+}
+
 static void a_drain_needs_another_instance_to_promote(void **state)
 {
     struct cluster *c = *state;
@@ -274,6 +287,7 @@ int main(void)
         CLUSTER_TEST(previews_list_the_net_actions),
         CLUSTER_TEST(a_drain_needs_another_instance_to_promote),
         CLUSTER_TEST(a_drain_needs_a_majority_of_the_replicas),
+        CLUSTER_TEST(a_drain_does_not_count_on_a_remote_node_that_is_down),
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),

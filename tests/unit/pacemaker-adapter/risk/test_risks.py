@@ -264,6 +264,23 @@ class Risks(unittest.TestCase):
         self.assertEqual((stuck["node"], stuck["would_run_on"]), ("node1", None))
         self.assertIn("node2 | vm was banned by the constraint v2", reasons(stuck))
 
+    def test_a_remote_node_that_is_down_takes_nothing(self):
+        """The scheduler assumes that the next attempt to connect succeeds."""
+        spare = APP + "resources($far) node(far remote_node=true) $fencing "
+        only = spare + "constraints(location(no2 app node2) location(no3 app node3)) "
+        self.check([(only + "far@2(runs agent=ocf:pacemaker:remote)", "far"),
+                    (spare + ONLY_2 + "constraints(location(best app far score=5))", "node2")])
+        for connection in "probe=7", "probe=7 start=193,op-status=-1,call-id=-1":
+            group = forecast(only + f"far@2({connection} agent=ocf:pacemaker:remote)")["app"]
+            self.assertIsNone(group["would_run_on"])
+            self.assertEqual([each for each in reasons(group) if "far" in each],
+                             ["far | the node is down"])
+
+    def test_a_remote_node_stays_while_its_connection_moves(self):
+        moving = FAR.replace("far@1(runs", "far@1(start=193,op-status=-1,call-id=-1")
+        moving += "resources(db) db@2(runs) constraints(location(best db far score=5))"
+        self.check([(moving, "far")], name="db")
+
     def test_a_remote_node_whose_connection_was_removed(self):
         self.check([(FAR.replace("$far ", "").replace("location(no1 app node1)", "location(to2 app node2 score=1)") +
                      "append(nodes node(far uname=far type=remote))", "node2")])
