@@ -216,6 +216,9 @@ void pipeline_no_leader(void *context, const char *reason)
         log_warning("no_leader reason=%s", log_quote(reason));
     if (reason && p->options.engine.recorded_until_ns == INT64_MAX)
         p->options.engine.recorded_until_ns = clock_now_ns(CLOCK_REALTIME);
+    /* A leader that was only slow continues its term, so no comparison follows. */
+    if (!reason && p->phase == PHASE_RUNNING && p->is_compared)
+        p->options.engine.recorded_until_ns = INT64_MAX;
     free(p->no_leader_text);
     p->no_leader_text = reason ? strdup(reason) : NULL;
     p->no_leader_reason =

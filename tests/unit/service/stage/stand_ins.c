@@ -220,6 +220,8 @@ void play_engine(char **words)
     const struct engine_host *h = &engine->host;
     if (is_word(words[0], "records")) {
         record_report(words + 1);
+    } else if (is_word(words[0], "gap")) {
+        say("engine: %s\n", engine->recorded_until_ns == INT64_MAX ? "no gap" : "a gap has begun");
     } else if (is_word(words[0], "ready")) {
         h->ready(h->context);
     } else if (is_word(words[0], "fails")) {
