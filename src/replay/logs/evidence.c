@@ -6,6 +6,7 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
+#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "replay/clocks.h"
 #include "replay/logs/ranking.h"
 #include "replay/secrets.h"
@@ -24,6 +25,7 @@ struct inquiry {
     const struct input *input;  /* the first that shows it */
     GHashTable *types;          /* of the resources, by their ids; all strings here are interned */
     GHashTable *failure_ms;     /* how long their last failed operation took */
+    GHashTable *ids;            /* of the resources, by the names that `input` gives them */
     GArray *topics;
     struct ranking *ranking;
     const char *needle;
@@ -39,11 +41,23 @@ static int64_t read_ms_field(const json_t *o, const char *name)
 
 /* ---- the inputs ---- */
 
+/* Incidents have names, and Pacemaker's logs have ids. A copy of a resource repeats the name, but
+ * is known by its id. */
+static void learn_resource_name(struct inquiry *q, const char *name, const char *id)
+{
+    const char *known_as = g_hash_table_contains(q->ids, name) ? id : name;
+    g_hash_table_insert(q->ids, (char *)g_intern_string(known_as), (char *)g_intern_string(id));
+}
+
 static void learn_from_element(struct inquiry *q, const xmlNode *n)
 {
     const char *id = cib_attribute(n, "id"), *type = cib_attribute(n, "type");
     if (cib_is(n, "primitive") && id && type)
         g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)g_intern_string(type));
+    /* An anchor has the name of its group, which a resource can have too. */
+    const bool is_anchor = cib_has(n, "provider", "clusport") && cib_has(n, "type", "group");
+    if (cib_is(n, "primitive") && id && !is_anchor && !q->input)
+        learn_resource_name(q, obstacle_element_name(n), id);
     if (id && g_str_has_suffix(id, "_last_failure_0"))
         g_hash_table_insert(q->failure_ms, (char *)g_intern_string(cib_attribute(n->parent, "id")),
                             GINT_TO_POINTER((int)cib_number(cib_attribute(n, "exec-time"), 0)));
@@ -56,6 +70,8 @@ static void learn_from_input(struct inquiry *q, const struct inputs *in, const s
     xmlDoc *doc = inputs_parse(in, which);
     if (!doc)
         return;
+    if (!q->input)
+        g_hash_table_remove_all(q->ids);
     learn_from_element(q, xmlDocGetRootElement(doc));
     secrets_learn(in->secrets, xmlDocGetRootElement(doc));
     xmlFreeDoc(doc);
@@ -93,7 +109,9 @@ static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
     const int64_t end_ms = *json_field_text(incident, "ended")
                                ? q->began_ms + read_ms_field(incident, "duration_ms")
                                : INT64_MAX;
-    g_autofree char *id = g_strndup(t.resource, strcspn(t.resource, "@:"));
+    const char *named = g_hash_table_lookup(q->ids, t.resource);
+    g_autofree char *id =
+        named ? g_strdup(named) : g_strndup(t.resource, strcspn(t.resource, "@:"));
     const char *type = g_hash_table_lookup(q->types, id);
     t.resource = g_intern_string(id);
     t.type = type ? type : "";
@@ -150,11 +168,11 @@ static void list_topics(struct inquiry *q)
                         cause))
         add_topic(q, whole, MAX(lead_ms, USUAL_REACH_MS));
     /* Only the summary names the failure in another group that has led to this. */
-    g_autofree const char **ids = (const char **)g_hash_table_get_keys_as_array(q->types, NULL);
+    g_autofree const char **names = (const char **)g_hash_table_get_keys_as_array(q->ids, NULL);
     whole.kind = TOPIC_FAILURE;
     whole.node = strcmp(cause, "fenced") == 0 ? whole.node : "";
-    for (i = 0; !failed && (whole.resource = ids[i]); i++)
-        if (log_text_find_name(json_field_text(incident, "summary"), ids[i]))
+    for (i = 0; !failed && (whole.resource = names[i]); i++)
+        if (log_text_find_name(json_field_text(incident, "summary"), names[i]))
             add_topic(q, whole, USUAL_REACH_MS);
 }
 
@@ -259,10 +277,15 @@ json_t *evidence_collect(struct spool *logs, const struct inputs *in,
 {
     g_autoptr(GHashTable) types = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) failure_ms = g_hash_table_new(NULL, NULL);
+    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GArray) topics = g_array_new(FALSE, FALSE, sizeof(struct topic));
-    struct inquiry q = {sequence,         incident,
-                        .types = types,   .failure_ms = failure_ms,
-                        .topics = topics, .ranking = ranking_create(topics)};
+    struct inquiry q = {sequence,
+                        incident,
+                        .types = types,
+                        .failure_ms = failure_ms,
+                        .ids = ids,
+                        .topics = topics,
+                        .ranking = ranking_create(topics)};
     q.earliest_ms = q.began_ms = read_ms_field(incident, "began_ms");
     q.is_live = in->is_live;
     q.ended_ms = read_ms_field(incident, "last_step_ms");

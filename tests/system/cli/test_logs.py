@@ -75,6 +75,20 @@ class Logs(FromTest):
         self.log(line.replace("server", "server2"), line.replace("node1", "node2"), line)
         self.assertEqual(self.quoted(), [line])
 
+    def test_name_that_is_not_the_id(self):
+        """The anchor of a group has that name too."""
+        name = ('<meta_attributes id="m{0}"><nvpair id="n{0}" name="clusapi-name" '
+                'value="Web: Shop"/></meta_attributes>')
+        anchor = '<primitive id="Web" class="ocf" provider="clusport" type="group">'
+        for path in Path("report").glob("*/pengine/*.bz2"):
+            cib = bz2.decompress(path.read_bytes()).decode()
+            cib = re.sub('<primitive [^>]*id="server"[^>]*>', r"\g<0>" + name.format(1), cib)
+            cib = cib.replace("<resources>", f"<resources>{anchor}{name.format(2)}</primitive>")
+            path.write_bytes(bz2.compress(cib.encode()))
+        self.log(AGENT.replace("server", "Web") + "ERROR: no", AGENT + "ERROR: yes")
+        self.assertIn("Web: Shop", self.done("why", "1", "--from", "report"))
+        self.assertEqual(self.quoted(), [AGENT + "ERROR: yes"])
+
     def test_reason_of_a_successful_operation(self):
         output = ("Dec 29 11:00:38.393 node3 pacemaker-execd [55] (log_op_output) info: "
                   "server_start_0[126] error output [ {} ]")
