@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/commands/why_logs.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,32 +37,51 @@ static const char *find_node_with_logs(const json_t *incident)
     return json_text_field(incident, json_object_get(incident, "node") ? "node" : "from");
 }
 
-static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t until)
+/* Returns a pattern for a resource's name, and for the id that it gets on Pacemaker: "Web Server"
+ * may be Web-Server-2 there. */
+static char *make_resource_pattern(const char *name)
+{
+    _cleanup_free_ char *stem = or_exit(strndup(name, strcspn(name, "@:")));
+    for (char *c = stem; *c; c++)
+        if (isascii(*c) && !isalnum((unsigned char)*c) && *c != '-' && *c != '_')
+            *c = ' ';
+    _cleanup_free_ char *words = or_exit(strdup(""));
+    for (char *rest, *word = strtok_r(stem, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+        append_piece(&words, ".*", word);
+    return formatted_text("[( ]%s(-[0-9]+)?[[):_]", words);
+}
+
+/* The node's own `date` knows its zone. */
+static char *suggest_files_command(const char *words, time_t since, time_t until)
+{
+    return formatted_text("seq -f @%%.0f %lld %lld | LC_ALL=C date -f- '+%%b %%d %%T' | grep "
+                          "-ahsFf- /var/log/*/corosync.log /var/log/pacemaker/pacemaker.log | "
+                          "sed '/exit-reason/b; /info:/d' | grep -aE %s",
+                          (long long)since, (long long)until, shell_word(words));
+}
+
+static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t until,
+                                    bool is_single_machine)
 {
     const json_t *steps = json_object_get(incident, "steps"),
                  *failure = json_find(steps, "kind", "fail");
     const char *node = find_node_with_logs(incident);
     _cleanup_free_ char *words = or_exit(strdup("kernel:|ERROR|error:|exit-reason"));
-    if (!failure || json_find(steps, "kind", "fence"))
+    if (is_single_machine)
+        append_piece(&words, "|", "clusportd");
+    else if (!failure || json_find(steps, "kind", "fence"))
         append_piece(&words, "|", NODE_WRITERS);
     JSON_FOREACH (step, steps) {
-        const char *name = json_text_field(step, "resource");
-        _cleanup_free_ char *word =
-            formatted_text("[( ]%.*s[):_]", (int)strcspn(name, "@:\\()[]{}|*+?^$\n"), name);
+        _cleanup_free_ char *word = make_resource_pattern(json_text_field(step, "resource"));
         if (json_has_text(step, "kind", "fail") && !strstr(words, word))
             append_piece(&words, "|", word);
     }
-    /* The node's own `date` knows its zone. */
+    _cleanup_free_ char *files = suggest_files_command(words, since, until);
     return json_pack(
-        "{s:s, s:o, s:o}", "node", node, "journal_command",
+        "{s:s, s:o, s:s}", "node", node, "journal_command",
         json_take_text(formatted_text("journalctl -S @%lld -U @%lld | grep -E %s", (long long)since,
                                       (long long)until, shell_word(words))),
-        "files_command",
-        json_take_text(
-            formatted_text("seq -f @%%.0f %lld %lld | LC_ALL=C date -f- '+%%b %%d %%T' | grep "
-                           "-ahsFf- /var/log/*/corosync.log /var/log/pacemaker/pacemaker.log | "
-                           "sed '/exit-reason/b; /info:/d' | grep -aE %s",
-                           (long long)since, (long long)until, shell_word(words))));
+        "files_command", is_single_machine ? "" : files);
 }
 
 json_t *fetch_evidence(const struct cli *cli, const json_t *incident)
@@ -76,9 +96,11 @@ json_t *fetch_evidence(const struct cli *cli, const json_t *incident)
     json_put(question, "last_step_ms", json_integer(end_ms));
     if (reconstruction())
         return ask_replay(question);
-    json_t *evidence = or_exit(suggest_log_commands(
-        incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S, end_ms / 1000 + LOG_MARGIN_S));
-    if (cli->name || cli->host || actor_context_of(cli).is_single_machine)
+    const bool is_single_machine = actor_context_of(cli).is_single_machine;
+    json_t *evidence =
+        or_exit(suggest_log_commands(incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S,
+                                     end_ms / 1000 + LOG_MARGIN_S, is_single_machine));
+    if (cli->name || cli->host || is_single_machine)
         return evidence;
     json_auto_t *quoted = ask_for_own_logs(question);
     if (quoted)
@@ -98,9 +120,10 @@ static void print_log_commands(const json_t *evidence, bool is_lost)
     const char *node = json_text_field(evidence, "node");
     print_unwrapped("\nLogs:  run as root on ", *node ? node : "each node",
                     is_lost && *node ? ", and on a node that stayed up:" : ":");
-    print_unwrapped("  ", json_text_field(evidence, "journal_command"),
-                    "\nor, for Pacemaker's and Corosync's own files:");
-    print_unwrapped("  ", json_text_field(evidence, "files_command"), "");
+    print_unwrapped("  ", json_text_field(evidence, "journal_command"), "");
+    if (*json_text_field(evidence, "files_command"))
+        print_unwrapped("or, for Pacemaker's and Corosync's own files:\n  ",
+                        json_text_field(evidence, "files_command"), "");
 }
 
 static void print_quoted_lines(const json_t *evidence)

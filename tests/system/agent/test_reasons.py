@@ -64,6 +64,17 @@ class Reasons(CommandTest):
         self.assertRegex(self.service.read_log(), r"(?m)^printer\[\d+\]: de_DE.UTF-8 . Büro$")
         self.assertIn("the log of clusportd", self.done("type", "show", "Generic Application"))
 
+    def test_logs_of_a_single_machine(self):
+        self.create("Web Shop", "Generic Application", "CommandLine=sleep 1000")
+        self.done("resource", "online", "Web Shop", "--wait")
+        self.done("resource", "fail", "Web Shop")
+        text = self.done("why", "Web Shop", "--logs")
+        self.assertNotRegex(text, "(?i)pacemaker|corosync")
+        grep = re.search(r"journalctl .*? \| (grep .*)", text)[1]
+        wanted = "host Web Shop[7]: no port\nhost Web-Shop-2[7]: no port\n"
+        self.assertEqual(subprocess.check_output(grep, shell=True, text=True,
+                                                 input=wanted + "host Web[8]: ready\n"), wanted)
+
     def test_units_without_systemd(self):
         self.create("unit", "systemd:nginx")
         # A package can have made the folder by which systemd is known.
