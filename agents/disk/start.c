@@ -164,6 +164,9 @@ static int explain_start_failure(const struct disk *d, const char *source, const
         return because(OCF_ERR_GENERIC, "'fsck -p %s' has failed; run fsck by hand", source);
     const int code =
         strstr(output, "unknown filesystem type") ? OCF_ERR_INSTALLED : OCF_ERR_GENERIC;
+    /* Pacemaker keeps 128 bytes of a reason, and the name of a device can take half of them. */
+    if (strlen("cannot mount : ") + strlen(source) + strcspn(output, "\n") > 128)
+        return because(code, "cannot mount: %s", output);
     return because(code, "cannot mount %s: %s", source, output);
 }
 

@@ -61,8 +61,9 @@ static bool has_loss_lasted(struct loss *l, int64_t ms)
 static char *add_reason_to_loss(const char *what, const char *reason)
 {
     const char *how = g_str_has_prefix(what, "process ") ? strstr(what, " (") : NULL;
-    const bool is_repeated =
-        strstr(reason, " ended with exit code ") || strstr(reason, " ended by signal ");
+    const bool is_repeated = strstr(reason, " ended with exit code ") ||
+                             g_str_has_prefix(reason, "exit code ") ||
+                             strstr(reason, "ended by signal ");
     if (!how || !is_repeated)
         return g_strdup_printf("%s (%s)", what, reason);
     const char *memory = strstr(how, "lack of memory") ? PROCESS_END_NO_MEMORY_TEXT : "";

@@ -160,6 +160,32 @@ class SomethingMayRun(AgentTest):
         self.assertNotEqual(blind.run("stop"), OK)
 
 
+class LongErrors(AgentTest):
+    """Pacemaker keeps 128 bytes of the last reason."""
+
+    def reason(self, agent: str, **values: str) -> str:
+        resource = PipedResource(agent, **values)
+        self.expect(resource, "start", GENERIC)
+        reason = resource.said.split("ocf-exit-reason:")[-1].splitlines()[0]
+        self.expect(resource, "stop", OK)
+        return reason
+
+    def test_application(self) -> None:
+        for size, words, values in ((5, "the command ended.* with exit code 3: ", {}),
+                                    (45, "exit code 3: ", {}), (58, "", {}),
+                                    (58, "the command .*", {"CLUSPORT_RESOURCE_NAME": "r"})):
+            error = f"{'ü' * size}: in use"
+            reason = self.reason("generic-application", command_line=f"echo {error}; exit 3",
+                                 wait_for_exit="1", **values)
+            self.assertRegex(reason, f"^{words}{error}$")
+
+    def test_script(self) -> None:
+        for size, words in (5, "Online gave exit code 3: "), (120, ""):
+            error = f"{'x' * size}: in use"
+            script = write_script("/run/script", f"[ $1 != Online ] || {{ echo {error}; exit 3; }}")
+            self.assertEqual(self.reason("generic-script", script=script), words + error)
+
+
 class Script(AgentTest):
     def stop_after_failed_start(self, text: str, code: int, reason: str = "") -> None:
         for kind in Resource, PipedResource:
