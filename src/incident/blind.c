@@ -167,6 +167,10 @@ void incidents_note_pause(struct incidents *t, const char *node, int64_t began_n
     if (!t->term.transaction || until_ms < t->term.blind_since_ms - tracker_notice_ms(t))
         return;
     tell_pause(t, node, began_ns, ended_ns);
+    /* The engine was paused too, so it has seen an outage of that time too late. */
+    LATEST_FOREACH (i, t)
+        if (reason == BLIND_LONG_PAUSE && incident_lasts_beyond(i, from_ms))
+            i->is_dated = false;
     /* The reports that have waited follow just after it. */
     blind_add(t, (struct blind_period){reason, from_ms, until_ms + REPORT_MS, until_ms});
 }
