@@ -108,6 +108,7 @@ void steps_begin_earlier(struct incident *i, int64_t began_ms)
 {
     const int64_t by_ms = MAX(i->began_ms - MAX(began_ms, incident_sound_ms(i)), 0);
     i->room_ms -= i->has_room ? by_ms : 0;
+    i->lead_ms = MAX(i->lead_ms - by_ms, 0);
     i->began_ms -= by_ms;
     i->began_ns -= by_ms * NS_PER_MS;
     if (i->began_down)
@@ -124,6 +125,15 @@ void steps_end_earlier(struct incident *i, int64_t until_ms)
     }
 }
 
+/* Moves a step that now begins later behind those that begin before it. */
+static void restore_step_order(struct incident *i, struct incident_step *s)
+{
+    const struct incident_step moved = *s;
+    for (; s + 1 < i->steps + i->step_count && s[1].at_ms < moved.at_ms; s++)
+        s[0] = s[1];
+    *s = moved;
+}
+
 void steps_trim(struct incident *i)
 {
     for (size_t k = i->step_count; k > 0; k--) {
@@ -137,6 +147,8 @@ void steps_trim(struct incident *i)
         if ((rest_ms < 0 && s->kind == STEP_FENCE) ||
             (rest_ms < -REPORT_MS && step_is(s, STEPS_UP)))
             steps_remove(i, k - 1);
+        else
+            restore_step_order(i, s);
     }
 }
 
