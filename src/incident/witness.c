@@ -229,7 +229,9 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     const bool has_reason = i->account && !is_same_text(i->account, ACCOUNT_AWAITED) &&
                             !is_same_text(i->account, ACCOUNT_NONE) &&
                             !is_same_text(i->account, ACCOUNT_MISSING);
-    const bool is_unexplained = lacks_sure_cause(t, i) && o->gap_ms > 0;
+    /* A loss of quorum can be the effect of the outage. */
+    const bool is_unexplained =
+        (lacks_sure_cause(t, i) || i->cause == CAUSE_QUORUM_LOST) && o->gap_ms > 0;
     struct account a;
     account_derive(r, o, &a);
     if (!has_reason || a.fact)
