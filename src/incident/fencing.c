@@ -75,6 +75,19 @@ static void begin_unshown_outage(struct incidents *t, const struct node *n,
     begin_downtime(t, i, i->began_ms);
 }
 
+/* The node may have gone off at any time during the fencing in which its outage has begun. The
+ * outage of a lost node is dated by its silence. */
+static void doubt_time_of_fencing(struct incidents *t, const struct node *n,
+                                  const struct incident_step *fencing)
+{
+    struct incident *i = tracker_latest(t, n->o.id);
+    if (!i || i->cause == CAUSE_NODE_LOST || fencing->is_estimated ||
+        i->began_ms <= fencing->at_ms || i->began_ms > step_end_ms(fencing) + REPORT_MS)
+        return;
+    spans_add(&i->spans, SPAN_DOUBT, MAX(fencing->at_ms, incident_sound_ms(i)), i->began_ms);
+    tracker_touch(t, i);
+}
+
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
 {
     const struct node *n = model_node(t->model, f->node);
@@ -91,8 +104,10 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
     record_fencing_event(t, n, f, sentence);
     /* Files that begin with a lost node only suggest its fencing. */
     if (f->has_succeeded && !(f->is_estimated && n->o.state == NODE_DOWN) &&
-        !is_same_text(f->action, "on"))
+        !is_same_text(f->action, "on")) {
         begin_unshown_outage(t, n, &step);
+        doubt_time_of_fencing(t, n, &step);
+    }
     LATEST_FOREACH (i, t) {
         /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */
         if (incident_lasts_beyond(i, step.at_ms) && concerns_node(i, n) &&
