@@ -17,7 +17,7 @@ import unittest
 
 from files import read, shell, write
 from harness import BUILD, SOURCE, NoVerdict, main
-from judge import report, tapes, transcript, verdict
+from judge import outages, report, tapes, transcript, verdict
 
 ACCEPTED = f"{SOURCE}/tests/cluster/tape/accepted"
 
@@ -38,6 +38,7 @@ class Tapes(unittest.TestCase):
         if any(verdict.complaints(verdict.Case(record), verdict.OF_HISTORY)):
             hints = [f"The tapes have no answer to {each}" for each in unanswered]
             self.fail("\n".join([report.describe(record), *hints]))
+        self.assertEqual(list(outages.upper_bounds_cover_departures(verdict.Case(record))), [])
         return record
 
     def compare(self, path: str, text: str) -> None:

@@ -2,8 +2,9 @@
 """Compares the outages of nodes and the gaps in a history with the truth."""
 
 import re
+from collections.abc import Iterator
 
-from judge.case import node_of
+from judge.case import Case, node_of
 from judge.presence import HEARTBEAT, TAKEOVER
 from judge.spans import length, touches, unite, widen, within, without
 
@@ -36,6 +37,16 @@ def departures_are_within_bounds(case):
                 for each in case.outages if each["host"] == departure.node]
         if length(untold := without([span], told + case.gaps)) > case.truth.slack(span) + 1:
             yield f"the {departure.kind} of {departure.node} ({case.show(span)}) is in no outage from {', '.join(map(case.show, untold))}"
+
+
+def upper_bounds_cover_departures(case: Case) -> Iterator[str]:
+    """A gap does not excuse an outage whose upper bound is too low."""
+    for departure in case.truth.departures:
+        span, told = (departure.span[1], departure.back), outages_for(case, departure)
+        most = sum(each["max_downtime_ms"] for each in told) / 1000
+        if told and most < length([span]) - case.truth.slack(span):
+            yield (f"{told[0]['name']} lasts at most {most:.1f} s, despite the {departure.kind} "
+                   f"of {departure.node} ({case.show(span)})")
 
 
 def fencings_have_their_times(case):
