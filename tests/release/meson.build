@@ -32,6 +32,7 @@ endforeach
 # The longest checks come first.
 recorded = 'tests/support/history/run "$BUILD/tests/support/history/librecorder.so"'
 cluster = {
+  'month': 'tests/cluster/test_month.py "$BUILD"',
   'configurations': 'tools/check-cluster "$BUILD"',
   'engines': 'CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py "$BUILD"',
   'installers': 'CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py "$BUILD"',

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: MIT
+"""The surroundings of test_month.py."""
