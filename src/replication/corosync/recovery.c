@@ -42,7 +42,7 @@ static void put_both_journals(const struct replica_info *info, struct buffer *ou
     put_age_and_size(&info->own, out);
     buffer_printf(out, " / the other: ");
     put_age_and_size(&info->other, out);
-    buffer_printf(out, ")");
+    buffer_printf(out, ", as of their last meeting)");
 }
 
 bool has_journal_conflict(const struct corosync_replication *c, const struct replica_info *info)
@@ -171,11 +171,11 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                       "takes part in it, and 'clusport recover --keep' replaces it");
         return ERR_INVALID_STATE;
     }
-    if (info.elder) {
+    if (info.elder || (info.ahead && !has_majority_here(c, &info))) {
         buffer_printf(
             text,
             "%s has a better journal than this node; 'clusport recover' there continues with it",
-            configured_node_name(c, info.elder));
+            configured_node_name(c, info.elder ? info.elder : info.ahead));
         return ERR_INVALID_STATE;
     }
     if (has_majority_here(c, &info)) {
@@ -191,6 +191,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                   "had on disk after it is lost, and their journals are no longer used.",
                   journal_last_revision(c->options.journal),
                   missing.size > 1 ? (const char *)missing.data : "the nodes");
+    if (c->membership.member_count > 1)
+        buffer_printf(text, " Other nodes with this journal then need 'clusport recover --join'.");
     if (may_have_majority_elsewhere(c))
         buffer_printf(text, MAY_SPLIT);
     return flags & RECOVER_DO_IT ? continue_with_own_journal(c, &info) : ERR_SUCCESS;

@@ -272,6 +272,9 @@ static void test_recovery(void **state)
     history_error = 0;
     assert_int_equal(histories, 2);
 
+    set_nodes("VVvv");
+    info.ahead = 2;
+    assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED, "b has a better journal");
     set_nodes("VVv");
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED, "enough nodes are present");
     info.elder = 2;
