@@ -288,7 +288,9 @@ void watch_begin(struct watch *w, const struct watched_resource *r)
         s = support_new(w, r->id);
     if (!s)
         return; /* the next check tries again */
-    watched_process_renew(s->process, r);
+    /* A disk has no process, and the search for one costs as much as its poll. */
+    if (strcmp(r->agent, "ocf:clusport:physical-disk") != 0)
+        watched_process_renew(s->process, r);
     watch_unit(s, r);
     if (r->parameters)
         watch_places(s, r->agent, r->parameters);

@@ -385,7 +385,7 @@ void watched_process_renew(struct watched_process *p, const struct watched_resou
     }
     if (!agent || !strchr(agent, ':') || p->state != PROCESS_UNKNOWN || p->job)
         return;
-    /* A resource without a process, such as a file system, is searched at growing intervals. */
+    /* A resource without a process, such as an address, is searched at growing intervals. */
     const unsigned n = ++p->renewals;
     if ((n & (n - 1)) == 0)
         start_process_search(p, agent, r->parameters);
