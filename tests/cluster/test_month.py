@@ -166,8 +166,12 @@ class Month(Shop):
 
     def test_day_14_server_starts_nowhere(self) -> None:
         self.arrange("fails.httpd.start", "syntax error in httpd.conf")
+        self.arrange("waits.fs.start", node=self.passive)
         self.end_process("httpd", self.active)
         self.expect_page("web is DOWN", "syntax error in httpd.conf")
+        self.expect_message("web is DOWN")
+        self.remove("waits")
+        self.expect_message("web is still DOWN", "Next: .*cleanup")
         self.settle()
         self.expect_why("web", "syntax error in httpd.conf", "cleanup")
         self.remove("fails")

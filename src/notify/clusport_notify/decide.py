@@ -29,10 +29,10 @@ class Entry(NamedTuple):
     is_flapping: bool = False
 
     def new_marks(self) -> List[str]:
-        """That nothing starts a group is news only after the loss of its node, when a takeover is
-        expected."""
+        """That nothing starts a group is news if a takeover from its node was expected, or if
+        there is something to do: no advice is given while Pacemaker still tries."""
         known = set(self.told or [])
-        if not self.item.problem.key.startswith("node:"):
+        if not (self.item.problem.key.startswith("node:") or self.item.problem.advice):
             known.add(STUCK)
         return [mark for mark in self.item.marks if mark not in known]
 

@@ -271,6 +271,17 @@ class Failures(Cluster):
         self.assert_sent("critical: web is still DOWN: disk failed")
         self.assert_silent()
 
+    def test_the_advice_follows_when_pacemaker_gives_up(self):
+        self.begin("web")
+        self.assert_alerts("+critical group:web")
+        self.set("web", "down", down="it can run nowhere")
+        self.problems["group:web"]["advice"] = "clean it up"
+        self.assert_sent("critical: web is still DOWN: app failed")
+        self.assertIn("\nNothing is starting web.\nNext: clean it up\n", self.texts[-1])
+        for self.forecast in "outdated", "current":
+            self.assert_silent()
+        self.assert_alerts()
+
     def test_maintenance_ends_no_alarm(self):
         incident = self.begin("web")
         self.assert_sent("critical: web is DOWN: app failed")
