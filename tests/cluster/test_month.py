@@ -249,7 +249,10 @@ class Month(Shop):
         self.await_host("httpd", self.passive)
         self.operate("fencing", "works")
         self.operate("start", self.active)
-        self.pcs("stonith history cleanup")  # nothing else shows that the device was repaired
+        self.expect_message(f"{self.active} is back")
+        with self.hours_later():
+            self.expect_message(f"last fencing of {self.active} failed", "clears this warning")
+        self.follow_advice(unless="--reboot|--confirm")
         self.end_day(ONCE)
 
     def test_day_22_everything_is_switched_off(self) -> None:

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/quote.h"
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
@@ -146,9 +147,17 @@ static void add_failed_fencing(const struct assessment *a, const struct cib_node
 {
     const char *error =
         json_string_value(json_object_get(a->q->snapshot->external.fencing_errors, n->name));
-    if (error)
-        reason_add(reasons, (struct risk_reason){.kind = "fencing", .subject = n->name},
-                   "the last fencing of %s failed%s%s", n->name, *error ? ": " : "", error);
+    if (!error)
+        return;
+    /* The node's return does not prove that its device works, so only a person can say that. */
+    g_autofree char *remedy =
+        n->unclean ? NULL
+                   : g_strdup_printf("Repair and test the fence device. Once %s is up, "
+                                     "'stonith_admin --cleanup --history %s' clears this warning.",
+                                     n->name, shell_escaped(n->name));
+    reason_add(reasons,
+               (struct risk_reason){.kind = "fencing", .subject = n->name, .remedy = remedy},
+               "the last fencing of %s failed%s%s", n->name, *error ? ": " : "", error);
 }
 
 /* The scheduler also waits for the fencing of nodes that are lost already. */

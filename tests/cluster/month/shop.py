@@ -284,11 +284,11 @@ class Shop(Nodes):
                     "\n".join([f"{least} to {most} pages, not {len(pages)}", *pages]))
 
     def follow_advice(self, unless: str = "") -> None:
-        """Enters each command that the day has advised. `unless` names a declined alternative."""
+        """Enters each command that the day has advised. `unless` matches those to decline."""
         note("on call", "follows the advice")
         self.advice += [each["advice"] or "" for each in self.problems(self.powered()[0]) or []]
         for command in find_commands("\n".join(self.desk.messages + self.advice)):
-            if unless and unless in command:
+            if unless and re.search(unless, command):
                 continue
             before = self.serving()
             code = self.enter(command, check=False).returncode
