@@ -85,6 +85,14 @@ def describe_cause(item: Item) -> str:
     return f": {plain(item.problem.cause)}"
 
 
+def describe_common_cause(items: List[Item]) -> str:
+    """A group speaks for its dependents. Other words that differ may still mean one cause."""
+    roots = {each.problem.key for each in items}
+    speakers = [each for each in items if roots == {f"group:{each.name}"}] or items
+    causes = set(map(describe_cause, speakers))
+    return causes.pop() if len(causes) == 1 else ""
+
+
 def find_severity(parts: List[Part]) -> str:
     alarms = {"warning" if each.item.ending else each.item.problem.severity for each in parts
               if each.is_flapping or each.item.is_down() or (each.is_news and not each.item.ending)}
@@ -144,8 +152,7 @@ def compose(parts: List[Part], follows_silence: bool, context: Context) -> Messa
         return Message([f"Cluster {context.cluster}: {title}", *others[:LISTED], "Details: clusport status"], "info", title)
     parts = sorted(parts, key=Part.order)
     first, heads = parts[0].item, [each for each in parts if each.rank() == parts[0].rank()]
-    title, causes = describe_state(heads), {describe_cause(each.item) for each in heads}
-    cause = describe_cause(first) if len(causes) == 1 else ": the causes differ"
+    title, cause = describe_state(heads), describe_common_cause([each.item for each in heads])
     lasting = [each.item for each in parts if not each.item.ending]
     lines = [f"Cluster {context.cluster}: {title}{cause}"]
     lines += ([f"Still wrong: {plain(each.problem.summary)}" for each in lasting[:1]] if first.ending else

@@ -209,8 +209,15 @@ class Failures(Cluster):
     def test_nodes_that_ran_nothing(self):
         self.lose("node2")
         self.lose("node3")
-        self.assert_sent("warning: node2, node3 are down: the causes differ")
+        self.assert_sent("warning: node2, node3 are down")
         self.assertIn("- node2 is down: node2 was lost\n- node3 is down: node3 was lost", self.texts[0])
+
+    def test_a_group_and_its_dependent_have_one_cause(self):
+        incidents = self.begin("web"), self.begin("ip", cause="dependency", summary="it needs web")
+        self.problem("group:web", "app failed", "web", "ip", incidents=[1, 2])
+        self.assert_sent("critical: ip, web are DOWN: app failed")
+        self.end(*incidents)
+        self.assert_sent("ok: ip, web run on node1 again after up to 2.0 s: app failed")
 
     def test_what_has_come_and_gone_is_no_alarm(self):
         self.end(self.begin("web"), downtime_ms=0, max_downtime_ms=26000)
