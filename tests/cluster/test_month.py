@@ -192,7 +192,7 @@ class Month(Shop):
         self.arrange("fails.fs.stop", "/srv is busy", self.active)
         self.arrange("waits.bmc.answer")
         self.enter(f"pcs node standby {self.active}", self.passive)
-        self.expect_page("web")
+        self.expect_page("web", "fs.*stop|stop.*fs")
         self.remove("waits")
         self.await_host("httpd", self.passive)
         self.expect_message("fence", "fs.*stop|stop.*fs", "/srv is busy")

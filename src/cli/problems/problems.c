@@ -124,6 +124,8 @@ static struct problem *raise_lost_node(struct problem_list *list, const struct v
     case FENCING_NONE:
         if (n->state == STATE_JOINING)
             words = "is joining";
+        else if (n->outage->cause == CAUSE_FENCED)
+            words = "was fenced";
         break;
     }
     return raise_node_problem(list, n, WEIGHT_FAULT, "node-lost", words);

@@ -9,7 +9,7 @@ from typing import Dict, Iterator, List, NamedTuple, Optional, Set
 from .decide import Entry, Told, decide
 from .item import LOSS, STEADY_S, Item, Json, Problem, is_up
 from .outbox import Message
-from .pacemaker import NO_DC, View
+from .pacemaker import NO_DC, View, with_ordered_fencing
 from .survey import Check, Survey, explain_problem
 from .symptoms import to_problem
 from .text import plain
@@ -49,6 +49,12 @@ class Sight(NamedTuple):
                 if condition["kind"] == "journal-write":
                     return str(condition["text"])
         return ""
+
+    def find_ordered_fencings(self) -> Dict[str, str]:
+        """Returns the last known reason for each awaited fencing of a node that was not lost."""
+        unfenced = self.view.unfenced if self.view else []
+        return {each["name"]: each["why"] for each in (self.status or {}).get("problems", [])
+                if each.get("fencing") == "ordered" and each["name"] in unfenced}
 
     def is_corosync_waiting(self) -> bool:
         return not (self.status or {}).get("corosync_wait", {"overdue": True})["overdue"]
@@ -154,7 +160,8 @@ class Lookout:
             why.append("Its Pacemaker shows: " + "; ".join(facts + view.notes) if facts else
                        "Resources may be down: its Pacemaker may not have noticed a loss yet.")
         listed = sight.explain()
-        lines = [" ".join(why), *listed.get("why", "").splitlines()]
+        lines = [f"{node}: {text}" for node, text in sight.find_ordered_fencings().items() if text]
+        lines += [" ".join(why), *listed.get("why", "").splitlines()]
         tools = "check clusportd and run crm_mon -1" if self.has_pacemaker else "check clusportd"
         advice = advise_on_fencing(view) or listed.get("advice") or f"on {self.host}, {tools}"
         cause = "; ".join(facts[:3]) or disk or lack
@@ -246,6 +253,8 @@ class Lookout:
             marks = ["critical", *(each["id"] for each in sight.explain().get("conditions", []))]
             if sight.view not in (None, NO_DC):
                 marks += view.losses + view.troubles
+            for node in sight.find_ordered_fencings():
+                view = with_ordered_fencing(view, node)
             wait_s = STEADY_S if was_due else 0
             item = Item("sight", self.host, self.describe(sight, view, b), wait_s, marks)
             found = self.mark_loss([item, *self.find_groups(view, item)], view)

@@ -22,6 +22,17 @@ def is_true(element: ElementTree.Element, name: str) -> bool:
     return element.get(name) == "true"
 
 
+def describe_loss(node: str, has_fencing_failed: bool) -> str:
+    return f"{node} is lost and {'its fencing fails' if has_fencing_failed else 'not fenced yet'}"
+
+
+def with_ordered_fencing(view: View, node: str) -> View:
+    """Once its device has switched a node off, crm_mon shows it like one that was lost."""
+    words = {describe_loss(node, False): f"{node} must be fenced",
+             describe_loss(node, True): f"{node} must be fenced and its fencing fails"}
+    return view._replace(losses=[words.get(each, each) for each in view.losses])
+
+
 def describe_nodes(root: ElementTree.Element, view: View) -> List[Optional[str]]:
     """Returns the nodes whose resources may be those from before a reboot, because they are back before their fencing."""
     options = root.find("summary/cluster_options")
@@ -31,7 +42,7 @@ def describe_nodes(root: ElementTree.Element, view: View) -> List[Optional[str]]
     for node in root.iterfind("nodes/node"):
         name = plain(node.get("name", ""))
         if is_true(node, "unclean"):
-            view.losses.append(f"{name} is lost and " + ("its fencing fails" if outcomes.get(node.get("name")) == "failed" else "not fenced yet"))
+            view.losses.append(describe_loss(name, outcomes.get(node.get("name")) == "failed"))
         elif not is_true(node, "online") and is_unfenced and is_true(node, "expected_up"):
             view.losses.append(f"{name} is lost, and may still run its resources because fencing is disabled")
         elif not is_true(node, "online"):

@@ -122,6 +122,7 @@ static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
     expect_problems(UNFENCED("not yet fenced", "'cause':'fenced'"),
                     "node:n2 warning/warning! fencing ordered");
     expect_problems(UNFENCED("fenced by n1", TRIED), "node:n2 warning/warning!");
+    expect_field(UNFENCED("fenced by n1", "'cause':'fenced'"), "cause", "n2 was fenced");
 }
 
 static void test_a_bare_state_is_no_advice(_unused_ void **state)

@@ -83,6 +83,14 @@ class OwnView(Node):
         self.assertEqual(len(self.wait(25, True) + self.wait(9, True, problems=[problem])), 2)
         self.assertIn("\nWhy: node1 was fenced\nNext: confirm it\n", self.text)
 
+    def test_a_node_with_a_failed_stop_is_not_called_lost(self):
+        ordered = {"outage": None, "name": "node1", "fencing": "ordered", "why": "a stop failed"}
+        sent = self.wait(25, True, view=view(fenced_at="09:00"),
+                         problems=[{"outage": None}, ordered])
+        self.assertEqual(sent, ["db is DOWN: node1 must be fenced"])
+        self.assertIn("\nWhy: node1: a stop failed\n", self.text)
+        self.assertEqual(self.pager.firing(), {self.LOSS})
+
     def test_what_was_kept_stopped_does_not_page(self):
         self.wait(1, health="offline")
         self.wait(60, True, view=view('online="false"'))
