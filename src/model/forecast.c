@@ -211,6 +211,23 @@ static int add_single_machine_entries(const struct model *m, json_t *list)
     return r;
 }
 
+/* The model has the agent's words without their secrets. A resource that is still failed shows
+ * them in its own note. */
+static int add_failures_to_reasons(const struct model *m, const json_t *entry)
+{
+    json_t *reason;
+    size_t i;
+    json_array_foreach (json_object_get(entry, "reasons"), i, reason) {
+        if (strcmp(forecast_text(reason, "kind"), "failures") != 0)
+            continue;
+        const struct resource *r = model_resource(m, forecast_text(reason, "subject"));
+        if (r && r->failure && r->o.state != RESOURCE_FAILED &&
+            json_object_set_new(reason, "failure", json_string(r->failure)) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
 static int add_stored_entries(const struct model *m, json_t *list, json_t *warnings,
                               json_t *stopped)
 {
@@ -220,6 +237,8 @@ static int add_stored_entries(const struct model *m, json_t *list, json_t *warni
     int r = read_stored_forecast(m, &stored);
     json_array_foreach (json_object_get(stored, "groups"), i, entry) {
         const struct group *g = group_of_entry(m, entry);
+        if (g && r == 0)
+            r = add_failures_to_reasons(m, entry);
         if (g && r == 0)
             r = add_forecast_entry(list, g, entry);
     }

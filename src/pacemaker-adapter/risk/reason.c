@@ -28,6 +28,8 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
         json_set_text(added, "subject", reason.subject);
     if (reason.is_hint)
         json_set_value(added, "hint", json_true());
+    if (reason.is_caution)
+        json_set_value(added, "caution", json_true());
     for (size_t i = 0; i < json_array_size(reasons); i++)
         if (json_equal(json_array_get(reasons, i), added))
             return;
@@ -78,20 +80,19 @@ static const xmlNode *find_location(const struct risk_view *view, const char *id
 static void add_replica_caution(json_t *reasons, const struct cib_resource *r,
                                 const struct cib_node *n)
 {
-    reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n},
+    reason_add(reasons, (struct risk_reason){.kind = "promotion", .node = n, .is_caution = true},
                "repair %s; " OBSTACLE_REPLICA_CAUTION, r->id);
 }
 
-/* A failed stop sets the fail count to infinity too. */
-static const char *name_fatal_operation(const char *id, const struct cib_node *n)
+/* Returns the resource or instance if its last failure was on this node, or NULL. */
+static const struct cib_resource *find_last_failed_on(const char *id, const struct cib_node *n)
 {
     for (size_t i = 0; i < n->in->resource_count; i++) {
         const struct cib_resource *r = &n->in->resources[i];
-        if (r->failed_node == n && g_str_equal(r->id, id) &&
-            !g_strcmp0(r->failed_operation, "stop"))
-            return "stop";
+        if (r->failed_node == n && g_str_equal(r->id, id))
+            return r;
     }
-    return "start";
+    return NULL;
 }
 
 static void add_failures(json_t *reasons, const struct risk_view *view,
@@ -101,13 +102,19 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
     const char *name = obstacle_resource_name(r);
     g_autofree char *remedy = command_to_clean_up(view, r, n);
     const struct cib_failures f = cib_read_failures(n->state, r->id);
-    const struct risk_reason reason = {
-        .kind = "failures", .node = n, .time = f.last_time, .remedy = remedy, .group = r->in};
-    /* An agent's own message may contain a secret, which only the service can hide. */
+    const struct cib_resource *failed = find_last_failed_on(r->id, n);
+    const bool was_stop = failed && g_strcmp0(failed->failed_operation, "stop") == 0;
+    const struct risk_reason reason = {.kind = "failures",
+                                       .subject = failed ? obstacle_resource_name(failed) : NULL,
+                                       .node = n,
+                                       .time = f.last_time,
+                                       .remedy = remedy,
+                                       .group = r->in};
+    /* An agent's own message may contain a secret, so the service adds it for the subject. */
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);
     else if (f.count >= CIB_INFINITY)
-        reason_add(reasons, reason, "%s failed to %s", name, name_fatal_operation(r->id, n));
+        reason_add(reasons, reason, "%s failed to %s", name, was_stop ? "stop" : "start");
     else if (f.count <= 2)
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else

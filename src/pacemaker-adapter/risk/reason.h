@@ -27,6 +27,7 @@ struct risk_reason {
     const char *remedy;
     const struct cib_group *group; /* group of the resource that has the obstacle */
     bool is_hint;                  /* a setting could be better, but nothing is broken */
+    bool is_caution;               /* the text is advice, in the place of an unsafe remedy */
 };
 
 /* Appends a reason to an array, unless it is there. */

@@ -178,6 +178,11 @@ class Risks(unittest.TestCase):
                 self.assertRegex(told, r"node2 \| repair db; its data may be old.* make sure that a primary really runs")
                 self.assertNotRegex(told, "--cleanup|resource cleanup")
 
+    def test_a_reason_names_the_resource_whose_last_failure_explains_it(self):
+        failed = "app@2(start=1 stop=0) transient(2,3 fail-count-app#start_0=INFINITY)"
+        found = forecast(APP + failed)["app"]["reasons"]
+        self.assertEqual([each.get("subject") for each in found], ["app", None])
+
     def test_other_failures_keep_their_command(self):
         self.check([("resources(clone(all app)) app@1(runs) transient(2,3 fail-count-app#start_0=INFINITY)", None,
                      *(f"node{n} | app failed to start | crm_resource --cleanup --resource app --node node{n}" for n in (2, 3)))], name="all")
