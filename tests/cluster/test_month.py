@@ -64,7 +64,7 @@ class Month(Shop):
         self.end_process("httpd", self.active)
         self.await_host("httpd", self.passive)
         with self.hours_later():
-            self.expect_message("web is at risk", "cleanup")
+            self.expect_message("firing.*web is at risk", "port 80 is taken", "cleanup")
         self.expect_pages(*AT_MOST_ONCE)
         self.remove("fails")
         self.arrange("takes.httpd.start", SLOW_S)
@@ -150,7 +150,7 @@ class Month(Shop):
         self.await_failure("httpd")
         self.await_host("httpd", self.active)
         with self.hours_later():
-            self.expect_message(self.passive, "mod_ssl.so is missing", "cleanup")
+            self.expect_message("firing", self.passive, "mod_ssl.so is missing", "cleanup")
         self.remove("fails")
         self.follow_advice()
         self.pcs("resource clear web")

@@ -30,8 +30,14 @@ static void add_forecast_reasons(const struct cluster_view *v, struct problem *p
                                  const struct view_group *g, struct problem_lines *lines)
 {
     VECTOR_FOREACH (reason, g->reasons) {
+        if (reason->is_caution) {
+            if (!p->has_replica_advice)
+                problem_add_line(p, &p->advice, text_with_node(v, reason->node, reason->text));
+            continue;
+        }
         if (reason->kind != OBSTACLE_DEPENDENCY) /* the problem names the dependents */
             problem_add_line(p, lines, text_with_node(v, reason->node, reason->text));
+        problem_add_line(p, lines, reason->failure);
         bool is_cure = !reason_closes_node(reason);
         if (p->root.type == ROOT_NODE) /* any node helps a group that has none */
             is_cure = g->is_blocked || is_same_string(reason->node, p->root.name);
@@ -192,6 +198,7 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
     } else if (i && d->origin && i->id == d->origin->id && d->root.type == ROOT_GROUP) {
         problem_add_line(p, &p->advice,
                          i->remedy ? i->remedy : action_in_advice(i->advice, d->group));
+        p->has_replica_advice |= d->failed && d->failed->is_instance && i->remedy && *i->remedy;
     }
 }
 

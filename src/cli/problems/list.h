@@ -62,6 +62,7 @@ struct problem {
     const char *since;
     bool is_stale;
     bool is_node_lost;
+    bool has_replica_advice; /* from an incident, so that the forecast need not repeat it */
     enum view_fencing fencing;
     const struct view_record *outage;
     struct problem_lines why;      /* causes */

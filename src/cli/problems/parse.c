@@ -229,6 +229,8 @@ static struct view_reason parse_view_reason(const json_t *row)
         .node = json_text_field(row, "node"),
         .group = json_text_field(row, "group"),
         .time = json_text_field(row, "time"),
+        .failure = json_text_field(row, "failure"),
+        .is_caution = json_is_set(row, "caution"),
         .text = json_text_field(row, "text"),
         .remedy = json_text_field(row, "remedy"),
     };

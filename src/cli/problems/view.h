@@ -132,6 +132,8 @@ struct view_resource {
 struct view_reason {
     enum view_obstacle kind;
     const char *node, *group, *time, *text, *remedy;
+    const char *failure; /* with the agent's words */
+    bool is_caution;     /* the text is advice for a failed replica */
 };
 
 struct view_group {

@@ -56,6 +56,13 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
         self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
 
+    def test_a_risk_has_the_error_of_its_agent(self):
+        self.report(resources=[resource("app", "web", private={"password": "swordfish"},
+                                        failure="start on node2 failed: swordfish is wrong",
+                                        failure_time=1607038200)])
+        self.forecast(groups=[{**FATES[1], "reasons": [{**REASONS[0], "subject": "app"}]}])
+        self.assertRegex(self.done("status"), r"twice\n +start on node2 failed: \*+ is wrong\n")
+
     def test_a_group_that_is_down_fails_even_with_single_node(self):
         self.forecast(groups=[fate("db", "", None, outcome="down", summary="no instance of pg is promoted")])
         for value in 0, 1:

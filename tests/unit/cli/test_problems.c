@@ -377,12 +377,24 @@ static void test_a_bound_group_waits_for_its_node(_unused_ void **state)
                     "node:n2 info/info a");
 }
 
+static void test_a_failed_replica_gets_its_advice_once(_unused_ void **state)
+{
+#define CAUTION "{'kind':'promotion','caution':true,'text':'take care'}"
+    const char *advised =
+        NODES("Up", "Up") "'resources':[{'name':'r@n1','group':'db','state':'Failed'}]," CAUSE(
+            "db", "db", "'id':1,'cause':'resource-failed','remedy':'repair'") AT_RISK(CAUTION);
+    expect_field(advised, "advice", "repair");
+    expect_field(advised, "forecast", "");
+    expect_field("'groups':[" STUCK("db", CAUTION) "]", "advice", "take care");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
+        cmocka_unit_test(test_a_failed_replica_gets_its_advice_once),
         cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_a_stopped_device_is_named),
         cmocka_unit_test(test_maintenance_ends_no_outage),
