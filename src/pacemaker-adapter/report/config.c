@@ -232,8 +232,9 @@ json_t *config_node_settings(const struct cib_node *n)
     return settings;
 }
 
-void config_note_health(GString *notes, const struct cib_node *n)
+GPtrArray *config_list_bad_health(const struct cib_node *n)
 {
+    GPtrArray *found = g_ptr_array_new_with_free_func(g_free);
     const xmlNode *const from[] = {cib_first(n->state, "transient_attributes"), n->xml};
     for (size_t i = 0; i < G_N_ELEMENTS(from); i++) {
         CIB_FOREACH (set, from[i], "instance_attributes") {
@@ -242,12 +243,19 @@ void config_note_health(GString *notes, const struct cib_node *n)
                 if (!name || !g_str_has_prefix(name, "#health") ||
                     (!cib_has(pair, "value", "red") && !cib_has(pair, "value", "yellow")))
                     continue;
-                g_autofree char *note =
-                    g_strdup_printf("%s is %s", name, cib_attribute(pair, "value"));
-                add_note(notes, note);
+                g_ptr_array_add(found,
+                                g_strdup_printf("%s is %s", name, cib_attribute(pair, "value")));
             }
         }
     }
+    return found;
+}
+
+void config_note_health(GString *notes, const struct cib_node *n)
+{
+    g_autoptr(GPtrArray) found = config_list_bad_health(n);
+    for (guint i = 0; i < found->len; i++)
+        add_note(notes, found->pdata[i]);
 }
 
 json_t *config_cluster_settings(const xmlNode *cib, int64_t now)

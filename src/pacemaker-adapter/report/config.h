@@ -29,7 +29,9 @@ void config_put_parameters(json_t *o, const struct cib_resource *r);
 
 /* Returns the node attributes that administrators and agents have set. */
 json_t *config_node_settings(const struct cib_node *n);
-/* Adds the node's health to the notes, where an agent has found it red or yellow: "#health-cpu is red". */
+/* Returns a text for each attribute that is red or yellow: "#health-cpu is red". */
+GPtrArray *config_list_bad_health(const struct cib_node *n);
+/* Adds those texts to the notes. */
 void config_note_health(GString *notes, const struct cib_node *n);
 /* Returns Pacemaker's fail counts as {"RESOURCE": {"NODE ID": COUNT}}. */
 json_t *config_failures(const xmlNode *cib);

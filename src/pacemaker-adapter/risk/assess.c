@@ -472,11 +472,13 @@ static void add_cluster_warnings(const struct assessment *a)
     /* Bad health is reported even if node-health-strategy tolerates it. */
     for (size_t i = 0; i < a->view.state->node_count; i++) {
         const struct cib_node *n = &a->view.state->nodes[i];
-        g_autoptr(GString) notes = g_string_new(NULL);
-        config_note_health(notes, n);
-        if (n->online && !n->internal && notes->len > 0)
-            reason_add(a->warnings, (struct risk_reason){.kind = "health", .node = n}, "%s",
-                       notes->str);
+        g_autoptr(GPtrArray) found = config_list_bad_health(n);
+        for (guint k = 0; n->online && !n->internal && k < found->len; k++) {
+            const char *text = found->pdata[k]; /* as the subject, it makes a new color news */
+            reason_add(a->warnings,
+                       (struct risk_reason){.kind = "health", .subject = text, .node = n}, "%s",
+                       text);
+        }
     }
 }
 

@@ -405,6 +405,11 @@ class Risks(unittest.TestCase):
         warnings = assess(APP + "transient(2 #health-disk=red) transient(3 #health-disk=green)")["warnings"]
         self.assertEqual([each["node"] for each in warnings if each["kind"] == "health"], ["node2"])
 
+    def test_each_health_attribute_has_its_own_warning(self):
+        warnings = assess(APP + "transient(2 #health-cpu=yellow #health-disk=red)")["warnings"]
+        self.assertEqual([each["subject"] for each in warnings if each["kind"] == "health"],
+                         ["#health-cpu is yellow", "#health-disk is red"])
+
     def test_what_a_clone_lacks_by_design(self):
         ticket = "constraints(rsc_ticket(t rsc=all rsc-role=Promoted ticket=site))"
         for sketch, *counts in ((DATABASE + REPLICAS + ticket, 1, 0), (DATABASE + REPLICAS, 0, 0), (PROMOTED, 0, 0),
