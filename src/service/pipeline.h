@@ -109,6 +109,11 @@ bool pipeline_may_lag(const struct pipeline *p);
 uint32_t pipeline_leader(const struct pipeline *p);
 /* Returns whether the services have no leader although Corosync has not reported a loss of quorum. */
 bool pipeline_lacks_only_leader(const struct pipeline *p);
+/* Returns whether the opposite is the case, which these words explain. */
+bool pipeline_lacks_only_quorum(const struct pipeline *p);
+#define NO_QUORUM_CAUSE "Corosync has no quorum, and 'corosync-quorumtool' shows the missing nodes"
+#define NO_QUORUM_REMEDY                                                                           \
+    "if they are permanently lost, 'corosync-quorumtool -e N' continues with the N that are left"
 /* Returns whether this node has no majority, and its previous boot ended without a shutdown. */
 bool pipeline_waits_after_crash(const struct pipeline *p);
 /* Appends the state of the nodes' journals, as the JSON of ClusportGetJournalStatus(). Returns 0 or -ENOMEM. */

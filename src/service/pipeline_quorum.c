@@ -118,8 +118,12 @@ const char *pipeline_trouble(const struct pipeline *p)
 {
     if (p->no_leader_reason || p->has_quorum)
         return p->no_leader_reason ? p->no_leader_reason : "";
-    return "Corosync has no quorum, and 'corosync-quorumtool' shows the missing nodes; if they "
-           "are permanently lost, 'corosync-quorumtool -e N' continues with the N that are left";
+    return NO_QUORUM_CAUSE "; " NO_QUORUM_REMEDY;
+}
+
+bool pipeline_lacks_only_quorum(const struct pipeline *p)
+{
+    return !p->has_quorum && !p->no_leader_reason;
 }
 
 static bool has_quorum_and_leader(const struct pipeline *p)

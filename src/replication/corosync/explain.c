@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <inttypes.h>
+#include <string.h>
 
 #include "base/json_write.h"
 #include "base/quote.h"
@@ -100,23 +101,24 @@ static const char *advise_on_missing_nodes(const struct corosync_replication *c,
     return may_have_majority_elsewhere(c) ? CHECK_OTHER_NODES : recovery;
 }
 
-static char *explain_stall(enum stall stall, const char *leader)
+static struct absence explain_stall(enum stall stall, const char *leader)
 {
     switch (stall) {
     case STALL_ENGINE:
-        return text_format("%s leads, but gets no news from its Pacemaker; check the load and "
-                           "Pacemaker's daemons there",
-                           leader);
+        return (struct absence){
+            text_format("%s leads, but gets no news from its Pacemaker", leader),
+            strdup("check the load and Pacemaker's daemons there")};
     case STALL_COMMIT:
-        return text_format("%s leads, but its changes are not being stored; check clusportd and "
-                           "the disk on each node",
-                           leader);
+        return (struct absence){
+            text_format("%s leads, but its changes are not being stored", leader),
+            strdup("check clusportd and the disk on each node")};
     case STALL_OWN_DISK:
-        return text_format(
-            "the disk of this node does not finish a write to the cluster's journal");
+        return (struct absence){
+            strdup("the disk of this node does not finish a write to the cluster's journal"),
+            strdup("")};
     default:
-        return text_format("%s leads, but does not answer; check clusportd and Corosync there",
-                           leader);
+        return (struct absence){text_format("%s leads, but does not answer", leader),
+                                strdup("check clusportd and Corosync there")};
     }
 }
 
@@ -133,16 +135,19 @@ static bool awaits_confirmation(const struct corosync_replication *c,
     return would_fencing_help(c, info) && is_voter_missing(c, info, c->membership.fenced_unproven);
 }
 
-static char *explain_awaited_fencing(const struct corosync_replication *c,
-                                     const struct replica_info *info)
+static struct absence explain_awaited_fencing(const struct corosync_replication *c,
+                                              const struct replica_info *info)
 {
     _cleanup_(buffer_fini) struct buffer names = {0}, command = {0};
     if (awaits_confirmation(c, info)) {
         const char *name = configured_node_name(c, c->membership.fenced_unproven);
-        return text_format("this node waits for %s, which was fenced, but had rejoined during that "
-                           "fencing and so may be running; if it is switched off, "
-                           "'stonith_admin --confirm %s' lets this node continue",
-                           name, shell_escaped(name));
+        return (struct absence){
+            text_format("this node waits for %s, which was fenced, but had rejoined during that "
+                        "fencing and so may be running",
+                        name),
+            text_format(
+                "if it is switched off, 'stonith_admin --confirm %s' lets this node continue",
+                shell_escaped(name))};
     }
     list_missing_voters(c, info, &names);
     for (size_t i = 0; i < c->membership.configured_count; i++) {
@@ -153,91 +158,117 @@ static char *explain_awaited_fencing(const struct corosync_replication *c,
     }
     buffer_append(&command, "", 1);
     if (buffer_failed(&names) || buffer_failed(&command))
-        return NULL;
-    return text_format("this node waits for %s to come back or to be fenced; if %s switched off, "
-                       "'%s' tells the cluster so",
-                       (const char *)names.data, info->voter_count == 2 ? "it is" : "they are",
-                       (const char *)command.data);
+        return (struct absence){0};
+    return (struct absence){text_format("this node waits for %s to come back or to be fenced",
+                                        (const char *)names.data),
+                            text_format("if %s switched off, '%s' tells the cluster so",
+                                        info->voter_count == 2 ? "it is" : "they are",
+                                        (const char *)command.data)};
 }
 
-char *corosync_explain_no_leader(const struct corosync_replication *c)
+static struct absence find_own_absence(const struct corosync_replication *c)
 {
     struct replica_info info = {0};
     _cleanup_(buffer_fini) struct buffer missing = {0};
     const enum participation participation = c->membership.participation;
     if (participation == NODE_OUT_OUTDATED)
-        return text_format("the other nodes have a newer version of ClusPort and write data that "
-                           "this node cannot read; install the newer version here too");
+        return (struct absence){strdup("the other nodes have a newer version of ClusPort and write "
+                                       "data that this node cannot read"),
+                                strdup("install the newer version here too")};
     if (c->replica)
         replica_get_info(c->replica, &info);
     if (participation == NODE_OUT_AHEAD)
         return explain_other_journal(c, &info);
     if (participation != NODE_TAKES_PART)
-        return text_format("the disk of this node cannot store the cluster's journal; free some "
-                           "space there or repair it");
+        return (struct absence){strdup("the disk of this node cannot store the cluster's journal"),
+                                strdup("free some space there or repair it")};
     if (c->membership.member_count == 0 && channel_reaches_corosync(c->channel))
-        return text_format("Corosync has not admitted this service yet, and may be waiting for a "
-                           "node; 'corosync-cfgtool -s' shows its links");
+        return (struct absence){
+            strdup("Corosync has not admitted this service yet, and may be waiting for a node"),
+            strdup("'corosync-cfgtool -s' shows its links")};
     if (!c->replica || c->membership.member_count == 0)
-        return text_format("Corosync is not running on this node; start the cluster, for example "
-                           "with 'pcs cluster start'");
+        return (struct absence){strdup("Corosync is not running on this node"),
+                                strdup("start the cluster, for example with 'pcs cluster start'")};
     if (is_corosync_waiting(c) && c->waiting.wait.is_overdue)
-        return text_format("Corosync delivers no messages, and a new membership is overdue; check "
-                           "Corosync on this node, and the network");
+        return (struct absence){
+            strdup("Corosync delivers no messages, and a new membership is overdue"),
+            strdup("check Corosync on this node, and the network")};
     if (has_journal_conflict(c, &info))
         return explain_other_journal(c, &info);
     const enum stall stall = heartbeat_lasting_stall(c);
     if (stall != STALL_NONE)
         return explain_stall(stall, configured_node_name(c, info.primary));
     if (info.elder)
-        return text_format(
-            "this node takes the journal of %s when that node can continue; 'clusport "
-            "status' there says what it waits for",
-            configured_node_name(c, info.elder));
+        return (struct absence){
+            text_format("this node takes the journal of %s when that node can continue",
+                        configured_node_name(c, info.elder)),
+            strdup("'clusport status' there says what it waits for")};
     if (has_majority_here(c, &info))
-        return text_format("the nodes are electing a leader");
+        return (struct absence){strdup("the nodes are electing a leader"), strdup("")};
     list_missing_voters(c, &info, &missing);
     _cleanup_(buffer_fini) struct buffer stopped = {0};
     list_chosen_nodes(c, &info, lacks_only_service, &stopped);
     if (buffer_failed(&missing) || buffer_failed(&stopped))
-        return NULL;
+        return (struct absence){0};
     if (info.misses_journal && !*missing.data)
-        return text_format(
-            "the journals of all nodes were damaged, or are new; restore a backup, or "
-            "'clusport recover' creates an empty one");
+        return (struct absence){
+            strdup("the journals of all nodes were damaged, or are new"),
+            strdup("restore a backup, or 'clusport recover' creates an empty one")};
     const char *names = (const char *)missing.data;
     if (info.misses_journal)
-        return text_format(
-            "this node waits for %s, because the cluster's journal is there; %s", names,
-            advise_on_missing_nodes(
-                c, "start clusportd there, or 'clusport recover' starts without it"));
+        return (struct absence){
+            text_format("this node waits for %s, because the cluster's journal is there", names),
+            strdup(advise_on_missing_nodes(
+                c, "start clusportd there, or 'clusport recover' starts without it"))};
     if (*stopped.data)
-        return text_format("this node waits for %s, because a majority of the %s must run "
-                           "clusportd; start clusportd on %s, where "
-                           "Corosync runs already, or see 'clusport status' there",
-                           names,
-                           info.voter_count == 0 ? "configured nodes"
-                                                 : "nodes that have the cluster's journal",
-                           (const char *)stopped.data);
+        return (struct absence){
+            text_format("this node waits for %s, because a majority of the %s must run clusportd",
+                        names,
+                        info.voter_count == 0 ? "configured nodes"
+                                              : "nodes that have the cluster's journal"),
+            text_format("start clusportd on %s, where Corosync runs already, or see 'clusport "
+                        "status' there",
+                        (const char *)stopped.data)};
     if (info.voter_count == 0)
-        return text_format("this node waits for %s, because a majority of the configured nodes "
-                           "must be present at the first start; %s",
-                           names, CHECK_OTHER_NODES);
+        return (struct absence){text_format("this node waits for %s, because a majority of the "
+                                            "configured nodes must be present at the first start",
+                                            names),
+                                strdup(CHECK_OTHER_NODES)};
     if (would_fencing_help(c, &info))
         return explain_awaited_fencing(c, &info);
     if (c->leader.is_engine_able && !c->leader.lacks_quorum && may_have_majority_elsewhere(c))
-        return text_format(
-            "Pacemaker works, but programs get no events: this node waits for %s, because a "
-            "majority of the nodes that have the cluster's journal must be present; start the "
-            "missing nodes, which may have newer changes; if they are switched off and "
-            "permanently lost, 'clusport recover' continues without those changes",
-            names);
-    return text_format(
-        "this node waits for %s, because a majority of the nodes that have the "
-        "cluster's journal must be present; %s",
-        names,
-        advise_on_missing_nodes(
-            c, "if they are permanently lost, 'clusport recover' continues without them"));
+        return (struct absence){
+            text_format(
+                "Pacemaker works, but programs get no events: this node waits for %s, because a "
+                "majority of the nodes that have the cluster's journal must be present",
+                names),
+            strdup("start the missing nodes, which may have newer changes; if they are switched "
+                   "off and permanently lost, 'clusport recover' continues without those changes")};
+    return (struct absence){
+        text_format("this node waits for %s, because a majority of the nodes that have the "
+                    "cluster's journal must be present",
+                    names),
+        strdup(advise_on_missing_nodes(
+            c, "if they are permanently lost, 'clusport recover' continues without them"))};
+}
+
+static void absence_fini(struct absence *a)
+{
+    free(a->cause);
+    free(a->remedy);
+}
+
+static char *absence_to_text(const struct absence *a)
+{
+    if (!a->cause || !a->remedy)
+        return NULL;
+    return text_format("%s%s%s", a->cause, *a->remedy ? "; " : "", a->remedy);
+}
+
+char *corosync_explain_no_leader(const struct corosync_replication *c)
+{
+    _cleanup_(absence_fini) struct absence a = find_own_absence(c);
+    return absence_to_text(&a);
 }
 
 static const char *member_state_name(const struct replica_member *m)
@@ -335,8 +366,10 @@ static int put_fenced_peer(const struct corosync_replication *c, const char *rea
 int corosync_describe(const struct replication *r, const char *trouble, struct buffer *json)
 {
     const struct corosync_replication *c = corosync_of(r);
-    _cleanup_free_ char *reason =
-        c->leader.leadership == LEADER_MISSING ? corosync_explain_no_leader(c) : NULL;
+    _cleanup_(absence_fini) struct absence absence = {0};
+    if (c->leader.leadership == LEADER_MISSING)
+        absence = find_own_absence(c);
+    _cleanup_free_ char *reason = absence_to_text(&absence);
     struct replica_info info = {0};
     if (c->replica)
         replica_get_info(c->replica, &info);
@@ -345,6 +378,12 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
     json_put_text(json, info.primary ? configured_node_name(c, info.primary) : "");
     json_key(json, "away");
     json_put_text(json, reason ? reason : trouble);
+    if (reason) {
+        json_key(json, "away_cause");
+        json_put_text(json, absence.cause);
+        json_key(json, "away_remedy");
+        json_put_text(json, absence.remedy);
+    }
     if (reason && awaits_confirmation(c, &info) && put_fenced_peer(c, reason, json) < 0)
         return -ENOMEM;
     json_key(json, "format");

@@ -333,6 +333,11 @@ int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised, 
 /* marks.c */
 extern const struct replica_reader corosync_reader;
 
+/* Why this node cannot continue, and what to do. Each is malloc'ed, or NULL if out of memory. */
+struct absence {
+    char *cause, *remedy;
+};
+
 /* explain.c */
 const char *configured_node_name(const struct corosync_replication *c, uint32_t node);
 char *corosync_explain_no_leader(const struct corosync_replication *c); /* malloc'ed, or NULL */
@@ -347,7 +352,8 @@ void list_missing_voters(const struct corosync_replication *c, const struct repl
 /* recovery.c */
 /* Returns whether this node waits for the choice between its journal and another one. */
 bool has_journal_conflict(const struct corosync_replication *c, const struct replica_info *info);
-char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info);
+struct absence explain_other_journal(const struct corosync_replication *c,
+                                     const struct replica_info *info);
 uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *text);
 uint32_t corosync_restore(struct replication *r, struct journal *restored, bool is_forced,
                           struct buffer *text);

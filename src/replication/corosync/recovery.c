@@ -56,13 +56,16 @@ bool has_journal_conflict(const struct corosync_replication *c, const struct rep
     "journal aside and takes the other, or 'clusport recover --keep --yes' makes this one the "    \
     "cluster's, which the other nodes must then join"
 
-char *explain_other_journal(const struct corosync_replication *c, const struct replica_info *info)
+struct absence explain_other_journal(const struct corosync_replication *c,
+                                     const struct replica_info *info)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
     if (info->is_usurped && info->primary)
-        return text_format("%s has brought another history, and leads because its ClusPort is "
-                           "older; keep this node's journal, and stop or upgrade clusportd there",
-                           configured_node_name(c, info->primary));
+        return (struct absence){
+            text_format("%s has brought another history, and leads because its ClusPort is "
+                        "older",
+                        configured_node_name(c, info->primary)),
+            strdup("keep this node's journal, and stop or upgrade clusportd there")};
     if (c->membership.participation == NODE_OUT_AHEAD)
         buffer_printf(&text, "this node's journal has changes that the cluster's lacks ");
     else if (info->is_foreign)
@@ -74,7 +77,8 @@ char *explain_other_journal(const struct corosync_replication *c, const struct r
                                                               : "which is absent now");
     put_both_journals(info, &text);
     buffer_append(&text, "", 1);
-    return buffer_failed(&text) ? NULL : text_format("%s; " BOTH_CHOICES, (const char *)text.data);
+    return (struct absence){buffer_failed(&text) ? NULL : strdup((const char *)text.data),
+                            strdup(BOTH_CHOICES)};
 }
 
 /* ---- the administrator decides ---- */

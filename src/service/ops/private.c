@@ -260,6 +260,16 @@ static int add_service_conditions(const struct service *s, json_t *status)
     return 0;
 }
 
+/* The replication has the parts of its own reasons. A single machine is never away. */
+static int add_lack_of_quorum(const struct pipeline *p, json_t *status)
+{
+    if (!pipeline_lacks_only_quorum(p) || json_string_length(json_object_get(status, "away")) == 0)
+        return 0;
+    json_auto_t *parts =
+        json_pack("{s:s, s:s}", "away_cause", NO_QUORUM_CAUSE, "away_remedy", NO_QUORUM_REMEDY);
+    return json_object_update_missing(status, parts);
+}
+
 /* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
 {
@@ -280,7 +290,8 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
         (follows_crash && json_object_set_new(status, "follows_crash", json_true()) < 0) ||
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
         return -1;
-    if (add_service_conditions(r->service, status) < 0)
+    if (add_service_conditions(r->service, status) < 0 ||
+        add_lack_of_quorum(r->service->pipeline, status) < 0)
         return -1;
     buffer_clear(json);
     return json_text_append(status, json);

@@ -475,6 +475,8 @@ class Absent(CliTest):
 
     def test_status_and_recovery(self):
         until(lambda: "node2 and node3" in self.json("status")["journals"]["away"])
+        journals = self.json("status")["journals"]
+        self.assertEqual("{away_cause}; {away_remedy}".format(**journals), journals["away"])
         self.assertRegex(self.done("status"), r"\naway: .*node2 and node3.*\n\nJOURNAL +STATE +BEHIND\n(?s:.*)node3 +absent")
         code, loss, errors = outcome("recover")
         self.assertEqual((code, errors), (1, "clusport: recover: nothing was done; add --yes to proceed\n"))

@@ -213,7 +213,8 @@ static void test_description(void **state)
         "{'name':'e','state':'catching up','behind':0},"
         "{'name':'f','state':'other history','behind':0},{'name':'g','state':'absent'}]}");
     set_nodes("V");
-    assert_description("{'leader':'','away':'the nodes are electing a leader','format':1,"
+    assert_description("{'leader':'','away':'the nodes are electing a leader',"
+                       "'away_cause':'the nodes are electing a leader','away_remedy':'','format':1,"
                        "'nodes':[{'name':'a','state':'voter','behind':0}]}");
     c.replica = NULL;
     c.leader.leadership = LEADER_EXPECTED;
