@@ -92,6 +92,9 @@ static struct map *index_reported(const struct mirror *c, const char *list)
 
 /* ---- nodes and networks ---- */
 
+/* {DETAIL: its parts}. An older leader changes the cluster's detail, and leaves this behind. */
+#define NOTE_WARNINGS "cluster warnings"
+
 static void mirror_cluster(const struct mirror *c)
 {
     const struct cluster *cluster = model_cluster(c->m);
@@ -99,6 +102,20 @@ static void mirror_cluster(const struct mirror *c)
         properties_show(c->m, &cluster->o, c->report);
     if (json_object_get(c->report, "detail"))
         model_record_warning(c->m, reported_text(c->report, "detail"));
+    json_t *warnings = json_object_get(c->report, "warnings");
+    if (json_array_size(warnings) > 0) {
+        json_auto_t *note = json_pack("{s:O}", reported_text(c->report, "detail"), warnings);
+        model_record_json_note(c->m, NOTE_WARNINGS, note);
+    }
+}
+
+int mirror_read_warnings(const struct model *m, json_t **ret)
+{
+    json_auto_t *note = NULL;
+    const int r = model_parse_note(m, NOTE_WARNINGS, &note);
+    const char *detail = model_cluster(m)->o.detail;
+    *ret = detail ? json_incref(json_object_get(note, detail)) : NULL;
+    return r;
 }
 
 static void mirror_node(struct mirror *c, const json_t *o)

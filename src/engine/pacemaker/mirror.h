@@ -13,4 +13,8 @@ void mirror_apply(struct model *m, const json_t *report);
 /* Returns the reason that the adapter gives for a change. */
 enum change_reason mirror_reason(const json_t *report);
 
+/* Sets *ret to the parts of the cluster's warning, or to NULL if there is none or an older leader
+ * has reported it. Returns 0 or -ENOMEM. */
+int mirror_read_warnings(const struct model *m, json_t **ret);
+
 #endif

@@ -292,21 +292,30 @@ static void report_list(struct report_builder *b, const char *list, enum object_
 
 /* ---- the cluster ---- */
 
-/* Returns the warnings about the whole cluster, the most important first. */
-static char *cluster_warning(const struct cluster_state *s)
+static void append_cluster_warning(json_t *list, const char *subject, const char *effect)
 {
-    GString *notes = g_string_new(NULL);
+    json_t *warning = json_pack("{s:s, s:s++}", "subject", subject, "text", subject, ": ", effect);
+    if (json_array_append_new(list, warning) < 0)
+        abort();
+}
+
+/* Returns the warnings about the whole cluster, the most important first. */
+static json_t *list_cluster_warnings(const struct cluster_state *s)
+{
+    json_t *list = json_must(json_array());
     if (s->maintenance)
-        add_note(notes, "maintenance mode: Pacemaker starts, stops and checks nothing");
+        append_cluster_warning(list, "maintenance mode",
+                               "Pacemaker starts, stops and checks nothing");
     if (s->stops_all)
-        add_note(notes, "stop-all-resources is set: Pacemaker keeps everything stopped");
+        append_cluster_warning(list, "stop-all-resources is set",
+                               "Pacemaker keeps everything stopped");
     if (!s->fencing)
-        add_note(notes,
-                 "fencing is off: what ran on a lost node may run twice, and destroy its data");
+        append_cluster_warning(list, "fencing is off",
+                               "what ran on a lost node may run twice, and destroy its data");
     else if (!s->has_fence_device)
-        add_note(notes,
-                 "no fencing device is configured: Pacemaker starts nothing until there is one");
-    return g_string_free(notes, FALSE);
+        append_cluster_warning(list, "no fencing device is configured",
+                               "Pacemaker starts nothing until there is one");
+    return list;
 }
 
 /* Returns whether absent nodes may have the quorum, and run what this CIB calls stopped. */
@@ -325,7 +334,10 @@ static void report_cluster(struct report_builder *b)
 {
     char id[REPORT_ID_SIZE];
     const struct external_state *external = b->external;
-    g_autofree char *warning = cluster_warning(b->state);
+    json_t *warnings = list_cluster_warnings(b->state);
+    g_autoptr(GString) detail = g_string_new(NULL);
+    for (size_t i = 0; i < json_array_size(warnings); i++)
+        add_note(detail, json_field_text(json_array_get(warnings, i), "text"));
     json_t *settings = config_cluster_settings(b->cib, b->state->now);
     struct reported_object *e = report_entry(b, "");
     /* Pacemaker accepts several words for "true". The report always has this one. */
@@ -336,7 +348,8 @@ static void report_cluster(struct report_builder *b)
         json_must(json_pack("{s:s, s:s, s:s, s:b, s:s, s:o}", "cluster", b->cluster, "cluster_id",
                             id, "local", external->local ? external->local : "", "quorate",
                             external->cluster ? external->is_quorate : b->state->has_quorum,
-                            "detail", warning, "settings", settings));
+                            "detail", detail->str, "settings", settings));
+    json_set_value(j, "warnings", warnings);
     if (is_cut_off_from_quorum(b))
         json_set_value(j, "cut_off", json_true());
     json_set_value(j, "timing", report_timing(b));
