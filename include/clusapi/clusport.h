@@ -565,6 +565,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
  * After 1.2, "conditions" has what is wrong with this node's service, in the form of a forecast's
  * warnings, and "supervised" is false while the journal cannot be written. Both may be missing.
  * After 1.3, "away_cause" and "away_remedy" are the two parts of an "away" that is not empty.
+ * "warnings", if present, has a "subject" and a "text" for "warning" and each one of the cluster.
  * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the last known ones. It has the times
  * "since" and "until" (at most), "node" (null if unknown), "overdue" and a "text". "timing", if known, has Corosync's
  * "token_ms", and "membership_ms": the longest time from a silence to a new membership.

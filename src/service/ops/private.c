@@ -12,6 +12,7 @@
 #include "base/macro.h"
 #include "base/release.h"
 #include "base/text.h"
+#include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/mismatch.h"
 #include "incident/record.h"
 #include "model/json_text.h"
@@ -270,6 +271,22 @@ static int add_lack_of_quorum(const struct pipeline *p, json_t *status)
     return json_object_update_missing(status, parts);
 }
 
+/* Lists the service's `own` warning, which may be NULL, and the cluster's, if all are known. */
+static int add_warning_list(const struct model *m, const char *own, json_t *status)
+{
+    json_auto_t *shared = NULL;
+    if (mirror_read_warnings(m, &shared) < 0)
+        return -1;
+    const char *detail = model_cluster(m)->o.detail;
+    if (!json_is_array(shared) && (!own || (detail && *detail)))
+        return 0;
+    json_auto_t *all =
+        own ? json_pack("[{s:s, s:s}]", "subject", "engine", "text", own) : json_array();
+    if (shared && json_array_extend(all, shared) < 0)
+        return -1;
+    return json_object_set(status, "warnings", all);
+}
+
 /* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
 {
@@ -291,6 +308,7 @@ static int extend_journal_status(const struct request *r, struct buffer *json)
         (lacks_only_leader && json_object_set_new(status, "lacks_only_leader", json_true()) < 0))
         return -1;
     if (add_service_conditions(r->service, status) < 0 ||
+        add_warning_list(request_model(r), warning, status) < 0 ||
         add_lack_of_quorum(r->service->pipeline, status) < 0)
         return -1;
     buffer_clear(json);
