@@ -314,6 +314,18 @@ static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
     }
 }
 
+/* The forecast has some of these too. */
+static void parse_view_warning(struct cluster_view *v, const json_t *row)
+{
+    struct condition c = condition_of("warning", json_text_field(row, "text"));
+    c.subject = json_text_field(row, "subject");
+    VECTOR_FOREACH (known, v->conditions) {
+        if (is_same_string(known->text, c.text))
+            return;
+    }
+    VECTOR_APPEND(v->conditions, c);
+}
+
 /* ---- the cluster ---- */
 
 static enum staleness parse_staleness(const json_t *status)
@@ -343,6 +355,8 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
     *v = (struct cluster_view){
         .staleness = parse_staleness(f->status),
         .stale_since = wait ? json_text_field(wait, "since") : json_text_field(last_gap, "began"),
+        .stale_cause = json_text_field(journals, "away_cause"),
+        .stale_remedy = json_text_field(journals, "away_remedy"),
         .corosync_wait = json_text_field(wait, "text"),
         .now_ms = f->now_ms,
         .membership_ms = json_number_field(json_object_get(f->status, "timing"), "membership_ms"),
@@ -357,7 +371,8 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .down_node = "",
         .strings = or_exit(json_array()),
     };
-    view_set_away(v, json_text_field(journals, "away"));
+    if (!*v->stale_cause)
+        view_set_away(v, json_text_field(journals, "away"));
     parse_view_history(v, f->history);
     parse_view_nodes(v, f->status);
     parse_view_groups(v, f);
@@ -371,7 +386,10 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         parse_view_conditions(v, json_object_get(f->forecast, "warnings"));
         parse_view_conditions(v, json_object_get(f->forecast, "conditions"));
     }
-    view_add_warning(v, json_text_field(f->status, "warning"));
+    JSON_FOREACH (row, json_object_get(journals, "warnings"))
+        parse_view_warning(v, row);
+    if (!json_object_get(journals, "warnings"))
+        view_add_warning(v, json_text_field(f->status, "warning"));
 }
 
 void view_fini(struct cluster_view *v)

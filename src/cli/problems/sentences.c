@@ -3,9 +3,9 @@
 
 /* This file reads what is said only in words. No other file here looks into a text.
  *
- * Services up to 1.3 have no fields for a fencing, a crash or the parts of the advice, and those up
- * to 1.2 none for the subject of a warning. All releases still join clauses for a node's health,
- * the cluster's warning and the reason why this node is away. */
+ * Services up to 1.3 have no fields for a fencing or a crash, nor for the parts of the advice, a
+ * node's health, the cluster's warning and the reason why this node is away. Those up to 1.2 have
+ * none for the subject of a warning. */
 
 bool note_has_failed_fencing(const char *note)
 {

@@ -453,7 +453,8 @@ static void add_overlooked_failures(const struct assessment *a)
 static void add_cluster_warnings(const struct assessment *a)
 {
     if (!a->view.state->fencing)
-        reason_add(a->warnings, (struct risk_reason){.kind = "fencing"},
+        reason_add(a->warnings,
+                   (struct risk_reason){.kind = "fencing", .subject = "fencing is off"},
                    "fencing is off: what ran on a lost node may run twice, and destroy its data");
     else if (devices_can_race(&a->view))
         reason_add(a->warnings,

@@ -63,6 +63,15 @@ if node2 fails, groups on other nodes STOP too: web
         self.forecast(groups=[{**FATES[1], "reasons": [{**REASONS[0], "subject": "app"}]}])
         self.assertRegex(self.done("status"), r"twice\n +start on node2 failed: \*+ is wrong\n")
 
+    def test_the_parts_of_a_warning_count_only_while_it_lasts(self):
+        def texts():
+            return [each["text"] for problem in self.json("status")["problems"]
+                    if problem["key"] == "cluster:warning" for each in problem["conditions"]]
+        self.report(detail="x; y", warnings=[{"subject": "x", "text": "x; y"}])
+        until(lambda: texts() == ["x; y"], texts)
+        self.report(detail="only; words")  # as from an older leader
+        until(lambda: texts() == ["only", "words"], texts)
+
     def test_a_group_that_is_down_fails_even_with_single_node(self):
         self.forecast(groups=[fate("db", "", None, outcome="down", summary="no instance of pg is promoted")])
         for value in 0, 1:

@@ -388,12 +388,21 @@ static void test_a_failed_replica_gets_its_advice_once(_unused_ void **state)
     expect_field("'groups':[" STUCK("db", CAUTION) "]", "advice", "take care");
 }
 
+static void test_fields_go_before_sentences(_unused_ void **state)
+{
+    expect_field("'stale':true,'journals':{'away':'x; y; z','away_cause':'x; y','away_remedy':'z'}",
+                 "advice", "z");
+    expect_field("'warning':'x; y','journals':{'warnings':[{'subject':'x','text':'x; y'}]}",
+                 "cause", "x; y");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
+        cmocka_unit_test(test_fields_go_before_sentences),
         cmocka_unit_test(test_a_failed_replica_gets_its_advice_once),
         cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_a_stopped_device_is_named),
