@@ -281,6 +281,21 @@ static bool goes_round_in_circles(const struct model *m, const struct incident *
     return count > FAILURES_OF_ONE_FAULT && !i->advice;
 }
 
+/* The primary may be gone by the time that a command is pasted. Unlike a cleanup, "online" then
+ * keeps the failure, unless the cluster has not noticed the loss yet. */
+static char *advise_on_replica(const struct group *g)
+{
+    for (size_t k = 0; k < g->resources.count; k++) {
+        const struct resource *r = g->resources.items[k];
+        if (r->is_promoted && r->o.state == RESOURCE_ONLINE && !r->loss && r->want_online)
+            return text_format("Repair it. Then make sure that a primary really runs, as %s does "
+                               "now, and let it rejoin with 'clusport group online %s'.",
+                               r->o.name, shell_escaped_name(g->o.name));
+    }
+    return strdup("Repair it; its data may be old, and a cleanup lets it be promoted: first make "
+                  "sure that a primary really runs, or that this instance has all data.");
+}
+
 /* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty; or NULL if out of memory. */
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
@@ -290,11 +305,8 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
     const bool is_circling = goes_round_in_circles(m, i, r);
     if (is_pacemaker_recovering(m, r->group) && !is_circling)
         return strdup("");
-    /* The primary may be gone by the time that a command is pasted, even if Pacemaker has not noticed that yet. */
     if (is_given_up && (r->is_promotable || (r->is_instance && i->promoted_from)))
-        return strdup(
-            "Repair it; its data may be old, and a cleanup lets it be promoted: first make "
-            "sure that a primary really runs, or that this instance has all data.");
+        return advise_on_replica(r->group);
     if (i->advice && (i->cause != CAUSE_STANDBY || (left && left->o.state == NODE_PAUSED)))
         return strdup(i->advice);
     if (r->o.detail && strstr(r->o.detail, "clusport resource "))

@@ -92,10 +92,9 @@ class Month(Shop):
         self.await_host("db-ip", self.replica)
         with self.hours_later():
             self.expect_message(f"db.* on {self.replica}.* after")
-            self.expect_message(self.primary, "Remove db.lock", "cleanup")
+            self.expect_message(self.primary, "Remove db.lock", "group online")
         self.remove("fails")
         self.follow_advice()
-        self.pcs("resource cleanup db")  # the advice describes this risky step only in words
         self.end_day(AT_MOST_ONCE)
 
     def test_day_08_server_is_restarted_in_maintenance(self) -> None:
@@ -294,11 +293,10 @@ class Month(Shop):
         self.await_host("db-ip", self.replica)
         with self.hours_later():
             self.expect_message(f"db.* on {self.replica}.* after")
-            self.expect_message(self.primary, "No space left on device", "cleanup")
+            self.expect_message(self.primary, "No space left on device", "group online")
         self.enter(f"rm {state}/filler", self.primary)
         self.remove("fails")
         self.follow_advice()
-        self.pcs("resource cleanup db")
         self.end_day(ONCE)
 
 

@@ -82,7 +82,7 @@ bool obstacle_is_leftover(const char *constraint);
 /* Returns what to repair if the constraint is a known safeguard, or NULL. */
 const char *obstacle_advise_safeguard(const char *constraint);
 
-/* Returns whether the resource belongs to a promotable clone. Advice offers no command that cleans up its failure: the instance
+/* Returns whether the resource belongs to a promotable clone. Advice offers no unguarded cleanup of its failure: the instance
  * may have old data, and would be promoted if the primary is gone by then, even if Pacemaker has not noticed that yet. */
 bool obstacle_is_replica(const struct cluster_state *s, const xmlNode *cib,
                          const struct cib_resource *r);

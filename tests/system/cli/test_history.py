@@ -262,6 +262,7 @@ class Pacemaker(PacemakerTest):
         self.assertNotIn("group offline", text)
         self.assertNotIn("resource cleanup", text)
         self.assertIn("make sure that a primary really runs", text)
+        self.assertIn("'clusport group online sql'", text)
         for command in ("history",), ("top", "-1"):
             self.assertRegex(self.done(*command), r" sql +DEGRADED ")
         self.report_clone("Failed", "Failed", "Failed", None)
