@@ -143,6 +143,8 @@ class Told(NamedTuple):
 def update_entry(old: Entry, item: Item, now: float) -> Entry:
     if old.is_flapping and item.cause != old.item.cause:
         return Entry(item, now, old.told if item.ending else None)
+    if item.is_hidden:  # its end is not to be told in words that were only passing
+        item = item._replace(problem=old.item.problem)
     new = old._replace(item=item)
     has_changed = (bool(item.ending) != bool(old.item.ending) or (item.wait_s is None) != (old.item.wait_s is None) or
                    (new.is_worse() and not old.is_worse()) or (old.is_flapping and item.ending and item.records != old.item.records))

@@ -142,10 +142,15 @@ def name_new_symptoms(lines: List[str], parts: List[Part], context: Context) -> 
     return [first, *rest, *added]
 
 
+def describe_other(listed: Json) -> str:
+    label = "Under way" if listed["kind"] == "planned" else "Also wrong"
+    return f"{label}: {plain(listed['summary'])}"
+
+
 def compose(parts: List[Part], follows_silence: bool, context: Context) -> Message:
     keys = {each.item.problem.key for each in parts if not each.item.ending}
     # Good news must not pass for more than it is. But the change that it tells has always just outdated the forecast.
-    others = [f"Also wrong: {plain(each['summary'])}" for each in context.problems if each["key"] not in keys | AFTER_CHANGE and
+    others = [describe_other(each) for each in context.problems if each["key"] not in keys | AFTER_CHANGE and
               (each["lasting"] != "info" or each["kind"] == "stopped") and not each["risk_only"]]
     if not parts:
         title = "the silence is over"

@@ -124,7 +124,7 @@ def claims_are_true(case):
                 reasons[claim.name] = "it could see the cluster, or Corosync was only waiting" if claim[:2] == ("sight", "down") else f"it was not {claim.state}"
         for group in truth.groups if not is_alarm(message.claims[0]) else []:
             alarm = standing_alarm(messages, "group", group, message.time)
-            is_listed = about([message], "group", group) or re.search(f"^(Also|Still) wrong: .*{group}", message.text, re.M)
+            is_listed = about([message], "group", group) or re.search(f"^(Also wrong|Still wrong|Under way): .*{group}", message.text, re.M)
             if alarm and not is_listed and not without([(alarm.time, message.time)], truth.surely_down(group)):
                 reasons[group] = "the good news hides that it is still down"
         yield from (f"{quote(case, message)} is wrong about {name}: {reason}" for name, reason in reasons.items() if reason)

@@ -755,6 +755,16 @@ class PlannedWork(Cluster):
             self.set("web", "whole", at_risk=at_risk)
             self.assert_sent(f"ok: resolved: {ending}")
 
+    def test_a_risk_ends_with_a_planned_move(self):
+        self.problem("group:web", "a ban", "web", effect="at-risk", urgent=False, risk_only=True)
+        self.assert_sent("warning: a ban", within=2 * QUIET)
+        self.problems["group:web"].update(stale=True, summary="a ban (last known)")
+        self.assert_silent(2)
+        self.unlist(["web"])
+        self.problem("group:db", "db moves", kind="planned", urgent=False)
+        self.assert_sent("ok: resolved: a ban")
+        self.assertIn("\nUnder way: db moves\n", self.texts[-1])
+
     def test_a_risk_waits_for_a_current_forecast(self):
         self.problem("group:web", "web is at risk", "web", effect="at-risk", urgent=False, risk_only=True, stale=True)
         self.assert_silent()
