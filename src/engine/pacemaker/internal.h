@@ -37,7 +37,7 @@ struct pacemaker {
     bool leads;
     /* Reports that are under way describe differences from an older model. */
     bool awaits_whole_report;
-    bool is_cut_off; /* this node has no quorum, and absent nodes may have it */
+    bool is_blind; /* absent nodes may have the quorum, or Pacemaker has yet to probe what runs */
     bool adapter_lags;
     bool has_adapter_reported; /* the current adapter process has sent a report */
     enum start_order_state order;

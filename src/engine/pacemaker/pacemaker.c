@@ -101,23 +101,25 @@ static bool has_change_of_kind(const struct buffer *changes, enum change_kind ki
 }
 
 /* The journal counts nodes and not votes, so a leader can be cut off from the quorum. It then keeps
- * the last states, like a node without a leader. Returns whether the report is to be skipped. */
-static bool skip_while_cut_off(struct pacemaker *p, const json_t *line)
+ * the last states, like a node without a leader. So it does while Pacemaker probes what was left
+ * running in maintenance mode. Returns whether the report is to be skipped. */
+static bool skip_while_blind(struct pacemaker *p, const json_t *line)
 {
-    const bool was_cut_off = p->is_cut_off;
+    const bool was_blind = p->is_blind;
     if (json_object_get(line, "quorate"))
-        p->is_cut_off = json_is_true(json_object_get(line, "cut_off"));
+        p->is_blind = json_is_true(json_object_get(line, "cut_off")) ||
+                      json_is_true(json_object_get(line, "probing"));
     if (!p->leads || !model_cluster(p->options->model))
         return false;
-    if (!p->is_cut_off) {
-        if (was_cut_off)
+    if (!p->is_blind) {
+        if (was_blind)
             send_adapter_command(p, json_pack("{s:s}", "command", "report"));
         return false;
     }
     p->awaits_whole_report = true;
     if (!p->is_suspended)
         record_lost_view(p);
-    if (!p->model_is_broken) /* the adapter refuses the requests that wait */
+    if (!p->model_is_broken) /* without quorum the adapter refuses the requests that wait */
         pending_take_report(p, json_is_true(json_object_get(line, "whole")),
                             json_is_true(json_object_get(line, "joining")));
     announce_readiness(p);
@@ -139,7 +141,7 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
         p->options->host.fail(p->options->host.context);
         return;
     }
-    if (skip_while_cut_off(p, line) || !p->leads || (p->awaits_whole_report && !is_whole))
+    if (skip_while_blind(p, line) || !p->leads || (p->awaits_whole_report && !is_whole))
         return;
     p->awaits_whole_report = false;
     struct change_actor actor = engine_actor(p->options, mirror_reason(line));

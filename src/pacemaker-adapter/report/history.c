@@ -35,6 +35,17 @@ bool report_has_history(const xmlNode *cib, const struct cib_node *n, const char
     return has_finished_operation(report_find_history(cib, n, resource));
 }
 
+bool report_has_all_histories(const xmlNode *cib, const struct cib_node *n, const xmlNode *parent)
+{
+    if (cib_is(parent, "primitive") && cib_attribute(parent, "id"))
+        return report_has_history(cib, n, cib_attribute(parent, "id"));
+    CIB_FOREACH (child, parent, NULL) {
+        if (!cib_is(child, "bundle") && !report_has_all_histories(cib, n, child))
+            return false;
+    }
+    return true;
+}
+
 /* The next transition waits for the operations of this one. A name of NULL stands for any. */
 bool report_has_pending_operation(const struct cluster_state *s, const char *name)
 {

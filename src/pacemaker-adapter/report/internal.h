@@ -79,6 +79,7 @@ struct reported_objects {
     int64_t until;            /* end of the earliest hold */
     bool has_failover;        /* a hold is due to a lost node */
     int64_t failover_until;   /* until then, whole reports have the reason "failover" */
+    bool is_probing;          /* the last report of the cluster had "probing" */
     bool has_dc;              /* the last reported CIB has named a DC */
     int64_t rebuilt_by;       /* reports wait for a replaced CIB until then; 0 if they do not */
 };
@@ -166,6 +167,8 @@ const xmlNode *report_find_history(const xmlNode *cib, const struct cib_node *n,
                                    const char *resource);
 /* Returns whether the node has a result for the resource. */
 bool report_has_history(const xmlNode *cib, const struct cib_node *n, const char *resource);
+/* Does the same for each primitive below an element, except those inside bundles. */
+bool report_has_all_histories(const xmlNode *cib, const struct cib_node *n, const xmlNode *parent);
 bool report_has_pending_operation(const struct cluster_state *s, const char *name);
 
 /* ---- remote_nodes.c ---- */
