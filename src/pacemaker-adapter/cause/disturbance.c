@@ -13,6 +13,7 @@ struct followed_object {
     char *name; /* XML id of a group, `name` of a resource; NULL if it was never active */
     char *node;
     bool is_group, is_online, is_promoted;
+    int64_t report;             /* number of the last report that has named it */
     char *group;                /* id of a resource's group in the reports */
     struct disturbance *latest; /* only groups have one */
     GQueue recent; /* the last disturbances, with those within others; the newest first */
@@ -160,6 +161,24 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
     f->group = g_strdup(group_id);
     f->is_online = is_online;
     f->is_promoted = is_promoted;
+    f->report = now->report;
+}
+
+/* The first report of a new connection does not name the instances that have stopped meanwhile. */
+static void note_vanished_instances(const struct disturbances *all,
+                                    const struct cluster_snapshot *snapshot,
+                                    const struct outages *outages, const struct disturbance *now)
+{
+    GHashTableIter i;
+    void *value;
+    g_hash_table_iter_init(&i, all->objects);
+    while (g_hash_table_iter_next(&i, NULL, &value)) {
+        struct followed_object *f = value;
+        if (f->is_group || !f->is_online || f->report == now->report)
+            continue;
+        begin_disturbance(all, snapshot, f->group, NULL, outages, now);
+        f->is_online = f->is_promoted = false;
+    }
 }
 
 /* A failed start makes nothing worse that was online, and a quick restart may be over before it is reported. */
@@ -211,6 +230,8 @@ void disturbances_note_state(struct disturbances *all, const struct cluster_snap
         note_reported_object(all, snapshot, each, true, outages, now);
     json_array_foreach (resources, i, each)
         note_reported_object(all, snapshot, each, false, outages, now);
+    if (now->is_after_gap)
+        note_vanished_instances(all, snapshot, outages, now);
     json_array_foreach (operations, i, each)
         note_reported_operation(all, snapshot, each, outages, now);
     json_array_foreach (groups, i, each)
