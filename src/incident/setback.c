@@ -42,9 +42,17 @@ static bool may_be_planned(const struct incident *i)
     return i->id == 0 || i->is_planned || i->setback.is_pending;
 }
 
+/* Pacemaker shows the monitor that has found an unmanaged resource stopped as a failure only when
+ * it manages the resource again. */
+static bool is_echo_of_manual_stop(const struct incident *i, const struct resource *r)
+{
+    return i->is_planned && i->cause == CAUSE_RESOURCE_FAILED && r->failure &&
+           r->failure_time_ns <= i->began_ns + REPORT_MS * NS_PER_MS;
+}
+
 void setback_note_failure(struct incidents *t, struct incident *i, const struct resource *r)
 {
-    if (!may_be_planned(i) || i->setback.resource_id)
+    if (!may_be_planned(i) || i->setback.resource_id || is_echo_of_manual_stop(i, r))
         return;
     setback_mark(t, i);
     free(TAKE_PTR(i->setback.node_id));

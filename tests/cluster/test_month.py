@@ -220,8 +220,9 @@ class Month(Shop):
     def test_day_19_unmanaged_server_is_upgraded(self) -> None:
         self.pcs("resource unmanage httpd")
         self.end_process("httpd", self.active)
-        until(lambda: self.state("node1", "resource", "httpd").lower() != "online", "the monitor")
+        until(lambda: "web is kept stopped" in str(self.problems("node1")), "the warning")
         with self.hours_later():
+            self.expect_message("web is kept stopped", "httpd is unmanaged")
             self.enter("clusport status")
         self.arrange("state.httpd", STARTED, self.active)
         self.pcs("resource cleanup httpd")

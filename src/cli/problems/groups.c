@@ -92,6 +92,9 @@ static unsigned weigh_group(const struct cluster_view *v, const struct diagnosis
     /* Nothing shows that a start will come, and the controller may hang. */
     if (!v->is_busy && !d->incident)
         return WEIGHT_UNDER_WAY | WEIGHT_WEAKNESS;
+    /* An unmanaged resource was stopped by hand, which the forecast does not know yet. */
+    if (d->cause == CAUSE_RESOURCE_FAILED)
+        return WEIGHT_UNDER_WAY | WEIGHT_WEAKNESS;
     return WEIGHT_UNDER_WAY;
 }
 
@@ -245,10 +248,11 @@ static void add_group_risk(struct problem_list *list, const struct view_group *g
     date_by_reasons(p, g);
 }
 
-/* The forecast also calls a group down that maintenance keeps stopped. That raises no alarm. */
-static void add_group_kept_stopped(struct problem_list *list, const struct view_group *g)
+/* The forecast also calls a group down that maintenance keeps stopped. That pages nobody. */
+static void add_group_kept_stopped(struct problem_list *list, const struct view_group *g,
+                                   enum weight weight)
 {
-    struct problem *p = problem_raise(list, trace_forecast(list->view, g), WEIGHT_NOTE);
+    struct problem *p = problem_raise(list, trace_forecast(list->view, g), weight);
     problem_set_cause(p, "stopped", g->forecast);
     add_affected_group(p, g, EFFECT_STOPPED, "kept stopped", g->forecast);
     add_forecast_reasons(list->view, p, g, &p->why);
@@ -260,8 +264,11 @@ static void add_group_forecast(struct problem_list *list, const struct diagnosis
     const struct view_group *g = d->group;
     if (d->is_down || list->view->staleness != STALE_NO)
         return;
-    if (g->is_blocked && list->view->is_forecast_current)
-        add_group_kept_stopped(list, g);
+    /* A stop by hand cannot be told from a crash, so it is a warning. */
+    if (g->is_blocked && g->is_wanted && d->incident && d->cause == CAUSE_RESOURCE_FAILED)
+        add_group_kept_stopped(list, g, WEIGHT_WEAKNESS);
+    else if (g->is_blocked && list->view->is_forecast_current)
+        add_group_kept_stopped(list, g, WEIGHT_NOTE);
     else if (!g->is_blocked && g->is_at_risk)
         add_group_risk(list, g);
 }

@@ -70,6 +70,11 @@ def shows_outage(incident: Json) -> bool:
     return bool(incident["downtime_ms"] or (incident["ended"] and incident.get("outcome") != "recovered"))
 
 
+def is_stop_by_hand(incident: Json) -> bool:
+    """Returns whether a monitor has found an unmanaged resource stopped."""
+    return bool(incident["planned"] and incident["cause"] == "resource-failed")
+
+
 def was_all_downtime(incident: Json) -> bool:
     """Returns whether the group was down throughout. `why` and `status` have the same rule."""
     downtime_ms = incident["downtime_ms"]
@@ -191,6 +196,11 @@ class Survey:
     def find_ending(self, name: str, incidents: List[Json]) -> str:
         """A service of release 1.0 knows no health. What maintenance keeps stopped is not over."""
         group = self.groups.get(name, {"health": "offline"})
+        is_accepted = "down" in group and group["health"] not in ("down", "unknown")
+        latest = incidents or [each for each in self.history["incidents"]
+                               if each["group"] == name and not each["ended"]]
+        if is_accepted and latest and all(map(is_stop_by_hand, latest)):
+            return "offline"  # a warning takes over
         if ("down" in group and (self.has_forecast or group["health"] == "offline")) or (
                 self.status.get("maintenance") and group.get("stopped_by_design")):
             return ""

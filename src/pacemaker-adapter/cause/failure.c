@@ -115,8 +115,8 @@ static const struct cib_resource *find_running_instance(const struct scope *s, c
     return NULL;
 }
 
-/* Pacemaker sees no failure if a monitor finds an unmanaged resource stopped. Returns whether
- * the operation is such a monitor. */
+/* Pacemaker sees no failure if a monitor finds an unmanaged resource stopped. Administrators
+ * unmanage a resource to stop it by hand. Returns whether the operation is such a monitor. */
 static bool add_unmanaged_stop(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
@@ -131,6 +131,7 @@ static bool add_unmanaged_stop(struct comparison *c, const struct timeline_opera
         answer, "advice",
         "When the reason is gone, start %s by hand, or let Pacemaker manage it again.%s",
         obstacle_resource_name(r), r->awaits_promotion ? OBSTACLE_RETURN_CAUTION : "");
+    json_set_value(answer, "planned", json_boolean(!r->blocked));
     cause_answer_add_monitor(answer, n->name, o->unnoticed_ms);
     scope_add_named(c->after, o->resource, finding_add(c, answer)->groups);
     return true;

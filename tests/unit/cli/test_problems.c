@@ -165,6 +165,22 @@ static void test_maintenance_ends_no_outage(_unused_ void **state)
         "group:a critical/critical! a");
 }
 
+#define BY_HAND CAUSE("a", "a", "'cause':'resource-failed','planned':true")
+#define UNMANAGED "'groups':[{'name':'a','health':'whole','down':'x','stopped_by_design':true}]"
+
+static void test_a_stop_by_hand_is_a_warning(_unused_ void **state)
+{
+    expect_problems(BY_HAND "'groups':[{'name':'a','health':'down'}]",
+                    "group:a warning/critical a");
+    expect_problems(BY_HAND UNMANAGED, "group:a warning/warning a");
+    expect_problems(BY_HAND UNMANAGED ",'state':'outdated','forecast':{'state':'outdated'}",
+                    "group:a warning/warning a");
+    /* It is managed again, and stays down. */
+    expect_problems(BY_HAND "'groups':[" STUCK("a", "") "]", "group:a critical/critical a");
+    expect_problems(BY_HAND FAILED("a") "'groups':[" STUCK("a", "") "]",
+                    "group:a critical/critical! a");
+}
+
 static void test_dependents_belong_to_their_root(_unused_ void **state)
 {
     expect_problems("'incidents':[{'group':'db','cause':'rebalance','cause_id':1}],"
@@ -407,6 +423,7 @@ int main(void)
         cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_a_stopped_device_is_named),
         cmocka_unit_test(test_maintenance_ends_no_outage),
+        cmocka_unit_test(test_a_stop_by_hand_is_a_warning),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
         cmocka_unit_test(test_only_the_root_gives_advice),

@@ -303,6 +303,18 @@ class Failures(Cluster):
         self.end(incident, estimated=True, cause="unknown")
         self.assert_sent("ok: web runs on node1 again after up to 2.0 s: the cause is unknown")
 
+    def test_a_stop_by_hand_pages_only_if_it_outlasts_the_maintenance(self):
+        self.begin("web", planned=True)
+        self.assert_silent(2)
+        self.set("web", "whole", down="it is not managed", stopped_by_design=True)
+        self.problem("group:web", "web is kept stopped", "web", effect="stopped", urgent=False)
+        self.assert_sent("warning: web is kept stopped", within=3 * QUIET)
+        self.assertEqual(self.pager.firing(), {"warning group:web"})
+        self.set("web", "down", down="it can run nowhere")
+        self.problem("group:web", "it can run nowhere", "web", urgent=False)
+        self.wait(2 * QUIET)
+        self.assertIn("critical group:web", self.pager.firing())
+
     def test_a_dependent_follows_a_failback_silently(self):
         vip = self.begin("vip", cause="dependency")
         self.problems["group:vip"]["urgent"] = False
