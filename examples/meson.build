@@ -3,6 +3,8 @@ watch_example = executable('watch', 'watch.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHEC
   dependencies: clusapi_dep)
 disk_example = executable('physical_disk', 'physical_disk.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
   dependencies: clusapi_dep)
+resume_example = executable('resume', 'resume.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
+  dependencies: clusapi_dep)
 if has_cpp
   sample_example = executable('sample', 'sample.cpp', dependencies: clusapi_dep)
 endif

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The program in docs/man/clusapi.7 compiles as it is printed and does what the page says, and so does examples/physical_disk.c."""
+"""The program in docs/man/clusapi.7 compiles as it is printed and does what the page says,
+and so do physical_disk.c and resume.c in examples/."""
 
 import contextlib
 import os
@@ -9,8 +10,8 @@ import signal
 import subprocess
 
 from commands import CliTest, CommandTest
-from files import compile_example, read
-from harness import BUILD, LIMIT, SOURCE, main
+from files import compile_example, read, write
+from harness import BUILD, LIMIT, SOURCE, main, until
 
 FILESYSTEM = "ocf:heartbeat:Filesystem"
 NO_DISK = "Device=LABEL=none", "Directory=/nowhere"
@@ -114,6 +115,39 @@ class Examples(CommandTest):
         self.refused(2, "cluster", "set", "ShowPhysicalDisks=maybe")
         self.done("cluster", "unset", "ShowPhysicalDisks")
         self.assertEqual(self.show("first")["type"], FILESYSTEM)
+
+
+class Resume(CliTest):
+    def setUp(self):
+        service = self.new_service()
+        service.start()
+        self.position = f"{service.folder}/position"
+
+    def start(self):
+        return self.spawn_program(f"{BUILD}/examples/resume", self.position)
+
+    def test_each_run_prints_what_happened_since_the_last(self):
+        program = self.start()
+        until(lambda: os.path.exists(self.position))
+        for name in "first", "Büro":
+            program.kill()
+            program.wait(LIMIT)
+            stored = read(self.position)
+            self.done("group", "create", name)
+            program = self.start()
+            self.assertEqual(program.stdout.readline(), f"group.added {name}\n")
+            until(lambda: read(self.position) != stored)
+
+    def test_another_history_is_a_loss(self):
+        write(self.position, f"revision {self.revision()} of 0123456789abcdef\n")
+        program = self.start()
+        self.assertIn("events were lost", program.stdout.readline())
+        self.done("group", "create", "next")
+        self.assertEqual(program.stdout.readline(), "group.added next\n")
+
+    def test_another_file_is_left_alone(self):
+        write(self.position, "3 notes\n")
+        self.assertEqual((self.start().wait(LIMIT), read(self.position)), (1, "3 notes\n"))
 
 
 if __name__ == "__main__":

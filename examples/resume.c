@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: MIT
+ *
+ * Prints the changes of groups and resources, and stores its position in a file. The next run
+ * resumes there, so it also prints what happened in between. The position is stored after an event
+ * is handled: if the program is killed, it may repeat that event, but skips none.
+ * Usage: resume FILE */
+#include <err.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <windows.h>
+
+#include <clusport.h>
+
+static void exit_on_error(const char *function, DWORD error)
+{
+    if (error != ERROR_SUCCESS)
+        errx(1, "%s: error %u %s", function, error, ClusportGetReason());
+}
+
+/* Returns FALSE if the file does not exist yet. */
+static BOOL read_position_file(const char *path, CLUSPORT_POSITION *position)
+{
+    FILE *file = fopen(path, "r");
+    if (!file && errno == ENOENT)
+        return FALSE;
+    if (!file)
+        err(1, "cannot read %s", path);
+    char revision[20];
+    if (fscanf(file, "revision %19[0-9] of %31s", revision, position->szHistory) != 2)
+        errx(1, "%s is not a position file of this program", path);
+    position->ullRevision = strtoull(revision, NULL, 10);
+    fclose(file);
+    return TRUE;
+}
+
+/* Replaces the file atomically, so that a crash leaves either the old position or the new one. */
+static void write_position_file(const char *path, HCHANGE port)
+{
+    CLUSPORT_POSITION position = {.cbSize = sizeof position};
+    const DWORD error = ClusportGetPosition(port, &position);
+    if (error == ERROR_IO_PENDING) /* the port is still reporting a new history */
+        return;
+    exit_on_error("ClusportGetPosition", error);
+
+    char temporary[4096];
+    if (snprintf(temporary, sizeof temporary, "%s.XXXXXX", path) >= (int)sizeof temporary)
+        errx(1, "the path is too long");
+    const unsigned long long revision = position.ullRevision;
+    const int fd = mkstemp(temporary);
+    if (fd < 0 || dprintf(fd, "revision %llu of %s\n", revision, position.szHistory) < 0 ||
+        fsync(fd) != 0 || close(fd) != 0 || rename(temporary, path) != 0)
+        err(1, "cannot write %s", path);
+}
+
+int main(int argc, char **argv)
+{
+    if (argc != 2)
+        errx(2, "usage: resume FILE");
+    CLUSPORT_POSITION stored = {0};
+    const BOOL has_position = read_position_file(argv[1], &stored);
+    HCLUSTER cluster = OpenCluster(NULL);
+    if (!cluster)
+        exit_on_error("OpenCluster", GetLastError());
+
+    /* The history's name lets the port notice that the cluster was restored or replaced. */
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof options,
+                                      .fSince = has_position,
+                                      .ullSince = stored.ullRevision,
+                                      .pszHistory = stored.szHistory};
+    const CLUSPORT_FILTER filter = {.cbSize = sizeof filter, .pszKinds = "group.*,resource.*"};
+    HCHANGE port;
+    exit_on_error("ClusportCreatePort", ClusportCreatePort(cluster, &filter, 1, &options, &port));
+
+    for (;;) {
+        write_position_file(argv[1], port);
+        CLUSPORT_NOTIFICATION *event;
+        exit_on_error("ClusportGetNotification", ClusportGetNotification(port, INFINITE, &event));
+        if (strcmp(event->pszKind, "port.lost") == 0)
+            wprintf(L"events were lost; read the cluster's state again\n");
+        else
+            wprintf(L"%hs %ls\n", event->pszKind, event->pszName);
+        if (fflush(stdout) != 0 || ferror(stdout))
+            err(1, "cannot print the event");
+        ClusportFreeNotification(event);
+    }
+}
