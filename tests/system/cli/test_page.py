@@ -277,7 +277,7 @@ class Cluster(ClusterInBrowser):
         self.browser.wait_for_text("problem-list", "are DOWN")  # a status that was read during the loss may lack the node
         self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage"),
                          r"(?s)^✕ Critical\s+Since .*are DOWN: node2 was lost.*Affects: .*Open outage 1$")
-        self.assertIn("1 problem,", self.browser.text("summary"))
+        self.assertIn("1 problem · Quorum OK", self.browser.text("summary"))
         self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
                   origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
         self.report_groups(names, "Online", "3")

@@ -39,14 +39,14 @@ function showSummary(status, isConnected) {
         : count || !isKnown ? SEVERITIES.warning : noteCount ? SEVERITIES.info : ["good", "✓"];
     const verdict = `${symbol} ` +
         ([count && countText(count, "problem"), noteCount && countText(noteCount, "note")].filter(Boolean).join(", ") || "No problems");
-    const lack = status.journals?.lacks_only_leader ? "without a ClusPort leader" : "without quorum";
-    const quorum = status.corosync_wait ? "Corosync is waiting" : {true: "with quorum", false: lack}[status.quorate] || "quorum unknown";
+    const lack = status.journals?.lacks_only_leader ? "No ClusPort leader" : "No quorum";
+    const quorum = status.corosync_wait ? "Corosync is waiting" : {true: "Quorum OK", false: lack}[status.quorate] || "Quorum unknown";
     const share = (objects, state, noun) => `${objects.filter(o => o.state === state).length.toLocaleString("en")} of ` +
         `${countText(objects.length, noun)} ${state.toLowerCase()}`;
     if (isConnected)
         document.title = `${verdict} – ${status.cluster}`;
     setText("cluster", status.cluster);
-    setText("summary", `${verdict}, ${quorum}${isConnected ? "" : " (last known)"}`);
+    setText("summary", `${verdict} · ${quorum}${isConnected ? "" : " (last known)"}`);
     $("summary").className = `state ${look}`;
     setText("counts", `${share(status.nodes, "Up", "node")} · ${share(status.groups, "Online", "group")}${status.stale ? " (last known)" : ""}`);
     setText("silence", silence ? `⚠ Messages are silenced until ${timeText(Date.parse(silence.until))}, by ${silence.by}` +
