@@ -73,7 +73,7 @@ _clusport() {
             target+=("${words[i]}")
             ;;
         --from) target=(--from); ((i++)) ;;
-        --host | --format | --state | --group | --reason | --since | --until) ((i++)) ;;
+        --host | --format | --state | --group | --node | --timeout | --reason | --since | --until) ((i++)) ;;
         --type) ((i++)); type=${words[i]//\\/}; type=${type//[\"\']/} ;;
         --common) common=yes ;;
         -*) ;;
@@ -102,7 +102,7 @@ _clusport() {
         cluster) if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command"); elif [ "$verb" = maintenance ]; then choices=$'on\noff'; fi ;;
         group)
             if [ -z "$verb" ]; then choices=$(_clusport_verbs "$command")
-            elif [ "$verb" = owners ] && [ -n "$name" ]; then choices=$(_clusport_names node)
+            elif [[ $verb == owners || $verb == move ]] && [ -n "$name" ]; then choices=$(_clusport_names node)
             elif [ "$verb" = set ] && [ -n "$name" ]; then choices=$(_clusport_common group "$name" =; echo SingleNode=)
             else choices=$(_clusport_names group); fi
             ;;

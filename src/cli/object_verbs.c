@@ -226,7 +226,7 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
 static int change_object_state(struct cli *cli, int argc, char **argv, enum state_request request)
 {
     const enum cli_object_type type = cli->command->object_type;
-    const char *name, *node_name = NULL;
+    const char *node_name = NULL;
     bool waits = false;
     DWORD timeout = INFINITE;
     const struct option options[] = {
@@ -234,9 +234,16 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         {.name = "--timeout", .duration_ms = &timeout},
         {.name = type == CLI_GROUP ? "--node" : NULL, .text = &node_name},
         {0}};
-    if (cli_take_name(cli, &argc, argv, options, 0, type == CLI_GROUP ? "GROUP" : "RESOURCE",
-                      &name) != 0)
+    if (cli_take_options(cli, &argc, argv, options, 0) != 0)
         return EXIT_USAGE;
+    if (argc < 2)
+        return cli_usage(cli, "%s is missing", type == CLI_GROUP ? "GROUP" : "RESOURCE");
+    const char *name = argv[1];
+    int next = 2;
+    if (request == REQUEST_MOVE && !node_name && next < argc)
+        node_name = argv[next++];
+    if (next < argc)
+        return cli_bad_argument(cli, argv[next]);
     _cleanup_object_ struct cli_object node =
         node_name ? cli_object_open(cli, CLI_NODE, node_name) : (struct cli_object){0};
     if (node_name && !node.handle)

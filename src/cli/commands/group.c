@@ -274,7 +274,7 @@ static const struct verb verbs[] = {
     {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online,
      EFFECT_PREVIEWED},
     {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
-    {"move", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_group_move,
+    {"move", "GROUP [[--node] NODE] [--wait] [--timeout DURATION]", verb_group_move,
      EFFECT_PREVIEWED},
     {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend, EFFECT_ACTS},
     {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend, EFFECT_ACTS},
@@ -285,6 +285,7 @@ const struct command command_group = {
     .name = "group",
     .summary = "manage groups of resources that start, stop and move together",
     .help = "owners: set the group's preferred nodes, most preferred first.\n"
+            "move: move the group to NODE, or to a node that the cluster chooses.\n"
             "set: change the common properties that `clusport group show` lists, such as\n"
             "Priority. SingleNode=1 exempts a group meant for one node from `clusport check`.\n"
             "On Pacemaker, owners and set can move or stop running groups at once.\n"

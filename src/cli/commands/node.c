@@ -86,7 +86,7 @@ static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE targe
 static int verb_node_pause(struct cli *cli, int argc, char **argv)
 {
     const char *name, *target_name = NULL;
-    bool drain = false, waits = false;
+    bool drain = strcmp(cli->verb->name, "drain") == 0, waits = false;
     DWORD timeout = INFINITE;
     const struct option options[] = {{.name = "--drain", .is_given = &drain},
                                      {.name = "--to", .text = &target_name},
@@ -156,6 +156,7 @@ static const struct verb verbs[] = {
     {"show", "NODE", verb_node_show},
     {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
      EFFECT_PREVIEWED},
+    {"drain", "NODE [--to NODE] [--wait [--timeout DURATION]]", verb_node_pause, EFFECT_PREVIEWED},
     {"resume", "NODE", verb_node_resume, EFFECT_PREVIEWED},
     {"evict", "NODE", verb_node_evict, EFFECT_PREVIEWED},
     {NULL},
@@ -166,6 +167,7 @@ const struct command command_node = {
     .summary = "show, pause, resume and evict nodes",
     .help = "A paused node starts no resources. Running ones stay online or, with --drain,\n"
             "move to other nodes, preferably to the one given with --to.\n"
+            "drain is short for pause --drain.\n"
             "--wait waits until all groups have left and run elsewhere (exit code 124 on\n"
             "timeout, 3 if a group runs nowhere, or a resource or the node fails).\n"
             "Groups that prefer a resumed node can move back to it.\n"

@@ -567,7 +567,8 @@ class Messages(CliTest):
                     "node show _": "node1", "export g_": "g", "resource move r --group g_": "g", "resource depend r _": "r",
                     "resource undepend r _": "r", "resource --format json show _": "r", "resource unset r f_": "fake", "wait _": "resource group node",
                     "resource unset r --common Pend_": "PendingTimeout", "wait resource _": "r", "wait --for e_": "exists", "--format _": "text json",
-                    "registry set --type q_": "qword"}
+                    "registry set --type q_": "qword", "group move g _": "node1",
+                    "group move --node node1 g_": "g", "node drain _": "node1"}
         for command in re.findall(r"(?m)^  ([a-z]+) ", self.done("--help")):
             usage = self.done(command, "--help").split("\n\n")[0]
             expected[command + " -_"] = " ".join({"--cluster", "--host", "--format", "--socket", "--help", *re.findall(r"(?<![\w-])-[\w-]+", usage)})

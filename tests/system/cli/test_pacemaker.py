@@ -323,6 +323,19 @@ class Pacemaker(PacemakerTest):
         self.assertEqual((code, text), (0, "node3 evicted\n"))
         self.assertIn("was not cleaned up", errors)
 
+    def test_short_forms_of_move_and_drain(self):
+        self.start(**WEB)
+        self.assertIn("cannot open node 'node9'", self.refused(1, "group", "move", "web", "node9"))
+        for line in "move web node2 node3", "move web node3 --node node2", "offline web node3":
+            self.assertIn("'node3'", self.refused(2, "group", *line.split()))
+        self.do("group move web node2 --dry-run", "node drain node1 --dry-run")
+        self.assertEqual(self.requests, [])
+        self.effects["move"] = lambda _: self.report_web("Online", "2")
+        self.do("group move web node2 --wait", "node drain node2 --to node3")
+        move, drain = self.requests
+        self.assertEqual((move["command"], move["node"]), ("move", "2"))
+        self.assertEqual((drain["node"], drain["drain"], drain["to"]), ("2", True, "3"))
+
     def test_moves_and_owners(self):
         self.start(**WEB)
         self.effects["move"] = lambda _: self.report_web("Online", "2")
