@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: MIT
-"""Makes edited copies of released tests, as the file `edits` says."""
+"""Edits released tests, as the file `edits` says."""
 
+import fcntl
 import os
 import re
 import shutil
 from typing import NamedTuple
 
 from files import read, write
-from release import Release, git, read_released
+from release import Release, git, read_released, run_logged
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 
@@ -20,15 +21,17 @@ class Edit(NamedTuple):
 
 def read_edits() -> list[Edit]:
     edits = []
-    path = old = ""
+    paths: list[str] = []
+    old: list[str] = []
     for line in read(f"{HERE}/edits").splitlines():
         if line.startswith("tests/") and not old:
-            path = line
-        elif line.startswith("- ") and not old:
-            old = line[2:]
+            paths = line.split()
+        elif line.startswith("- "):
+            old.append(line[2:])
         elif line.startswith("+ ") and old:
-            edits.append(Edit(path, old, line[2:]))
-            old = ""
+            new = [*old[:-1], line[2:]]
+            edits += [Edit(path, "\n".join(old), "\n".join(new)) for path in paths]
+            old = []
         elif line and not line.startswith("#"):
             raise ValueError(f"{HERE}/edits has an unexpected line: {line}")
     return edits
@@ -39,11 +42,34 @@ def apply_edit(edit: Edit, text: str) -> str:
     return re.sub(start + re.escape(edit.old), lambda _: edit.new, text, flags=re.M)
 
 
+def read_original(commit: str, path: str) -> str:
+    """Returns an empty text if the release has no such file."""
+    return git("show", f"{commit}:{path}", capture_output=True, text=True).stdout
+
+
 def is_stale(edit: Edit) -> bool:
     """Returns whether the edit changes no release."""
-    texts = (git("show", f"{commit}:{edit.path}", capture_output=True, text=True).stdout
-             for commit in read_released())
+    texts = (read_original(commit, edit.path) for commit in read_released())
     return all(apply_edit(edit, text) == text for text in texts)
+
+
+def edit_programs(released: Release) -> None:
+    """Edits the tests in C in the release's folder, and compiles them with its own headers."""
+    edits = [edit for edit in read_edits() if edit.path.endswith(".c")]
+    record = f"{released.folder}/edited"  # An edit that is withdrawn must be undone.
+    with open(f"{released.folder}/lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        paths = {edit.path for edit in edits}
+        paths.update(read(record).split() if os.path.exists(record) else [])
+        write(record, "\n".join(paths))
+        for path in paths:
+            text = read_original(released.commit, path)
+            for edit in edits:
+                if edit.path == path:
+                    text = apply_edit(edit, text)
+            if text and text != read(f"{released.source}/{path}"):
+                write(f"{released.source}/{path}", text)
+        run_logged(f"{released.folder}/log", "ninja", "-C", released.build)
 
 
 def edit_tests(released: Release, folder: str) -> list[tuple[str, str]]:
@@ -51,7 +77,7 @@ def edit_tests(released: Release, folder: str) -> list[tuple[str, str]]:
     copies = {}
     for edit in read_edits():
         original = f"{released.source}/{edit.path}"
-        if not os.path.exists(original):
+        if edit.path.endswith(".c") or not os.path.exists(original):
             continue
         if original not in copies:
             copies[original] = shutil.copy(original, f"{folder}/{edit.path.replace('/', '-')}")

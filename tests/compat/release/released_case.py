@@ -3,7 +3,7 @@
 
 It accepts any wording. Most cases read texts for people beside JSON and exit codes, so only those
 assertions are left out. Their arguments still run the commands, and check the exit codes. A search
-for something that must be absent, such as a secret, stays.
+for something that must be absent, such as a secret, stays, and so does one for a secret's mask.
 
 edits.py appends this file to the release's harness.py, which each test imports."""
 
@@ -21,11 +21,11 @@ class ReleasedCase(unittest.TestCase):
         pass
 
     def assertIn(self, member, container, msg=None) -> None:
-        if not isinstance(container, str):
+        if not isinstance(container, str) or "***" in member:
             super().assertIn(member, container, msg)
 
     def assertRegex(self, text, expected_regex, msg=None) -> None:
-        if not isinstance(text, str):
+        if not isinstance(text, str) or "(?!" in str(expected_regex):
             super().assertRegex(text, expected_regex, msg)
 
     def check_released_schema(self, value: object, schema: dict) -> object:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The programs and tests of a released version, as they were compiled then, with parts of today's version in place of their
+"""The programs and tests of a released version, compiled with its headers, with parts of today's version in place of their
 own. Each set of parts is what a machine has after an upgrade of some of its packages, or while programs still run that have
 loaded the old library."""
 
@@ -12,7 +12,7 @@ import subprocess
 import tempfile
 from typing import NamedTuple
 
-from edits import edit_harness, edit_tests, is_stale, read_edits
+from edits import edit_harness, edit_programs, edit_tests, is_stale, read_edits
 from files import read
 
 # An upgrade replaces these parts together: today's paths in the build folder, and in the source folder.
@@ -145,6 +145,7 @@ def check(released, today, report):
     report.begin("Edits of released tests")
     stale = [f"{edit.path} never had: {edit.old}" for edit in read_edits() if is_stale(edit)]
     report.compared("tests/compat/release/edits", stale)
+    edit_programs(released)
     for test_set in SETS:
         check_set(released, today, report, test_set)
     report.check_listed_cases(select_tests(released, [".*"]))
