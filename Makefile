@@ -133,11 +133,11 @@ check-selinux:   ## adds the SELinux module to the compiled policy POLICY=FILE, 
 
 # ---- Before a release ----
 
-release-check: setup ## says whether to release, after CI and all suites below: hours, resumable; ONLY=SUITE, AGAIN=SUITE (root)
-	@set -f; tests/release/verdict --only $(ONLY) --again $(AGAIN)
+release-check: setup ## says whether to release, after the core of the checks; FULL=1 for all, ONLY=SUITE for some (root)
+	@set -f; tests/release/verdict --only $(ONLY) $(if $(filter-out 0,$(FULL)),--full)
 
-release-table:   ## what has passed, failed or not run so far (root)
-	@set -f; tests/release/verdict --table --only $(ONLY)
+release-table:   ## what has passed, failed, expired or not run, and on which commit (root)
+	@set -f; tests/release/verdict --table --only $(ONLY) $(if $(filter-out 0,$(FULL)),--full)
 
 # ---- Its suites; ONLY="WORD WORD" selects checks by their names ----
 

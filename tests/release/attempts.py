@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MIT
 """The attempts at the checks of a release, and what follows from them. They are Meson's own logs,
-whose names are NUMBER-COMMIT-SUITE.json. No log is changed after its run."""
+whose names are VERSION/NUMBER-COMMIT-SUITE.json. No log is changed after its run."""
 
 import dataclasses
 import json
@@ -8,7 +8,7 @@ import pathlib
 import re
 from typing import Any, Iterator
 
-PASSED, FAILED, NOT_RUN = "passed", "FAILED", "did not run"
+PASSED, FAILED, EXPIRED, NOT_RUN = "passed", "FAILED", "expired", "did not run"
 
 
 @dataclasses.dataclass
@@ -16,12 +16,14 @@ class Attempt:
     commit: str
     result: str
     remark: str
-    is_current: bool  # whether its commit has the same files as the one that is checked
+    is_current: bool = False  # whether the files that the check reads are still the same
 
 
 @dataclasses.dataclass
 class Check:
     name: str
+    command: str
+    is_core: bool
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
 
     @property
@@ -30,23 +32,33 @@ class Check:
 
     @property
     def standing(self) -> Attempt:
-        """The attempt that counts. A verdict on the current files is final."""
-        for attempt in self.attempts:
-            if attempt.is_current and attempt.result != NOT_RUN:
+        """The attempt that counts. A verdict on the current files is final, and only a pass ends
+        an earlier failure."""
+        verdicts = [attempt for attempt in self.attempts if attempt.result != NOT_RUN]
+        for attempt in verdicts:
+            if attempt.is_current:
                 return attempt
-        return self.attempts[-1] if self.attempts else Attempt("", NOT_RUN, "", False)
+        last = self.attempts[-1] if self.attempts else Attempt("", NOT_RUN, "")
+        if not verdicts:
+            return last
+        if verdicts[-1].result == FAILED:
+            return verdicts[-1]
+        remark = f"did not run on {last.commit}: {last.remark}" if last.result == NOT_RUN else ""
+        return Attempt(verdicts[-1].commit, EXPIRED, remark)
 
     @property
     def is_due(self) -> bool:
-        if self.standing.result == FAILED:
-            return not self.standing.is_current
-        return self.standing.result == NOT_RUN
+        return self.standing.result == NOT_RUN or not self.standing.is_current
+
+    @property
+    def is_required(self) -> bool:
+        return self.is_core or self.standing.result == FAILED
 
 
 def interpret(entry: dict[str, Any], log: pathlib.Path) -> tuple[str, str]:
     """Returns the result of an entry in a log, and a remark on it."""
     said = entry.get("stdout", "") + "\n" + entry.get("stderr", "")
-    text_log = log.with_suffix(".txt").name
+    text_log = f"{log.parent.name}/{log.stem}.txt"
     if entry["result"] == "OK":
         sums = re.findall(r"(?:^\d+ passed, 0 failed, |^OK \(skipped=)(\d+)", said, re.M)
         skipped = int(sums[-1]) if sums else 0
@@ -62,19 +74,19 @@ def interpret(entry: dict[str, Any], log: pathlib.Path) -> tuple[str, str]:
 
 
 def list_logs(folder: pathlib.Path) -> list[pathlib.Path]:
-    return sorted(folder.glob("[0-9][0-9][0-9][0-9]-*-*.json"))
+    return sorted(folder.glob("*/[0-9][0-9][0-9][0-9]-*-*.json"), key=lambda log: log.name)
 
 
 def commit_of(log: pathlib.Path) -> str:
     return log.name.split("-")[1]
 
 
-def name_next_log(folder: pathlib.Path, commit: str, suite: str) -> pathlib.Path:
+def name_next_log(folder: pathlib.Path, version: str, commit: str, suite: str) -> pathlib.Path:
     last = max((int(log.name[:4]) for log in list_logs(folder)), default=0)
-    return folder / f"{last + 1:04}-{commit}-{suite}.json"
+    return folder / version / f"{last + 1:04}-{commit}-{suite}.json"
 
 
-def read_log(log: pathlib.Path, is_current: bool) -> Iterator[tuple[str, Attempt]]:
+def read_log(log: pathlib.Path) -> Iterator[tuple[str, Attempt]]:
     """Yields each attempt with the name of its check."""
     for line in log.read_text(encoding="utf-8", errors="replace").split("\n"):
         try:
@@ -83,7 +95,7 @@ def read_log(log: pathlib.Path, is_current: bool) -> Iterator[tuple[str, Attempt
             continue
         name = entry["name"].rpartition(" / ")[2]
         result, remark = interpret(entry, log)
-        yield name, Attempt(commit_of(log), result, remark, is_current)
+        yield name, Attempt(commit_of(log), result, remark)
 
 
 def record_no_run(checks: list[Check], log: pathlib.Path, reason: str) -> None:

@@ -1,5 +1,5 @@
 # The checks before a release. They are a Meson project of their own, so that `meson test` in a
-# build does not take hours. tools/check-suite runs one suite, and `verdict` all of them,
+# build does not take hours. tools/check-suite runs one suite, and `verdict` the core,
 # in this order. A check is a line for the shell: see `run`. What it needs first is in `prepare`.
 project('checks', meson_version: '>=0.61.0')
 
@@ -94,11 +94,26 @@ suites = {
   'machines': machines,
   'kernel': {'tests': 'tests/machines/test_kernel.py "$BUILD"'},
 }
+
+# The core must end within two hours on two CPUs; all other checks are "extended". CI tries the
+# stored data of all releases, in promises-data. There is time for only one month.
+previous = listed['parts'][0].split()[0]
+core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month']
+foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
+  core += [f'cluster.@name@', f'cluster-13.@name@']
+endforeach
+foreach name : release.keys()
+  if name.startswith(previous)
+    core += f'release.@name@'
+  endif
+endforeach
+
 foreach suite, checks : suites
   foreach name, command : checks
     # Guests and pcs need the CPUs to themselves, and a release's own tests run many at once.
     is_alone = suite == 'machines' or name == 'eviction' or name.endswith('.released_tests')
-    test(f'@suite@.@name@', run, args: command, suite: suite, timeout: time_limit,
+    labels = f'@suite@.@name@' in core ? [suite] : [suite, 'extended']
+    test(f'@suite@.@name@', run, args: command, suite: labels, timeout: time_limit,
       is_parallel: not is_alone)
   endforeach
 endforeach

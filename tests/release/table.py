@@ -3,7 +3,7 @@
 
 import collections
 
-from attempts import FAILED, NOT_RUN, PASSED, Check
+from attempts import EXPIRED, FAILED, NOT_RUN, PASSED, Check
 
 
 def describe(check: Check) -> tuple[str, str, str]:
@@ -16,8 +16,10 @@ def describe(check: Check) -> tuple[str, str, str]:
     return standing.result, standing.commit or "-", "; ".join(remarks)
 
 
-def print_table(checks: list[Check], names_each: bool) -> None:
+def print_table(heading: str, checks: list[Check], names_each: bool) -> None:
     """Checks of one suite with the same outcome share a row, unless they have ever failed."""
+    if not checks:
+        return
     sizes = collections.Counter(check.suite for check in checks)
     groups = collections.defaultdict(list)
     for check in checks:
@@ -25,29 +27,26 @@ def print_table(checks: list[Check], names_each: bool) -> None:
         label = check.name if names_each or has_failed else check.suite
         groups[label, describe(check)].append(check.name)
 
-    rows = [("CHECK", "RESULT", "COMMIT", "")]
+    rows = [(heading, "RESULT", "COMMIT", "")]
     for (label, outcome), names in groups.items():
         title = names[0] if len(names) == 1 else f"{label}: {len(names)} of {sizes[label]}"
         rows.append((title, *outcome))
     width = max(len(row[0]) for row in rows)
     for title, result, commit, remarks in rows:
         print(f"{title:{width}}  {result:11}  {commit:8}  {remarks}".rstrip())
+    print()
 
 
-def print_verdict(checks: list[Check], candidate: str) -> bool:
+def print_verdict(checks: list[Check], candidate: str, command: str) -> bool:
     """Returns whether to release."""
     counts = collections.Counter(check.standing.result for check in checks)
-    print(f"{counts[PASSED]} passed, {counts[FAILED]} failed, {counts[NOT_RUN]} did not run")
+    print(f"{counts[PASSED]} passed, {counts[FAILED]} failed, {counts[EXPIRED]} expired, "
+          f"{counts[NOT_RUN]} did not run")
     if counts[FAILED]:
         print(f"Do not release {candidate}. A failed check runs again once a fix is committed.")
         return False
-    if counts[NOT_RUN]:
-        print(f"No verdict on {candidate} yet. 'make release-check' runs what is missing.")
+    if counts[EXPIRED] or counts[NOT_RUN]:
+        print(f"No verdict on {candidate} yet. '{command}' runs what is missing.")
         return False
-    earlier = sum(not check.standing.is_current for check in checks)
-    if earlier:
-        print(f"Release {candidate}, unless a later commit can affect the {earlier} that passed on"
-              " earlier ones.\nAGAIN=\"SUITE CHECK\" repeats some of them, and AGAIN='*' all.")
-    else:
-        print(f"Release {candidate}.")
+    print(f"Release {candidate}.")
     return True

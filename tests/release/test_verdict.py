@@ -22,13 +22,17 @@ foreach name : {CHECKS}
     args: f'cd $STAGE; echo @name@ >>ran; . ./@name@')
 endforeach
 """
+EXTENDED = """test('far.d', find_program('run'), suite: ['far', 'extended'],
+  args: 'cd $STAGE; echo far.d >>ran; . ./far.d')
+"""
 
 
 class Verdict(unittest.TestCase):
     def setUp(self):
         self.stage = self.enterContext(tempfile.TemporaryDirectory(prefix="clusport-verdict-"))
         self.source = f"{self.stage}/source"
-        shutil.copytree(f"{SOURCE}/tests/release", f"{self.source}/tests/release")
+        shutil.copytree(f"{SOURCE}/tests/release", f"{self.source}/tests/release",
+                        ignore=shutil.ignore_patterns("test_*"))
         shutil.copytree(f"{SOURCE}/tools", f"{self.source}/tools", symlinks=True)
         shutil.copy(f"{SOURCE}/Makefile", self.source)
         write(f"{self.source}/tests/release/meson.build", PROJECT)
@@ -47,9 +51,10 @@ class Verdict(unittest.TestCase):
                                *arguments], cwd=self.source, check=True, capture_output=True,
                               text=True).stdout.strip()
 
-    def commit(self, file=None):
+    def commit(self, file=None, text="1.1\n"):
         if file:
-            write(f"{self.source}/{file}", "1.1\n")
+            os.makedirs(os.path.dirname(f"{self.source}/{file}"), exist_ok=True)
+            write(f"{self.source}/{file}", text)
         self.git("add", "--all")
         self.git("commit", "--allow-empty", "--message", "change")
         return self.git("rev-parse", "--short=8", "HEAD")
@@ -74,33 +79,70 @@ class Verdict(unittest.TestCase):
         self.let("one.a", "false")
         self.let("one.b", 'test -z "$CLUSPORT_ROUNDS"')
         said = self.make("release-check", runs=CHECKS)
-        self.assertIn(f"one.a FAILED {self.first} see 0001-{self.first}-one.txt", said)
-        self.assertIn("2 passed, 1 failed, 0 did not run\nDo not release", said)
+        self.assertIn(f"one.a FAILED {self.first} see 1.0/0001-{self.first}-one.txt", said)
+        self.assertIn("2 passed, 1 failed, 0 expired, 0 did not run\nDo not release", said)
 
         self.let("one.a", "true")
         self.commit()
-        self.make("release-check", "AGAIN=one", runs=[])
+        self.make("release-check", runs=[])
         fix = self.commit("fix")
-        said = self.make("release-check", runs=["one.a"], succeeds=True)
-        self.assertIn(f"one.a passed {fix} failed on {self.first}\none.b passed {self.first}", said)
-        self.assertIn("can affect the 2 that passed on earlier ones", said)
-
-        said = self.make("release-check", "AGAIN=*", "ONLY=one", runs=["one.b"])
-        self.assertIn(f"two.c did not run {fix} to be repeated", said)
+        said = self.make("release-check", "ONLY=one", runs=CHECKS[:2])
+        self.assertIn(f"one.a passed {fix} failed on {self.first}", said)
+        self.assertIn(f"two.c expired {self.first}", said)
         said = self.make("release-check", runs=["two.c"], succeeds=True)
         self.assertIn(f"Release 1.0 at {fix}.", said)
 
-        self.commit("VERSION")
-        self.assertIn("one: 2 of 2 did not run", self.make("release-table", runs=[]))
         self.git("checkout", self.first)
         self.commit("other-branch")
         self.assertIn("one.a FAILED", self.make("release-table", runs=[]))
+
+    def test_a_change_expires_the_checks_that_read_it(self):
+        names = ["ci.run", "deb.bare", "cluster.test_left", "cluster.test_right"]
+        for name in names:
+            self.let(name, "true")
+        self.commit("src/product.c")
+        self.commit("tests/cluster/helper.py", "import test_base")
+        passed = self.commit("tests/release/meson.build", PROJECT.replace(str(CHECKS), str(names)))
+        self.make("release-check", runs=names, succeeds=True)
+
+        def expired():
+            said = self.make("release-table", "ONLY=*", runs=[])
+            return re.findall(r"^(\S+) expired", said, re.M)
+
+        for file, readers in {"CONTRIBUTING.md": names[:1], "README.md": names[:2],
+                              "tests/cluster/test_left.py": ["ci.run", "cluster.test_left"],
+                              "tests/cluster/test_base.py": ["ci.run", *names[2:]],
+                              "tests/unheard-of": names}.items():
+            self.commit(file)
+            self.assertEqual(expired(), readers, file)
+            self.git("reset", "--hard", passed)
+        self.git("mv", "src/product.c", "product.md")
+        self.commit()
+        self.assertEqual(expired(), names)
+
+    def test_an_extended_check_counts_only_if_it_fails(self):
+        broken = self.commit("tests/release/meson.build", PROJECT + EXTENDED)
+        self.let("far.d", "false")
+        self.assertIn("far.d did not run", self.make("release-check", runs=CHECKS, succeeds=True))
+        self.make("release-check", "FULL=1", runs=["far.d"])
+
+        fix = self.commit("VERSION")
+        self.let("far.d", "exit 77")
+        said = self.make("release-check", runs=[*CHECKS, "far.d", "far.d"])
+        self.assertIn(f"far.d FAILED {broken}", said)
+        self.let("far.d", "true")
+        self.make("release-check", runs=["far.d"], succeeds=True)
+
+        self.commit("change")
+        said = self.make("release-check", runs=CHECKS, succeeds=True)
+        self.assertIn(f"far.d expired {fix}", said)
+        self.make("release-table", "FULL=1", runs=[])
 
     def test_failure_outlasts_a_closed_pipe_and_an_amend(self):
         self.make("release-check", runs=CHECKS, succeeds=True)
         broken = self.commit("change")
         self.let("two.c", "false")
-        with self.start("release-check", "AGAIN=two") as process:
+        with self.start("release-check", "ONLY=two") as process:
             self.assertTrue(any(line.startswith("== two") for line in process.stdout))
         self.git("reset", "--soft", self.first)
         self.commit("amended")
@@ -124,7 +166,7 @@ class Verdict(unittest.TestCase):
         until(lambda: os.path.exists(f"{self.stage}/up"))
         self.assertIn("another run is under way", self.make("release-check", runs=[]))
         os.killpg(process.pid, signal.SIGINT)
-        self.assertIn("1 passed, 0 failed, 2 did not run", process.communicate(timeout=LIMIT)[0])
+        self.assertIn("1 passed, 0 failed, 0 expired, 2 did not run", process.communicate(timeout=LIMIT)[0])
         with open(f"{self.stage}/held", "rb") as held:
             fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
 
@@ -138,7 +180,7 @@ class Verdict(unittest.TestCase):
         self.make("release-check", runs=CHECKS[1:], succeeds=True)
 
     def test_mistakes_are_refused(self):
-        self.assertIn("no suite or check 'won'", self.make("release-check", "AGAIN=won", runs=[]))
+        self.assertIn("no suite or check 'won'", self.make("release-check", "ONLY=won", runs=[]))
         write(f"{self.source}/VERSION", "2\n")
         self.assertIn("commit or stash", self.make("release-check", runs=[]))
 
@@ -149,6 +191,9 @@ class Verdict(unittest.TestCase):
         releases = read(f"{SOURCE}/CONTRIBUTING.md").partition("### The verdict")[2]
         self.assertEqual(re.findall(r"^\| `([\w-]+)` \|", releases, re.M),
                          list(dict.fromkeys(test["name"].split(".")[0] for test in tests)))
+        core = [test["name"] for test in tests if "checks:extended" not in test["suite"]]
+        self.assertEqual(re.findall(r"^\| `([\w-]+)` \|.*\| \S.* \|$", releases, re.M),
+                         list(dict.fromkeys(name.split(".")[0] for name in core)))
 
 
 if __name__ == "__main__":
