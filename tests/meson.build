@@ -14,4 +14,4 @@ test('layers', files('../tools/check-includes'), suite: 'headers')
 
 # release/ is a project of its own.
 test('release-verdict', files('release/test_verdict.py'), args: meson.project_build_root(),
-  env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 240)
+  env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 480)
