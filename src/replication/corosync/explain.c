@@ -242,8 +242,9 @@ static struct absence find_own_absence(const struct corosync_replication *c)
                 "Pacemaker works, but programs get no events: this node waits for %s, because a "
                 "majority of the nodes that have the cluster's journal must be present",
                 names),
-            strdup("start the missing nodes, which may have newer changes; if they are switched "
-                   "off and permanently lost, 'clusport recover' continues without those changes")};
+            strdup("start the missing nodes, which may have newer changes (one may be enough); if "
+                   "they are switched off and permanently lost, 'clusport recover' continues "
+                   "without those changes")};
     return (struct absence){
         text_format("this node waits for %s, because a majority of the nodes that have the "
                     "cluster's journal must be present",
