@@ -207,16 +207,35 @@ static void test_short_times_get_a_note(void **state)
 
 static void test_suggestions(void **state)
 {
-    static const char *const known[] = {"list",  "show",   "create", "delete",  "watch",  "pause",
-                                        "pulse", "resume", "backup", "offline", "online", "ax"};
-    static const char *const cases[][2] = {
-        {"add", "create"},    {"NEW", "create"},  {"make", "create"},     {"remove", "delete"},
-        {"rm", "delete"},     {"del", "delete"},  {"ls", "list"},         {"info", "show"},
-        {"describe", "show"}, {"log", "watch"},   {"logs", "watch"},      {"events", "watch"},
-        {"standby", "pause"}, {"drain", "pause"}, {"unpause", "resume"},  {"restore", "backup"},
-        {"CR", "create"},     {"c", ""},          {"lst", "list"},        {"lxt", ""},
-        {"lxxt", "list"},     {"lxxx", ""},       {"onlne", "online"},    {"puse", "pause"},
-        {"oxxxine", ""},      {"oxxxlinee", ""},  {"oxxlinee", "offline"}};
+    static const char *const known[] = {"list",   "show",  "create", "delete", "watch",
+                                        "pause",  "pulse", "resume", "backup", "offline",
+                                        "online", "ax",    "drain"};
+    static const char *const cases[][2] = {{"add", "create"},
+                                           {"NEW", "create"},
+                                           {"make", "create"},
+                                           {"remove", "delete"},
+                                           {"rm", "delete"},
+                                           {"del", "delete"},
+                                           {"ls", "list"},
+                                           {"info", "show"},
+                                           {"describe", "show"},
+                                           {"log", "watch"},
+                                           {"logs", "watch"},
+                                           {"events", "watch"},
+                                           {"standby", "drain"},
+                                           {"unpause", "resume"},
+                                           {"restore", "backup"},
+                                           {"CR", "create"},
+                                           {"c", ""},
+                                           {"lst", "list"},
+                                           {"lxt", ""},
+                                           {"lxxt", "list"},
+                                           {"lxxx", ""},
+                                           {"onlne", "online"},
+                                           {"puse", "pause"},
+                                           {"oxxxine", ""},
+                                           {"oxxxlinee", ""},
+                                           {"oxxlinee", "offline"}};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct suggestion s = {.given = cases[i][0]};
