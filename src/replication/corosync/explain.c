@@ -122,6 +122,16 @@ static struct absence explain_stall(enum stall stall, const char *leader)
     }
 }
 
+/* Pacemaker's quorum may be old news, so a minority is not invited to recover. */
+static char *advise_beside_working_pacemaker(const struct corosync_replication *c)
+{
+    const bool is_minority = 2 * c->membership.member_count < c->membership.configured_count;
+    return text_format("start the missing nodes, which may have newer changes (one may be enough); "
+                       "if they are switched off and permanently lost, %s",
+                       is_minority ? "see 'man clusport'"
+                                   : "'clusport recover' continues without those changes");
+}
+
 /* Without quorum, the other half is probably the one that works. */
 static bool would_fencing_help(const struct corosync_replication *c,
                                const struct replica_info *info)
@@ -242,9 +252,7 @@ static struct absence find_own_absence(const struct corosync_replication *c)
                 "Pacemaker works, but programs get no events: this node waits for %s, because a "
                 "majority of the nodes that have the cluster's journal must be present",
                 names),
-            strdup("start the missing nodes, which may have newer changes (one may be enough); if "
-                   "they are switched off and permanently lost, 'clusport recover' continues "
-                   "without those changes")};
+            advise_beside_working_pacemaker(c)};
     return (struct absence){
         text_format("this node waits for %s, because a majority of the nodes that have the "
                     "cluster's journal must be present",
