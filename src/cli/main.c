@@ -259,15 +259,19 @@ static int refuse_command(const struct cli *cli, const char *given)
     return exit_code;
 }
 
-/* Returns whether the word is a verb, which people often type before the command. */
-static bool is_verb(const char *word)
+/* People often type a verb first. Returns the command that it most likely belongs to, or NULL. */
+static const char *find_command_of_verb(const char *word)
 {
-    static const char *const verbs[] = {"online", "offline", "start", "stop", "restart",
-                                        "create", "delete",  "move",  "show"};
-    for (size_t i = 0; i < ARRAY_SIZE(verbs); i++)
-        if (strcmp(word, verbs[i]) == 0)
-            return true;
-    return false;
+    static const char *const pairs[][2] = {
+        {"online", "resource"}, {"offline", "resource"}, {"start", "resource"},
+        {"stop", "resource"},   {"restart", "resource"}, {"create", "resource"},
+        {"delete", "resource"}, {"show", "resource"},    {"move", "group"},
+        {"drain", "node"},      {"pause", "node"},       {"resume", "node"},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(pairs); i++)
+        if (strcmp(word, pairs[i][0]) == 0)
+            return pairs[i][1];
+    return NULL;
 }
 
 int main(int argc, char **argv)
@@ -313,13 +317,14 @@ int main(int argc, char **argv)
     }
     const char *name = strcmp(argv[1], "--version") == 0 ? "version" : argv[1];
     cli.command = find_command(name);
-    if (!cli.command && is_verb(name) && argc > 2 && find_command(argv[2]))
+    const char *missing = cli.command ? NULL : find_command_of_verb(name);
+    if (missing && argc > 2 && find_command(argv[2]))
         return cli_usage(&cli, "the command comes before its action: clusport %s %s%s%s", argv[2],
                          name, argc > 3 ? " " : "", argc > 3 ? shell_escaped(argv[3]) : "");
-    if (!cli.command && is_verb(name))
-        return cli_usage(&cli,
-                         "the kind of object is missing; for example: clusport resource %s%s%s",
-                         name, argc > 2 ? " " : "", argc > 2 ? shell_escaped(argv[2]) : "");
+    if (missing)
+        return cli_usage(&cli, "the kind of object is missing; for example: clusport %s %s%s%s",
+                         missing, name, argc > 2 ? " " : "",
+                         argc > 2 ? shell_escaped(argv[2]) : "");
     if (!cli.command)
         return refuse_command(&cli, name);
 

@@ -182,15 +182,32 @@ static DWORD send_after_earlier_request(const struct cli_object *o, enum state_r
     return r;
 }
 
+/* Returns the name of the group's node, or NULL if it has none or does not answer. */
+static json_t *ask_owner_name(const struct cli_object *group)
+{
+    WCHAR owner[256] = L"";
+    DWORD size = ARRAY_SIZE(owner);
+    return GetClusterGroupState(group->group, owner, &size) >= 0 && *owner ? json_wide(owner)
+                                                                           : NULL;
+}
+
+static bool is_group_on_node(const struct cli_object *group, const struct cli_object *node)
+{
+    json_t *name = ask_text(node->node, CLUSCTL_NODE_GET_NAME), *owner = ask_owner_name(group);
+    const bool is_same = json_equal(name, owner);
+    json_decref(name);
+    json_decref(owner);
+    return is_same;
+}
+
 /* Prints an error if the group is not on the requested node, which may be closed. Returns whether it has printed one. */
 static bool report_other_owner(struct cli *cli, const struct cli_object *group,
                                const struct cli_object *node)
 {
-    WCHAR owner[256] = L"";
-    DWORD size = ARRAY_SIZE(owner);
-    if (!node->handle || GetClusterGroupState(group->group, owner, &size) < 0 || !*owner)
+    json_t *found = node->handle ? ask_owner_name(group) : NULL;
+    if (!found)
         return false;
-    json_t *requested = ask_text(node->node, CLUSCTL_NODE_GET_NAME), *found = json_wide(owner);
+    json_t *requested = ask_text(node->node, CLUSCTL_NODE_GET_NAME);
     const bool differs = json_string_length(requested) > 0 && !json_equal(requested, found);
     if (differs)
         cli_fail(cli, ERROR_SUCCESS,
@@ -265,6 +282,7 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
     if (request != REQUEST_ONLINE)
         warn_of_disk_users(cli, &o);
 
+    const bool stays = request == REQUEST_MOVE && node.handle && is_group_on_node(&o, &node);
     const DWORD r = send_after_earlier_request(&o, request, node.node, waits ? timeout : 0);
     print_request_warning(cli, r);
     if (r == ERROR_TIMEOUT && waits)
@@ -285,6 +303,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
                                              [REQUEST_OFFLINE] = {"is offline", "is going offline"},
                                              [REQUEST_MOVE] = {"moved", "is moving"}};
     const bool is_pending = r == ERROR_IO_PENDING;
+    if (stays && !is_pending)
+        return print_done_as(cli, "done", name, "is on %s, as before", node.name);
     return print_done_as(cli, is_pending ? "pending" : "done", name, "%s",
                          results[request][is_pending]);
 }

@@ -15,10 +15,12 @@
 static bool is_synonym(const char *given, const char *known)
 {
     static const char *const pairs[][2] = {
-        {"add", "create"},    {"new", "create"},     {"make", "create"},    {"remove", "delete"},
-        {"rm", "delete"},     {"del", "delete"},     {"ls", "list"},        {"info", "show"},
-        {"describe", "show"}, {"log", "watch"},      {"logs", "watch"},     {"events", "watch"},
-        {"standby", "drain"}, {"unpause", "resume"}, {"restore", "backup"},
+        {"add", "create"},     {"new", "create"},       {"make", "create"},
+        {"remove", "delete"},  {"rm", "delete"},        {"del", "delete"},
+        {"ls", "list"},        {"info", "show"},        {"describe", "show"},
+        {"log", "watch"},      {"logs", "watch"},       {"events", "watch"},
+        {"standby", "drain"},  {"unpause", "resume"},   {"restore", "backup"},
+        {"undrain", "resume"}, {"unstandby", "resume"},
     };
     for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++)
         if (strcasecmp(given, pairs[i][0]) == 0 && strcmp(known, pairs[i][1]) == 0)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include <clusapi.h>
 #include <jansson.h>
@@ -98,7 +99,7 @@ static int verb_node_pause(struct cli *cli, int argc, char **argv)
         return exit_code;
     if ((target_name || waits) && !drain)
         return cli_usage(cli, "%s needs --drain", target_name ? "--to" : "--wait");
-    if (target_name && strcmp(name, target_name) == 0)
+    if (target_name && strcasecmp(name, target_name) == 0)
         return cli_usage(cli, "--to must name another node, not '%s' itself", name);
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, name);
     if (!o.handle)

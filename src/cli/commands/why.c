@@ -364,7 +364,7 @@ const struct command command_why = {
             "node was last lost or fenced. `clusport history` lists incidents and outages.\n"
             "\n"
             "--outage  explain the outage of a node that has this ID\n"
-            "--logs    quote the log lines that belong to it, from this node or the files\n"
+            "--logs    quote the log lines that belong to it, or say how to find them\n"
             "--from    reconstruct it from Pacemaker's files: scheduler inputs, a directory,\n"
             "          a support report, or - for standard input",
     .reads_files = true,

@@ -122,7 +122,9 @@ offline | the kind of object is missing
 start | the kind of object is missing
 restart | the kind of object is missing
 delete | the kind of object is missing
-move | the kind of object is missing
+move web | the kind of object is missing; for example: clusport group move web$
+drain node1 | the kind of object is missing; for example: clusport node drain node1$
+node undrain node1 | node: there is no 'undrain'; there are: list, show, pause, drain, resume, evict; did you mean 'resume'
 frobnicate group | there is no command 'frobnicate'$
 """
 

@@ -335,6 +335,13 @@ class Pacemaker(PacemakerTest):
         move, drain = self.requests
         self.assertEqual((move["command"], move["node"]), ("move", "2"))
         self.assertEqual((drain["node"], drain["drain"], drain["to"]), ("2", True, "3"))
+        self.assertIn("itself", self.refused(2, "node", "drain", "node2", "--to", "NODE2"))
+
+    def test_a_move_to_the_owner_is_not_called_one(self):
+        self.start(**WEB)
+        self.effects["move"] = lambda _: self.report_web("Online", "2")
+        for said in "web moved\n", "web is on node2, as before\n":
+            self.assertEqual(self.done("group", "move", "web", "node2", "--wait"), said)
 
     def test_moves_and_owners(self):
         self.start(**WEB)
