@@ -31,7 +31,8 @@ static BOOL read_position_file(const char *path, CLUSPORT_POSITION *position)
         err(1, "cannot read %s", path);
     char revision[20];
     if (fscanf(file, "revision %19[0-9] of %31s", revision, position->szHistory) != 2)
-        errx(1, "%s is not a position file of this program", path);
+        errx(1, "%s is not a position file of this program; name a new file to start from now",
+             path);
     position->ullRevision = strtoull(revision, NULL, 10);
     fclose(file);
     return TRUE;
@@ -58,13 +59,13 @@ static void write_position_file(const char *path, HCHANGE port)
 
 int main(int argc, char **argv)
 {
-    if (argc != 2)
+    if (argc != 2 || argv[1][0] == '-')
         errx(2, "usage: resume FILE");
     CLUSPORT_POSITION stored = {0};
     const BOOL has_position = read_position_file(argv[1], &stored);
     HCLUSTER cluster = OpenCluster(NULL);
     if (!cluster)
-        exit_on_error("OpenCluster", GetLastError());
+        errx(1, "cannot open the cluster (error %u); is clusportd running?", GetLastError());
 
     /* The history's name lets the port notice that the cluster was restored or replaced. */
     const CLUSPORT_OPTIONS options = {.cbSize = sizeof options,
