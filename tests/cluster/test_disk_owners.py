@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import nodes
-from harness import until
+from harness import NoVerdict, until
 from nodes import Nodes
 
 
@@ -47,7 +47,7 @@ class Owners(Nodes):
 
     def test_storage_pauses_and_then_dies(self):
         if not os.access("/dev/fuse", os.W_OK):
-            self.skipTest("this needs FUSE")
+            raise NoVerdict("this needs FUSE")
         path, storage = self.new_folder(), self.new_folder()  # only node1 uses that path
         carrier = self.spawn([], "bindfs", "-f", storage, path)
         until(lambda: os.path.ismount(path), "the path to the storage")

@@ -25,6 +25,7 @@ class Check:
     command: str
     is_core: bool
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
+    may_be_renamed: bool = False  # a check of its suite has failed, and is gone
 
     @property
     def suite(self) -> str:
@@ -52,7 +53,8 @@ class Check:
 
     @property
     def is_required(self) -> bool:
-        return self.is_core or self.standing.result == FAILED
+        result = self.standing.result
+        return self.is_core or result == FAILED or (self.may_be_renamed and result == NOT_RUN)
 
 
 def interpret(entry: dict[str, Any], log: pathlib.Path) -> tuple[str, str]:

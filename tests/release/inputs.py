@@ -29,6 +29,7 @@ READERS = {
     "tests/machines/*": "machines.*",
     "tests/unit/*/scenarios/* tests/fuzz/* tests/long/*": "",
     "tests/slow tests/costly tests/sanitized tests/distribution": "",
+    ".ci/* tools/check tools/lint tools/list-tests tools/run-tests": "",
 }
 
 

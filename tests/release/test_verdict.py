@@ -138,6 +138,20 @@ class Verdict(unittest.TestCase):
         self.assertIn(f"far.d expired {fix}", said)
         self.make("release-table", "FULL=1", runs=[])
 
+    def test_a_failure_outlasts_a_new_name(self):
+        self.commit("tests/release/meson.build", PROJECT + EXTENDED)
+        self.let("far.d", "false")
+        self.make("release-check", "ONLY=far", runs=["far.d"])
+        self.commit("tests/release/meson.build", PROJECT + EXTENDED.replace("'far.d'", "'far.e'"))
+        self.assertIn("far.e FAILED", self.make("release-check", runs=[*CHECKS, "far.d"]))
+
+    def test_a_build_lasts_until_its_rules_change(self):
+        self.let("two.c", "mkdir clusport/release-check/source/build")
+        for file, result in ("first", "passed"), ("second", "FAILED"), ("meson.build", "passed"):
+            commit = self.commit(file)
+            said = self.make("release-check", "ONLY=two", runs=["two.c"])
+            self.assertIn(f"two.c {result} {commit}", said)
+
     def test_failure_outlasts_a_closed_pipe_and_an_amend(self):
         self.make("release-check", runs=CHECKS, succeeds=True)
         broken = self.commit("change")
