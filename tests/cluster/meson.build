@@ -1,20 +1,20 @@
 subdir('tape')
 
-# Real Pacemaker nodes. `make check-cluster` has the long tests too. These wait longer than all other tests, so the first set
-# starts first. The second one starts last, because its tests run Pacemaker's scheduler and need a share of the CPUs.
+# Real Pacemaker nodes. `make check-cluster` has the long tests too. tools/check knows these by their
+# names, and runs only a few at once. The longest start first.
 if has_adapter and has_corosync
-  first = {'cluster': 'Cluster', 'hangs': 'TwoNodes.test_service_of_leader', 'harmless': 'Short',
-    'one_history': 'TwoNodes.test_node_is_fenced',
-    'requests': 'Requests',
+  cases = {'cluster': 'Cluster', 'requests': 'Requests', 'harmless': 'Short', 'once': 'Faults',
     'watch': ['Watch.test_own_groups_are_recovered_and_others_reported',
-      'Watch.test_what_only_monitors_find']}
-  last = {'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'preview': 'Previews', 'why': 'Short', 'on_call': 'Short',
-    'once': 'Faults', 'site': 'Site', 'installers': 'Installers', 'listening': 'Short'}
-  foreach name, tests : first + last
+      'Watch.test_what_only_monitors_find'],
+    'installers': 'Installers', 'why': 'Short', 'preview': 'Previews', 'site': 'Site',
+    'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'listening': 'Short',
+    'on_call': 'Short', 'hangs': 'TwoNodes.test_service_of_leader',
+    'one_history': 'TwoNodes.test_node_is_fenced'}
+  foreach name, tests : cases
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example, watch_example], suite: 'plain',
-      timeout: 300, priority: name in first ? 2 : -1)
+      timeout: 300, priority: name == 'cluster' ? 1 : 0)
   endforeach
   # These make hundreds of calls, and wait for Pacemaker after each.
   foreach name : ['contract', 'engines']
@@ -22,8 +22,7 @@ if has_adapter and has_corosync
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump],
       suite: 'plain', timeout: 900, priority: 1)
   endforeach
-  # `make check-cluster` has the other scenarios. These start when the shortest of the first set have ended, because more nodes
-  # would starve each other.
+  # `make check-cluster` has the other scenarios.
   judged = {'planned': ['Scenarios.test_stop_times_out_in_standby', 'Scenarios.test_controller_is_killed'],
     'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds'],
     'cloud': ['SlowScenarios.test_node_is_lost_in_cloud']}
