@@ -88,6 +88,8 @@ def run_tests(released, today, test_set, names):
     if LIBRARY not in test_set.parts:
         kinds = re.findall(r"^KIND\(", read(released.source_path("src/change/kinds.def")), re.M)
         environment["CLUSPORT_HISTORY_LAST_KIND"] = str(len(kinds))
+    if SERVICE in test_set.parts:
+        environment["TODAYS_SERVICE"] = "1"  # for the file `edits`
     try:
         with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, "sh", *command, *names], stdout=subprocess.PIPE,
                               text=True, env={**environment, "PYTHONDONTWRITEBYTECODE": "1"}) as process:
@@ -133,10 +135,9 @@ def check_set(released, today, report, test_set: TestSet) -> None:
             report.count("passed")
         elif result["result"] == "SKIP":
             report.skipped(name, last_lines(said).rpartition("\n")[2])
-        elif result["result"] == "TIMEOUT":  # a listed case does not excuse those that did not run
-            report.failed(name, last_lines(said))
         else:
-            report.failed(name, last_lines(said), {a or b for a, b in FAILED_CASE.findall(said)})
+            cases = sorted({f"failed case: {a or b}" for a, b in FAILED_CASE.findall(said)})
+            report.failed(name, "\n".join([last_lines(said), *cases]))
     for name in names:
         report.failed(name, "it did not run")
 
@@ -148,4 +149,3 @@ def check(released, today, report):
     edit_programs(released)
     for test_set in SETS:
         check_set(released, today, report, test_set)
-    report.check_listed_cases(select_tests(released, [".*"]))

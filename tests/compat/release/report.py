@@ -10,33 +10,33 @@ from harness import skip
 HERE = os.path.dirname(os.path.realpath(__file__))
 
 
-def parse_names(text: str) -> set[str]:
-    return {line.split(" # ")[0].strip() for line in text.splitlines() if not line.startswith("#")}
+def parse_difference(line: str) -> str:
+    match = re.match(r"difference (.+?) # ", line)
+    if not match:
+        raise ValueError(f"{HERE}/changed has an unexpected line: {line}")
+    return match[1]
 
 
-def read_changed(release):
-    """Returns the names in the file `changed` of a release, and those of later releases."""
+def read_changed(release: str) -> list[str]:
+    """Returns the differences in the file `changed` of a release and of later releases."""
     with open(f"{HERE}/changed", encoding="utf-8") as file:
         _, *parts = re.split(r"^release (\w+)\n", file.read(), flags=re.M)
     releases, lists = parts[::2], parts[1::2]
     if release not in releases:
         raise LookupError(f"tests/compat/release/changed has no line 'release {release}'; add it above the other releases")
-    index = releases.index(release)
-    return parse_names(lists[index]), parse_names("".join(lists[:index]))
+    lines = "".join(lists[:releases.index(release) + 1]).splitlines()
+    return [parse_difference(line) for line in lines if line and not line.startswith("#")]
 
 
 class Report:
     def __init__(self):
-        self.release, self.changed, self.corrected = "", set(), []
-        self.counts = {"passed": 0, "changed": 0, "failed": 0, "skipped": 0}
+        self.release, self.corrected = "", []
+        self.counts = {"passed": 0, "failed": 0, "skipped": 0}
         self.skips = []
-        self.unused = set()  # the release's own names in `changed` that have not failed so far
         self.failures, self.title = [], ""
 
     def begin_release(self, name):
-        own, later = read_changed(name)
-        self.release, self.changed, self.unused = name, own | later, own
-        self.corrected = [line.removeprefix("difference ") for line in self.changed if line.startswith("difference ")]
+        self.release, self.corrected = name, read_changed(name)
 
     def begin(self, title):
         self.title = f"{self.release}: {title}"
@@ -50,17 +50,9 @@ class Report:
         self.count("passed")
         print(f"  ok       {name}", flush=True)
 
-    def failed(self, name, why, cases=()):
-        """cases: those of a test that failed, if they are known."""
-        cases = [f"{name} {case}" for case in cases] or [re.sub(r"^\d+: ", "", name)]
-        self.unused -= set(cases)
-        if self.changed.issuperset(cases):
-            self.count("changed")
-            print(f"  changed  {name}: on purpose, see tests/compat/release/changed", flush=True)
-            return
+    def failed(self, name: str, why: str) -> None:
         self.count("failed")
-        unlisted = ", ".join(sorted(set(cases) - self.changed))
-        text = f"  FAILED   {name}\n{textwrap.indent(why.strip(), ' ' * 13)}\n           not in tests/compat/release/changed: {unlisted}"
+        text = f"  FAILED   {name}\n{textwrap.indent(why.strip(), ' ' * 13)}"
         self.failures.append(f"{self.title}\n{text}")
         print(text, flush=True)
 
@@ -77,12 +69,6 @@ class Report:
             self.failed(name, "\n".join(differences[:20]))
         else:
             self.passed(name)
-
-    def check_listed_cases(self, tests: set[str]) -> None:
-        """Fails if `changed` lists a case of these tests in vain, which could hide a break."""
-        stale = sorted(name for name in self.unused if name.partition(" ")[0] in tests)
-        if stale and not self.skips:
-            self.failed("stale lines", "\n".join(f"{name} did not fail" for name in stale))
 
     def end(self):
         """Prints the failures again and the sum. Returns the exit code, or exits as skipped."""
