@@ -213,7 +213,7 @@ static struct absence find_own_absence(const struct corosync_replication *c)
             text_format("this node takes the journal of %s when that node can continue",
                         configured_node_name(c, info.elder)),
             strdup("'clusport status' there says what it waits for")};
-    if (has_majority_here(c, &info))
+    if (has_majority_here(c, &info) || info.is_half_agreed)
         return (struct absence){strdup("the nodes are electing a leader"), strdup("")};
     list_missing_voters(c, &info, &missing);
     _cleanup_(buffer_fini) struct buffer stopped = {0};

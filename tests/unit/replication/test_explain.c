@@ -183,6 +183,14 @@ static void test_pacemaker_works_without_events(void **state)
     assert_reason("this node waits for b, because a majority");
 }
 
+static void test_half_elects_after_a_fencing(void **state)
+{
+    (void)state;
+    set_nodes("Vv");
+    c.leader.is_engine_able = info.is_half_agreed = true;
+    assert_reason("the nodes are electing a leader");
+}
+
 /* The expected text has ' in place of ". */
 static void assert_description(const char *expected)
 {
@@ -356,6 +364,7 @@ int main(void)
         cmocka_unit_test(test_no_recovery_is_suggested_beside_a_majority),
         cmocka_unit_test(test_half_awaits_fencings),
         cmocka_unit_test(test_pacemaker_works_without_events),
+        cmocka_unit_test(test_half_elects_after_a_fencing),
         cmocka_unit_test(test_description),
         cmocka_unit_test(test_whether_a_node_may_be_evicted),
         cmocka_unit_test(test_recovery),
