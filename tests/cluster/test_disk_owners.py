@@ -146,10 +146,46 @@ class Owners(Nodes):
         self.settle()
         self.assertEqual(len(self.hosts("/run/live")), 1)
 
-        self.clusport("node1", "group", "offline", "old", "--wait")
-        self.inside("node2", "mount", device, "/run/live")
-        self.assertIn("outside the cluster", self.refused("node1", "group", "online", "old"))
-        self.inside("node2", "umount", "/run/live")
+    def stopped_filesystem(self, name):
+        """Returns the device of a Filesystem in the group "g" + name, which last ran on node1."""
+        device = self.share_disk(name)
+        self.own_group(f"g{name}", name, "ocf:heartbeat:Filesystem", f"device={device}",
+                       f"directory=/run/{name}", "fstype=ext4")
+        self.clusport("node1", "resource", "create", f"{name}-app", "--group", f"g{name}",
+                      "--type", "ocf:pacemaker:Dummy")
+        self.clusport("node1", "group", "online", f"g{name}", "--node", "node1", "--wait")
+        self.clusport("node1", "group", "offline", f"g{name}", "--wait")
+        return device
+
+    def test_start_adopts_a_mount_on_its_node(self):
+        device = self.stopped_filesystem("fs")
+        self.inside("node2", "mount", device, "/run/fs")
+        online, there = ("group", "online", "gfs", "--wait"), ("--node", "node2")
+        self.assertIn("outside the cluster", self.refused("node1", "resource", "online", "fs"))
+        # A failure of the application could come first, and take the group to node1.
+        self.assertIn("outside the cluster", self.refused("node1", *online, *there))
+        self.clusport("node1", "resource", "depend", "fs-app", "fs")
+        self.clusport("node1", *online, *there, "--safe")
+        self.assertEqual(self.hosts("/run/fs"), ["node2"])
+
+        self.clusport("node1", "group", "offline", "gfs", "--wait")
+        self.inside("node2", "mount", device, "/run/fs")
+        self.clusport("node2", *online)
+        self.assertEqual(self.hosts("/run/fs"), ["node2"])
+
+    def test_start_after_failures_finds_the_mount(self):
+        device = self.stopped_filesystem("bad")
+        for node in self.nodes:
+            self.inside(node, "mv", device, f"{device}.away")
+        self.clusport("node1", "group", "online", "gbad")
+        self.settle()
+        self.wait(self.nodes, "state=failed", "resource", "bad")
+        for node in self.nodes:
+            self.inside(node, "mv", f"{device}.away", device)
+        self.inside("node1", "mount", device, "/run/bad")
+        self.clusport("node2", "group", "online", "gbad", "--wait")
+        self.settle()
+        self.assertEqual(len(self.hosts("/run/bad")), 1)
 
     def test_second_owner(self):
         folder = tempfile.TemporaryDirectory()

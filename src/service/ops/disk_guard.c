@@ -4,11 +4,11 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "model/colocation.h"
 #include "model/disk.h"
 #include "model/starts.h"
-#include "service/node/disk.h"
-#include "service/ops/disk_mounts.h"
+#include "service/ops/disk_adoption.h"
 
 /* ---- the disks that a command concerns ---- */
 
@@ -116,6 +116,9 @@ static int list_claims_after(const struct model *m, const struct model_command *
 /* ---- the verdict ---- */
 
 struct disk_guard {
+    struct request *request;
+    struct disk_adoption *adoptions; /* in the call's arena */
+    struct engine_preview preview;
     disk_guard_passed *passed;
     void *context;
     size_t count;
@@ -140,24 +143,13 @@ static bool could_request_clash(const struct disk_claims *all)
     return false;
 }
 
-/* The first probe of ocf:heartbeat:Filesystem takes a mount at its directory for its own. */
-static bool will_adopt_mount(const struct survey *s, const struct disk_claim *c,
-                             const struct node_mount *m)
-{
-    const char *rest = m->directory ? path_within(m->directory, c->directory) : NULL;
-    if (resource_is_physical_disk(c->resource) || !rest || strcmp(rest, ".") != 0)
-        return false;
-    return node_mount_is_of_claim(m, c) &&
-           pipeline_awaits_probe(s->service->pipeline, c->resource->o.id);
-}
-
 /* Pacemaker chooses the node, and tries the next after a failure. So each possible owner counts. A
  * device that is too busy to show its identity is taken for a shared one. */
 static bool could_mount_elsewhere(const struct survey *s, const struct disk_claim *c,
                                   const struct node_mount *m)
 {
     const bool is_unidentified = m->is_hung && !*m->identity && node_mount_is_of_claim(m, c);
-    if (c->is_shareable || m->is_shareable || will_adopt_mount(s, c, m))
+    if (c->is_shareable || m->is_shareable)
         return false;
     if (!c->writes && !m->writes)
         return false;
@@ -171,23 +163,48 @@ static bool could_mount_elsewhere(const struct survey *s, const struct disk_clai
     return false;
 }
 
+/* Refuses the request, unless the claim may adopt the mount. For a start, a preview decides later. */
+static uint32_t judge_rival_mount(struct disk_guard *g, const struct disk_claim *c,
+                                  const struct node_mount *m)
+{
+    struct request *r = g->request;
+    const bool can_adopt = disk_claim_can_adopt(c, m);
+    if (can_adopt && command_probes_first(r, g->commands, c->resource, m->node))
+        return ERR_SUCCESS;
+    _cleanup_free_ char *refusal =
+        text_format("'%s' cannot use its disk: %s has mounted it outside the cluster, %s, and "
+                    "mounting it on two nodes would corrupt it; unmount it there",
+                    c->resource->o.name, m->node->o.name, m->place);
+    if (!refusal)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (!can_adopt || !command_find_started_group(request_model(r), g->commands)) {
+        request_explain(r, "%s", refusal);
+        return ERR_SHARING_VIOLATION;
+    }
+    struct disk_adoption *a = request_alloc(r, sizeof(*a));
+    if (!a)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *a = (struct disk_adoption){.next = g->adoptions,
+                                .resource_id = request_text(r, c->resource->o.id),
+                                .node_name = request_text(r, m->node->o.name),
+                                .refusal = request_text(r, refusal)};
+    g->adoptions = a;
+    return a->resource_id && a->node_name && a->refusal ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
+}
+
 static uint32_t judge_mounts_by_hand(const struct survey *s, const struct disk_claims *all)
 {
     _cleanup_(node_mounts_fini) struct node_mounts mounts = {0};
+    uint32_t code = ERR_SUCCESS;
     if (node_mounts_list(s, all, &mounts) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     NODE_MOUNT_FOREACH (m, &mounts) {
         DISK_CLAIM_FOREACH (c, all) {
-            if (!m->is_by_hand || !c->is_requested || !could_mount_elsewhere(s, c, m))
-                continue;
-            request_explain(s->request,
-                            "'%s' cannot use its disk: %s has mounted it outside the cluster, %s, "
-                            "and mounting it on two nodes would corrupt it; unmount it there",
-                            c->resource->o.name, m->node->o.name, m->place);
-            return ERR_SHARING_VIOLATION;
+            if (!code && m->is_by_hand && c->is_requested && could_mount_elsewhere(s, c, m))
+                code = judge_rival_mount(s->context, c, m);
         }
     }
-    return ERR_SUCCESS;
+    return code;
 }
 
 /* Appends the ids of the claim's rivals that are offline, and refuses the request for any other. */
@@ -237,16 +254,38 @@ static uint32_t judge_guarded_commands(const struct survey *s, struct disk_guard
     return g->commands[0].name ? judge_mounts_by_hand(s, &all) : ERR_NOT_ENOUGH_MEMORY;
 }
 
+static void end_disk_guard(struct disk_guard *g, uint32_t code)
+{
+    if (code)
+        request_reply(g->request, code);
+    else
+        g->passed(g->request, g->commands, g->count, g->context);
+}
+
+static void on_guard_previewed(struct engine_preview *preview, uint32_t code, const char *text)
+{
+    struct disk_guard *g = container_of(preview, struct disk_guard, preview);
+    if (!g->request->service->rpc)
+        code = ERR_CLUSTER_NODE_SHUTTING_DOWN;
+    else if (!code)
+        code = disk_adoptions_judge(g->request, g->commands, g->adoptions, text);
+    else if (text && *text)
+        request_explain(g->request, "%s", text);
+    end_disk_guard(g, code);
+}
+
 static void on_guard_surveyed(struct survey *s)
 {
     struct disk_guard *g = s->context;
     uint32_t code = survey_error(s);
     if (!code)
         code = judge_guarded_commands(s, g);
-    if (code)
-        request_reply(s->request, code);
-    else
-        g->passed(s->request, g->commands, g->count, g->context);
+    if (code || !g->adoptions) {
+        end_disk_guard(g, code);
+        return;
+    }
+    g->preview.done = on_guard_previewed;
+    pipeline_preview(s->service->pipeline, g->commands, g->count, &g->preview);
 }
 
 /* Copies the ids too, which may point into the model or into a handle. */
@@ -276,7 +315,7 @@ uint32_t disk_guard_check(struct request *r, const struct model_command *command
     struct disk_guard *g = request_alloc(r, sizeof(*g) + count * sizeof(*commands));
     if (!g)
         return ERR_NOT_ENOUGH_MEMORY;
-    *g = (struct disk_guard){.passed = passed, .context = context, .count = count};
+    *g = (struct disk_guard){.request = r, .passed = passed, .context = context, .count = count};
     for (size_t i = 0; i < count; i++)
         if (!copy_guarded_command(r, &commands[i], &g->commands[i]))
             return ERR_NOT_ENOUGH_MEMORY;
