@@ -36,6 +36,8 @@ cluster = {
   'configurations': 'tools/check-cluster "$BUILD"',
   'engines': 'CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py "$BUILD"',
   'installers': 'CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py "$BUILD"',
+  'engines.short': 'tests/cluster/test_engines.py "$BUILD"',
+  'installers.short': 'tests/cluster/test_installers.py "$BUILD" Installers',
   'administrators': 'CLUSPORT_ROUNDS=10 tests/cluster/test_administrators.py "$BUILD"',
   'once': 'CLUSPORT_ROUNDS=20 tests/cluster/test_once.py "$BUILD" Faults',
   'cluster': f'@recorded@ tests/cluster/test_cluster.py "$BUILD"',
@@ -98,7 +100,8 @@ suites = {
 # The core must end within two hours on two CPUs; all other checks are "extended". CI tries the
 # stored data of all releases, in promises-data. There is time for only one month.
 previous = listed['parts'][0].split()[0]
-core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month']
+core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
+  'cluster.engines.short', 'cluster.installers.short']
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
   core += [f'cluster.@name@', f'cluster-13.@name@']
 endforeach
