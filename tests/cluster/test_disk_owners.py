@@ -173,19 +173,38 @@ class Owners(Nodes):
         self.clusport("node2", *online)
         self.assertEqual(self.hosts("/run/fs"), ["node2"])
 
+    def test_start_outside_the_group_comes_first(self):
+        device = self.stopped_filesystem("tied")
+        self.dummy("early")
+        self.configure("constraints", '<rsc_order id="first" first="early" then="tied"/>')
+        self.configure("constraints",
+                       '<rsc_colocation id="with" rsc="early" with-rsc="tied" score="INFINITY"/>')
+        self.settle()
+        self.inside("node1", "mount", device, "/run/tied")
+        self.assertIn("outside the cluster", self.refused("node1", "resource", "online", "tied"))
+        self.inside("node1", "cibadmin", "--delete-all", "--force", "--xpath",
+                    "//constraints/*[@id='first' or @id='with']")
+        self.settle()
+        self.clusport("node1", "resource", "online", "tied", "--wait")
+        self.assertEqual(self.hosts("/run/tied"), ["node1"])
+
     def test_start_after_failures_finds_the_mount(self):
         device = self.stopped_filesystem("bad")
-        for node in self.nodes:
-            self.inside(node, "mv", device, f"{device}.away")
-        self.clusport("node1", "group", "online", "gbad")
-        self.settle()
-        self.wait(self.nodes, "state=failed", "resource", "bad")
-        for node in self.nodes:
-            self.inside(node, "mv", f"{device}.away", device)
-        self.inside("node1", "mount", device, "/run/bad")
-        self.clusport("node2", "group", "online", "gbad", "--wait")
-        self.settle()
-        self.assertEqual(len(self.hosts("/run/bad")), 1)
+        for line in "group online gbad", "resource cleanup bad":
+            for node in self.nodes:
+                self.inside(node, "mv", device, f"{device}.away")
+            self.clusport("node1", "group", "move", "gbad", "node1", "--wait")
+            self.clusport("node1", "group", "online", "gbad")
+            self.settle()
+            self.wait(self.nodes, "state=failed", "resource", "bad")
+            for node in self.nodes:
+                self.inside(node, "mv", f"{device}.away", device)
+            self.inside("node1", "mount", device, "/run/bad")
+            self.clusport("node2", *line.split())
+            until(lambda: self.state("node2", "resource", "bad") == "Online", "the start")
+            self.settle()
+            self.assertEqual(len(self.hosts("/run/bad")), 1)
+            self.clusport("node1", "group", "offline", "gbad", "--wait")
 
     def test_second_owner(self):
         folder = tempfile.TemporaryDirectory()

@@ -31,29 +31,29 @@ static bool has_fail_count_on(const struct resource *r, const struct node *n)
     return false;
 }
 
-/* A request for a start keeps a failed resource stopped until all its nodes are cleaned up. A plain
- * cleanup does not, so the first clean node would mount the disk. */
+/* A request for a start keeps a failed resource stopped until all nodes are clean. A plain cleanup
+ * goes from node to node if one is down, and the first clean node would mount the disk. */
+static bool cleans_all_nodes_first(const struct model *m, const struct model_command *in)
+{
+    const struct map *nodes = model_objects(m, OBJECT_NODE);
+    if (in->kind != COMMAND_CLEAN_UP_RESOURCE)
+        return command_find_started_group(m, in) != NULL;
+    for (const struct map_entry *i = map_first(nodes); i; i = map_next(nodes, i))
+        if (((const struct object *)i->value)->state == NODE_DOWN)
+            return false;
+    return true;
+}
+
 bool command_probes_first(const struct request *r, const struct model_command *in,
                           const struct resource *adopter, const struct node *n)
 {
     if (pipeline_awaits_probe(r->service->pipeline, adopter->o.id))
         return true;
-    return command_find_started_group(request_model(r), in) &&
-           adopter->o.state == RESOURCE_FAILED && has_fail_count_on(adopter, n);
+    return adopter->o.state == RESOURCE_FAILED && has_fail_count_on(adopter, n) &&
+           cleans_all_nodes_first(request_model(r), in);
 }
 
 /* ---- by a start ---- */
-
-static bool does_preview_start(const json_t *preview, const struct resource *r, const char *node)
-{
-    const json_t *action;
-    size_t i;
-    json_array_foreach (json_object_get(preview, "actions"), i, action) {
-        if (text_equal(json_string_value(json_object_get(action, "resource")), r->o.name))
-            return text_equal(json_string_value(json_object_get(action, "to")), node);
-    }
-    return false;
-}
 
 static bool is_adopter(const struct disk_adoption *all, const struct resource *r)
 {
@@ -62,41 +62,42 @@ static bool is_adopter(const struct disk_adoption *all, const struct resource *r
     return all != NULL;
 }
 
-/* Returns whether another start or a probe can fail before the adopter has started. The group would
- * then fail over, and leave the mount behind. `later` has the adopter and its dependents. */
-static bool could_fail_over_first(const struct pipeline *p, const struct starts *starts,
-                                  const struct disk_adoption *all, const struct pointer_list *later)
+/* Returns whether the adopter would start on its node, and no other start or probe could fail before
+ * that and take it away from the mount. `later` has the adopter and its dependents. */
+static bool would_adopt_first(const struct request *r, const json_t *actions,
+                              const struct disk_adoption *all, const struct disk_adoption *a,
+                              const struct pointer_list *later)
 {
-    for (size_t i = 0; i < starts->resources.count; i++) {
-        const struct resource *r = starts->resources.items[i];
-        if (r->o.state == RESOURCE_ONLINE)
+    bool starts_there = false;
+    const json_t *action;
+    size_t i;
+    json_array_foreach (actions, i, action) {
+        const char *name = json_string_value(json_object_get(action, "resource"));
+        const char *to = json_string_value(json_object_get(action, "to"));
+        if (!name || !to)
             continue;
-        if (r->fail_counts || pipeline_awaits_probe(p, r->o.id))
-            return true;
-        if (!list_contains(later, r) && !is_adopter(all, r))
-            return true;
+        const struct resource *started = model_resource(request_model(r), name);
+        if (!started || (!list_contains(later, started) && !is_adopter(all, started)))
+            return false;
+        if (started->fail_counts || pipeline_awaits_probe(r->service->pipeline, started->o.id))
+            return false;
+        starts_there |= strcmp(started->o.id, a->resource_id) == 0 && text_equal(to, a->node_name);
     }
-    return false;
+    return starts_there;
 }
 
-uint32_t disk_adoptions_judge(struct request *r, const struct model_command *in,
-                              const struct disk_adoption *all, const char *preview)
+uint32_t disk_adoptions_judge(struct request *r, const struct disk_adoption *all,
+                              const char *preview)
 {
-    _cleanup_(starts_fini) struct starts starts = {0};
     json_auto_t *parsed = NULL;
     if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
-        return ERR_NOT_ENOUGH_MEMORY;
-    if (command_list_starts(request_model(r), in, &starts) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     for (const struct disk_adoption *a = all; a; a = a->next) {
         _cleanup_(list_fini) struct pointer_list later = {0};
         const struct resource *adopter = model_resource(request_model(r), a->resource_id);
-        if (!adopter)
-            continue;
-        if (dependency_closure(adopter, DEPENDENTS, &later) < 0)
+        if (adopter && dependency_closure(adopter, DEPENDENTS, &later) < 0)
             return ERR_NOT_ENOUGH_MEMORY;
-        if (!does_preview_start(parsed, adopter, a->node_name) ||
-            could_fail_over_first(r->service->pipeline, &starts, all, &later)) {
+        if (!would_adopt_first(r, json_object_get(parsed, "actions"), all, a, &later)) {
             request_explain(r, "%s", a->refusal);
             return ERR_SHARING_VIOLATION;
         }

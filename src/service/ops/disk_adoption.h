@@ -18,9 +18,9 @@ bool disk_claim_can_adopt(const struct disk_claim *c, const struct node_mount *m
 /* Returns whether the command makes Pacemaker probe the resource on the node before any start. */
 bool command_probes_first(const struct request *r, const struct model_command *in,
                           const struct resource *adopter, const struct node *n);
-/* Returns a Win32 code for the command, and explains a refusal. `preview` is the JSON of
+/* Returns a Win32 code for the request, and explains a refusal. `preview` is the JSON of
  * ClusportPreviewRequest(). */
-uint32_t disk_adoptions_judge(struct request *r, const struct model_command *in,
-                              const struct disk_adoption *all, const char *preview);
+uint32_t disk_adoptions_judge(struct request *r, const struct disk_adoption *all,
+                              const char *preview);
 
 #endif

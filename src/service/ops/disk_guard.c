@@ -268,7 +268,7 @@ static void on_guard_previewed(struct engine_preview *preview, uint32_t code, co
     if (!g->request->service->rpc)
         code = ERR_CLUSTER_NODE_SHUTTING_DOWN;
     else if (!code)
-        code = disk_adoptions_judge(g->request, g->commands, g->adoptions, text);
+        code = disk_adoptions_judge(g->request, g->adoptions, text);
     else if (text && *text)
         request_explain(g->request, "%s", text);
     end_disk_guard(g, code);
