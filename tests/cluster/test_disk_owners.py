@@ -175,6 +175,9 @@ class Owners(Nodes):
 
     def test_start_outside_the_group_comes_first(self):
         device = self.stopped_filesystem("tied")
+        # This makes Pacemaker move "early" to node2 for balance, once that is no longer tied.
+        self.inside("node1", "crm_resource", "--resource", "fencing", "--ban", "--node", "node1")
+        self.addCleanup(self.inside, "node1", "crm_resource", "--resource", "fencing", "--clear")
         self.dummy("early")
         self.configure("constraints", '<rsc_order id="first" first="early" then="tied"/>')
         self.configure("constraints",

@@ -74,7 +74,9 @@ static bool would_adopt_first(const struct request *r, const json_t *actions,
     json_array_foreach (actions, i, action) {
         const char *name = json_string_value(json_object_get(action, "resource"));
         const char *to = json_string_value(json_object_get(action, "to"));
-        if (!name || !to)
+        const char *from = json_string_value(json_object_get(action, "from"));
+        /* Without stickiness, any start may move unrelated resources to other nodes for balance. */
+        if (!name || !to || (from && !text_equal(to, a->node_name)))
             continue;
         const struct resource *started = model_resource(request_model(r), name);
         if (!started || (!list_contains(later, started) && !is_adopter(all, started)))
