@@ -169,7 +169,7 @@ subdir('examples')
 subdir('python')
 subdir('docs/man')
 if builds['clusportd']
-  subdir('src/notify')
+  subdir('src/notifier')
   if builds['clusport']
     subdir('src/lab')
   endif

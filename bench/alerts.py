@@ -17,7 +17,7 @@ from typing import Any
 
 MAX_RATIO, MAX_MB = 2, 50
 STOPS, ROUNDS = 1000, 3
-NOTIFY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../src/notify/clusport-notify")
+NOTIFY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../src/notifier/clusport-notify")
 OUTPUT = threading.Lock()  # two threads report
 arrivals: "queue.Queue[tuple[float, str]]" = queue.Queue()
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from pacemaker_agents import HERE, NODES, Lab
 
 PARTS = {"clusportd": "service", "clusport-pacema": "adapter", "clusport-notify": "notifier"}  # the kernel shortens names
-NOTIFIER = HERE + "/../src/notify/clusport-notify"
+NOTIFIER = HERE + "/../src/notifier/clusport-notify"
 SYNCS = "syscalls:sys_enter_fsync,syscalls:sys_enter_fdatasync"
 AFTERMATH_S = 65  # the node's record is written more often for a minute after an event
 MEASURE_S, CHANGE_S = 60, 10

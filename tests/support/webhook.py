@@ -9,7 +9,7 @@ import time
 
 from harness import CLUSPORT, SOURCE, until
 
-NOTIFY = f"{SOURCE}/src/notify/clusport-notify"
+NOTIFY = f"{SOURCE}/src/notifier/clusport-notify"
 SECRET = "s3cret-key"
 RETRY_AFTER_S = 3
 

@@ -1,5 +1,5 @@
 foreach part : ['base', 'change', 'model', 'journal', 'feed', 'port', 'rpc', 'agent', 'engine', 'incident', 'replication',
-  'service', 'windows', 'lib', 'cli', 'notify', 'remote', 'pacemaker-adapter']
+  'service', 'windows', 'lib', 'cli', 'notifier', 'remote', 'pacemaker-adapter']
   subdir(part)
 endforeach
 if builds['clusport-replay']

@@ -17,7 +17,7 @@ class Recording(test_notify.Delivery):
         source = os.path.dirname(BUILD)
         self.start_groups(*test_notify.RECORDED_GROUPS)
         self.webhook.start()
-        notifier = self.notify(program=[f"{source}/src/notify/clusport-notify"])
+        notifier = self.notify(program=[f"{source}/src/notifier/clusport-notify"])
         for count, name, state in (1, "over", "Offline"), (2, "over", "Online"), (3, "open", "Offline"):
             self.change([name], state, "2")
             self.webhook.await_messages(count)

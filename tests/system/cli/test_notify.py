@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""clusport-notify: its messages arrive. unit/notify has the rules for what it sends."""
+"""clusport-notify: its messages arrive. unit/notifier has the rules for what it sends."""
 
 import email
 import email.policy

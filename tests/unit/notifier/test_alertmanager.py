@@ -11,7 +11,7 @@ from unittest import mock
 
 from harness import SOURCE, main
 
-sys.path.insert(0, f"{SOURCE}/src/notify")
+sys.path.insert(0, f"{SOURCE}/src/notifier")
 from clusport_notify import alertmanager, silence
 from clusport_notify.alarms import BLINDNESS, Alarm
 from clusport_notify.attempt import Result

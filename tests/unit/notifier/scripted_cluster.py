@@ -8,7 +8,7 @@ import unittest
 from harness import SOURCE
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, f"{SOURCE}/src/notify")
+sys.path.insert(0, f"{SOURCE}/src/notifier")
 from clusport_notify.decide import Told, decide
 from clusport_notify.survey import Check, Survey
 from clusport_notify.wording import Context

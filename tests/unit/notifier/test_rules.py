@@ -9,7 +9,7 @@ import zlib
 from harness import SOURCE, main
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, f"{SOURCE}/src/notify")
+sys.path.insert(0, f"{SOURCE}/src/notifier")
 import test_lookout
 from clusport_notify import stored
 from clusport_notify.text import moment, seconds_of

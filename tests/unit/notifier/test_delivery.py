@@ -12,7 +12,7 @@ from files import read
 from harness import SOURCE, main
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, f"{SOURCE}/src/notify")
+sys.path.insert(0, f"{SOURCE}/src/notifier")
 from clusport_notify import channels, settings, stored, text
 from clusport_notify.attempt import Result
 from clusport_notify.outbox import Letter, Message, Outbox
@@ -101,7 +101,7 @@ class Forms(unittest.TestCase):
             self.assertIsNone(stored.decode(data))
 
     def test_the_syntax_is_that_of_python_3_6(self):
-        for path in glob.glob(f"{SOURCE}/src/notify/*/*.py"):
+        for path in glob.glob(f"{SOURCE}/src/notifier/*/*.py"):
             ast.parse(read(path), path, feature_version=(3, 6))
 
 

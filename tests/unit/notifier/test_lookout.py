@@ -10,7 +10,7 @@ import unittest
 from harness import SOURCE, main
 
 sys.dont_write_bytecode = True
-sys.path.insert(0, f"{SOURCE}/src/notify")
+sys.path.insert(0, f"{SOURCE}/src/notifier")
 from clusport_notify.lookout import Lookout, Sight
 from clusport_notify.pacemaker import parse_view
 from surroundings import QUIET, Pager, condition, through_storage
