@@ -19,6 +19,18 @@ struct failed_operation {
     bool is_timeout;
 };
 
+/* Returns the exit code that the detail names, but never 0, which alert agents take for a success.
+ * An application that has exited with 0 has failed because it no longer runs. */
+static int result_of_failure(const char *detail)
+{
+    enum { OCF_GENERIC_ERROR = 1, OCF_NOT_RUNNING = 7 };
+    const char *words = strstr(detail, "exit code ");
+    if (!words)
+        return OCF_GENERIC_ERROR;
+    const int code = atoi(words + strlen("exit code "));
+    return code != 0 ? code : OCF_NOT_RUNNING;
+}
+
 static void read_failed_operation(const char *detail, struct failed_operation *ret)
 {
     static const char *const tasks[][2] = {
@@ -26,8 +38,7 @@ static void read_failed_operation(const char *detail, struct failed_operation *r
         {"promote", "promote"},       {"demote", "demote"},
         {"monitor", "monitor"},       {"asyncmon", "monitor"},
         {"migrate_to", "migrate_to"}, {"migrate_from", "migrate_from"}};
-    const char *code = strstr(detail, "exit code ");
-    *ret = (struct failed_operation){.result = code ? atoi(code + strlen("exit code ")) : 1};
+    *ret = (struct failed_operation){.result = result_of_failure(detail)};
     for (const char *word = detail; word && !ret->task; word = strchr(word, ' ')) {
         word += *word == ' ';
         for (size_t i = 0; i < sizeof(tasks) / sizeof(tasks[0]) && !ret->task; i++) {

@@ -328,6 +328,9 @@ class Hooks(CommandTest):
         if not all(map(os.path.exists, samples)):
             self.skipTest(f"{ALERTS} has no samples (Debian's pacemaker)")
         name = self.dummy("alerted")
+        self.resource("quitter", "Generic Application", "CommandLine=bash -c 'trap \"exit 0\" USR1; echo $$ >$0; sleep 600 & wait' "
+                      f"{self.folder}/pid")
+        self.done("resource", "set", "quitter", "--common", "RestartThreshold=0")
         for sample in samples:
             with self.subTest(sample):
                 write(self.log)
@@ -338,6 +341,17 @@ class Hooks(CommandTest):
                 self.ended(watch)
                 os.unlink(self.position)
                 self.assertRegex(read(self.log), r"(?s)start\b.*alerted.*node1.*stop\b.*alerted|alerted.*start\b.*stop\b")
+
+                write(self.log)
+                write(f"{self.folder}/pid")
+                self.done("resource", "online", "quitter", "--wait")
+                watch = self.watch("--filter", "resource.state", "--count", "1", "--exec",
+                                   f"exec bash {sample} >/dev/null", env=environment)
+                os.kill(int(until(lambda: read(f"{self.folder}/pid"))), signal.SIGUSR1)
+                self.ended(watch)
+                os.unlink(self.position)
+                self.assertRegex(read(self.log), r"(?s)quitter.*ended with exit code 0")
+                self.done("resource", "offline", "quitter", "--wait")
 
 
 if __name__ == "__main__":

@@ -111,6 +111,8 @@ static void failures_have_their_exit_code_and_node(void **state)
          "db promote node3 1 4"},
         {"start on node2 timed out", "db start node2 1 2"},
         {"Online gave exit code 5: no such program", "db start node1 5 4"},
+        {"it did not start: the application ended with exit code 0", "db start node1 7 4"},
+        {"monitor on node2 failed: the application ended with exit code 0", "db monitor node2 7 4"},
         {"", "db start node1 1 4"},
         {"stop on node2 failed", "db stop node2 1 4"},
         {"demote on node2 failed", "db demote node2 1 4"},
