@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/macro.h"
 #include "cli/known_names.h"
@@ -16,7 +15,9 @@
 #include "cli/text.h"
 #include "cli/times.h"
 
-#define LONGEST_VALUE 2000 /* in bytes, on a terminal; a script gets the whole value */
+/* The text for people shortens values to this many bytes. JSON has them whole. */
+#define LONGEST_VALUE 300
+#define LONGEST_HEX (32 + strlen("..."))
 
 static json_t *time_to_json(LONGLONG ns)
 {
@@ -196,11 +197,17 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     return event;
 }
 
-static char *plain_value_text(const json_t *j)
+static size_t longest_text_of(const CLUSPORT_VALUE *v)
+{
+    const bool is_binary = v->dwKind == ClusportValueBytes ||
+                           (v->dwKind == ClusportValueRegistry && v->dwNumber == REG_BINARY);
+    return is_binary ? LONGEST_HEX : LONGEST_VALUE;
+}
+
+static char *plain_value_text(const json_t *j, size_t longest)
 {
     if (!j || json_is_null(j))
         return or_exit(strdup(""));
-    const size_t longest = isatty(STDOUT_FILENO) ? LONGEST_VALUE : SIZE_MAX;
     if (json_is_string(j))
         return shortened_text(json_string_value(j), longest);
     char *whole = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY)),
@@ -213,13 +220,14 @@ static char *plain_property_text(const char *name, const json_t *value, bool is_
 {
     return is_common && json_is_integer(value)
                ? common_number_text(name, (uint64_t)json_integer_value(value))
-               : plain_value_text(value);
+               : plain_value_text(value, LONGEST_VALUE);
 }
 
 /* Returns "old → new", "was old" or "new", malloc'ed. Equal values mean that the event hides a secret. */
-static char *change_text(const json_t *from, const json_t *to)
+static char *change_text(const CLUSPORT_NOTIFICATION *n, const json_t *from, const json_t *to)
 {
-    char *old_text = plain_value_text(from), *new_text = plain_value_text(to), *text;
+    char *old_text = plain_value_text(from, longest_text_of(&n->OldValue)),
+         *new_text = plain_value_text(to, longest_text_of(&n->NewValue)), *text;
     bool both = *old_text && *new_text;
     if (both && json_equal(from, to))
         text = join_two(new_text, " (secret)", "");
@@ -327,7 +335,7 @@ static char *describe_new_node(const CLUSPORT_NOTIFICATION *n, const json_t *sta
                                const json_t *names)
 {
     _cleanup_free_ char *id = text_from_wide(n->pszNodeId);
-    _cleanup_free_ char *state_text = plain_value_text(state);
+    _cleanup_free_ char *state_text = plain_value_text(state, LONGEST_VALUE);
     const char *name = json_string_value(json_object_get(names, id));
     if (!*id)
         return TAKE_PTR(state_text);
@@ -367,7 +375,7 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     else if (strstr(n->pszKind, ".state") && json_equal(old_json, new_json))
         text = describe_new_node(n, new_json, names);
     else
-        text = change_text(old_json, new_json);
+        text = change_text(n, old_json, new_json);
     json_decref(old_json);
     json_decref(new_json);
     if (!*n->pszDetail)

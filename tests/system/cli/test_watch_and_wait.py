@@ -2,17 +2,15 @@
 # SPDX-License-Identifier: MIT
 """`clusport watch` and `clusport wait`, against a real service with real agents."""
 
-import contextlib
 import fcntl
 import json
 import os
 import signal
 import socket
-import subprocess
 
 from commands import CommandTest, outcome, run
 from files import write
-from harness import CLUSPORT, LIMIT, main
+from harness import LIMIT, main
 
 
 class WatchAndWait(CommandTest):
@@ -236,21 +234,16 @@ class WatchAndWait(CommandTest):
         self.assertIsNone(for_restart.poll())
         self.assertIsNone(idle.poll(), "a watch that saves its position has no time limit either")
 
-    def test_only_a_terminal_gets_long_values_shortened(self):
+    def test_only_the_text_shortens_long_values(self):
         self.done("registry", "create", "Long")
         revision = str(self.revision())
-        for end in "ab":
-            self.done("registry", "set", "Long", "value", "ä" * 5000 + end)
+        values = ["ä" * 5000 + end for end in "ab"]
+        for value in values:
+            self.done("registry", "set", "Long", "value", value)
         watch = "watch", "--since", revision, "--count", "2", "--filter", "registry.value"
-        self.assertRegex(self.done(*watch).splitlines()[1], " ä{5000}a → ä{5000}b ")
-        screen, terminal = os.openpty()
-        shown = b""
-        with open(screen, "rb", buffering=0) as output, subprocess.Popen([CLUSPORT, *watch], stdout=terminal):
-            os.close(terminal)
-            with contextlib.suppress(OSError):  # a terminal reports its end by EIO
-                while chunk := output.read(4096):
-                    shown += chunk
-        self.assertRegex(shown.decode(), r"\sä{998}\.\.\.\s+→\s+ä{998}\.\.\.\s")
+        self.assertRegex(self.done(*watch).splitlines()[1], r" ä{148}\.\.\. → ä{148}\.\.\. ")
+        self.assertEqual([event["new"] for event in self.lines(*watch)], values)
+        self.assertEqual(self.done(*watch, "--exec", 'echo "$CLUSPORT_NEW"').split(), values)
 
     def test_wait_for_a_socket_that_accepts_but_does_not_answer(self):
         """So does a socket of systemd while the service loads its journal."""

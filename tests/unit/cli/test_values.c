@@ -541,6 +541,11 @@ static void test_events_as_json(void **state)
         "'old_digits':'18446744073709551615','new':'61626364',"
         "'actor':{'node':'here','reason':'engine'}}");
     assert_text(event_values(&n, names), "18446744073709551615 → 61626364");
+
+    n.OldValue = value_of(ClusportValueRegistry, REG_BINARY, "aaaaaaaaaaaaaaaa", 16);
+    n.NewValue = value_of(ClusportValueRegistry, REG_BINARY, "bbbbbbbbbbbbbbbbbb", 18);
+    assert_text(event_values(&n, names),
+                "61616161616161616161616161616161 → 62626262626262626262626262626262...");
 }
 
 static void test_values_of_events(void **state)
