@@ -211,6 +211,8 @@ class History:
         if c.result is None:
             if c.f in GETS:
                 self._get(c)
+            elif c.f in CLOSES:  # another thread may have seen its effect, and ended the process
+                self._close(c, self._table(c.process))
             return
         f, table = c.f, self._table(c.process)
         if f in OPENS:
@@ -242,7 +244,7 @@ class History:
     def _close(self, c, table):
         h = table.get(c.a["h"])
         done = c.result == 0 if c.f == "ClusterRegCloseKey" else c.result
-        if h and done and not h.closed:
+        if h and (done or c.result is None) and not h.closed:
             h.closed = c
 
     # ---- ports ----
