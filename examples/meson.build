@@ -1,4 +1,6 @@
 # As programs outside this tree are compiled: with the check of wchar_t's width.
+loop_example = executable('loop', 'loop.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
+  dependencies: clusapi_dep)
 watch_example = executable('watch', 'watch.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],
   dependencies: clusapi_dep)
 disk_example = executable('physical_disk', 'physical_disk.c', c_args: ['-UCLUSAPI_NO_WCHAR_CHECK'],

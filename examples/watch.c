@@ -249,10 +249,12 @@ int main(int argc, char **argv)
     if (thread) {
         puts("watching");
         fflush(stdout);
-        if (getchar() == EOF)
-            CloseCluster(w.cluster); /* HANDLE_CLOSE comes after all that happened before */
-        else
-            CloseClusterNotifyPort(w.port); /* the wait ends with ERROR_INVALID_HANDLE */
+        if (getchar() == EOF) {
+            /* HANDLE_CLOSE comes after all earlier events, but not while the service is down. */
+            CloseCluster(w.cluster);
+            WaitForSingleObject(thread, 2000);
+        }
+        CloseClusterNotifyPort(w.port); /* a wait ends with ERROR_INVALID_HANDLE */
         WaitForSingleObject(thread, INFINITE);
         GetExitCodeThread(thread, &result);
         CloseHandle(thread);

@@ -13,7 +13,8 @@ if has_adapter and has_corosync
   foreach name, tests : cases
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
       args: [meson.project_build_root(), tests],
-      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, disk_example, watch_example], suite: 'plain',
+      depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump, loop_example, disk_example,
+        watch_example], suite: 'plain',
       timeout: 300, priority: name == 'cluster' ? 1 : 0)
   endforeach
   # These make hundreds of calls, and wait for Pacemaker after each.

@@ -7,8 +7,10 @@ import itertools
 import json
 import os
 import random
+import re
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -96,6 +98,18 @@ class Cluster(Site):
         lab("start", lost, check=True)
         self.wait(NODES, "state=up", "node", lost)
         self.assertEqual(self.runs(lost), [])
+
+    def test_loop_of_the_readme(self):
+        loop = self.spawn(["node2"], f"{BUILD}/examples/loop", preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        # The service cannot name a program outside the node.
+        until(lambda: re.search(r" resource\.added$", self.clusport("node2", "ports"), re.M), "the loop's port")
+        self.clusport("node1", "group", "create", "storage")
+        self.addCleanup(self.clusport, "node1", "group", "delete", "storage", "--recursive")
+        self.clusport("node1", "resource", "create", "volume", "--group", "storage", "--type", "Physical Disk",
+                      "Device=LABEL=volume", "Directory=/srv/volume")
+        self.assertEqual(loop.stdout.readline(), "new Physical Disk: volume\n")
+        loop.send_signal(signal.SIGINT)
+        self.assertEqual((loop.stdout.read(), loop.wait(LIMIT)), ("", 0))
 
     def test_failed_fencing(self):
         """The application starts elsewhere only after its node is off."""

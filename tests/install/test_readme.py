@@ -30,7 +30,14 @@ class Readme(unittest.TestCase):
 
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="clusport-readme-"))
-        self.program = compile_example(self.block("README.md", "c", "GetClusterNotify"), f"{self.folder}/program")
+        self.program = compile_example(self.block("README.md", "c", "GetClusterNotify"), f"{self.folder}/loop")
+
+    def test_program_is_the_example(self):
+        self.assertEqual(code_blocks("README.md", "c"), [read(f"{SOURCE}/examples/loop.c")])
+
+    def test_each_example_is_listed(self):
+        examples = {name for name in os.listdir(f"{SOURCE}/examples") if "." in name} - {"meson.build"}
+        self.assertEqual(set(re.findall(r"\]\(examples/([\w.]+)\)", read(f"{SOURCE}/README.md"))), examples)
 
     def test_program_without_a_service(self):
         result = subprocess.run([self.program], capture_output=True, text=True, timeout=LIMIT, env={"CLUSPORT_SOCKET": "/nowhere"})
@@ -60,18 +67,12 @@ class Readme(unittest.TestCase):
         self.assertIn("app failed: ", said)
         self.assertIn("(incident 1)", said)
 
-    def test_program_names_what_it_skips(self):
-        self.run_without_root("./program 2>printed &\nuntil clusport ports | grep program >/dev/null; do :; done\nkill -STOP $!\n"
-                              "clusport resource create gone --group 'Cluster Group' --type ocf:heartbeat:Dummy\n"
-                              "clusport resource delete gone\nkill -CONT $!\nuntil grep -q type printed; do :; done\n")
-        self.assertIn("skipped gone", read(f"{self.folder}/printed"))
-
     def test_each_command_follows_what_it_needs(self):
         needs = [(r"apt install \./build-deb", "make deb"),
                  ("^systemctl", "apt install .*{clusport,"),
                  ("^cc ", "apt install .*libclusapi-dev"),
-                 (r"^\./program", "^cc program.c"),
-                 (r"^\./program|^clusport ", "enable --now clusportd"),
+                 (r"^\./loop", "^cc examples/loop.c"),
+                 (r"^\./loop|^clusport ", "enable --now clusportd"),
                  ("--from", "apt install .*clusport-replay"),
                  ("--from", "tools/setup replay"),
                  ("apt install .*pacemaker", "tools/setup pacemaker"),  # or apt would start it
@@ -86,12 +87,12 @@ class Readme(unittest.TestCase):
         """Runs all commands that use the service, in the README's order. The program also prints
         names outside ASCII when no locale is set."""
         start, *requests = (command for command in readme_commands()
-                            if re.match(r"\./program|clusport (?!.*--from)", command))
+                            if re.match(r"\./loop|clusport (?!.*--from)", command))
         block = self.block("README.md", "console", "new Physical Disk")
         output = [line for line in block.splitlines() if not line.startswith("$ ")]
         said = self.run_without_root("\n".join([
             f"LC_ALL=C >>printed {start}",
-            "until clusport ports | grep program >/dev/null; do :; done",
+            "until clusport ports | grep loop >/dev/null; do :; done",
             *(f"{request} >>printed" for request in requests),
             "clusport resource create other --group storage --type ocf:heartbeat:Dummy",
             requests[-1].replace("data", "Büro"),

@@ -44,5 +44,6 @@ if get_option('b_sanitize') != 'none'
 endif
 test('notify-example', files('test_example.py'),
   args: meson.project_build_root(), env: {'CC': ' '.join(example_cc)},
-  depends: [clusapi_lib, clusport, disk_example, resume_example, shipped_agents],
+  depends: [clusapi_lib, clusport, loop_example, disk_example, resume_example, watch_example,
+    shipped_agents],
   suite: 'system', timeout: 60)

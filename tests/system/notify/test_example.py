@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """The program in docs/man/clusapi.7 compiles as it is printed and does what the page says,
-and so do physical_disk.c and resume.c in examples/."""
+and so do loop.c, physical_disk.c and resume.c in examples/."""
 
 import contextlib
 import os
@@ -32,10 +32,13 @@ def example():
     return re.sub(r"\\(e|-|&)", lambda m: {"e": "\\", "-": "-", "&": ""}[m[1]], text)
 
 
-def start_disk_example(test, stderr=None):
+def accept_ctrl_c():
     """A test that runs in the background inherits an ignored SIGINT."""
-    program = test.spawn_program(f"{BUILD}/examples/physical_disk", stderr=stderr,
-                                 preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+
+
+def start_disk_example(test, stderr=None):
+    program = test.spawn_program(f"{BUILD}/examples/physical_disk", stderr=stderr, preexec_fn=accept_ctrl_c)
     test.assertEqual(program.stdout.readline(), "waiting for new resources\n")
     return program
 
@@ -115,6 +118,51 @@ class Examples(CommandTest):
         self.refused(2, "cluster", "set", "ShowPhysicalDisks=maybe")
         self.done("cluster", "unset", "ShowPhysicalDisks")
         self.assertEqual(self.show("first")["type"], FILESYSTEM)
+
+
+class Loop(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.start()
+        self.done("group", "create", "g")
+        self.loop = self.spawn_program(f"{BUILD}/examples/loop", preexec_fn=accept_ctrl_c)
+        self.await_port(self.loop)
+        # The first disk proves that the program has reached its loop.
+        self.add_disk("first")
+        self.assertEqual(self.loop.stdout.readline(), "new Physical Disk: first\n")
+
+    def add_disk(self, name):
+        self.done("resource", "create", name, "--group", "g", "--type", "Physical Disk", "--unchecked")
+
+    def result(self):
+        return *self.loop.communicate(timeout=LIMIT), self.loop.returncode
+
+    def test_ctrl_c_comes_after_earlier_events(self):
+        self.loop.send_signal(signal.SIGSTOP)
+        self.do("resource create other --group g --type ocf:heartbeat:Dummy")
+        for name in "gone", "last":
+            self.add_disk(name)
+        self.done("resource", "delete", "gone")
+        self.loop.send_signal(signal.SIGINT)
+        self.loop.send_signal(signal.SIGCONT)
+        self.assertEqual(self.result(), ("new Physical Disk: last\n", "skipped gone: it was deleted or renamed meanwhile\n", 0))
+
+    def test_examples_end_while_the_service_is_down(self):
+        watch = self.spawn_program(f"{BUILD}/examples/watch", stdin=subprocess.PIPE)
+        self.assertEqual(watch.stdout.readline(), "watching\n")
+        self.service.kill()
+        self.loop.send_signal(signal.SIGINT)
+        self.assertEqual((watch.communicate(timeout=LIMIT)[1], watch.returncode), ("", 0))
+        self.assertEqual(self.result(), ("", "", 0))
+
+    def test_another_error_is_a_failure(self):
+        self.loop.send_signal(signal.SIGSTOP)
+        self.add_disk("unread")
+        self.service.kill()
+        self.loop.send_signal(signal.SIGCONT)
+        output, errors, code = self.result()
+        self.assertEqual((output, code), ("", 1))
+        self.assertIn("cannot read the type", errors)
 
 
 class Resume(CliTest):
