@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "agent/definition.h"
+#include "agent/process_find.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "shipped.h"
@@ -40,6 +41,47 @@ static void test_script(void **state)
     assert_true(read_file(said, line, sizeof(line)));
     assert_string_equal(line, "Offline");
     assert_int_equal(run(f, OPERATION_PROBE, type), AGENT_NOT_RUNNING);
+}
+
+/* Starts a script whose daemon keeps the agent's output, which is no file under Pacemaker. Returns
+ * whether the search finds that daemon, and fails if it finds another process. */
+static bool is_daemon_of_script_found(struct agent_fixture *f, const char *daemon)
+{
+    char path[256], pid_file[256];
+    const char *id = strrchr(f->folder, '-') + 1;
+    _cleanup_(process_search_fini) struct process_search s = {
+        .ocf_path = strdup(built_path("agents")),
+        .scratch = strdup(f->folder),
+        .resource_id = strdup(id),
+        .agent = strdup("clusport:generic-script"),
+        .start_began = time(NULL),
+        .pidfd = -1};
+
+    path_in(f, "script", path);
+    path_in(f, "daemon", pid_file);
+    _cleanup_free_ char *script =
+        text_format("#!/bin/sh\n%s sh -c 'echo $$ >%s; exec sleep 1000' &\n", daemon, pid_file);
+    write_text(path, script);
+    chmod(path, 0755);
+    _cleanup_free_ char *start =
+        text_format("cd %s; rm -f daemon *.online; HA_RSCTMP=. OCF_RESOURCE_INSTANCE=%s "
+                    "OCF_RESKEY_script=%s '%s/clusport/generic-script' start >/dev/null 2>&1",
+                    f->folder, id, path, s.ocf_path);
+    assert_int_equal(system(start), 0);
+    const pid_t pid = read_pid_at(pid_file);
+    s.start_ended = time(NULL);
+    process_search_run(&s);
+    kill(pid, SIGKILL);
+    assert_true(is_gone(pid));
+    if (s.pidfd >= 0)
+        assert_int_equal(s.pid, pid);
+    return s.pidfd >= 0;
+}
+
+static void test_only_the_daemon_of_a_script_is_watched(void **state)
+{
+    assert_true(is_daemon_of_script_found(*state, ""));
+    assert_false(is_daemon_of_script_found(*state, "env -i"));
 }
 
 static void test_network_name(void **state)
@@ -594,6 +636,7 @@ int main(void)
 #define DISK_CASE(f) cmocka_unit_test_setup_teardown(f, agent_fixture_setup, disk_teardown)
     const struct CMUnitTest tests[] = {
         CASE(test_script),
+        CASE(test_only_the_daemon_of_a_script_is_watched),
         CASE(test_network_name),
         CASE(test_missing_properties),
         CASE(test_anchor_of_a_group),
