@@ -84,7 +84,9 @@ static void become_user(const char *name)
     const struct passwd *u = getpwnam(name);
     if (!u)
         exit_cannot_run("there is no user %s", name);
-    if (initgroups(u->pw_name, u->pw_gid) < 0 || setgid(u->pw_gid) < 0 || setuid(u->pw_uid) < 0)
+    /* The user of a private cluster needs no switch, and may not set any groups. */
+    if ((geteuid() == 0 || geteuid() != u->pw_uid) &&
+        (initgroups(u->pw_name, u->pw_gid) < 0 || setgid(u->pw_gid) < 0 || setuid(u->pw_uid) < 0))
         exit_cannot_run("cannot switch to user %s: %s", name, strerror(errno));
     setenv("HOME", u->pw_dir, 1);
     setenv("USER", u->pw_name, 1);

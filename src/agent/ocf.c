@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <pwd.h>
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
@@ -114,13 +115,27 @@ static int ocf_find_program(const char *ocf_path, const char *spec, char **ret, 
     return *ret_obstacle ? -EACCES : -ENOENT;
 }
 
+/* Adds HOME. The programs of a private cluster get that of the user who runs it. */
+static void add_agent_home(struct environment *env)
+{
+    const char *home = geteuid() == 0 ? "/" : getenv("HOME");
+    struct passwd entry, *user = NULL;
+    char texts[4096];
+
+    if (!home || !*home) {
+        getpwuid_r(geteuid(), &entry, texts, sizeof(texts), &user);
+        home = user ? user->pw_dir : "/";
+    }
+    environment_add(env, "HOME", "%s", home);
+}
+
 static void build_agent_environment(const struct operation *o, const struct agent_options *options,
                                     const char *scratch, struct environment *env)
 {
     environment_add(env, "PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
     /* This gives English messages and allows all file names. LC_ALL would override what an application sets. */
     environment_add(env, "LANG", "C.UTF-8");
-    environment_add(env, "HOME", "/");
+    add_agent_home(env);
     environment_add(env, "SHELL", "/bin/sh");
     environment_add(env, "OCF_ROOT", "/usr/lib/ocf");
     environment_add(env, "OCF_RA_VERSION_MAJOR", "1");

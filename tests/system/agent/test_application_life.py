@@ -6,16 +6,17 @@ test_application_life.py BUILD [TEST...]. Root."""
 import contextlib
 import glob
 import os
+import pwd
 import re
 import shutil
 import signal
 import subprocess
 import urllib.request
 
-from commands import CommandTest
+from commands import CliTest, CommandTest
 from files import read, write
 from harness import LIMIT, main, until
-from namespaces import enter_namespaces
+from namespaces import enter_namespaces, why_no_namespaces
 from service import reap_orphans
 
 WAIT = "--wait", "--timeout", f"{LIMIT}s"
@@ -310,6 +311,27 @@ def bill():
                 self.done("resource", "online", "job", *WAIT)
                 self.done("resource", "offline", "job", *WAIT)
                 self.assertIn(said, self.read("said"))
+
+
+class PrivateCluster(CliTest):
+    def test_programs_get_the_home_of_its_user(self):
+        user = pwd.getpwnam("daemon")
+        as_user = [f"--map-user={user.pw_uid}", f"--map-group={user.pw_gid}"]
+        if reason := why_no_namespaces(*as_user):
+            self.skipTest(reason)
+        for home, name, expected in (("/home/own", "", "/home/own"), (None, "", user.pw_dir), ("/home/own", "daemon", user.pw_dir),
+                                     ("/home/own", "nobody", None)):
+            with self.subTest(home=home, name=name):
+                service = self.new_service()
+                service.prefix, service.variables = ["unshare", *as_user], {"HOME": home}
+                service.start()
+                self.done("resource", "create", "job", "--group", "Cluster Group", "--type", "Generic Application",
+                          f"CommandLine=echo ~ >{service.folder}/home", "WaitForExit=1", "RestartAction=0", f"UserName={name}")
+                if expected:
+                    self.done("resource", "online", "job", *WAIT)
+                    self.assertEqual(read(f"{service.folder}/home"), expected + "\n")
+                else:
+                    self.assertIn("cannot switch to user nobody", self.refused(3, "resource", "online", "job", *WAIT))
 
 
 if __name__ == "__main__":

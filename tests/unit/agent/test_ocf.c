@@ -76,7 +76,6 @@ static void test_environment(void **state)
         "OCF_RESKEY_CRM_meta_name=monitor",
         "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         "LANG=C.UTF-8",
-        "HOME=/",
         "SHELL=/bin/sh",
         "HA_LOGFACILITY=none",
         "HA_debug=0",
@@ -99,6 +98,7 @@ static void test_environment(void **state)
     sigaddset(&blocked, SIGTERM);
     sigprocmask(SIG_BLOCK, &blocked, NULL);
     setenv("SECRET_OF_THE_SERVICE", "1", 1);
+    setenv("HOME", "/home/own", 1);
     act(f, "environment");
     property_set_dword(&f->properties, "number", 42);
     property_set_multi(&f->properties, "several", "one\0two", 8);
@@ -109,6 +109,7 @@ static void test_environment(void **state)
 
     for (size_t i = 0; i < ARRAY_SIZE(wanted); i++)
         assert_told(f, wanted[i]);
+    assert_told(f, geteuid() == 0 ? "HOME=/" : "HOME=/home/own");
     const char *text = read_environment(f);
     close(left_open);
     assert_null(strstr(text, "/dev/full"));
