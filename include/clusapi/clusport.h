@@ -362,6 +362,8 @@ typedef struct CLUSPORT_CHANGE {
  * not ask for an interruption, so each stop, restart, move and demotion that they would cause is
  * "unasked". There are two exceptions: a failure asks for restarts and moves within the resource's
  * group, and an eviction counts as a drain.
+ * A service newer than 1.4 adds "unchanged": true if the object already has these properties, or
+ * this dependency expression.
  * The errors are those of ClusportPreviewRequest, and RPC_S_PROCNUM_OUT_OF_RANGE from a service of
  * release 1.2.0 or older. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,

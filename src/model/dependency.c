@@ -236,6 +236,23 @@ uint32_t handle_remove_dependency(struct model *m, const struct model_command *i
     return ERR_SUCCESS;
 }
 
+static bool are_lists_equal(const struct pointer_list *a, const struct pointer_list *b)
+{
+    bool are_equal = a->count == b->count;
+    for (size_t i = 0; i < a->count && are_equal; i++)
+        are_equal = a->items[i] == b->items[i];
+    return are_equal;
+}
+
+bool model_has_dependencies(const struct model *m, const struct model_command *in)
+{
+    const struct resource *r = model_resource(m, in->object_id);
+    _cleanup_(dependencies_fini) struct dependencies d = {0};
+    return r && expression_parse(m, in->data, in->size, &d) == ERR_SUCCESS &&
+           are_lists_equal(&d.providers, &r->providers) &&
+           are_lists_equal(&d.alternatives, &r->alternatives);
+}
+
 uint32_t handle_set_dependencies(struct model *m, const struct model_command *in)
 {
     struct resource *r = object_find(m, OBJECT_RESOURCE, in->object_id);

@@ -362,6 +362,10 @@ int model_resource_formats(struct property_table *ret);
 /* Checks a property list as the SET commands do. Returns a Win32 code. */
 uint32_t model_validate_properties(const struct model *m, const struct object *o,
                                    enum property_scope scope, const void *list, size_t size);
+/* These return whether the object already has what a command sets: its common or private
+ * properties, or its dependency expression. They return false on failure. */
+bool model_has_properties(const struct model *m, const struct model_command *in);
+bool model_has_dependencies(const struct model *m, const struct model_command *in);
 /* Returns ERROR_INVALID_PARAMETER if the list changes a private property to a text that is not the address or netmask
  * that its type demands. A common property outside Microsoft's range is accepted. In both cases *ret_reason has a text
  * for people, which the caller frees, or NULL. */

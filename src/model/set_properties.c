@@ -242,6 +242,34 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
                : ERR_SUCCESS;
 }
 
+static bool has_property_value(const struct object *o, enum property_scope scope,
+                               const struct property *p)
+{
+    if (scope == PROPERTIES_COMMON) {
+        const struct property_schema *s = schema_find(o->type, p->name);
+        const struct property now = property_effective_common(o, s);
+        const struct property usual = property_default_common(o, s);
+        return property_equal(&now, property_asks_for_default(p) ? &usual : p);
+    }
+    const struct property_table *schema = object_private_schema(o);
+    const struct property *now = property_effective_private(o, p->name);
+    const struct property *usual = schema ? property_find(schema, p->name) : NULL;
+    const struct property *wanted = property_asks_for_default(p) ? usual : p;
+    return now && wanted ? property_equal(now, wanted) : now == wanted;
+}
+
+bool model_has_properties(const struct model *m, const struct model_command *in)
+{
+    const enum property_scope scope =
+        in->kind == COMMAND_SET_COMMON_PROPERTIES ? PROPERTIES_COMMON : PROPERTIES_PRIVATE;
+    const struct object *o = find_object_of_command(m, in);
+    _cleanup_(property_table_fini) struct property_table values = {0};
+    bool has_all = o && decode_checked(m, o, scope, in->data, in->size, &values) == ERR_SUCCESS;
+    for (size_t i = 0; i < values.count && has_all; i++)
+        has_all = has_property_value(o, scope, &values.items[i]);
+    return has_all;
+}
+
 uint32_t handle_set_common_properties(struct model *m, const struct model_command *in)
 {
     return object_set_properties(m, in, PROPERTIES_COMMON);

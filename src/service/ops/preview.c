@@ -20,6 +20,7 @@ struct preview_call {
     struct request *request;
     struct rpc_bytes *answer;
     const char *drained_id; /* id of the node that the call drains, or NULL */
+    bool is_unchanged;      /* the objects already have all that the call sets */
 };
 
 /* A drain asks for the stop of the groups that are bound to that node on purpose. */
@@ -53,6 +54,31 @@ static int excuse_bound_groups(const struct model *m, const char *node_id, struc
     return json_text_append(parsed, preview);
 }
 
+static bool is_command_fulfilled(const struct model *m, const struct model_command *in)
+{
+    switch (in->kind) {
+    case COMMAND_SET_COMMON_PROPERTIES:
+    case COMMAND_SET_PRIVATE_PROPERTIES:
+        return model_has_properties(m, in);
+    case COMMAND_SET_DEPENDENCIES:
+        return model_has_dependencies(m, in);
+    default:
+        return false;
+    }
+}
+
+static int mark_preview_unchanged(struct buffer *preview)
+{
+    json_auto_t *parsed = NULL;
+    const int r = json_text_parse((const char *)preview->data, preview->size, NULL, &parsed);
+    if (r < 0)
+        return r;
+    if (json_object_set_new(parsed, "unchanged", json_true()) < 0)
+        return -ENOMEM;
+    buffer_clear(preview);
+    return json_text_append(parsed, preview);
+}
+
 static uint32_t set_preview(const struct preview_call *c, const char *text)
 {
     const struct model *m = request_model(c->request);
@@ -61,6 +87,8 @@ static uint32_t set_preview(const struct preview_call *c, const char *text)
         preview_add_warning(&whole, c->request->warning) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     if (c->drained_id && excuse_bound_groups(m, c->drained_id, &whole) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (c->is_unchanged && mark_preview_unchanged(&whole) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(c->request, whole.data, whole.size, c->answer);
 }
@@ -98,6 +126,9 @@ static uint32_t preview_commands(struct request *r, const struct model_command *
     *c = (struct preview_call){.preview.done = on_previewed, .request = r, .answer = answer};
     if (count == 1 && in->kind == COMMAND_PAUSE_NODE && in->number == NODE_DRAIN_ALL)
         c->drained_id = in->object_id;
+    c->is_unchanged = true;
+    for (size_t i = 0; i < count && c->is_unchanged; i++)
+        c->is_unchanged = is_command_fulfilled(request_model(r), &in[i]);
     code = disk_guard_check(r, in, count, on_preview_guarded, &c->preview);
     if (code)
         return code;
