@@ -38,6 +38,7 @@ struct cli {
     const struct command *command;
     const struct verb *verb; /* NULL if the command has no verbs */
     struct request_options request;
+    bool has_changed; /* the verb has changed something, or would without --dry-run */
 };
 
 enum verb_effect {
@@ -53,6 +54,7 @@ struct verb {
     const char *arguments;
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the verb */
     enum verb_effect effect;
+    bool tells_change; /* its result in JSON has cli->has_changed, as "changed" */
 };
 
 struct command {

@@ -19,6 +19,7 @@
 #include "cli/properties.h"
 #include "cli/reasons.h"
 #include "cli/request_options.h"
+#include "cli/resource_details.h"
 #include "cli/risks.h"
 #include "cli/text.h"
 #include "cli/utf8.h"
@@ -79,6 +80,12 @@ static bool has_provider(const struct cli_object *o, const struct cli_object *pr
     return false;
 }
 
+static json_t *ask_object_dependencies(const struct cli_object *o)
+{
+    return o->type == CLI_GROUP ? group_provider_groups(o->group)
+                                : ask_dependency_expression(o->resource);
+}
+
 static int preview_dependency(struct cli *cli, const struct cli_object *o,
                               const struct cli_object *provider, bool adds, bool may_exist)
 {
@@ -102,6 +109,7 @@ static int change_dependency(struct cli *cli, char **argv, bool adds, bool may_e
     const int verdict = preview_dependency(cli, &o, &provider, adds, may_exist);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
+    json_auto_t *before = ask_object_dependencies(&o);
     DWORD r;
     if (o.type == CLI_GROUP)
         r = adds ? AddClusterGroupDependency(o.group, provider.group)
@@ -109,10 +117,13 @@ static int change_dependency(struct cli *cli, char **argv, bool adds, bool may_e
     else
         r = adds ? AddClusterResourceDependency(o.resource, provider.resource)
                  : RemoveClusterResourceDependency(o.resource, provider.resource);
-    return r == ERROR_SUCCESS || (may_exist && r == ERROR_DEPENDENCY_ALREADY_EXISTS)
-               ? print_done_as(cli, adds ? "depends" : "depends no more", o.name,
-                               adds ? "depends on %s" : "no longer depends on %s", argv[2])
-               : cli_fail(cli, r, "cannot change the dependency of '%s' on '%s'", o.name, argv[2]);
+    if (r != ERROR_SUCCESS && !(may_exist && r == ERROR_DEPENDENCY_ALREADY_EXISTS))
+        return cli_fail(cli, r, "cannot change the dependency of '%s' on '%s'", o.name, argv[2]);
+    /* A dependency that follows from the order of a Pacemaker group succeeds without a change. */
+    json_auto_t *after = ask_object_dependencies(&o);
+    cli->has_changed |= !json_equal(before, after);
+    return print_done_as(cli, adds ? "depends" : "depends no more", o.name,
+                         adds ? "depends on %s" : "no longer depends on %s", argv[2]);
 }
 
 int take_dependency(struct cli *cli, int *argc, char **argv, bool *ret_may_exist)
@@ -240,6 +251,21 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
     return !row || strcmp(status_actual_state(row), "Failed") == 0;
 }
 
+/* Returns whether the request would only repeat the last one for the object and for each of its
+ * resources. For a failed resource it does more. The preview tells what would start or stop. */
+static bool is_request_repeated(struct cli *cli, const struct cli_object *o, bool wants_online)
+{
+    json_auto_t *names = cli_object_resource_names(o);
+    bool is_repeated = has_persistent_state(o, wants_online);
+    for (size_t i = 0; i < json_array_size(names) && is_repeated; i++) {
+        _cleanup_object_ struct cli_object r = cli_object_find(
+            cli->cluster, CLI_RESOURCE, json_string_value(json_array_get(names, i)));
+        is_repeated = r.handle && has_persistent_state(&r, wants_online) &&
+                      cli_object_state(&r) != ClusterResourceFailed;
+    }
+    return is_repeated;
+}
+
 static int change_object_state(struct cli *cli, int argc, char **argv, enum state_request request)
 {
     const enum cli_object_type type = cli->command->object_type;
@@ -275,6 +301,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
             "group '%s' has no resources, so it cannot be online; to create one: clusport "
             "resource create NAME --group %s --type TYPE",
             name, shell_word(name));
+    if (cli->json && request != REQUEST_MOVE)
+        cli->has_changed = !is_request_repeated(cli, &o, request == REQUEST_ONLINE);
     const int verdict = preview_request(cli, &o, (CLUSPORT_REQUEST)request,
                                         request == REQUEST_OFFLINE ? NULL : node.node);
     if (verdict != REQUEST_GOES_ON)

@@ -299,10 +299,16 @@ int print_object(struct cli *cli, json_t *object)
     return flush_output();
 }
 
+json_t *with_changed_field(const struct cli *cli, json_t *result)
+{
+    if (cli->verb && cli->verb->tells_change)
+        json_object_set_new(result, "changed", json_boolean(cli->has_changed));
+    return result;
+}
+
 int print_line(struct cli *cli, json_t *object)
 {
-    (void)cli;
-    print_json(or_exit(object), JSON_COMPACT);
+    print_json(with_changed_field(cli, or_exit(object)), JSON_COMPACT);
     json_decref(object);
     return flush_output();
 }

@@ -31,6 +31,8 @@ void print_sentence(const char *text, int column, int indent);
 int print_cell(const char *text, int width);
 /* Returns the width of a column with this title, for that field of the rows. */
 int widest_field(const json_t *rows, const char *key, const char *title);
+/* Adds "changed" to a result if the verb tells that, as print_line() does. Returns `result`. */
+json_t *with_changed_field(const struct cli *cli, json_t *result);
 /* Reports a completed action, as a text or as {"done": ..., "name": ...}. Returns an exit code. */
 int print_done(struct cli *cli, const char *done, const char *name);
 /* Works as print_done(), where "NAME DONE" would not be clear to people: they get the name and this text. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/macro.h"
 #include "cli/properties.h"
 #include "cli/request_options.h"
 
@@ -72,8 +73,8 @@ int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const stru
     return verdict;
 }
 
-int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
-                        bool unsets, const char *failure)
+static int store_scoped_items(struct cli *cli, void *handle, DWORD object,
+                              const struct scoped_items *s, bool unsets, const char *failure)
 {
     int (*const apply)(struct cli *, const struct property_change *, const char *) =
         unsets ? properties_unset : properties_set;
@@ -87,4 +88,29 @@ int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struc
     if (exit_code == EXIT_DONE)
         exit_code = apply(cli, &common, failure);
     return exit_code == EXIT_DONE ? apply(cli, &own, failure) : exit_code;
+}
+
+/* Returns NULL on failure, which json_equal() finds equal to nothing. */
+static json_t *read_scope(void *handle, DWORD object, DWORD resource_code)
+{
+    DWORD size, error;
+    _cleanup_free_ void *list =
+        ask_object(handle, code_for_object(object, resource_code), &size, &error);
+    return list ? properties_to_json(list, size) : NULL;
+}
+
+static json_t *read_both_scopes(void *handle, DWORD object)
+{
+    return json_pack("[o, o]", read_scope(handle, object, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES),
+                     read_scope(handle, object, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES));
+}
+
+int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
+                        bool unsets, const char *failure)
+{
+    json_auto_t *before = read_both_scopes(handle, object);
+    const int exit_code = store_scoped_items(cli, handle, object, s, unsets, failure);
+    json_auto_t *after = read_both_scopes(handle, object);
+    cli->has_changed |= !json_equal(before, after);
+    return exit_code;
 }

@@ -17,7 +17,8 @@ struct scoped_items {
 /* Reorders the items: those with a name among the keys of `common` come last. */
 struct scoped_items sort_by_scope(char **items, int count, const json_t *common);
 /* Sets or unsets the items, and changes nothing if one of them is invalid. `object` is CLUS_OBJECT_RESOURCE,
- * CLUS_OBJECT_GROUP or CLUS_OBJECT_CLUSTER. Returns an exit code. */
+ * CLUS_OBJECT_GROUP or CLUS_OBJECT_CLUSTER. Sets cli->has_changed if a value differs afterwards.
+ * Returns an exit code. */
 int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
                         bool unsets, const char *failure);
 /* Works as preview_request() for that change of a resource or group. */

@@ -172,7 +172,8 @@ static int print_preview(struct cli *cli, json_t *preview)
     if (cli->json) {
         json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
         json_object_update(whole, preview);
-        return print_object(cli, whole);
+        json_object_del(whole, "unchanged");
+        return print_object(cli, with_changed_field(cli, whole));
     }
     const int exit_code = print_actions(cli, json_object_get(preview, "actions"));
     json_array_foreach (json_object_get(preview, "cleanups"), i, each) {
@@ -218,6 +219,8 @@ static int judge_preview(struct cli *cli, json_t *preview)
 {
     const struct request_options *given = &cli->request;
     const json_t *actions = json_object_get(preview, "actions");
+    if (json_array_size(actions) > 0 || json_array_size(json_object_get(preview, "cleanups")) > 0)
+        cli->has_changed = true;
     int exit_code = given->is_dry_run ? print_preview(cli, preview) : REQUEST_GOES_ON;
     note_replication(cli, actions);
     char *unasked = describe_unasked_actions(actions);
@@ -238,6 +241,7 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
     json_auto_t *preview = fetch_preview(o->handle, request, node, &error);
     if (json_object_get(preview, "actions"))
         return judge_preview(cli, preview);
+    cli->has_changed = true; /* it may start or stop something */
     _cleanup_free_ char *refusal =
         formatted_text("cannot %s %s '%s'", cli->verb->name, object_type_word(o->type), o->name);
     return report_missing_preview(cli, error, refusal);
@@ -247,6 +251,9 @@ int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change)
 {
     DWORD error = ERROR_SUCCESS;
     json_auto_t *preview = fetch_change_preview(object, change, &error);
+    /* After a real change the caller compares the object, which also works with an older service. */
+    if (cli->request.is_dry_run && !json_is_true(json_object_get(preview, "unchanged")))
+        cli->has_changed = true;
     if (json_object_get(preview, "actions"))
         return judge_preview(cli, preview);
     const int verdict = report_missing_preview(cli, error, "the request would be refused");

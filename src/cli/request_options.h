@@ -22,7 +22,8 @@ int report_unfinished_request(const struct cli *cli, const char *name);
 
 #define REQUEST_GOES_ON (-1)
 /* Asks what the request would do. It prints that for --dry-run, and otherwise warns of what would stop unasked. `node` may be
- * NULL. Returns REQUEST_GOES_ON if the caller is to send the request, or else an exit code. */
+ * NULL. Returns REQUEST_GOES_ON if the caller is to send the request, or else an exit code.
+ * Sets cli->has_changed if the preview shows a change. */
 int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUEST request,
                     HNODE node);
 /* These do the same for any other change, for one that needs only its kind, and for one that is

@@ -25,16 +25,14 @@ json_t *describe_resource(HRESOURCE resource, const char *name)
                              json_wide(group), "owner", json_wide(node)));
 }
 
-/* Returns the dependency expression if it has an "or", otherwise NULL. */
-static json_t *expression_with_alternatives(HRESOURCE resource)
+json_t *ask_dependency_expression(HRESOURCE resource)
 {
     DWORD length = 0;
     json_t *expression = NULL;
     if (GetClusterResourceDependencyExpression(resource, NULL, &length) != ERROR_SUCCESS)
         return NULL;
     WCHAR *text = or_exit(calloc(++length, sizeof(WCHAR)));
-    if (GetClusterResourceDependencyExpression(resource, text, &length) == ERROR_SUCCESS &&
-        wcsstr(text, L"] or ["))
+    if (GetClusterResourceDependencyExpression(resource, text, &length) == ERROR_SUCCESS)
         expression = json_wide(text);
     free(text);
     return expression;
@@ -81,9 +79,9 @@ json_t *resource_details(struct cli *cli, const char *name)
     json_object_set_new(j, "id", ask_text(resource, CLUSCTL_RESOURCE_GET_ID));
     json_object_set_new(j, "depends_on",
                         cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS));
-    json_t *alternatives = expression_with_alternatives(resource);
-    if (alternatives)
-        json_object_set_new(j, "depends_on_expression", alternatives);
+    json_auto_t *expression = ask_dependency_expression(resource);
+    if (json_is_string(expression) && strstr(json_string_value(expression), "] or ["))
+        json_object_set(j, "depends_on_expression", expression);
     json_object_set_new(j, "possible_owners",
                         cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_NODES));
     add_properties(j, "properties", resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);

@@ -180,8 +180,8 @@ static int verb_cluster_maintenance(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"show", "", verb_cluster_show},
     {"rename", "NEW-NAME", verb_cluster_rename},
-    {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set},
-    {"unset", "[--common] PROPERTY...", verb_cluster_unset},
+    {"set", "[--common] PROPERTY=VALUE...", verb_cluster_set, .tells_change = true},
+    {"unset", "[--common] PROPERTY...", verb_cluster_unset, .tells_change = true},
     {"maintenance", "on|off", verb_cluster_maintenance, EFFECT_PREVIEWED},
     {NULL},
 };

@@ -101,6 +101,7 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     if (!group)
         return cli_last_error(cli, "cannot create group", name);
     CloseClusterGroup(group);
+    cli->has_changed = true;
     if (!forced)
         warn_of_look_alike(cli, CLUSTER_ENUM_GROUP, name);
     return print_done(cli, "created", name);
@@ -266,18 +267,20 @@ static int verb_group_depend(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "", verb_group_list},
     {"show", "GROUP", verb_group_show},
-    {"create", "GROUP [--or-update] [--force]", verb_group_create},
+    {"create", "GROUP [--or-update] [--force]", verb_group_create, .tells_change = true},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},
     {"rename", "GROUP NEW-NAME [--force]", verb_object_rename},
-    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_PREVIEWED},
+    {"set", "GROUP PROPERTY=VALUE...", verb_group_set, EFFECT_PREVIEWED, .tells_change = true},
     {"owners", "GROUP NODE...", verb_group_owners, EFFECT_PREVIEWED},
     {"online", "GROUP [--node NODE] [--wait] [--timeout DURATION]", verb_object_online,
-     EFFECT_PREVIEWED},
-    {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
+     EFFECT_PREVIEWED, .tells_change = true},
+    {"offline", "GROUP [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED,
+     .tells_change = true},
     {"move", "GROUP [[--node] NODE] [--wait] [--timeout DURATION]", verb_group_move,
      EFFECT_PREVIEWED},
-    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend, EFFECT_ACTS},
-    {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend, EFFECT_ACTS},
+    {"depend", "GROUP EARLIER-GROUP [--or-update]", verb_group_depend, EFFECT_ACTS,
+     .tells_change = true},
+    {"undepend", "GROUP EARLIER-GROUP", verb_object_undepend, EFFECT_ACTS, .tells_change = true},
     {NULL},
 };
 

@@ -200,6 +200,24 @@ static int preview_registry_value(struct cli *cli, const char *path, const char 
     return preview_change(cli, o.handle, change);
 }
 
+/* Returns whether the value exists with this type and data. Creates no key, and prints no error. */
+static bool has_registry_value(struct cli *cli, const char *path, const WCHAR *name, DWORD type,
+                               const void *data, DWORD size)
+{
+    HKEY root = GetClusterKey(cli->cluster, KEY_READ), key = NULL;
+    _cleanup_free_ WCHAR *wide_path = wide_from_text(path);
+    _cleanup_free_ BYTE *old = or_exit(malloc(size));
+    DWORD old_type, old_size = size;
+    const bool is_read =
+        root && (!*path || ClusterRegOpenKey(root, wide_path, KEY_READ, &key) == ERROR_SUCCESS) &&
+        ClusterRegQueryValue(key ? key : root, name, &old_type, old, &old_size) == ERROR_SUCCESS;
+    if (key)
+        ClusterRegCloseKey(key);
+    if (root)
+        ClusterRegCloseKey(root);
+    return is_read && old_type == type && old_size == size && memcmp(old, data, size) == 0;
+}
+
 static int verb_registry_set(struct cli *cli, int argc, char **argv)
 {
     const char *type = "sz";
@@ -235,15 +253,15 @@ static int verb_registry_set(struct cli *cli, int argc, char **argv)
         return cli_usage(cli, "there is no type '%s'", type);
     }
 
+    _cleanup_free_ WCHAR *name = wide_from_text(argv[2]);
+    cli->has_changed = !has_registry_value(cli, argv[1], name, number_type, data, size);
     const int verdict = preview_registry_value(cli, argv[1], argv[2], number_type, data, size);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     HKEY key = open_registry_path(cli, argv[1], true);
     if (!key)
         return EXIT_ERROR;
-    WCHAR *name = wide_from_text(argv[2]);
     DWORD r = ClusterRegSetValue(key, name, number_type, data, size);
-    free(name);
     ClusterRegCloseKey(key);
     return r == ERROR_SUCCESS ? print_done(cli, "set", argv[2])
                               : cli_fail(cli, r, "cannot set value '%s'", argv[2]);
@@ -269,8 +287,8 @@ static int verb_registry_delete(struct cli *cli, int argc, char **argv)
 static const struct verb verbs[] = {
     {"list", "[KEY]", verb_registry_list},
     {"get", "KEY VALUE", verb_registry_get},
-    {"set", "KEY VALUE DATA [--type sz|expand-sz|dword|qword]", verb_registry_set,
-     EFFECT_PREVIEWED},
+    {"set", "KEY VALUE DATA [--type sz|expand-sz|dword|qword]", verb_registry_set, EFFECT_PREVIEWED,
+     .tells_change = true},
     {"create", "KEY", verb_registry_create},
     {"delete", "KEY [VALUE]", verb_registry_delete, EFFECT_PREVIEWED},
     {NULL},

@@ -277,13 +277,6 @@ static int check_same_resource(struct cli *cli, const struct cli_object *o, HGRO
     return exit_code;
 }
 
-static json_t *read_settable_properties(HRESOURCE resource)
-{
-    return or_exit(json_pack("[o, o]",
-                             ask_properties(resource, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES),
-                             ask_properties(resource, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES)));
-}
-
 /* Sets the given properties of an existing resource, and leaves all others as they are. */
 static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
                            const char *type, struct setting *s)
@@ -297,15 +290,11 @@ static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP g
         preview_scoped_items(cli, o->handle, CLUS_OBJECT_RESOURCE, &s->given, false);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    json_t *before = read_settable_properties(o->resource);
     exit_code = s->given.count ? change_resource_properties(cli, o, s, false) : EXIT_DONE;
-    json_t *after = read_settable_properties(o->resource);
-    if (exit_code == EXIT_DONE)
-        exit_code = json_equal(before, after) ? print_done(cli, "unchanged", o->name)
-                                              : print_stored(cli, o, s, "updated");
-    json_decref(after);
-    json_decref(before);
-    return exit_code;
+    if (exit_code != EXIT_DONE)
+        return exit_code;
+    return cli->has_changed ? print_stored(cli, o, s, "updated")
+                            : print_done(cli, "unchanged", o->name);
 }
 
 /* A new resource stops nothing, unless the service is too old to preview this empty change. */
@@ -350,6 +339,7 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s);
     if (exit_code != 0)
         return exit_code;
+    cli->has_changed = true;
     const int verdict = preview_creation(cli, &group);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
@@ -460,10 +450,13 @@ static int set_expression(struct cli *cli, char **argv)
     const int verdict = preview_change(cli, o.handle, change);
     if (verdict != REQUEST_GOES_ON)
         return verdict;
-    DWORD r = SetClusterResourceDependencyExpression(o.resource, expression);
-    return r == ERROR_SUCCESS
-               ? print_done_as(cli, "depends", argv[1], "depends on %s", argv[2])
-               : cli_fail(cli, r, "cannot make '%s' depend on '%s'", argv[1], argv[2]);
+    json_auto_t *before = ask_dependency_expression(o.resource);
+    const DWORD r = SetClusterResourceDependencyExpression(o.resource, expression);
+    if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot make '%s' depend on '%s'", argv[1], argv[2]);
+    json_auto_t *after = ask_dependency_expression(o.resource);
+    cli->has_changed |= !json_equal(before, after);
+    return print_done_as(cli, "depends", argv[1], "depends on %s", argv[2]);
 }
 
 static bool is_resource(struct cli *cli, const char *name)
@@ -593,18 +586,22 @@ static const struct verb verbs[] = {
     {"list", "", verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
-     verb_resource_create, EFFECT_PREVIEWED},
+     verb_resource_create, EFFECT_PREVIEWED, .tells_change = true},
     {"delete", "RESOURCE [--force]", verb_resource_delete, EFFECT_PREVIEWED},
-    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set, EFFECT_PREVIEWED},
-    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset, EFFECT_PREVIEWED},
+    {"set", "RESOURCE [--common] PROPERTY=VALUE...", verb_resource_set, EFFECT_PREVIEWED,
+     .tells_change = true},
+    {"unset", "RESOURCE [--common] PROPERTY...", verb_resource_unset, EFFECT_PREVIEWED,
+     .tells_change = true},
     {"rename", "RESOURCE NEW-NAME [--force]", verb_object_rename},
     {"move", "RESOURCE --group GROUP", verb_resource_move, EFFECT_PREVIEWED},
-    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend,
-     EFFECT_PREVIEWED},
-    {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_PREVIEWED},
+    {"depend", "RESOURCE PROVIDER|EXPRESSION [--or-update]", verb_resource_depend, EFFECT_PREVIEWED,
+     .tells_change = true},
+    {"undepend", "RESOURCE PROVIDER", verb_object_undepend, EFFECT_PREVIEWED, .tells_change = true},
     {"owners", "RESOURCE NODE...", verb_resource_owners, EFFECT_PREVIEWED},
-    {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online, EFFECT_PREVIEWED},
-    {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED},
+    {"online", "RESOURCE [--wait] [--timeout DURATION]", verb_object_online, EFFECT_PREVIEWED,
+     .tells_change = true},
+    {"offline", "RESOURCE [--wait] [--timeout DURATION]", verb_object_offline, EFFECT_PREVIEWED,
+     .tells_change = true},
     {"restart", "RESOURCE [--wait] [--timeout DURATION]", verb_resource_restart, EFFECT_PREVIEWED},
     {"fail", "RESOURCE", verb_resource_fail, EFFECT_PREVIEWED},
     {"cleanup", "RESOURCE", verb_resource_cleanup, EFFECT_PREVIEWED},

@@ -395,7 +395,7 @@ if node2 fails, groups on other nodes STOP too: web
                          (0, "nothing would start, stop or move\nwould clear the failures of 'off' on node2\n",
                           "clusport: resource: warning: a failure stays\n"))
         self.assertEqual(json.loads(run("group", "online", "idle", "--dry-run", "--format", "json").stdout),
-                         {"version": 1, "actions": [], **self.rest_of_preview})
+                         {"version": 1, "actions": [], "changed": True, **self.rest_of_preview})
         self.report(nodes=[{"id": "2", "name": "node2", "state": "Paused"}])
         self.done("wait", "--for", "state=paused", "node", "node2")
         for line in "resource online off", "group online idle --safe", "resource restart app", "node resume node2":

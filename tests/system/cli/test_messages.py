@@ -263,10 +263,10 @@ class Messages(CliTest):
                          "g is going online\ng online\nr is online\ng is online\n")
         self.assertEqual(self.do("resource maintenance r on", "resource maintenance r off"), "r is in maintenance\nr is no longer in maintenance\n")
         self.assertEqual(self.do("resource set r fake=1"), "r set\nThis takes effect at its next start: clusport resource restart 'r'\n")
-        self.assertEqual(self.json("resource", "unset", "r", "fake"), {"done": "unset", "name": "r"})
+        self.assertEqual(self.json("resource", "unset", "r", "fake"), {"done": "unset", "name": "r", "changed": True})
         self.assertTrue(self.show("r")["watched"].startswith("nothing, "))
         self.assertEqual(self.json("resource", "restart", "r"), {"type": "resource", "name": "r", "state": "Online"})
-        self.assertEqual(self.json("resource", "offline", "r"), {"done": "pending", "name": "r"})
+        self.assertEqual(self.json("resource", "offline", "r"), {"done": "pending", "name": "r", "changed": True})
         self.assertEqual(self.do("resource offline r --wait"), "r Offline\n")
         self.assertEqual(self.show("r")["watched"], "")
         for line, message in {"resource fail r": "cannot fail resource 'r'", "resource maintenance r on": "cannot change the maintenance",

@@ -5,6 +5,7 @@
 With "embedded" it starts a service; with any other engine it uses the one at CLUSPORT_SOCKET. The tests run one after the
 other on the cluster as it is, and leave nothing behind."""
 
+import shlex
 import sys
 import unittest
 
@@ -210,6 +211,48 @@ class Conformance(CommandTest):
         self.done("registry", "set", "Key", "value", "text")
         self.assertEqual(self.json("registry", "get", "Key", "value")["value"], "text")
         self.done("registry", "delete", "Key")
+
+    # ---- results for configuration management ----
+
+    def changes(self, line, *results):
+        """Runs the command once for each result. Its dry run must predict that."""
+        words = shlex.split(line)
+        has_dry_run = not line.startswith(("cluster ", "group depend", "group undepend", "group create"))
+        for expected in results:
+            if has_dry_run:
+                self.assertIs(self.json(*words, "--dry-run")["changed"], expected, line)
+            self.assertIs(self.json(*words)["changed"], expected, line)
+
+    def test_settings_tell_whether_they_changed(self):
+        self.dummy("told")
+        for line in (f"resource create told --or-update --group {self.group} --type ocf:heartbeat:Dummy fake=1",
+                     "resource set told FAKE=2 RestartThreshold=7", "resource set told fake=2 PendingTimeout=40s",
+                     "resource unset told fake", "resource unset told RestartThreshold",
+                     f"group set {self.group} Priority=1000", f"group set {self.group} SingleNode=1",
+                     "cluster set AddEvictDelay=5", "cluster unset AddEvictDelay",
+                     "registry set Told value 1", "registry set Told value 1 --type dword"):
+            self.changes(line, True, False)
+        self.done("registry", "delete", "Told")
+        self.changes("resource set told RestartThreshold=3", False)  # the default
+
+    def test_dependencies_tell_whether_they_changed(self):
+        self.dummy("one"), self.dummy("two"), self.dummy("needy")
+        self.changes("resource depend needy one --or-update", True, False)
+        self.changes("resource depend needy '[ONE]'", False)
+        self.changes("resource depend needy '[one] and [two]'", True, False)
+        self.changes("resource undepend needy two", True)
+        self.changes("resource depend needy '[one] or [two]'", True, False)
+        self.changes("group create earlier --or-update", True, False)
+        self.changes(f"group depend {self.group} earlier --or-update", True, False)
+        self.changes(f"group undepend {self.group} earlier", True)
+        self.done("group", "delete", "earlier")
+
+    def test_requests_tell_whether_they_changed(self):
+        self.dummy("first"), self.dummy("second")
+        for line in (f"group online {self.group}", "resource offline second", "resource online second", "resource offline second",
+                     f"group offline {self.group}"):
+            self.changes(line + " --wait --timeout 60s", True, False)
+        self.changes("resource offline first", False)
 
     # ---- nodes ----
 
