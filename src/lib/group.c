@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/error.h"
 #include "base/text.h"
+#include "change/property_list.h"
 #include "lib/api.h"
 #include "windows/wide.h"
 
@@ -49,16 +50,35 @@ CLUSTER_GROUP_STATE WINAPI GetClusterGroupState(HGROUP hGroup, LPWSTR lpszNodeNa
     return api_state(error, a.state);
 }
 
-static DWORD move_group_to_node(HGROUP group, HNODE node, DWORD flags)
+#define ANSWER_MARGIN_MS 1000u /* time for the way to the service and back */
+
+/* Appends the property list that asks for ERROR_IO_PENDING just before the call would time out. */
+static int encode_longest_wait(const struct session *s, struct buffer *out)
 {
+    _cleanup_(property_table_fini) struct property_table table = {0};
+    const unsigned limit_ms = session_call_limit_ms(s);
+    const int r = property_set_dword(&table, CMRP_MOVE_MAX_WAIT,
+                                     limit_ms - MIN(limit_ms / 4, ANSWER_MARGIN_MS));
+    return r < 0 ? r : property_list_encode(&table, out);
+}
+
+static DWORD move_group_to_node(HGROUP hGroup, HNODE node, DWORD flags)
+{
+    _cleanup_(object_unrefp) struct api_object *group = object_acquire(hGroup, LIB_HANDLE_GROUP);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    if (!group)
+        return ERROR_INVALID_HANDLE;
+    if (encode_longest_wait(group->session, &list) < 0)
+        return ERROR_NOT_ENOUGH_MEMORY;
+    const struct rpc_bytes input = {.data = list.data, .size = (uint32_t)list.size};
     if (node) {
-        struct cmrp_MoveGroupToNodeEx a = {.flags = flags};
-        return api_call_with(group, LIB_HANDLE_GROUP, node, LIB_HANDLE_NODE,
+        struct cmrp_MoveGroupToNodeEx a = {.flags = flags, .input = input};
+        return api_call_with(hGroup, LIB_HANDLE_GROUP, node, LIB_HANDLE_NODE,
                              &cmrp_op_MoveGroupToNodeEx, &a, &arena);
     }
-    struct cmrp_MoveGroupEx a = {.flags = flags};
-    return api_call(group, LIB_HANDLE_GROUP, &cmrp_op_MoveGroupEx, &a, &arena);
+    struct cmrp_MoveGroupEx a = {.flags = flags, .input = input};
+    return object_call(group, NULL, &cmrp_op_MoveGroupEx, &a, &arena);
 }
 
 DWORD WINAPI MoveClusterGroup(HGROUP hGroup, HNODE hDestinationNode)
@@ -110,9 +130,12 @@ static DWORD bring_group_online(HGROUP hGroup, HNODE hDestinationNode, DWORD fla
     /* Pacemaker chooses where a new group starts, unless it has been moved, if only to its owner. */
     if (error == ERROR_SUCCESS && (!there || is_offline))
         error = move_group_to_node(hGroup, hDestinationNode, 0);
-    if (error != ERROR_SUCCESS)
+    const bool is_moving = error == ERROR_IO_PENDING;
+    if (error != ERROR_SUCCESS && !is_moving)
         return error;
     error = object_call(group, NULL, &cmrp_op_OnlineGroupEx, &a, &arena);
+    if (error == ERROR_SUCCESS && is_moving) /* the group still runs on its old node */
+        return ERROR_IO_PENDING;
     return there ? error : error_once_begun(error);
 }
 

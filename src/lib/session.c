@@ -319,6 +319,11 @@ bool session_unresponsive(struct session *s)
     return unresponsive;
 }
 
+unsigned session_call_limit_ms(const struct session *s)
+{
+    return s->timeout_ms;
+}
+
 uint64_t session_generation(struct session *s)
 {
     pthread_mutex_lock(&s->lock);

@@ -136,6 +136,8 @@ struct feed *session_mapped_feed(struct session *s, uint64_t *ret_generation);
 /* Reads the revision of the service's last published change, and whether its node has quorum. It reconnects like a call.
  * Returns a Win32 code. */
 uint32_t session_read_head(struct session *s, uint64_t *ret_revision, bool *ret_has_quorum);
+/* Returns how long a call waits for its answer. */
+unsigned session_call_limit_ms(const struct session *s);
 /* Returns the generation of the current connection, or 0 without one. */
 uint64_t session_generation(struct session *s);
 

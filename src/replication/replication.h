@@ -24,6 +24,8 @@
 
 struct replication;
 
+#define REPLICATION_ID_SIZE 64 /* size of a request_id, with its NUL */
+
 /* Says how the service continues after ended(). */
 enum replication_end {
     END_SERVICE,
@@ -107,6 +109,12 @@ struct replication_methods {
      * leader for some time. */
     uint32_t (*request)(struct replication *r, const struct model_command *command,
                         struct replication_request *q);
+    /* Writes the request_id that the command of a waiting request has on each leader. It is NULL for a single node. */
+    void (*identify)(const struct replication *r, const struct replication_request *q,
+                     char id[REPLICATION_ID_SIZE]);
+    /* Stops waiting for the answer, so that no callback of q follows. A leader that has begun the command still finishes it. It
+     * is NULL for a single node. */
+    void (*withdraw)(struct replication *r, struct replication_request *q);
     /* Answers execute(). The command's changes are in the next batch, or were stored before. */
     void (*answer)(struct replication *r, uint64_t number, uint32_t code, const char *reason);
     /* Takes over, within lead(), the request whose command had this request_id on an earlier leader. Returns the number for

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
+#include "engine/pacemaker/request_note.h"
 #include "service/explain.h"
 #include "service/load.h"
 #include "service/pipeline_internal.h"
@@ -246,6 +247,19 @@ uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct p
 {
     in->actor.reason = REASON_REQUEST;
     return send_to_leader(p, in, r);
+}
+
+bool pipeline_withdraw_if_begun(struct pipeline *p, struct pipeline_request *r)
+{
+    const struct replication_methods *methods = p->replication->methods;
+    char id[REPLICATION_ID_SIZE];
+    if (!methods->withdraw || p->is_stale || !pipeline_knows_states(p))
+        return false;
+    methods->identify(p->replication, &r->remote, id);
+    if (!request_note_exists(pipeline_model(p), id))
+        return false;
+    methods->withdraw(p->replication, &r->remote);
+    return true;
 }
 
 static void on_observation_ended(struct pipeline_wait *w, uint32_t error)

@@ -141,6 +141,10 @@ void pipeline_when_durable(struct pipeline *p, struct pipeline_wait *w);
 /* Sends a command to the leader. Returns 0 if r->wait.done will be called, which may be at once. Otherwise it returns a
  * Win32 code, which r->reason may explain. */
 uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct pipeline_request *r);
+/* Stops waiting for the answer to a request that the leader has begun, and that continues. Returns true if it has done so: then
+ * r->wait.done is not called, and the beginning is durable with the current state of the model. Returns false if the request has
+ * not begun, or this node cannot know that it continues. */
+bool pipeline_withdraw_if_begun(struct pipeline *p, struct pipeline_request *r);
 
 enum storage_state {
     STORAGE_WORKS,

@@ -11,6 +11,8 @@
 #include "service/ops/disk_guard.h"
 #include "service/setting_warnings.h"
 
+#define PENDING_ACCURACY_USEC 10000u
+
 static void service_client_close(void *data)
 {
     struct client *c = data;
@@ -253,6 +255,7 @@ static void add_warning_to_reply(struct request *r)
 static void on_request_durable(struct pipeline_wait *w, uint32_t error)
 {
     struct request *r = container_of(w, struct request, flight.wait);
+    r->pending_timer = sd_event_source_disable_unref(r->pending_timer);
     rpc_call_explain(r->call, r->flight.reason);
     if (!error)
         add_warning_to_reply(r);
@@ -272,6 +275,29 @@ static void on_request_durable(struct pipeline_wait *w, uint32_t error)
     request_reply(r, result);
 }
 
+static void on_beginning_durable(struct pipeline_wait *w, uint32_t error)
+{
+    struct request *r = container_of(w, struct request, flight.wait);
+    if (error == PIPELINE_STUCK) {
+        pipeline_when_durable(r->service->pipeline, w);
+        return;
+    }
+    rpc_call_changed(r->call);
+    request_reply(r, error ? ERR_RPC_S_CALL_FAILED : ERR_IO_PENDING);
+}
+
+/* A command that has not begun may still be refused or lost. So its caller gets no answer now, and times out. */
+static int on_pending_due(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *context)
+{
+    struct request *r = context;
+    r->pending_timer = sd_event_source_disable_unref(r->pending_timer);
+    if (pipeline_withdraw_if_begun(r->service->pipeline, &r->flight)) {
+        r->flight.wait.done = on_beginning_durable;
+        pipeline_when_durable(r->service->pipeline, &r->flight.wait);
+    }
+    return 0;
+}
+
 static void request_submit(struct request *r, struct model_command *command, _unused_ size_t count,
                            _unused_ void *context)
 {
@@ -281,9 +307,13 @@ static void request_submit(struct request *r, struct model_command *command, _un
     command->actor.pid = client->pid;
     command->detail = r->client->request_reason;
     r->flight.wait.done = on_request_durable;
+    if (r->pending_usec) /* without the timer the caller times out */
+        sd_event_add_time(r->service->loop, &r->pending_timer, CLOCK_MONOTONIC, r->pending_usec,
+                          PENDING_ACCURACY_USEC, on_pending_due, r);
     const uint32_t code = pipeline_request(r->service->pipeline, command, &r->flight);
     if (!code)
         return;
+    r->pending_timer = sd_event_source_disable_unref(r->pending_timer);
     rpc_call_explain(r->call, r->flight.reason);
     free(r->flight.reason);
     request_answer(r, code);

@@ -59,6 +59,9 @@ struct request {
      * REQUEST_PENDING if it has passed another command to request_end(). */
     uint32_t (*finish)(struct request *r, uint32_t result);
     char *warning; /* text for the caller if the command succeeds, or NULL */
+    /* The caller gets ERROR_IO_PENDING at this monotonic time, if its command has begun and has no answer. 0 if it waits on. */
+    uint64_t pending_usec;
+    sd_event_source *pending_timer;
     /* request_create() sets these for the object that the command creates. */
     char new_id[GUID_TEXT_SIZE];
     unsigned new_kind;

@@ -37,6 +37,12 @@ void request_note_remove(struct model *m, const char *request_id)
         model_fail(m);
 }
 
+bool request_note_exists(const struct model *m, const char *request_id)
+{
+    _cleanup_free_ char *key = text_format(KEY_PREFIX "%s", request_id);
+    return key && map_get(model_notes(m), key);
+}
+
 static int request_note_read(const struct model *m, const char *key, request_note_found *found,
                              void *context)
 {

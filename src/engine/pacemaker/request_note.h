@@ -13,6 +13,9 @@
 void request_note_store(struct model *m, const struct model_command *in, const json_t *intent);
 void request_note_remove(struct model *m, const char *request_id);
 
+/* Returns false if out of memory. */
+bool request_note_exists(const struct model *m, const char *request_id);
+
 typedef int request_note_found(void *context, const struct model_command *in, json_t *intent);
 /* Calls found() for each note, until it fails. Returns 0 or -errno. */
 int request_notes_read(const struct model *m, request_note_found *found, void *context);

@@ -163,6 +163,17 @@ static uint32_t corosync_request(struct replication *r, const struct model_comma
     return e < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
+static void corosync_identify(const struct replication *r, const struct replication_request *q,
+                              char id[REPLICATION_ID_SIZE])
+{
+    requests_identify(corosync_of(r)->requests, q, id);
+}
+
+static void corosync_withdraw(struct replication *r, struct replication_request *q)
+{
+    requests_withdraw(corosync_of(r)->requests, q);
+}
+
 static uint32_t corosync_call(struct replication *r, uint32_t node, const void *question,
                               size_t size, struct replication_call *q)
 {
@@ -314,6 +325,8 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .reload = corosync_reload,
                                                        .free = corosync_free,
                                                        .request = corosync_request,
+                                                       .identify = corosync_identify,
+                                                       .withdraw = corosync_withdraw,
                                                        .call = corosync_call,
                                                        .reply = corosync_reply,
                                                        .answer = corosync_answer,

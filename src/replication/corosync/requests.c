@@ -228,19 +228,24 @@ void requests_stop_leading(struct requests *r)
     }
 }
 
-/* The id of a request is NODE/RUN/TOKEN. */
+static void format_request_id(uint32_t node, uint64_t run, uint64_t token,
+                              char id[REPLICATION_ID_SIZE])
+{
+    snprintf(id, REPLICATION_ID_SIZE, "%" PRIu32 "/%" PRIx64 "/%" PRIu64, node, run, token);
+}
+
 static void execute_request(struct requests *r, const struct asker *a, uint64_t token,
                             const void *command, size_t size)
 {
     const struct replication_host *host = r->options.host;
     const uint64_t number = r->last_number;
     struct model_command in = {0};
-    char id[64];
+    char id[REPLICATION_ID_SIZE];
     if (size > 0 && model_command_decode(command, size, &in) < 0) {
         requests_answer(r, number, ERR_INVALID_PARAMETER, NULL);
         return;
     }
-    snprintf(id, sizeof(id), "%" PRIu32 "/%" PRIx64 "/%" PRIu64, a->node, a->run, token);
+    format_request_id(a->node, a->run, token, id);
     in.request_id = id;
     host->execute(host->context, number, size > 0 ? &in : NULL);
 }
@@ -375,6 +380,20 @@ static void answer_own_request(struct requests *r, struct replication_request **
 {
     struct replication_request *q = remove_own_request(r, at);
     q->answered(q, code, reason ? reason : "");
+}
+
+void requests_identify(const struct requests *r, const struct replication_request *q,
+                       char id[REPLICATION_ID_SIZE])
+{
+    format_request_id(r->self, r->run, q->token, id);
+}
+
+void requests_withdraw(struct requests *r, struct replication_request *q)
+{
+    struct replication_request **at = &r->own;
+    while (*at != q)
+        at = &(*at)->next;
+    remove_own_request(r, at);
 }
 
 void requests_give_up(struct requests *r, uint32_t code, const char *reason)

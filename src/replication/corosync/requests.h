@@ -33,6 +33,10 @@ int requests_add(struct requests *r, const struct model_command *command,
                  struct replication_request *q, bool has_leader);
 /* Sends all unanswered requests to a new leader. Returns 0 or -ENOMEM. */
 int requests_send_again(struct requests *r);
+/* These two are replication_methods.identify and withdraw. */
+void requests_identify(const struct requests *r, const struct replication_request *q,
+                       char id[REPLICATION_ID_SIZE]);
+void requests_withdraw(struct requests *r, struct replication_request *q);
 /* Fails all waiting requests, because there has been no leader for too long. */
 void requests_give_up(struct requests *r, uint32_t code, const char *reason);
 /* Takes the answers from a committed batch whose changes are published. Returns 0, -ENOMEM or -EBADMSG. */

@@ -68,7 +68,23 @@ GROUP_COMMAND(OnlineGroupEx, COMMAND_ONLINE_GROUP)
 GROUP_COMMAND(OfflineGroup, COMMAND_OFFLINE_GROUP)
 GROUP_COMMAND(OfflineGroupEx, COMMAND_OFFLINE_GROUP)
 GROUP_COMMAND(MoveGroup, COMMAND_MOVE_GROUP)
-GROUP_COMMAND(MoveGroupEx, COMMAND_MOVE_GROUP)
+
+/* Reads CMRP_MOVE_MAX_WAIT. Any other input is ignored, even if it is no property list. */
+static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
+{
+    _cleanup_(property_table_fini) struct property_table table = {0};
+    if (r->pending_usec || property_list_decode(input->data, input->size, &table) < 0)
+        return;
+    const struct property *wait = property_find(&table, CMRP_MOVE_MAX_WAIT);
+    if (wait && wait->format == PROPERTY_DWORD)
+        r->pending_usec = ((uint64_t)clock_now_ms(CLOCK_MONOTONIC) + wait->number) * 1000;
+}
+
+OPERATION(MoveGroupEx)
+{
+    read_longest_wait(r, &a->input);
+    return group_command(r, &a->group, COMMAND_MOVE_GROUP, command);
+}
 
 OPERATION(DeleteGroup)
 {
@@ -104,6 +120,7 @@ OPERATION(MoveGroupToNode)
 
 OPERATION(MoveGroupToNodeEx)
 {
+    read_longest_wait(r, &a->input);
     return move_group_command(r, &a->group, &a->node, command);
 }
 

@@ -2,10 +2,11 @@
 # SPDX-License-Identifier: MIT
 """Checks a leader and a program while no node leads or another history begins: test_leaders.py BUILD"""
 
+import json
 import subprocess
 import sys
 
-from harness import main, until
+from harness import LIMIT, main, until
 from replicated import ENVIRONMENT, ClusterTest
 from service import DIES_WITH_TEST
 
@@ -18,6 +19,17 @@ with clusport.Cluster() as cluster:
                                                 ctypes.byref(revision)), flush=True)
     sys.stdin.read()
 """
+# Opens a group, and moves it when its input ends. Prints the result.
+MOVE = """
+import sys, clusport
+lib = clusport._api.lib
+with clusport.Cluster() as cluster:
+    group = lib.OpenClusterGroup(cluster._handle, sys.argv[1])
+    print(bool(group), flush=True)
+    sys.stdin.read()
+    print(lib.MoveClusterGroup(group, None))
+"""
+ERROR_IO_PENDING, ERROR_TIMEOUT = 997, 1460
 
 
 class Leaders(ClusterTest):
@@ -63,6 +75,38 @@ class Leaders(ClusterTest):
         self.network.merge()
         self.wait_until_well()
         until(lambda: self.claim(first)).communicate()
+
+    def prepare_moves(self, group):
+        """Returns a program for each node, which is about to move the group."""
+        programs = [subprocess.Popen([*DIES_WITH_TEST, sys.executable, "-c", MOVE, group], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                     text=True, env={**ENVIRONMENT, "CLUSPORT_SOCKET": node.socket, "CLUSPORT_CALL_TIMEOUT": "4"})
+                    for node in self.nodes]
+        self.assertEqual([program.stdout.readline() for program in programs], ["True\n"] * self.count)
+        return programs
+
+    @staticmethod
+    def run_moves(programs):
+        for program in programs:
+            program.stdin.close()
+        results = []
+        for program in programs:
+            with program:
+                program.wait(LIMIT)
+                results.append(int(program.stdout.read()))
+        return results
+
+    def test_only_a_move_that_has_begun_on_a_majority_is_pending(self):
+        groups = [{"id": name, "name": name, "state": "Online", "owner": "1", "wanted": True} for name in ("slow", "ignored")]
+        for node in self.nodes:
+            node.variables.update(TEST_STATE=f', "groups": {json.dumps(groups)}', TEST_BEGINS="slow")
+        self.start_all()
+        for node in self.nodes:
+            until(lambda: "ignored" in node.run("group", "list").stdout)
+        self.assertEqual(self.run_moves(self.prepare_moves("slow") + self.prepare_moves("ignored")),
+                         [ERROR_IO_PENDING] * 3 + [ERROR_TIMEOUT] * 3)
+        programs = self.prepare_moves("slow")
+        self.network.cut([0, 1, 2])  # the leader has not noticed, and its adapter begins the move
+        self.assertEqual(self.run_moves(programs), [ERROR_TIMEOUT] * 3)
 
 
 if __name__ == "__main__":
