@@ -253,8 +253,11 @@ class Group(_Configured):
         self._request(lib.OfflineClusterGroup, "stop", "Offline", wait, timeout)
 
     def move(self, node: Optional[str] = None, *, wait: bool = False, timeout: Optional[float] = None) -> None:
-        """Moves the group to that node, or to one of the cluster's choice. Online resources come online there."""
-        before = self.info
+        """Moves the group to that node, or to one of the cluster's choice. Online resources come online there.
+
+        The call waits up to a minute (CLUSPORT_CALL_TIMEOUT), whatever `timeout` is. A slower move continues after it has
+        returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails, or Timeout."""
+        began, before = time.monotonic(), self.info
         target = Node(self._cluster, node) if node else None
         with self._opened() as handle:
             destination = target._open() if target else None
@@ -265,9 +268,25 @@ class Group(_Configured):
                 if target and destination:
                     target._close(destination)
         if wait and code == _api.ERROR_IO_PENDING:
-            name = target.info.name if target else ""
-            self._wait(lambda state, owner: state == before.state and (owner == name if name else owner != before.owner),
-                       f"on {name or 'another node'}", timeout)
+            left = None if timeout is None else max(timeout - (time.monotonic() - began), 0)
+            self._wait_for_arrival(before, target.info.name if target else "", left)
+
+    def _wait_for_arrival(self, before: Info, node: str, timeout: Optional[float]) -> None:
+        """Waits until the group is at rest on that node, or without one on any other than before."""
+        what, has_begun = f"on {node or 'another node'}", False
+
+        def has_arrived(state: str, owner: str) -> bool:
+            nonlocal has_begun
+            has_begun = has_begun or state == "Pending"
+            if state in ("Pending", "Failed"):
+                return False
+            is_there = owner == node if node else owner != before.owner
+            if has_begun and not is_there:
+                raise Error(f"group '{self.name}' is not {what}: a later request or a failure has left it on {owner}", 0,
+                            self._why())
+            return is_there
+
+        self._wait(has_arrived, what, timeout)
 
     def delete(self) -> None:
         """Deletes the group, which must be empty."""

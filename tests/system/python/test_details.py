@@ -361,6 +361,21 @@ class SeveralNodes(PacemakerTest):
         self.effects["pause"] = lambda _: 5023
         self.assertRaisesRegex(clusport.Error, "cannot pause node 'node1'.*5023", self.cluster.nodes["node1"].pause)
 
+    def test_the_wait_for_a_slow_move_ends_with_the_move(self):
+        self.effects["move"] = lambda _: self.report_web("OfflinePending") or ERROR_IO_PENDING
+        for state, node, error in ("Online", "1", "has left it on node1"), ("Online", "2", None), ("Failed", "2", "failed"):
+            self.report_web("OnlinePending")
+            self.web.wait("Pending", LIMIT)
+            with concurrent.futures.ThreadPoolExecutor() as pool, mock.patch.object(clusport.Watch, "next", autospec=True,
+                                                                                   side_effect=clusport.Watch.next) as waits:
+                move = pool.submit(self.web.move, "node2", wait=True, timeout=LIMIT)
+                until(lambda: waits.called)
+                self.report_web(state, node)
+                if error:
+                    self.assertRaisesRegex(clusport.Error, error, move.result)
+                else:
+                    move.result()
+
         for thing, said in (self.page, "resource 'page'"), (self.web, "group 'web'"):
             self.effects["offline"] = lambda _: self.report_web("OfflinePending", detail="slow")
             thing.offline()
