@@ -211,6 +211,18 @@ static bool is_group_on_node(const struct cli_object *group, const struct cli_ob
     return is_same;
 }
 
+/* Returns whether the call's time limit has ended the wait for a move. Only then does a move return ERROR_IO_PENDING. A start on
+ * another node begins with a move, and the group is Online on its old node until Pacemaker begins that. */
+static bool is_move_overdue(const struct cli_object *o, enum state_request request,
+                            const struct cli_object *node, DWORD result)
+{
+    if (result != ERROR_IO_PENDING)
+        return false;
+    return request == REQUEST_MOVE ||
+           (request == REQUEST_ONLINE && node->handle &&
+            cli_object_state(o) == ClusterGroupOnline && !is_group_on_node(o, node));
+}
+
 /* Prints an error if the group is not on the requested node, which may be closed. Returns whether it has printed one. */
 static bool report_other_owner(struct cli *cli, const struct cli_object *group,
                                const struct cli_object *node)
@@ -311,16 +323,17 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         warn_of_disk_users(cli, &o);
 
     const bool stays = request == REQUEST_MOVE && node.handle && is_group_on_node(&o, &node);
+    const struct deadline deadline = deadline_after(timeout);
     const DWORD r = send_after_earlier_request(&o, request, node.node, waits ? timeout : 0);
     print_request_warning(cli, r);
-    if (r == ERROR_TIMEOUT && waits)
+    if (waits && (r == ERROR_TIMEOUT || is_move_overdue(&o, request, &node, r)))
         return report_unfinished_request(cli, name);
     if (r != ERROR_SUCCESS && r != ERROR_IO_PENDING)
         return cli_fail(cli, r, "cannot %s %s '%s'", argv[0], object_type_word(type), name);
     if (waits && request == REQUEST_OFFLINE)
         return wait_for_state(cli, &o, "Offline", timeout);
-    if (waits && request == REQUEST_ONLINE)
-        return wait_until_online(cli, &o, &node, timeout);
+    if (waits && request == REQUEST_ONLINE) /* a move may have used up the time */
+        return wait_until_online(cli, &o, &node, node.handle ? deadline_left(&deadline) : timeout);
     if (waits && report_other_owner(cli, &o, &node))
         return EXIT_FALSE;
     /* A move can succeed although resources fail on the new node. It counts as failed if the whole group has failed. */

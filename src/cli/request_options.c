@@ -43,9 +43,10 @@ static int extend_call_limit(const struct cli *cli, int argc, char **argv)
     memcpy(copy, argv, (size_t)argc * sizeof(*copy));
     const int exit_code = cli_take_known_options(cli, &argc, copy, options);
     const bool moves = node || strcmp(cli->verb->name, "move") == 0;
-    _cleanup_free_ char *seconds = formatted_text("%u", MIN(timeout_ms / 1000, LONGEST_CALL_S));
-    if (timeout_ms / 1000 > USUAL_CALL_S &&
-        ((moves && waits) || strcmp(cli->verb->name, "restart") == 0))
+    /* A move returns one second before the limit. */
+    const DWORD limit_s = timeout_ms / 1000 + (moves ? 1 : 0);
+    _cleanup_free_ char *seconds = formatted_text("%u", MIN(limit_s, LONGEST_CALL_S));
+    if (limit_s > USUAL_CALL_S && ((moves && waits) || strcmp(cli->verb->name, "restart") == 0))
         setenv("CLUSPORT_CALL_TIMEOUT", seconds, false);
     return exit_code;
 }

@@ -8,6 +8,7 @@ import threading
 from commands import CliTest
 
 ERROR_CAN_NOT_COMPLETE = 1003
+LATER = object()  # an effect returns this to leave its request without an answer
 NODES = [{"id": str(n), "name": f"node{n}", "state": "Up"} for n in (1, 2, 3)]
 
 
@@ -31,7 +32,7 @@ def fate(name, node, would_run_on, **more):
 
 
 class PacemakerTest(CliTest):
-    """self.effects maps a command to a function that reports what the request changes. It may return an error code.
+    """self.effects maps a command to a function that reports what the request changes. It may return an error code, or LATER.
 
     Questions are not in self.requests. self.actions answers a preview of self.previews, or is None if the scheduler fails.
     self.causes has the answer to `why` for the id of a group or node. Without a forecast() the test has the empty one."""
@@ -73,6 +74,11 @@ class PacemakerTest(CliTest):
         self.report(groups=[group("web", group_state or ("Pending" if "Pending" in state else state), node)],
                     resources=[resource("page", "web", state, node, **more)])
 
+    def begin_slowly(self, request):
+        """The effect of a request that begins, and does not end."""
+        self.send(report="intent", request=request["request"], intent={"step": str(request["request"])})
+        return LATER
+
     def forecast(self, **fields):
         """Changes the forecast, and returns when the service has it."""
         self.last_forecast = {**self.last_forecast, **fields}
@@ -105,6 +111,7 @@ class PacemakerTest(CliTest):
                 elif "request" in request:
                     self.requests.append(request)
                     code = self.effects.get(request["command"], lambda _: 0)(request)
-                    self.send(report="answer", request=request["request"], code=code or 0, reason=self.reason)
+                    if code is not LATER:
+                        self.send(report="answer", request=request["request"], code=code or 0, reason=self.reason)
                 while self.awaiting and self.last_forecast["state"] != "outdated":
                     self.send(report="answer", request=self.awaiting.pop(), code=0, reason="")

@@ -3,12 +3,13 @@
 """The commands that need several nodes or Pacemaker: moves, drains, quorum, clones and networks."""
 
 import json
+import os
 import re
 
 from commands import USER, CliTest, open_url, outcome, run, run_shell
 from harness import LIMIT, main, until
 from network import Network
-from scripted_adapter import NODES, PacemakerTest, fate, group, guid, resource
+from scripted_adapter import LATER, NODES, PacemakerTest, fate, group, guid, resource
 
 WEB = {"groups": [group("web")], "resources": [resource("page", "web")]}
 CLONE = group("dbs", kind="clone", settings={"kind": "clone"})
@@ -359,6 +360,26 @@ class Pacemaker(PacemakerTest):
         self.assertEqual(outcome("group", "move", "web"), (0, "web moved\n", ""))
         self.effects["move"] = self.effects["pause"] = lambda _: ERROR_IO_PENDING
         self.assertEqual(self.done("group", "move", "web") + self.done("node", "pause", "node3", "--drain"), "web is moving\nnode3 paused\n")
+
+    def test_moves_that_outlast_the_call(self):
+        """Only the move of "idle" does not begin. That of "slow" is stopping it, and the others wait for a busy Pacemaker."""
+        names = "web", "db", "mail", "idle", "slow"
+        self.start(groups=[group(name, "Pending" if name == "slow" else "Online") for name in names],
+                   resources=[resource(name[0], name, "OfflinePending" if name == "slow" else "Online") for name in names])
+        self.effects["move"] = lambda request: LATER if request["group"] == guid("idle") else self.begin_slowly(request)
+        cases = {"move web node2": (0, "web is moving"), "move web --format json": (0, '"pending"'),
+                 "move web node3 --wait": (124, "has not finished in time"), "move idle node2": (1, "did not answer in time"),
+                 "move idle node2 --wait": (124, "has not finished in time"), "online db --node node2": (0, "db is going online"),
+                 "online mail --node node2 --wait": (124, "has not finished in time"),
+                 "online slow --node node2 --wait --timeout 3s": (124, "not Online in time")}
+        environment = dict(os.environ, CLUSPORT_CALL_TIMEOUT="4")
+        for command, (code, text) in [(self.spawn("group", *line.split(), env=environment), result) for line, result in cases.items()]:
+            self.assertIn(text, "".join(command.communicate(timeout=LIMIT)), command.args)
+            self.assertEqual(command.returncode, code, command.args)
+        self.assertEqual([r["command"] for r in self.requests].count("online"), 3)
+        for request in self.requests:  # the service survives answers for which no caller waits
+            self.send(report="answer", request=request["request"], code=0, reason="")
+        self.done("cluster", "maintenance", "off")
 
     def test_a_request_is_repeated_while_the_resource_is_pending(self):
         self.start(**WEB)
