@@ -305,6 +305,10 @@ CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroup(HGROUP hGroup, HNODE hDestinati
  * cluster chooses one. A move to the current node succeeds and does nothing. ERROR_INVALID_STATE (the group is
  * pending), ERROR_HOST_NODE_NOT_AVAILABLE (no node can take it; with one node that is always the result for NULL).
  * 3.1.4.2.52, .53.
+ * The call waits until the group has arrived. Just before its time limit (see Blocking above) it returns
+ * ERROR_IO_PENDING if the cluster has accepted the move, which then continues and can still fail. Wait for
+ * CLUSTER_CHANGE_GROUP_STATE, and check the node too: the group stays Online on the old one until a busy Pacemaker begins.
+ * A move that is not accepted by then gives ERROR_TIMEOUT, as does any slow move with a service of release 1.4.0 or older.
  * On Pacemaker this can also stop, restart or move what constraints tie to the group. */
 CLUSAPI_FUNCTION DWORD WINAPI MoveClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
 /* Takes all resources of a group offline, dependents first, and failed and pending ones too. ERROR_IO_PENDING.
