@@ -60,7 +60,7 @@ class Readme(unittest.TestCase):
                      f"trap 'kill $(jobs -p) || :; wait' EXIT\n{start}{lines}")
 
     def test_first_steps(self):
-        create, fail, hook = (self.block("docs/FIRST-STEPS.md", "sh", word) for word in ("CommandLine", "resource fail", "--exec"))
+        create, fail, hook = (self.block("docs/FIRST-STEPS.md", "sh", word) for word in ("http.server", "resource fail", "--exec"))
         create = create.replace(" 8000", " 0")  # any free port
         said = self.run_without_root(f"{create}{hook.rstrip()} --count 1 &\nhook=$!\nuntil [ -s ~/seen ]; do :; done\n"
                                      f"{fail}wait $hook\nclusport group offline mine --wait\n")
