@@ -2,7 +2,8 @@ attend_sources = files('attend/check.c', 'attend/lines.c', 'attend/log.c', 'atte
   'attend/shell_line.c', '../src/agent/error_line.c')
 disk_sources = files('disk/block.c', 'disk/lookup.c', 'disk/main.c', 'disk/monitor.c',
   'disk/mounts.c', 'disk/note.c', 'disk/parameters.c', 'disk/start.c', 'disk/stop.c',
-  'disk/unmount.c', 'disk/users.c', 'disk/util.c', 'disk/containers.c')
+  'disk/unmount.c', 'disk/users.c', 'disk/util.c', 'disk/containers.c',
+  'disk/beneath.c', 'disk/container_name.c')
 # The same layout in the build tree, provider/agent, so that --ocf-path can name it.
 subdir('clusport')
 

@@ -1,13 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "disk.h"
 
-/* A mount point, as a path within its file system. Unlike the path in a mount table, that is the
- * same in all namespaces, and below each bind of a parent directory. */
-struct mount_place {
-    dev_t filesystem;
-    char path[PATH_MAX];
-};
-
 /* Returns whether a path of ours may lead to the place. In a chroot the table can lack all mounts
  * above the path, and doubt must end no process. */
 static bool may_lead_to_place(const struct mounts *own, const char *path,
@@ -40,12 +33,10 @@ static bool is_our_mount_place(const struct container_search *s, const struct mo
 static bool is_volume_mount(const struct container_search *s, const struct mounts *all,
                             const struct mount *m)
 {
-    const struct mount *parent = mounts_find_id(all, m->parent_id);
     struct mount_place place;
 
-    if (!parent || !mount_translate_path(parent, m->target, place.path))
+    if (!mount_find_place(all, m, &place))
         return false;
-    place.filesystem = parent->filesystem;
     /* systemd binds a directory onto itself for ReadWritePaths= and the like. */
     if (place.filesystem == m->filesystem && strcmp(place.path, m->root) == 0)
         return false;

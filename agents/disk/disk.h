@@ -22,6 +22,7 @@ enum {
     OCF_ERR_INSTALLED = 5,  /* Pacemaker tries another node */
     OCF_ERR_CONFIGURED = 6, /* Pacemaker tries no other node */
     OCF_NOT_RUNNING = 7,
+    OCF_DEGRADED = 190, /* the resource stays online */
 };
 
 #define UDEV_DATABASE "/run/udev/data"
@@ -111,6 +112,13 @@ struct mounts {
     struct libmnt_table *table;
 };
 
+/* A mount point, as a path within its file system. Unlike the path in a mount table, that is the
+ * same in all namespaces, and below each bind of a parent directory. */
+struct mount_place {
+    dev_t filesystem;
+    char path[PATH_MAX];
+};
+
 bool mounts_parse(int mountinfo, struct mounts *ret); /* closes the file; accepts -1 */
 struct mounts mounts_read(void);                      /* of this namespace; exits on failure */
 void mounts_fini(struct mounts *all);
@@ -122,6 +130,8 @@ void mounts_resolve_path(const struct mounts *all, const char *path, char ret[PA
 dev_t mount_block_device(const struct mount *m); /* returns 0 if it has none */
 /* Finds the path within the mount's file system. Returns false if `path` is outside the mount. */
 bool mount_translate_path(const struct mount *m, const char *path, char ret[PATH_MAX]);
+/* Returns false for the root, whose parent is not in the table. */
+bool mount_find_place(const struct mounts *all, const struct mount *m, struct mount_place *ret);
 bool mount_is_writable(const struct mount *m);
 /* Returns a descriptor of our /proc. After one call it works in other namespaces too. */
 int own_proc_directory(void);
@@ -170,6 +180,8 @@ struct mount_namespace {
 };
 
 ino_t mount_namespace_of(pid_t process); /* returns 0 if the process has exited */
+/* Reads the whole table, also if the process is in a chroot. It changes to the directory "/". */
+bool mounts_read_namespace(pid_t process, struct mounts *ret);
 /* Visits each namespace that has a process, except ours. */
 void namespaces_visit_others(void (*visit)(const struct mount_namespace *n, void *data),
                              void *data);
@@ -244,6 +256,16 @@ struct container_search {
 };
 
 void containers_add_users(struct container_search search);
+
+/* ---- container_name.c ---- */
+
+/* Returns the malloc'ed name that podman or Docker has given it, or else that of a process. */
+char *container_name(const struct mount_namespace *n, const struct mounts *own);
+
+/* ---- beneath.c: the containers that have the directory beneath the disk ---- */
+
+/* Returns OCF_DEGRADED with their names as the reason, or OCF_SUCCESS. It never fails. */
+int beneath_check_containers(const struct disk *d, const struct mount *ours);
 
 /* ---- monitor.c, start.c, stop.c: the actions, which return an OCF code ---- */
 

@@ -207,5 +207,9 @@ int disk_monitor(const struct disk *d)
     else if (strcmp(note.device, d->device) != 0 && !disk_names_mount(d, ours))
         return because(OCF_ERR_GENERIC, "%s is mounted at %s, but Device is now '%s'", note.device,
                        d->directory, d->device);
-    return disk_check_mount(d, &all, ours);
+    const int code = disk_check_mount(d, &all, ours);
+    if (code != OCF_SUCCESS)
+        return code;
+    limit_monitor_time(0); /* the disk has answered */
+    return beneath_check_containers(d, ours);
 }

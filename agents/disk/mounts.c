@@ -136,6 +136,16 @@ bool mount_translate_path(const struct mount *m, const char *path, char ret[PATH
     return true;
 }
 
+bool mount_find_place(const struct mounts *all, const struct mount *m, struct mount_place *ret)
+{
+    const struct mount *parent = mounts_find_id(all, m->parent_id);
+
+    if (!parent || parent == m || !mount_translate_path(parent, m->target, ret->path))
+        return false;
+    ret->filesystem = parent->filesystem;
+    return true;
+}
+
 bool mount_is_writable(const struct mount *m)
 {
     return mnt_fs_get_option(m->entry, "ro", NULL, NULL) != 0 &&

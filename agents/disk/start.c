@@ -279,8 +279,10 @@ int disk_start(const struct disk *d)
     if (!*directory)
         return because(OCF_ERR_GENERIC, "%s cannot be a mount point", d->directory);
     note_read(d, &note);
-    if (note.exists && note_find_mount(d, &note, &all, directory))
-        return disk_monitor(d);
+    if (note.exists && note_find_mount(d, &note, &all, directory)) {
+        code = disk_monitor(d);
+        return code == OCF_DEGRADED ? OCF_SUCCESS : code; /* only a monitor may return that */
+    }
     code = find_mount_source(d, source);
     if (code == OCF_SUCCESS)
         code = prepare_mount(d, source, directory);

@@ -119,6 +119,11 @@ static int open_mountinfo_of(pid_t process)
     return fd;
 }
 
+bool mounts_read_namespace(pid_t process, struct mounts *ret)
+{
+    return mounts_parse(open_mountinfo_of(process), ret);
+}
+
 ino_t mount_namespace_of(pid_t process)
 {
     char path[PATH_MAX];
@@ -141,7 +146,7 @@ void namespaces_visit_others(void (*visit)(const struct mount_namespace *n, void
             continue;
         /* While the namespace is open, no new one gets its id. */
         _cleanup_close_ int held = open_namespace_of(pid);
-        if (held < 0 || !mounts_parse(open_mountinfo_of(pid), &all))
+        if (held < 0 || !mounts_read_namespace(pid, &all))
             continue;
         visit(&(struct mount_namespace){.id = each, .process = pid, .mounts = &all}, data);
         map_put_number(seen, each, seen); /* a failure only repeats the visit */
@@ -226,7 +231,7 @@ static bool is_still_mounted(const struct unmount *u)
 
     if (u->process == 0)
         all = mounts_read();
-    else if (!mounts_parse(open_mountinfo_of(u->process), &all))
+    else if (!mounts_read_namespace(u->process, &all))
         return false;
     const struct mount *m = mounts_find_id(&all, u->id);
     return m && m->filesystem == u->filesystem;

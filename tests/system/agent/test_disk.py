@@ -5,6 +5,7 @@
 import contextlib
 import fcntl
 import glob
+import json
 import os
 import shutil
 import signal
@@ -22,7 +23,7 @@ from namespaces import why_no_namespaces
 from service import Service
 
 AGENT = os.path.abspath(f"{BUILD}/agents/clusport/physical-disk")
-OK, FAILED, INSTALLED, CONFIGURED, STOPPED = 0, 1, 5, 6, 7
+OK, FAILED, INSTALLED, CONFIGURED, STOPPED, DEGRADED = 0, 1, 5, 6, 7, 190
 SHUTDOWN = 0x4004587D if os.uname().machine.startswith("ppc") else 0x8004587D
 MEGABYTES = {"xfs": 300, "btrfs": 120}
 PRIVATE = "unshare", "--mount", "--propagation", "private"
@@ -276,6 +277,100 @@ class Online(DiskTest):
         until(count_after_timeout)
         self.assertEqual([count_after_timeout(), count_after_timeout()], [1, 1])
         self.expect_stop()
+
+
+class Beneath(DiskTest):
+    """A namespace with a bind at "other" stands for a container with that volume."""
+
+    def setUp(self):
+        super().setUp()
+        self.new_disk()
+        shell("mkdir -p data/a data2")
+
+    def expect_beneath(self, container, name=None):
+        name = name or f"sh (process {container.pid})"
+        self.expect("poll", DEGRADED, f"container {name} sees the directory beneath")
+
+    def test_container_started_without_the_disk(self):
+        for volume in "data", "data/a", ".":
+            with self.subTest(volume):
+                container = self.program(f"mount --rbind {volume} other", PRIVATE)
+                for action in "start", "start":
+                    self.expect(action)
+                self.expect_beneath(container)
+                container.communicate(b"\n")
+                self.expect("poll")
+                self.expect_stop()
+
+    def test_container_loses_the_disk_through_a_parent(self):
+        self.expect("start")
+        container = self.program("mount --rbind . other", PRIVATE)
+        self.expect("poll")
+        self.expect_stop(spared=[container])
+        self.expect("start")
+        self.expect_beneath(container)
+
+    def test_namespaces_that_miss_nothing(self):
+        shell("mount --bind data/a bin")
+        self.program(":", PRIVATE)  # it has only inherited that bind
+        self.program("mount --bind data2 other", PRIVATE)
+        self.program("mount --rbind . other; mount -t tmpfs none other/data", PRIVATE)
+        for volume in ". other", "data other", "data/a data/a":  # the disk propagates to these
+            self.program(f"mount --rbind {volume}", SLAVE)
+        self.expect("start")
+        self.program("mount --bind data other", PRIVATE)
+        self.expect("poll")
+
+    def test_directory_that_is_bound_onto_itself(self):
+        self.parameters.update(device=f"{self.folder}/data", fstype="none", options="bind")
+        self.program("mount --bind data other", PRIVATE)
+        self.expect("start")
+        self.expect("poll")
+
+    def test_name_from_podman(self):
+        write("monitor", "printf conmon >/proc/self/comm\n"
+                         f"{' '.join(PRIVATE)} sh -ec 'mount --bind data other; echo; read _'; :")
+        container = self.spawn("sh", "monitor", "-c", "4711", "-n", "shop\n", "--exit-dir", "/")
+        self.expect("start")
+        self.expect_beneath(container, "shop?")
+
+    def test_name_from_docker(self):
+        shell("mkdir -p docker/containers/4711; touch docker/containers/4711/hostname name")
+        path = write("docker/containers/4711/config.v2.json",
+                     '{"ID":"4711","Name":"/shop","MountPoints":{"/a":{"RW":true,"Name":"a"}}}')
+        container = self.program("mount --bind docker/containers/4711/hostname name\n"
+                                 "mount --bind data other", PRIVATE)
+        self.expect("start")
+        self.expect_beneath(container, "shop")
+        os.remove(path)
+        os.mkfifo(path)  # a search that hangs must not fail the disk
+        self.expect("poll", OK, "not checked", CRM_meta_timeout=4000)
+
+    def test_many_containers_are_counted(self):
+        for _ in range(5):
+            self.program("mount --bind data other", PRIVATE)
+        self.expect("start")
+        self.expect("poll", DEGRADED, ") and 2 more see")
+
+    def test_status_has_the_problem(self):
+        service = Service()
+        self.addCleanup(service.close)
+        service.start()
+
+        def ask(command, *more):
+            return service.run(*command.split(), *more, check=True).stdout
+
+        def problems():
+            return str(json.loads(ask("status --format json"))["problems"])
+        container = self.program("mount --bind data other", PRIVATE)
+        ask("group create g")
+        self.addCleanup(ask, "group offline g --wait")
+        ask(f"resource create data --group g Device={self.parameters['device']} "
+            f"Directory={self.folder}/data LooksAlivePollInterval=100 --type", "Physical Disk")
+        ask("group online g --wait")
+        until(lambda: f"container sh (process {container.pid})" in problems())
+        container.communicate(b"\n")
+        until(lambda: problems() == "[]")
 
 
 class Offline(DiskTest):
