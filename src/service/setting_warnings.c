@@ -10,6 +10,7 @@
 #include "model/creation.h"
 #include "model/json_text.h"
 #include "model/property_effects.h"
+#include "service/container_warning.h"
 
 static bool is_yes_or_no(const char *text)
 {
@@ -32,8 +33,22 @@ static bool is_cluster_switch(const char *name)
     return false;
 }
 
-static int warn_of_unclear_switches(const struct request *r, const struct object *o,
-                                    const struct property_table *changes, struct buffer *warnings)
+static bool is_command_line(const json_t *definition, const char *parameter)
+{
+    const char *agent = json_string_value(json_object_get(definition, "agent"));
+    return text_equal(agent, "ocf:clusport:generic-application") &&
+           text_equal(parameter, "command_line");
+}
+
+static int warn_of_container(const char *line, struct buffer *warnings)
+{
+    const char *warning;
+    const int r = container_warning_find(line, &warning);
+    return r == 0 && warning ? buffer_printf(warnings, "; %s", warning) : r;
+}
+
+static int warn_of_private_values(const struct request *r, const struct object *o,
+                                  const struct property_table *changes, struct buffer *warnings)
 {
     _cleanup_(buffer_fini) struct buffer source = {0};
     json_auto_t *definition = NULL;
@@ -52,6 +67,8 @@ static int warn_of_unclear_switches(const struct request *r, const struct object
         const json_t *declared = definition_find_property(definition, "name", p->name);
         const char *parameter =
             declared ? json_string_value(json_object_get(declared, "parameter")) : p->name;
+        if (is_command_line(definition, parameter) && warn_of_container(p->data, warnings) < 0)
+            return -ENOMEM;
         /* The warning leaves the value out, because it may be a secret. */
         if (is_cluster_switch(p->name) ||
             (parameter && source.size > 0 &&
@@ -74,7 +91,7 @@ static int warn_of_property_list(const struct request *r, const struct object *o
         return result == -ENOMEM ? result : 0;
     if (set->kind == COMMAND_SET_COMMON_PROPERTIES)
         return property_effects_warn(request_model(r), o, &changes, warnings);
-    return warn_of_unclear_switches(r, o, &changes, warnings);
+    return warn_of_private_values(r, o, &changes, warnings);
 }
 
 static int warn_of_creation(const struct request *r, const struct model_command *in,

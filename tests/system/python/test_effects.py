@@ -143,6 +143,39 @@ class OneMachine(CommandTest):
             cluster.groups[self.group].set({"SingleNode": "ture"})
         self.assertIn("SingleNode is neither yes nor no", logs.output[0])
 
+    def test_containers(self) -> None:
+        recipe = re.search(r"CommandLine=(podman .*) shop\"", read(f"{SOURCE}/docs/FIRST-STEPS.md"))[1]
+        quiet = [f"{recipe} box", f"{recipe} -it -v /a:/b -u $(id -u) -edebug box app -d --remote",
+                 "exec /usr/bin/podman container run \\\n --privileged --rm=true --init -e '' "
+                 "--replace --cgroup-manager cgroupfs box -d", f"podman rm -f a;{recipe} box 2>&1",
+                 "podman exec box run", "docker logs -f start", "podman system service", "podman -",
+                 "echo 'a; podman run' docker run", "docker", "podman run 'box", "((", "\\"]
+        podman = [recipe.replace(each, "", 1) + " box" for each in recipe.split()
+                  if each.startswith("--") and each != "--name"]
+        podman += [f"{recipe} {each} box" for each in
+                   ("-d", "-itd", "--detach", "-u $(id -u) -d", "--sig-proxy=false")]
+        podman += [recipe.replace("podman", each) + " box" for each in
+                   ("podman --remote", "podman -r", "podman --url unix:///a", "podman-remote")]
+        podman += ["podman start -a box", "podman kube play a.yaml", "cd /&&A='b c' podman run box",
+                   "sudo -u podman podman --syslog run box", "sh -c 'podman run a & podman run b'"]
+        docker = ["docker run --rm --init box", "env A=b /usr/bin/docker -H unix:///a start box",
+                  "docker compose -f a.yaml up", "(docker-compose up -d)"]
+        self.resources.append("box")
+        self.assertIn("--replace --init", self.warning(
+            "resource", "create", "box", "--group", self.group, "--type", "Generic Application",
+            "CommandLine=podman run box"))
+        self.assertEqual(self.warning("resource", "set", "box", "CommandLine=podman run box",
+                                      "CheckCommand=podman run box"), "")
+        for lines, expected in ((quiet, "^$"), (podman, r"\A.*--replace --init.*first steps.*\n\Z"),
+                                (docker, r"\A.*ocf:heartbeat:docker.*first steps.*\n\Z")):
+            for line in lines:
+                with self.subTest(line):
+                    self.assertRegex(self.warning("resource", "set", "box", f"CommandLine={line}"),
+                                     expected)
+        with clusport.Cluster() as cluster, self.assertLogs("clusport") as logs:
+            cluster.resources["box"].set({"CommandLine": "podman run a; docker run b"})
+        self.assertEqual("".join(logs.output).count("first steps"), 1)
+
 
 class Pacemaker(PacemakerTest):
     def start_web(self, **more: object) -> None:
