@@ -21,11 +21,14 @@ static char *unit_order_path(const char *unit)
     return text_format(UNITS "/%s.d/50-clusport.conf", unit);
 }
 
+/* Returns 1 if it has written the file, 0 if that exists, or -errno. */
 static int unit_order_write(const char *unit, const char *service)
 {
     _cleanup_free_ char *path = unit_order_path(unit);
     if (!path)
         return -ENOMEM;
+    if (access(path, F_OK) == 0)
+        return 0;
     char *slash = strrchr(path, '/');
     *slash = '\0';
     if (mkdir(path, 0755) < 0 && errno != EEXIST)
@@ -35,15 +38,31 @@ static int unit_order_write(const char *unit, const char *service)
     if (!file)
         return -errno;
     fprintf(file, "# A resource of the cluster\n[Unit]\nBefore=%s\n", service);
-    return fclose(file) == 0 ? 0 : -errno;
+    return fclose(file) == 0 ? 1 : -errno;
+}
+
+/* Returns 1 if it has removed the file, 0 if there is none, or -errno. */
+static int unit_order_remove(const char *unit)
+{
+    _cleanup_free_ char *path = unit_order_path(unit);
+    if (!path)
+        return -ENOMEM;
+    if (unlink(path) == 0)
+        return 1;
+    return errno == ENOENT ? 0 : -errno;
+}
+
+static void warn_of_unordered_unit(const char *unit, const char *problem)
+{
+    log_warning("unit_not_ordered unit=%s reason=%s consequence=%s", log_quote(unit),
+                log_quote(problem),
+                log_quote("systemd stops it on its own when the machine shuts down"));
 }
 
 static void unit_order_finish(struct unit_order *o, const char *problem)
 {
     if (problem)
-        log_warning("unit_not_ordered unit=%s reason=%s consequence=%s", log_quote(o->unit),
-                    log_quote(problem),
-                    log_quote("systemd stops it on its own when the machine shuts down"));
+        warn_of_unordered_unit(o->unit, problem);
     o->done(o);
 }
 
@@ -57,55 +76,82 @@ static int on_systemd_reloaded(sd_bus_message *m, void *userdata, sd_bus_error *
     return 0;
 }
 
-static bool has_unit_name(char *const *names, const char *name)
+/* Returns whether a file has changed. */
+static bool unit_order_update(const struct unit_order *o, const json_t *unit)
 {
-    for (; names && *names; names++)
-        if (strcmp(*names, name) == 0)
-            return true;
-    return false;
+    const char *name = unit_text(unit, "name"), *obstacle = NULL;
+
+    if (units_find(o->later.units, unit_text(unit, "Id")))
+        obstacle = "the unit is ordered after the cluster service";
+    else if (json_is_true(json_object_get(unit, "RefuseManualStop")))
+        obstacle = "the unit has RefuseManualStop=yes";
+    const int r = obstacle ? unit_order_remove(name) : unit_order_write(name, o->service);
+    if (obstacle || r < 0)
+        warn_of_unordered_unit(name, r < 0 ? strerror(-r) : obstacle);
+    return r > 0;
 }
 
-/* Receives the units that this unit is ordered after. */
-static int on_unit_after(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static void on_later_units_read(struct unit_walk *w, const sd_bus_error *error)
 {
-    struct unit_order *o = userdata;
-    char **after = NULL;
-    (void)error;
-    o->call = sd_bus_slot_unref(o->call);
-    if (!sd_bus_message_is_method_error(m, NULL) &&
-        sd_bus_message_enter_container(m, 'v', "as") >= 0)
-        sd_bus_message_read_strv(m, &after);
-    bool is_cycle = has_unit_name(after, o->service);
-    for (char **name = after; name && *name; name++)
-        free(*name);
-    free(after);
-    if (is_cycle) {
-        unit_order_finish(o, "the unit is ordered after the cluster service");
-        return 0;
+    struct unit_order *o = container_of(w, struct unit_order, later);
+    bool has_changed = false;
+
+    for (size_t i = 0; !error && i < json_array_size(o->parts.units); i++)
+        has_changed |= unit_order_update(o, json_array_get(o->parts.units, i));
+    if (!has_changed) {
+        unit_order_finish(o, error ? error->message : NULL);
+        return;
     }
-    int r = unit_order_write(o->unit, o->service);
-    if (r == 0)
-        r = sd_bus_call_method_async(sd_bus_message_get_bus(m), &o->call, SYSTEMD, SYSTEMD_PATH,
-                                     SYSTEMD_MANAGER, "Reload", on_systemd_reloaded, o, NULL);
+    const int r = sd_bus_call_method_async(o->bus, &o->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                           "Reload", on_systemd_reloaded, o, NULL);
     if (r < 0)
         unit_order_finish(o, strerror(-r));
-    return 0;
+}
+
+static void on_parts_to_order_read(struct unit_walk *w, const sd_bus_error *error)
+{
+    static const char *const properties[] = {"Before", NULL};
+    static const struct unit_query query = {.properties = properties, .link = "Before"};
+    struct unit_order *o = container_of(w, struct unit_order, parts);
+
+    if (error) {
+        unit_order_finish(o, error->message);
+        return;
+    }
+    int r = unit_walk_begin(&o->later, o->bus, o->service, &query, on_later_units_read);
+    /* This target comes after the service as soon as that is enabled, which may happen later. */
+    if (r == 0)
+        r = unit_walk_add(&o->later, "multi-user.target");
+    if (r < 0) {
+        unit_walk_fini(&o->later);
+        unit_order_finish(o, strerror(-r));
+    }
 }
 
 int unit_order_begin(struct unit_order *o, sd_bus *bus)
 {
-    _cleanup_free_ char *file = unit_order_path(o->unit), *path = NULL;
-    free(TAKE_PTR(o->service));
-    if (geteuid() != 0 || !file || access(file, F_OK) == 0 || sd_pid_get_unit(0, &o->service) < 0 ||
-        !strstr(o->service, ".service") ||
-        sd_bus_path_encode(SYSTEMD_PATH "/unit", o->unit, &path) < 0)
+    static const char *const properties[] = {"Id", "RefuseManualStop", "ConsistsOf", NULL};
+    static const struct unit_query query = {.properties = properties, .link = "ConsistsOf"};
+
+    PRE(!o->service);
+    if (geteuid() != 0 || sd_pid_get_unit(0, &o->service) < 0 || !strstr(o->service, ".service"))
         return 0;
-    return sd_bus_call_method_async(bus, &o->call, SYSTEMD, path, "org.freedesktop.DBus.Properties",
-                                    "Get", on_unit_after, o, "ss", SYSTEMD_UNIT, "After") >= 0;
+    /* systemd forgets an inactive unit, and its orders, unless a client holds a reference. */
+    if (sd_bus_call_method_async(bus, NULL, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER, "RefUnit", NULL,
+                                 NULL, "s", o->unit) < 0)
+        return 0;
+    o->bus = sd_bus_ref(bus);
+    return unit_walk_begin(&o->parts, bus, o->unit, &query, on_parts_to_order_read) == 0;
 }
 
 void unit_order_fini(struct unit_order *o)
 {
+    if (o->bus)
+        sd_bus_call_method_async(o->bus, NULL, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit",
+                                 NULL, NULL, "s", o->unit);
+    unit_walk_fini(&o->parts);
+    unit_walk_fini(&o->later);
     sd_bus_slot_unref(o->call);
+    sd_bus_unref(o->bus);
     free(o->service);
 }

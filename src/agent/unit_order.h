@@ -2,20 +2,26 @@
 #ifndef AGENT_UNIT_ORDER_H
 #define AGENT_UNIT_ORDER_H
 
-#include <systemd/sd-bus.h>
+#include "agent/unit_walk.h"
 
-/* Makes systemd stop a unit after the service. So at shutdown the service takes the unit offline, in the cluster's
- * order. This needs a file in /run, which is gone after the next boot, and a reload of systemd's units. */
+/* Makes systemd stop a unit and its parts after the service. So at shutdown the service takes the
+ * unit offline, in the cluster's order. This needs a file in /run for each, which is gone after the
+ * next boot, and a reload of systemd's units. */
 
 struct unit_order {
     const char *unit;                   /* like "nginx.service" */
     void (*done)(struct unit_order *o); /* called once, also after a failure, which is logged */
-    sd_bus_slot *call;                  /* unit_order_fini() releases this and `service` */
+    /* unit_order_fini() releases the rest. */
+    sd_bus *bus;
+    sd_bus_slot *call;
     char *service;
+    struct unit_walk parts;
+    struct unit_walk later; /* the units that are ordered after the service, also indirectly */
 };
 
-/* Returns 1 if done() will be called, or 0 if there is nothing to do. Sets no order if the service is no system
- * unit, or if the unit is itself ordered after the service: systemd would drop one of the two orders. */
+/* Returns 1 if done() will be called, or 0 if the service is no system unit. A unit that is itself
+ * ordered after the service gets no order, and loses one that it has: systemd breaks a cycle by
+ * dropping a job, which can be the service's stop. */
 int unit_order_begin(struct unit_order *o, sd_bus *bus);
 void unit_order_fini(struct unit_order *o); /* prevents the call of done() */
 

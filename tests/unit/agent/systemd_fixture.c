@@ -32,7 +32,7 @@ static int on_reload(sd_bus_message *m, void *userdata, sd_bus_error *error)
     return sd_bus_reply_method_return(m, NULL);
 }
 
-/* Gives "Id" and "After". Each name is an alias of web.service. */
+/* Gives "Id" and "Before". Each name is an alias of web.service, which comes after late.target. */
 static int on_names(sd_bus *bus, const char *path, const char *interface, const char *property,
                     sd_bus_message *reply, void *userdata, sd_bus_error *error)
 {
@@ -40,8 +40,10 @@ static int on_names(sd_bus *bus, const char *path, const char *interface, const 
     manager->was_asked_by_id |= strcmp(path, UNIT_PATH) == 0;
     if (strcmp(property, "Id") == 0)
         return sd_bus_message_append(reply, "s", "web.service");
-    return sd_bus_message_append(reply, "as", 2, "network.target",
-                                 manager->after ? manager->after : "a");
+    if (strstr(path, "/late_2etarget"))
+        return sd_bus_message_append(reply, "as", 1, "web.service");
+    return sd_bus_message_append(reply, "as", 1,
+                                 manager->is_late ? "late.target" : "shutdown.target");
 }
 
 static int on_subscribe(sd_bus_message *m, void *userdata, sd_bus_error *error)
@@ -155,7 +157,7 @@ static const sd_bus_vtable unit_vtable[] = {
     SD_BUS_PROPERTY("SubState", "s", on_sub_state, 0, SD_BUS_VTABLE_PROPERTY_EMITS_CHANGE),
     SD_BUS_PROPERTY("Job", "(uo)", on_job_of_unit, 0, SD_BUS_VTABLE_PROPERTY_EMITS_CHANGE),
     SD_BUS_PROPERTY("Id", "s", on_names, 0, 0),
-    SD_BUS_PROPERTY("After", "as", on_names, 0, 0),
+    SD_BUS_PROPERTY("Before", "as", on_names, 0, 0),
     SD_BUS_PROPERTY("Conditions", "a(sbbsi)", on_conditions, 0, 0),
     SD_BUS_VTABLE_END,
 };

@@ -25,7 +25,7 @@ struct manager {
     const char *refusal;                  /* an error's name, for every call */
     char last_call[128];
     const char *own_unit; /* the service's unit, or NULL */
-    const char *after;    /* the unit is ordered after this one */
+    bool is_late;         /* the unit is ordered after every other, through late.target */
     unsigned reloads, jobs;
     bool has_booted; /* the machine has booted with systemd */
     bool subscribed;

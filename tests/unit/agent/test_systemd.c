@@ -321,13 +321,14 @@ static void test_unit_stops_after_the_service(void **state)
     assert_true(mkdir("/run/systemd", 0755) == 0 && mkdir("/run/systemd/system", 0755) == 0);
     manager->own_unit = "session-1.scope";
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_OK);
-    manager->own_unit = manager->after = "clusportd.service"; /* the order would be a cycle */
+    manager->own_unit = "clusportd.service";
+    manager->is_late = true; /* the order would be a cycle */
     assert_int_equal(run(f, OPERATION_START, UNIT), AGENT_OK);
     assert_string_equal(
         log_take(), "warning: unit_not_ordered unit=\"web.service\" reason=\"the unit is ordered "
                     "after the cluster service\" consequence=\"systemd stops it on its own when "
                     "the machine shuts down\"\n");
-    manager->after = NULL;
+    manager->is_late = false;
     assert_int_equal(run(f, OPERATION_STOP, UNIT), AGENT_OK);
     assert_int_equal(run(f, OPERATION_IS_ALIVE, UNIT), AGENT_OK);
     assert_true(manager->reloads == 0 && access(ORDER_FILE, F_OK) < 0);
