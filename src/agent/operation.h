@@ -80,8 +80,4 @@ int ocf_read_metadata(const char *ocf_path, const char *scratch, const char *spe
 #define SYSTEMD_MANAGER SYSTEMD ".Manager"
 #define SYSTEMD_UNIT SYSTEMD ".Unit"
 
-/* Returns the full name of a unit, malloc'ed: "nginx" is "nginx.service", and "php8.2-fpm" too; other kinds of units
- * are named in full. */
-char *systemd_unit_name(const char *name);
-
 #endif

@@ -9,13 +9,15 @@
 #include <systemd/sd-daemon.h>
 
 #include "agent/operation.h"
+#include "agent/unit_facts.h"
 #include "agent/unit_order.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
 
 /* Controls units through systemd's manager on the system bus, and never blocks for an answer. A start or stop is a
- * job, whose end comes as a signal. A monitor reads the unit's ActiveState. */
+ * job, whose end comes as a signal. A monitor reads the unit's ActiveState. A stop ends only when the
+ * unit's parts have stopped too: unit_facts.h. */
 
 #define NO_SUCH_UNIT SYSTEMD ".NoSuchUnit"
 #define SPAWN_ERRORS "org.freedesktop.DBus.Error.Spawn."
@@ -24,10 +26,13 @@
 struct unit_operation {
     struct operation o;
     char *unit;
-    char *path; /* path of the unit's object; an alias has that of its unit */
-    char *job;  /* path of the awaited job, once it is known */
+    char *path;      /* path of the unit's object; an alias has that of its unit */
+    char *job;       /* path of the latest job, once it is known */
+    char *part;      /* the part that a stop has turned to, or NULL for the unit itself */
+    json_t *stopped; /* its keys are the units that a stop has handled */
     sd_bus_slot *call;
     struct unit_order order;
+    struct unit_walk walk;
     struct unit_operation *next, **at; /* on the link's list */
 };
 
@@ -113,6 +118,108 @@ static void handle_bus_error(struct unit_operation *u, const sd_bus_error *e)
         operation_retry(&u->o, detail);
 }
 
+static sd_bus *bus_of_operation(const struct unit_operation *u)
+{
+    return (*runner_systemd(u->o.runner))->bus;
+}
+
+static void finish_with_remark(struct unit_operation *u, const char *remark)
+{
+    u->o.has_remark = remark != NULL;
+    operation_done(&u->o, AGENT_OK, remark ? remark : "");
+}
+
+/* The unit runs, whether or not these further questions get an answer. */
+static void on_running_unit_read(struct unit_walk *w, const sd_bus_error *error)
+{
+    _cleanup_free_ char *note =
+        !error && units_hide_crash(w->units) ? units_explain_hidden_crash(w->units) : NULL;
+
+    finish_with_remark(container_of(w, struct unit_operation, walk), note);
+}
+
+/* Ends a start or check that has found the unit running. */
+static void report_running_unit(struct unit_operation *u)
+{
+    if (unit_walk_begin(&u->walk, bus_of_operation(u), u->unit, &unit_query_monitor,
+                        on_running_unit_read) < 0)
+        operation_done(&u->o, AGENT_OK, "");
+}
+
+/* ---- stops ---- */
+
+static int call_manager(struct systemd_link *l, struct unit_operation *u);
+
+static const char *unit_of_job(const struct unit_operation *u)
+{
+    return u->part ? u->part : u->unit;
+}
+
+static void finish_unit_stop(struct unit_operation *u)
+{
+    const char *trigger = units_find_active_trigger(u->walk.units);
+    _cleanup_free_ char *remark =
+        trigger ? text_format("%s was left active, and can start %s again", trigger, u->unit)
+                : NULL;
+
+    finish_with_remark(u, remark);
+}
+
+/* systemd stops the parts too, but no job of the unit waits for them. A second request for a part
+ * joins its job. At shutdown that request also frees the job from systemd's order. */
+static void on_units_to_stop_read(struct unit_walk *w, const sd_bus_error *error)
+{
+    struct unit_operation *u = container_of(w, struct unit_operation, walk);
+
+    if (error && u->stopped) {
+        handle_bus_error(u, error);
+        return;
+    }
+    const char *next = error ? u->unit : units_choose_stop(w->units, u->stopped);
+    if (!next) {
+        finish_unit_stop(u);
+        return;
+    }
+    const bool is_part = strcmp(next, u->unit) != 0;
+    free(u->part);
+    u->part = is_part ? strdup(next) : NULL;
+    if (is_part && !u->part)
+        operation_retry(&u->o, strerror(ENOMEM));
+    else if (call_manager(*runner_systemd(u->o.runner), u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+static int read_units_to_stop(struct unit_operation *u)
+{
+    return unit_walk_begin(&u->walk, bus_of_operation(u), u->unit, &unit_query_stop,
+                           on_units_to_stop_read);
+}
+
+static void continue_unit_stop(struct unit_operation *u)
+{
+    if (!u->stopped)
+        u->stopped = json_object();
+    if (json_object_set_new(u->stopped, unit_of_job(u), json_true()) < 0)
+        operation_retry(&u->o, strerror(ENOMEM));
+    else if (read_units_to_stop(u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+/* A part can have RefuseManualStop=yes. The job that systemd has given it will stop it, but at
+ * shutdown that job may wait for the service. */
+static void handle_refused_part(struct unit_operation *u, const sd_bus_error *e)
+{
+    char detail[512];
+
+    snprintf(detail, sizeof(detail), "%s, which belongs to %s, has not stopped", u->part, u->unit);
+    if (sd_bus_error_has_name(e, NO_SUCH_UNIT) || runner_is_shutting_down(u->o.runner))
+        continue_unit_stop(u);
+    else
+        operation_retry(&u->o, detail);
+}
+
+/* ---- starts, jobs and checks ---- */
+
 /* Describes the first condition of a unit that is not met, as its file has it. */
 static int read_unmet_condition(sd_bus_message *m, char *ret, size_t size)
 {
@@ -168,7 +275,7 @@ static int on_started_unit(sd_bus_message *m, void *userdata, sd_bus_error *erro
     }
     read_started_unit(m, &state, condition, sizeof(condition));
     if (strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0) {
-        operation_done(&u->o, AGENT_OK, "");
+        report_running_unit(u);
         return 0;
     }
     snprintf(detail, sizeof(detail), "%s is %s after its start: %s", u->unit, state,
@@ -186,26 +293,35 @@ static void check_started_unit(sd_bus *bus, struct unit_operation *u)
         operation_done(&u->o, AGENT_GENERIC, BROKEN);
 }
 
+static void handle_job_result(struct unit_operation *u, const char *unit, const char *result)
+{
+    char detail[256];
+
+    if (strcmp(result, "done") != 0) {
+        snprintf(detail, sizeof(detail), "the %s job of %s ended: %s", u->o.name, unit, result);
+        operation_done(&u->o, AGENT_GENERIC, detail);
+    } else if (u->o.kind == OPERATION_START) {
+        sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &u->path);
+        check_started_unit(bus_of_operation(u), u);
+    } else {
+        continue_unit_stop(u);
+    }
+}
+
+/* Two operations wait for one job if a part of a unit is a resource too. */
 static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *error)
 {
     struct systemd_link *l = userdata;
+    struct unit_operation *next;
     const char *job, *unit, *result;
-    char detail[256];
 
     (void)error;
     if (sd_bus_message_read(m, "uoss", NULL, &job, &unit, &result) < 0)
         return 0;
-    for (struct unit_operation *u = l->operations; u; u = u->next) {
-        if (!u->job || strcmp(u->job, job) != 0)
-            continue;
-        sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &u->path);
-        if (u->o.kind == OPERATION_START && strcmp(result, "done") == 0) {
-            check_started_unit(l->bus, u);
-            return 0;
-        }
-        snprintf(detail, sizeof(detail), "the %s job of %s ended: %s", u->o.name, unit, result);
-        operation_done(&u->o, strcmp(result, "done") == 0 ? AGENT_OK : AGENT_GENERIC, detail);
-        return 0;
+    for (struct unit_operation *u = l->operations; u; u = next) {
+        next = u->next;
+        if (u->job && strcmp(u->job, job) == 0)
+            handle_job_result(u, unit, result);
     }
     return 0;
 }
@@ -284,9 +400,13 @@ static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *error
     (void)error;
     u->call = sd_bus_slot_unref(u->call);
     if (sd_bus_message_is_method_error(m, NULL)) {
-        handle_bus_error(u, sd_bus_message_get_error(m));
+        if (u->part)
+            handle_refused_part(u, sd_bus_message_get_error(m));
+        else
+            handle_bus_error(u, sd_bus_message_get_error(m));
         return 0;
     }
+    free(TAKE_PTR(u->job));
     if (sd_bus_message_read(m, "o", &job) >= 0)
         u->job = strdup(job);
     if (!u->job)
@@ -294,14 +414,12 @@ static int on_job_created(sd_bus_message *m, void *userdata, sd_bus_error *error
     return 0;
 }
 
-static int call_manager(struct systemd_link *l, struct unit_operation *u);
-
 static void on_unit_ordered(struct unit_order *order)
 {
     struct unit_operation *u = container_of(order, struct unit_operation, order);
 
     if (u->o.kind == OPERATION_PROBE)
-        operation_done(&u->o, AGENT_OK, "");
+        report_running_unit(u);
     else if (call_manager(*runner_systemd(u->o.runner), u) < 0)
         operation_retry(&u->o, BROKEN);
 }
@@ -311,7 +429,7 @@ static bool order_unit(struct unit_operation *u)
 {
     u->order.unit = u->unit;
     u->order.done = on_unit_ordered;
-    return unit_order_begin(&u->order, (*runner_systemd(u->o.runner))->bus) > 0;
+    return unit_order_begin(&u->order, bus_of_operation(u)) > 0;
 }
 
 /* A unit that is "activating" or "deactivating" is neither running nor failed. */
@@ -327,7 +445,7 @@ static void report_unit_state(struct unit_operation *u, const char *state)
         order_unit(u)) /* the service has not started the unit itself */
         return;
     if (runs)
-        operation_done(&u->o, AGENT_OK, detail);
+        report_running_unit(u);
     else if (failed && u->o.kind != OPERATION_PROBE)
         operation_done(&u->o, AGENT_GENERIC, detail);
     else if (failed || strcmp(state, "inactive") == 0)
@@ -382,7 +500,7 @@ static int call_manager(struct systemd_link *l, struct unit_operation *u)
     if (is_start || u->o.kind == OPERATION_STOP)
         return sd_bus_call_method_async(
             l->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
-            is_start ? "StartUnit" : "StopUnit", on_job_created, u, "ss", u->unit,
+            is_start ? "StartUnit" : "StopUnit", on_job_created, u, "ss", unit_of_job(u),
             runner_is_shutting_down(u->o.runner) ? "ignore-dependencies" : "replace");
     return sd_bus_call_method_async(l->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                     "LoadUnit", on_unit_loaded, u, "s", u->unit);
@@ -395,19 +513,8 @@ void systemd_shut_down(struct systemd_link *l)
     for (const struct unit_operation *u = l ? l->operations : NULL; u; u = u->next)
         if (u->o.kind == OPERATION_STOP)
             sd_bus_call_method_async(l->bus, NULL, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                     "StopUnit", NULL, NULL, "ss", u->unit, "ignore-dependencies");
-}
-
-char *systemd_unit_name(const char *name)
-{
-    static const char *const kinds[] = {".service", ".socket", ".target",    ".timer", ".mount",
-                                        ".path",    ".swap",   ".automount", ".slice", ".scope"};
-    const char *dot = strrchr(name, '.');
-    bool is_whole = false;
-
-    for (size_t i = 0; dot && i < ARRAY_SIZE(kinds); i++)
-        is_whole = is_whole || strcmp(dot, kinds[i]) == 0;
-    return text_format("%s%s", name, is_whole ? "" : ".service");
+                                     "StopUnit", NULL, NULL, "ss", unit_of_job(u),
+                                     "ignore-dependencies");
 }
 
 /* Returns whether the name is valid. It becomes part of a path. */
@@ -459,7 +566,10 @@ static int systemd_start(struct operation *o)
     int r = systemd_link_get(o->runner, &l);
     if (r >= 0) {
         link_add_operation(l, u);
-        if (o->kind != OPERATION_START || !order_unit(u))
+        /* A job that ignores dependencies does not wait for the parts that stop first. */
+        if (o->kind == OPERATION_STOP && runner_is_shutting_down(o->runner))
+            r = read_units_to_stop(u);
+        else if (o->kind != OPERATION_START || !order_unit(u))
             r = call_manager(l, u);
     }
     if (r < 0) {
@@ -490,6 +600,9 @@ static void systemd_fini(struct operation *o)
     link_remove_operation(u);
     sd_bus_slot_unref(u->call);
     unit_order_fini(&u->order);
+    unit_walk_fini(&u->walk);
+    json_decref(u->stopped);
+    free(u->part);
     free(u->unit);
     free(u->path);
     free(u->job);

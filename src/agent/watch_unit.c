@@ -8,6 +8,7 @@
 #include <systemd/sd-bus.h>
 
 #include "agent/operation.h"
+#include "agent/unit_facts.h"
 #include "base/macro.h"
 
 #define PROPERTIES "org.freedesktop.DBus.Properties"

@@ -7,6 +7,7 @@
 #include <clusport.h>
 #include <jansson.h>
 
+#include "base/unit_note.h"
 #include "cli/diagnostics.h"
 #include "cli/names.h"
 #include "cli/object.h"
@@ -94,6 +95,21 @@ bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *
     json_auto_t *all = or_exit(json_array());
     collect_reasons(cli, type, name, false, all);
     return print_reasons(cli, all);
+}
+
+void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
+    json_auto_t *names = cli_object_resource_names(&o);
+    JSON_FOREACH (each, names) {
+        const char *resource = json_string_value(each);
+        _cleanup_object_ struct cli_object r =
+            cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+        json_auto_t *p = ask_properties(r.handle, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+        const char *note = json_text_field(p, "ResourceSpecificStatus");
+        if (note_says_unmonitored(note))
+            cli_note(cli, "resource '%s' is %s", resource, note);
+    }
 }
 
 static json_t *provider_names(struct cli *cli, const char *resource)

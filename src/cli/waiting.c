@@ -307,6 +307,8 @@ int print_reached_state(struct cli *cli, const struct cli_object *o, const char 
     /* A disk that went offline may have ended programs. */
     if (strcasecmp(state, "Offline") == 0)
         print_wait_reasons(cli, o->type, o->name);
+    else if (strcasecmp(state, "Online") == 0)
+        warn_of_unmonitored(cli, o->type, o->name);
     return report_wait_result(cli, &t, EXIT_DONE);
 }
 

@@ -4,6 +4,7 @@
 #include "base/exit_note.h"
 #include "base/macro.h"
 #include "base/text.h"
+#include "base/unit_note.h"
 #include "engine/embedded/manager.h"
 
 /* Decides what the answers of agents mean for their resources. */
@@ -146,6 +147,8 @@ static void handle_operation_result(struct failover *f, uint64_t operation, int 
     case OPERATION_START:
         if (exit_code == AGENT_OK) {
             managed_went_online(f, m, m->reason);
+            if (note_says_unmonitored(detail)) /* other notes can wait for the first poll */
+                record_running(f, m, exit_code, detail);
         } else {
             record_agent_failure(f, m, "it did not start", exit_code, detail);
             managed_fail(f, m, REASON_FAILURE, exit_code != AGENT_NOT_RUN);

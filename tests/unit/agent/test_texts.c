@@ -8,6 +8,7 @@
 #include "agent/operation.h"
 #include "agent/output.h"
 #include "agent/start_note.h"
+#include "agent/unit_facts.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: MIT */
+#include "agent/unit_facts.h"
+
+#include <string.h>
+
+#include "base/buffer.h"
+#include "base/macro.h"
+#include "base/text.h"
+#include "base/unit_note.h"
+
+#define MAX_NAMED_PARTS 4
+
+char *systemd_unit_name(const char *name)
+{
+    static const char *const kinds[] = {".service", ".socket", ".target",    ".timer", ".mount",
+                                        ".path",    ".swap",   ".automount", ".slice", ".scope"};
+    const char *dot = strrchr(name, '.');
+    bool is_whole = false;
+
+    for (size_t i = 0; dot && i < ARRAY_SIZE(kinds); i++)
+        is_whole = is_whole || strcmp(dot, kinds[i]) == 0;
+    return text_format("%s%s", name, is_whole ? "" : ".service");
+}
+
+bool unit_is_down(const json_t *unit)
+{
+    const char *state = unit_text(unit, "ActiveState");
+    return strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0;
+}
+
+/* ---- units that hide a crash ---- */
+
+const struct unit_query unit_query_monitor = {
+    .properties = (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit",
+                                        "ConsistsOf", NULL},
+    .link = "ConsistsOf"};
+
+/* Without RemainAfterExit= a service ends with its last process, even if none is the main one. */
+static bool stays_active_without_process(const json_t *unit)
+{
+    const char *kind = strrchr(unit_text(unit, "name"), '.');
+    if (kind && strcmp(kind, ".target") == 0)
+        return true;
+    return json_is_true(json_object_get(unit, "RemainAfterExit")) &&
+           json_integer_value(json_object_get(unit, "MainPID")) == 0;
+}
+
+bool units_hide_crash(const json_t *units)
+{
+    const json_t *first = json_array_get(units, 0);
+    return !unit_is_down(first) && stays_active_without_process(first);
+}
+
+/* A part that is ordered after its unit still waits for its job when the unit has started. */
+static bool is_running_part(const json_t *unit)
+{
+    if (unit_is_aside(unit))
+        return false;
+    return !unit_is_down(unit) || json_integer_value(json_object_get(unit, "Job")) != 0;
+}
+
+const char *units_find_only_part(const json_t *units)
+{
+    const json_t *found = NULL;
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        if (!is_running_part(json_array_get(units, i)))
+            continue;
+        if (found)
+            return NULL;
+        found = json_array_get(units, i);
+    }
+    return found && !stays_active_without_process(found) ? unit_text(found, "name") : NULL;
+}
+
+/* Returns the first name after `last`, or NULL. systemd's own order changes with each reload. */
+static const char *find_next_running_part(const json_t *units, const char *last)
+{
+    const char *next = NULL;
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        const json_t *unit = json_array_get(units, i);
+        const char *name = unit_text(unit, "name");
+        if (is_running_part(unit) && strcmp(name, last) > 0 && (!next || strcmp(name, next) < 0))
+            next = name;
+    }
+    return next;
+}
+
+char *units_explain_hidden_crash(const json_t *units)
+{
+    const json_t *first = json_array_get(units, 0);
+    _cleanup_(buffer_fini) struct buffer text = {0};
+    size_t count = 0;
+
+    buffer_printf(&text, NOTE_UNMONITORED "%s is active without a main process",
+                  unit_text(first, "name"));
+    for (const char *name = ""; (name = find_next_running_part(units, name)); count++)
+        if (count < MAX_NAMED_PARTS)
+            buffer_printf(&text, "%s %s", count ? "," : "; running units that belong to it:", name);
+    if (count > MAX_NAMED_PARTS)
+        buffer_printf(&text, " and %zu more", count - MAX_NAMED_PARTS);
+    if (count == 0 && json_array_size(json_object_get(first, "ConsistsOf")) > 0)
+        buffer_printf(&text, "; no unit that belongs to it is running");
+    if (buffer_append(&text, "", 1) < 0)
+        return NULL;
+    return strdup((const char *)text.data);
+}
+
+/* ---- stops ---- */
+
+const struct unit_query unit_query_stop = {
+    .properties =
+        (const char *const[]){"Id", "ActiveState", "After", "ConsistsOf", "TriggeredBy", NULL},
+    .link = "ConsistsOf",
+    .side_links = (const char *const[]){"TriggeredBy", NULL}};
+
+/* The first unit may be down and still have a job that would start it. */
+static bool is_stop_due(const json_t *units, size_t at, const json_t *stopped)
+{
+    const json_t *unit = json_array_get(units, at);
+    if (unit_is_aside(unit) || json_object_get(stopped, unit_text(unit, "name")))
+        return false;
+    return at == 0 || !unit_is_down(unit);
+}
+
+static bool is_ordered_after(const json_t *unit, const json_t *other)
+{
+    const json_t *after = json_object_get(unit, "After");
+    for (size_t i = 0; i < json_array_size(after); i++)
+        if (json_equal(json_array_get(after, i), json_object_get(other, "Id")))
+            return true;
+    return false;
+}
+
+static bool must_stop_later(const json_t *units, const json_t *unit, const json_t *stopped)
+{
+    for (size_t i = 0; i < json_array_size(units); i++)
+        if (is_stop_due(units, i, stopped) && is_ordered_after(json_array_get(units, i), unit))
+            return true;
+    return false;
+}
+
+const char *units_choose_stop(const json_t *units, const json_t *stopped)
+{
+    const json_t *chosen = NULL; /* in a cycle, the last one */
+    for (size_t i = 0; i < json_array_size(units); i++) {
+        if (!is_stop_due(units, i, stopped))
+            continue;
+        chosen = json_array_get(units, i);
+        if (!must_stop_later(units, chosen, stopped))
+            break;
+    }
+    return chosen ? unit_text(chosen, "name") : NULL;
+}
+
+const char *units_find_active_trigger(const json_t *units)
+{
+    const json_t *names = json_object_get(json_array_get(units, 0), "TriggeredBy");
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        const json_t *trigger = units_find(units, json_string_value(json_array_get(names, i)));
+        if (trigger && !unit_is_down(trigger))
+            return unit_text(trigger, "name");
+    }
+    return NULL;
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef AGENT_UNIT_FACTS_H
+#define AGENT_UNIT_FACTS_H
+
+#include "agent/unit_walk.h"
+
+/* Interprets the result of a walk from a resource's unit to its parts. A part is a unit that is
+ * PartOf= that unit, directly or indirectly. */
+
+/* Returns the full name of a unit, malloc'ed: "nginx" is "nginx.service", and "php8.2-fpm" too;
+ * other kinds of units are named in full. */
+char *systemd_unit_name(const char *name);
+
+bool unit_is_down(const json_t *unit);
+
+/* The next three need the properties of this query. */
+extern const struct unit_query unit_query_monitor;
+/* Returns whether the first unit is active, and would stay so after a crash of what it started. */
+bool units_hide_crash(const json_t *units);
+/* Returns a malloc'ed note that says so and names the running parts, or NULL if out of memory. */
+char *units_explain_hidden_crash(const json_t *units);
+/* Returns the name of the running part if there is exactly one, or else NULL. */
+const char *units_find_only_part(const json_t *units);
+
+/* The next two need the properties of this query. */
+extern const struct unit_query unit_query_stop;
+/* Returns the name of the unit to stop next, in systemd's order, or NULL if none is left. The keys
+ * of `stopped` are the units that have had their turn. */
+const char *units_choose_stop(const json_t *units, const json_t *stopped);
+/* Returns the name of an active socket, timer or path that starts the first unit, or NULL. */
+const char *units_find_active_trigger(const json_t *units);
+
+#endif

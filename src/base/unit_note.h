@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_UNIT_NOTE_H
+#define BASE_UNIT_NOTE_H
+
+#include <stdbool.h>
+#include <string.h>
+
+/* These words begin the note of an online resource whose crash would go unnoticed. Clients get the
+ * note only as the string ResourceSpecificStatus. */
+#define NOTE_UNMONITORED "not monitored: "
+
+static inline bool note_says_unmonitored(const char *note)
+{
+    return strncmp(note, NOTE_UNMONITORED, strlen(NOTE_UNMONITORED)) == 0;
+}
+
+#endif
