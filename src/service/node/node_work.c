@@ -75,6 +75,8 @@ static node_work find_node_work(uint32_t code)
         return list_node_mounts;
     case READ_TIMEOUTS:
         return read_advertised_timeouts;
+    case DESCRIBE_UNITS:
+        return describe_units;
     case CHECK_NEW_RESOURCE:
         return check_new_resource;
     default:

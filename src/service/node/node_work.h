@@ -57,6 +57,10 @@ uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
  * The answer has a u32 of milliseconds each for start, stop and monitor. */
 #define READ_TIMEOUTS 9
 uint32_t read_advertised_timeouts(const struct node_question *q, struct buffer *answer);
+/* Asks systemd about units. `input` is a JSON array of their names. The answer is an object with the
+ * result of a walk for each name: agent/unit_walk.h. It is empty on a machine without systemd. */
+#define DESCRIBE_UNITS 10
+uint32_t describe_units(const struct node_question *q, struct buffer *answer);
 
 /* Returns the work of a control code from their table, or NULL. It is thread-safe. */
 node_work control_work(uint32_t code);

@@ -290,7 +290,7 @@ PRIVATE_OPERATION(GetForecast)
         json_auto_t *stored = build_forecast(r, NULL);
         if (!stored || is_mirror || a->max_wait == 0)
             return set_forecast(r, stored);
-        survey_run_on_disks(r, stored, answer_with_forecast);
+        survey_run_on_machine(r, stored, answer_with_forecast);
         return REQUEST_PENDING;
     }
     if (a->max_wait == 0)

@@ -175,5 +175,6 @@ void survey_run(struct request *r, json_t *forecast, survey_done *done)
     s->done = done;
     survey_ask_all(s, forecast);
     survey_ask_for_timeouts(s);
+    survey_ask_for_units(s);
     survey_unref(s);
 }

@@ -13,8 +13,8 @@
 typedef void survey_done(struct request *r, const json_t *forecast);
 /* Calls done() once, now or within a few seconds. */
 void survey_run(struct request *r, json_t *forecast, survey_done *done);
-/* Does the same for a single machine, where only its disks can add something. */
-void survey_run_on_disks(struct request *r, json_t *forecast, survey_done *done);
+/* Does the same for a single machine, where only its disks and units can add something. */
+void survey_run_on_machine(struct request *r, json_t *forecast, survey_done *done);
 
 /* Adds what the last survey has found as "conditions". Returns -1 if out of memory. */
 int survey_cache_add(const struct service *s, json_t *forecast);
@@ -95,6 +95,8 @@ void survey_report_machines(struct survey *s);
 /* Warns of file systems that have two owners, and notes disks that would not start again. */
 void survey_ask_for_disks(struct survey *s);
 void survey_report_disks(struct survey *s);
+/* Notes units that hide a crash, and units that start without the cluster. */
+void survey_ask_for_units(struct survey *s);
 /* Notes our resources that have less time than their agents advertise. */
 void survey_ask_for_timeouts(struct survey *s);
 

@@ -208,7 +208,7 @@ static void on_own_disks_surveyed(struct survey *s)
     s->done(s->request, s->lacks_memory ? NULL : s->forecast);
 }
 
-void survey_run_on_disks(struct request *r, json_t *forecast, survey_done *done)
+void survey_run_on_machine(struct request *r, json_t *forecast, survey_done *done)
 {
     struct survey *s = survey_begin(r, SURVEY_TIMEOUT_USEC, on_own_disks_surveyed, NULL);
     if (!s) {
@@ -219,5 +219,6 @@ void survey_run_on_disks(struct request *r, json_t *forecast, survey_done *done)
     s->forecast = json_incref(forecast);
     s->conditions = json_array();
     survey_ask_for_disks(s);
+    survey_ask_for_units(s);
     survey_unref(s);
 }

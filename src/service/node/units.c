@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
+#include "agent/unit_walk.h"
+#include "base/clock.h"
+#include "model/json_text.h"
+#include "service/node/node_work.h"
+
+#define PATIENCE_MS 2000 /* shorter than the asker's, who then learns of the silence */
+
+static const struct unit_query check_query = {
+    .properties =
+        (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit", "UnitFileState",
+                              "ConsistsOf", "TriggeredBy", "WantedBy", "RequiredBy", NULL},
+    .link = "ConsistsOf",
+    .side_links = (const char *const[]){"TriggeredBy", "WantedBy", "RequiredBy", NULL}};
+
+struct awaited_walk {
+    struct unit_walk walk;
+    bool is_done, has_failed;
+};
+
+static void on_awaited_walk_done(struct unit_walk *w, const sd_bus_error *error)
+{
+    struct awaited_walk *a = container_of(w, struct awaited_walk, walk);
+    a->is_done = true;
+    a->has_failed = error != NULL;
+}
+
+/* Leaves out a unit that systemd rejects, such as a template. Returns 0 or -errno. */
+static int add_unit_description(sd_bus *bus, const char *name, int64_t deadline_ms, json_t *all)
+{
+    struct awaited_walk a = {0};
+    int r = unit_walk_begin(&a.walk, bus, name, &check_query, on_awaited_walk_done);
+    while (r >= 0 && !a.is_done) {
+        const int64_t left_ms = deadline_ms - clock_now_ms(CLOCK_MONOTONIC);
+        r = left_ms > 0 ? sd_bus_process(bus, NULL) : -ETIMEDOUT;
+        if (r == 0)
+            r = sd_bus_wait(bus, (uint64_t)left_ms * 1000);
+    }
+    if (r >= 0 && !a.has_failed && json_object_set(all, name, a.walk.units) < 0)
+        r = -ENOMEM;
+    unit_walk_fini(&a.walk);
+    return MIN(r, 0);
+}
+
+uint32_t describe_units(const struct node_question *q, struct buffer *answer)
+{
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + PATIENCE_MS;
+    _cleanup_(sd_bus_close_unrefp) sd_bus *bus = NULL;
+    json_auto_t *names = NULL, *all = json_object();
+
+    int r = json_text_parse(q->input, q->input_size, NULL, &names);
+    const bool has_bus = r == 0 && sd_bus_open_system(&bus) >= 0;
+    for (size_t i = 0; has_bus && i < json_array_size(names) && r == 0; i++) {
+        const char *name = json_string_value(json_array_get(names, i));
+        r = name ? add_unit_description(bus, name, deadline_ms, all) : -EBADMSG;
+    }
+    if (r == 0)
+        r = json_text_append(all, answer);
+    return r < 0 ? error_from_errno(r) : ERR_SUCCESS;
+}
