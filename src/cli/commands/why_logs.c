@@ -10,12 +10,15 @@
 #include "cli/actor.h"
 #include "cli/from.h"
 #include "cli/incident_text.h"
+#include "cli/object.h"
 #include "cli/output.h"
 #include "cli/reconstruction.h"
 #include "cli/text.h"
 #include "cli/times.h"
+#include "cli/type_definition.h"
 
 #define LOG_MARGIN_S 10
+#define UNIT_CLASS "systemd:"
 #define NODE_WRITERS "corosync|pacemakerd|fenced|sbd"
 
 /* The rest of an incident is waiting, which can last for days. */
@@ -51,6 +54,38 @@ static char *make_resource_pattern(const char *name)
     return formatted_text("[( ]%s(-[0-9]+)?[[):_]", words);
 }
 
+/* Returns the malloc'ed name of the resource's systemd unit, or "". */
+static char *ask_unit_of_resource(struct cli *cli, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+    if (!o.handle)
+        return or_exit(strdup(""));
+    _cleanup_free_ char *type = read_real_type(o.resource);
+    json_auto_t *definition = read_type_definition(cli, type);
+    const char *agent = definition ? json_text_field(definition, "agent") : type;
+    if (strncmp(agent, UNIT_CLASS, strlen(UNIT_CLASS)) != 0)
+        return or_exit(strdup(""));
+    if (agent[strlen(UNIT_CLASS)])
+        return or_exit(strdup(agent + strlen(UNIT_CLASS)));
+    const json_t *property =
+        json_find(json_object_get(definition, "properties"), "parameter", "unit");
+    json_auto_t *values = ask_properties(o.handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
+    return or_exit(strdup(property_text(values, json_text_field(property, "name"))));
+}
+
+/* Returns a pattern for a unit, for its instances, and for a program of its name. */
+static char *make_unit_pattern(const char *unit)
+{
+    _cleanup_free_ char *stem = or_exit(strdup(unit));
+    char *suffix = strrchr(stem, '.');
+    if (suffix && strcmp(suffix, ".service") == 0)
+        *suffix = '\0';
+    for (char *c = stem; *c; c++)
+        if (!isalnum((unsigned char)*c) && !strchr("-_@", *c))
+            *c = '.';
+    return formatted_text(" %s[[@.: ]", stem);
+}
+
 /* The node's own `date` knows its zone. */
 static char *suggest_files_command(const char *words, time_t since, time_t until)
 {
@@ -60,8 +95,8 @@ static char *suggest_files_command(const char *words, time_t since, time_t until
                           (long long)since, (long long)until, shell_word(words));
 }
 
-static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t until,
-                                    bool is_single_machine)
+static json_t *suggest_log_commands(struct cli *cli, const json_t *incident, time_t since,
+                                    time_t until, bool is_single_machine)
 {
     const json_t *steps = json_object_get(incident, "steps"),
                  *failure = json_find(steps, "kind", "fail");
@@ -71,20 +106,29 @@ static json_t *suggest_log_commands(const json_t *incident, time_t since, time_t
         append_piece(&words, "|", "clusportd");
     else if (!failure || json_find(steps, "kind", "fence"))
         append_piece(&words, "|", NODE_WRITERS);
+    bool has_unit = false;
     JSON_FOREACH (step, steps) {
         _cleanup_free_ char *word = make_resource_pattern(json_text_field(step, "resource"));
-        if (json_has_text(step, "kind", "fail") && !strstr(words, word))
-            append_piece(&words, "|", word);
+        if (!json_has_text(step, "kind", "fail") || strstr(words, word))
+            continue;
+        append_piece(&words, "|", word);
+        _cleanup_free_ char *unit = ask_unit_of_resource(cli, json_text_field(step, "resource"));
+        _cleanup_free_ char *unit_word = make_unit_pattern(unit);
+        if (*unit)
+            append_piece(&words, "|", unit_word);
+        has_unit |= *unit != '\0';
     }
+    /* A unit's program can have any name. On Pacemaker this format would hide those of agents. */
+    const char *format = has_unit && is_single_machine ? " -o with-unit" : "";
     _cleanup_free_ char *files = suggest_files_command(words, since, until);
-    return json_pack(
-        "{s:s, s:o, s:s}", "node", node, "journal_command",
-        json_take_text(formatted_text("journalctl -S @%lld -U @%lld | grep -E %s", (long long)since,
-                                      (long long)until, shell_word(words))),
-        "files_command", is_single_machine ? "" : files);
+    return json_pack("{s:s, s:o, s:s}", "node", node, "journal_command",
+                     json_take_text(formatted_text("journalctl -S @%lld -U @%lld%s | grep -E %s",
+                                                   (long long)since, (long long)until, format,
+                                                   shell_word(words))),
+                     "files_command", is_single_machine ? "" : files);
 }
 
-json_t *fetch_evidence(const struct cli *cli, const json_t *incident)
+json_t *fetch_evidence(struct cli *cli, const json_t *incident)
 {
     int64_t began_ms = 0;
     parse_json_time(json_text_field(incident, "began"), &began_ms);
@@ -98,7 +142,7 @@ json_t *fetch_evidence(const struct cli *cli, const json_t *incident)
         return ask_replay(question);
     const bool is_single_machine = actor_context_of(cli).is_single_machine;
     json_t *evidence =
-        or_exit(suggest_log_commands(incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S,
+        or_exit(suggest_log_commands(cli, incident, (began_ms - lead_ms) / 1000 - LOG_MARGIN_S,
                                      end_ms / 1000 + LOG_MARGIN_S, is_single_machine));
     if (cli->name || cli->host || is_single_machine)
         return evidence;

@@ -49,11 +49,27 @@ static void learn_resource_name(struct inquiry *q, const char *name, const char 
     g_hash_table_insert(q->ids, (char *)g_intern_string(known_as), (char *)g_intern_string(id));
 }
 
+/* Returns the interned name of a primitive's agent, or that of its unit without ".service". */
+static const char *name_application(const xmlNode *primitive)
+{
+    const char *name = cib_attribute(primitive, "type");
+    const bool has_unit_parameter =
+        cib_has(primitive, "provider", "clusport") && cib_has(primitive, "type", "generic-service");
+    CIB_FOREACH (set, has_unit_parameter ? primitive : NULL, "instance_attributes")
+        CIB_FOREACH (pair, cib_pairs(set), "nvpair")
+            if (cib_has(pair, "name", "unit") && cib_attribute(pair, "value"))
+                name = cib_attribute(pair, "value");
+    g_autofree char *stem = g_strdup(name);
+    if (g_str_has_suffix(stem, ".service"))
+        *strrchr(stem, '.') = '\0';
+    return g_intern_string(stem);
+}
+
 static void learn_from_element(struct inquiry *q, const xmlNode *n)
 {
     const char *id = cib_attribute(n, "id"), *type = cib_attribute(n, "type");
     if (cib_is(n, "primitive") && id && type)
-        g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)g_intern_string(type));
+        g_hash_table_insert(q->types, (char *)g_intern_string(id), (char *)name_application(n));
     /* An anchor has the name of its group, which a resource can have too. */
     const bool is_anchor = cib_has(n, "provider", "clusport") && cib_has(n, "type", "group");
     if (cib_is(n, "primitive") && id && !is_anchor && !q->input)

@@ -75,6 +75,20 @@ class Logs(FromTest):
         self.log(line.replace("server", "server2"), line.replace("node1", "node2"), line)
         self.assertEqual(self.quoted(), [line])
 
+    def test_lines_of_a_unit(self):
+        lines = ["Dec 29 11:00:14 node1 shop[7]: cannot bind",
+                 "Dec 29 11:00:14 node1 systemd[1]: shop.service: Failed with result 'exit-code'."]
+        self.log(*(line.replace("shop", "shopping") for line in lines), *lines)
+        inputs = {path: bz2.decompress(path.read_bytes()).decode() for path in Path("report").glob("*/pengine/*.bz2")}
+        for agent in ('class="systemd" type="shop.service">',
+                      'class="ocf" provider="clusport" type="generic-service"><instance_attributes id="u">'
+                      '<nvpair id="u-unit" name="unit" value="shop"/></instance_attributes>'):
+            for path, cib in inputs.items():
+                cib = re.sub('<primitive [^>]*id="server"[^>]*>', '<primitive id="server" ' + agent, cib)
+                path.write_bytes(bz2.compress(cib.encode()))
+            with self.subTest(agent):
+                self.assertEqual(self.quoted(), lines)
+
     def test_name_that_is_not_the_id(self):
         """The anchor of a group has that name too."""
         name = ('<meta_attributes id="m{0}"><nvpair id="n{0}" name="clusapi-name" '
