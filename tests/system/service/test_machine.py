@@ -5,6 +5,7 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 
 import machine
@@ -50,6 +51,22 @@ ExecStart=env --ignore-signal=TERM sleep infinity
 TimeoutSec=infinity
 WatchdogSec=0
 """
+# `/srv/step NAME SECONDS` needs this long to stop, and notes when it begins and ends that.
+STEP = """trap 'trap "" TERM; echo "$1 stops" >>/srv/steps; sleep $2; echo "$1 ended" >>/srv/steps; exit' TERM
+touch "/srv/$1.runs"
+while :; do sleep 1000 & wait; done"""
+# As Debian's postgresql.service, it only pulls in its parts.
+UMBRELLA = """[Unit]
+Wants=db@main.service
+[Service]
+Type=oneshot
+ExecStart=true
+RemainAfterExit=yes
+"""
+
+
+def step_unit(name, seconds, *lines):
+    return "\n".join(["[Unit]", *lines, "[Service]", f"ExecStart=/srv/step {name} {seconds}", "KillMode=mixed", ""])
 
 
 def boot(unit):
@@ -70,6 +87,8 @@ class Life(CliTest):
         machine.write_unit("clusportd.service.d/test.conf", OVERRIDE)
         machine.write_unit("slow.service", SLOW)
         machine.write_unit("client.service", CLIENT)
+        write_script("/srv/step", STEP)
+        os.environ["SYSTEMD_UNIT_PATH"] += f":{machine.SCRATCH}/.config/systemd/user"  # for `systemctl enable`
 
     def run_unit(self, group, unit):
         """On a machine that has booted: a resource for the unit, above another one."""
@@ -92,6 +111,145 @@ class Life(CliTest):
         self.assertEqual([name for name, _ in states[-2:]], ["below client", os.uname().nodename])
         self.done("wait", "--for", "state=online", "group", "h", "--timeout", "20s")
         self.done("group", "delete", "h", "--recursive")
+        m.shut_down()
+
+    def add_chain(self, group, unit):
+        """The application `front` depends on the unit's resource `server`, and that on `back`."""
+        write("/srv/steps", "")
+        self.do(f"group create {group}", f"resource create server --group {group} --type 'Generic Service' ServiceName={unit}",
+                *(f"resource create {name} --group {group} --type 'Generic Application' 'CommandLine=/srv/step {name} 0.3'"
+                  for name in ("front", "back")),
+                "resource depend front server", "resource depend server back")
+
+    def await_steps(self, *names):
+        """Returns when these servers would handle a stop."""
+        for name in names:
+            until(lambda: os.path.exists(f"/srv/{name}.runs"), name)
+            os.remove(f"/srv/{name}.runs")
+
+    def assert_stopped_in_order(self, *names):
+        self.assertEqual(read("/srv/steps").splitlines(), [f"{name} {step}" for name in names for step in ("stops", "ended")])
+        write("/srv/steps", "")
+
+    def remove_after_boot(self, group):
+        m = boot("clusportd")
+        self.done("group", "delete", group, "--recursive")
+        m.shut_down()
+
+    def unit_notes(self, group):
+        notes = json.loads(run("check", group, "--format", "json").stdout)["notes"]
+        return [(note["kind"], note["text"], note["remedy"]) for note in notes]
+
+    def test_unit_without_a_process(self):
+        """Its server is a part of it, which systemd stops without waiting for it."""
+        machine.write_unit("db.service", UMBRELLA)
+        machine.write_unit("db@.service", step_unit("%i", 0.5, "PartOf=db.service", "Before=db.service"))
+        m = boot("clusportd")
+        self.add_chain("db", "db")
+        note = "not monitored: db.service is active without a main process; running units that belong to it: db@main.service"
+        self.assertEqual(run("group", "online", "db", "--wait").stderr, f"clusport: group: resource 'server' is {note}\n")
+        self.assertIn(note, self.done("status"))
+        remedy = "clusport resource set server ServiceName=db@main.service"
+        self.assertEqual(self.unit_notes("db"), [("unit-unmonitored", f"server is {note}", remedy)])
+        self.await_steps("front", "main", "back")
+        self.done("group", "offline", "db", "--wait")
+        self.assert_stopped_in_order("front", "main", "back")
+
+        # The agent for Pacemaker waits too.
+        m.start("db")
+        self.await_steps("main")
+        subprocess.run([f"{BUILD}/agents/clusport/generic-service", "stop"], env={**os.environ, "OCF_RESKEY_unit": "db"}, check=True)
+        self.assert_stopped_in_order("main")
+
+        self.do("resource set server --common LooksAlivePollInterval=100ms", "group online db --wait")
+        machine.systemctl("kill", "--signal=KILL", "db@main")
+        until(lambda: "no unit that belongs to it is running" in self.done("resource", "show", "server"))
+        self.do(remedy.removeprefix("clusport "))
+        self.assertEqual(run("resource", "restart", "server").stderr, "")
+        self.assertEqual(self.unit_notes("db"), [])
+        self.done("group", "delete", "db", "--recursive")
+        m.shut_down()
+
+    def test_parts_keep_their_order(self):
+        """A part of a part counts too, and so does one that only its unit can stop."""
+        machine.write_unit("app.target", "[Unit]\nWants=web.service cache.service store.service\n")
+        machine.write_unit("web.service", step_unit("web", 0.3, "PartOf=cache.service", "After=cache.service"))
+        machine.write_unit("cache.service", step_unit("cache", 0.3, "PartOf=app.target", "After=store.service"))
+        machine.write_unit("store.service", step_unit("store", 0.3, "PartOf=app.target", "RefuseManualStop=yes"))
+        m = boot("clusportd")
+        self.add_chain("app", "app.target")
+        self.assertIn("belong to it: cache.service, store.service, web.service\n", run("group", "online", "app", "--wait").stderr)
+        order = "front", "web", "cache", "store", "back"
+        self.await_steps(*order)
+        self.done("group", "offline", "app", "--wait")
+        self.assert_stopped_in_order(*order)
+
+        machine.write_unit("store.service", step_unit("store", 0.3, "PartOf=app.target"))
+        machine.systemctl("daemon-reload")
+        self.done("group", "online", "app", "--wait")
+        self.await_steps(*order)
+        m.shut_down()
+        self.assert_stopped_in_order(*order)
+        self.remove_after_boot("app")
+
+    def test_unit_that_comes_after_the_service(self):
+        """It gets that order, through another unit, when it has run before."""
+        machine.write_unit("shop.service", step_unit("shop", 0))
+        machine.write_unit("late.service", CLIENT)
+        m = boot("clusportd")
+        self.add_chain("shop", "shop")
+        self.do("resource online server --wait")
+        self.await_steps("shop", "back")
+        self.assertIn("shop.service", self.service("After").split())
+        self.do("resource offline server --wait")
+        self.assert_stopped_in_order("shop")
+        machine.write_unit("shop.service", step_unit("shop", 0, "Wants=late.service", "After=late.service"))
+        machine.systemctl("daemon-reload")
+        self.done("group", "online", "shop", "--wait")
+        self.await_steps("front", "shop")
+        self.assertNotIn("shop.service", self.service("After").split())
+        m.shut_down()
+        self.assert_stopped_in_order("shop", "front", "back")
+        self.remove_after_boot("shop")
+
+    def test_units_that_start_without_the_cluster(self):
+        install = "[Install]\nWantedBy=default.target\n"
+        machine.write_unit("echo.service", "[Service]\nExecStart=sleep infinity\n" + install)
+        machine.write_unit("echo.socket", "[Socket]\nListenStream=/run/echo\n" + install)
+        machine.write_unit("all.service", UMBRELLA.replace("db@main", "echo") + install)
+        m = boot("clusportd")
+        self.do("group create echo", "resource create answerer --group echo --type 'Generic Service' ServiceName=echo")
+        self.assertEqual(self.unit_notes("echo"), [])
+        units = "echo.service", "echo.socket", "all.service"
+        self.assertEqual(machine.systemctl("enable", *units).returncode, 0)
+        self.assertEqual(self.unit_notes("echo"), [
+            ("unit-enabled", f"{unit} is enabled, so systemd can start answerer without the cluster", f"systemctl disable {unit}")
+            for unit in units])
+        machine.systemctl("disable", *units)
+
+        m.start("echo.socket")
+        self.done("group", "online", "echo", "--wait")
+        self.assertIn("echo.socket was left active, and can start echo.service again", run("group", "offline", "echo", "--wait").stderr)
+        with socket.socket(socket.AF_UNIX) as client:
+            client.connect("/run/echo")
+            until(lambda: machine.systemctl("is-active", "echo").returncode == 0)
+        self.assertEqual(self.unit_notes("echo"), [("unit-active", "answerer is Offline, but echo.service is active", "systemctl stop echo.service")])
+        self.done("group", "delete", "echo", "--recursive")
+        m.shut_down()
+
+    def test_logs_of_a_unit(self):
+        """Neither the resource nor the program has the unit's name. This machine has no journal."""
+        write("/run/systemd/system/till.service", "[Service]\nExecStart=sleep infinity\n")  # where types are found
+        m = boot("clusportd")
+        wanted = "host till.service[7]: no port\nhost init.scope[1]: till.service: Failed with result 'signal'.\n"
+        for kind in "'Generic Service' ServiceName=till.service", "systemd:till":
+            self.do("group create sales", f"resource create cash --group sales --type {kind}", "group online sales --wait",
+                    "resource fail cash")
+            command = self.json("why", "sales", "--logs")["evidence"]["journal_command"]
+            reader, grep = command.split(" | ", 1)
+            self.assertIn("-o with-unit", reader)
+            self.assertEqual(subprocess.check_output(grep, shell=True, text=True, input=wanted + "host tiller.service[8]: ready\n"), wanted)
+            self.done("group", "delete", "sales", "--recursive")
         m.shut_down()
 
     def test_agent_with_units_that_cannot_run(self):
