@@ -408,6 +408,7 @@ class Life(CliTest):
         self.done("wait", "--for", "state=online", "resource", "slow", "--timeout", "10s")
         self.assert_active("slow")
         self.assertIn("Offline", self.done("resource", "show", "idle"), "nobody wanted it online")
+        self.done("group", "delete", "g", "--recursive")  # or each later shutdown would wait for it
         m.shut_down()
 
 
