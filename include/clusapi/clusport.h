@@ -208,7 +208,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 #define CLUSPORT_STATUS_NEEDS_RESTART (1ull << 58)
 /* The resource is a promoted instance of a promotable clone. */
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
-/* The state is the last known one, which is being checked after a start of the service. */
+/* The state is the last known one: it is being checked after a start of the service, or Pacemaker
+ * has yet to probe the resource. */
 #define CLUSPORT_STATUS_BEING_CHECKED (1ull << 60)
 /* The resource is online, but its agent reports a problem, or something that it relies on is gone. */
 #define CLUSPORT_STATUS_DEGRADED (1ull << 61)

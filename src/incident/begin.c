@@ -115,7 +115,8 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
     return i;
 }
 
-void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms)
+void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms,
+                           bool has_gap)
 {
     const struct node *n = model_node(t->model, id);
     const int64_t ended_ms = t->clock.now_ms - ago_ms, began_ms = ended_ms - duration_ms;
@@ -124,9 +125,13 @@ void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, 
         tracker_time_of(t, t->counters[RESUMED_NS]) >= ended_ms ||
         incident_lasts_beyond(tracker_latest(t, id), began_ms))
         return;
+    if (has_gap && (tracker_gap_ms(t) == 0 || ended_ms < t->term.blind_since_ms))
+        return;
     struct incident *i = begin_incident(t, &n->o);
-    if (i)
-        outcome_date_outage(t, i, began_ms, ended_ms);
+    if (!i)
+        return;
+    outcome_date_outage(t, i, began_ms, ended_ms);
+    i->is_dated = !has_gap;
 }
 
 void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_ms)

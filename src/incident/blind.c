@@ -4,6 +4,9 @@
 
 /* Keeps the list of blind periods. Those that are gaps are also told to users, from NOTE_GAPS. */
 
+/* [SUSPENDED_NS, recorded_until_ns], while a new leader waits for a Pacemaker that is starting */
+#define NOTE_START "pacemaker starts"
+
 void blind_add(struct incidents *t, struct blind_period p)
 {
     /* The incidents have what the oldest means for them. */
@@ -61,12 +64,20 @@ static int64_t find_longest_election_ms(const struct incidents *t, int64_t blind
 void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms)
 {
     int64_t began_ns = recorded_until_ns > 0 ? recorded_until_ns : t->last_change_ns;
+    const int64_t now_ms = t->clock.now_ms, suspended_ns = t->counters[SUSPENDED_NS];
+    json_auto_t *start = ledger_read(t, NOTE_START, "");
+    const bool was_starting = start && json_integer_value(json_array_get(start, 0)) == suspended_ns;
+    if (start)
+        ledger_write(t, NOTE_START, "", json_null());
+    if (was_starting) {
+        began_ns = suspended_ns;
+        recorded_until_ns = json_integer_value(json_array_get(start, 1));
+    }
     enum blind_reason reason = recorded_until_ns > 0 ? BLIND_NO_MAJORITY : BLIND_NO_SERVICE;
     const char *text = recorded_until_ns > 0 ? "no majority of the nodes was connected"
                        : tracker_is_mirror(t)
                            ? "for some or all of this time, no majority of the nodes ran clusportd"
                            : "for some or all of this time, clusportd did not run";
-    const int64_t now_ms = t->clock.now_ms, suspended_ns = t->counters[SUSPENDED_NS];
     t->counters[SUSPENDED_NS] = 0;
     if (suspended_ns > 0 && suspended_ns < began_ns &&
         now_ms - tracker_time_of(t, suspended_ns) > seen_ms) {
@@ -100,6 +111,17 @@ void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
         t->counters[SUSPENDED_NS] = estimate_last_record(t, MIN(noticed_ns, model_time(t->model)));
     shutdowns_note_end_of_record(t);
     ledger_store(t);
+}
+
+void incidents_await_start(struct incidents *t, int64_t recorded_until_ns)
+{
+    const bool continues_gap =
+        !t->counters[SUSPENDED_NS] && !t->term.transaction && recorded_until_ns != INT64_MAX;
+    incidents_suspend(t, recorded_until_ns);
+    if (continues_gap)
+        ledger_write(t, NOTE_START, "",
+                     json_pack("[I, I]", (json_int_t)t->counters[SUSPENDED_NS],
+                               (json_int_t)recorded_until_ns));
 }
 
 static void shorten_gap(struct incidents *t, int64_t from_ms)

@@ -145,9 +145,10 @@ void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_m
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
-/* Notes just after that call that the engine has seen an outage of a node, which has ended this long ago. */
-void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms,
-                           int64_t duration_ms);
+/* Notes just after that call that the engine has seen an outage of a node, which has ended this long ago.
+ * With `has_gap` it has not seen the beginning. */
+void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms,
+                           bool has_gap);
 /* Works as incidents_resume() after a gap between two files. */
 void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
 /* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they
@@ -155,6 +156,8 @@ void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const cha
 void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
 /* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
+/* Does the same while Pacemaker starts. A gap that this only prolongs keeps its reason. */
+void incidents_await_start(struct incidents *t, int64_t recorded_until_ns);
 #define SHORTEST_PAUSE_MS 3000
 /* Notes that this node has not run between these times of the wall clock. It may be told more than once. */
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,

@@ -56,7 +56,7 @@ static bool awaits_resource_check(const struct group *g)
 {
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
-        if (r->o.state == RESOURCE_ONLINE && (r->loss || !r->verified))
+        if (r->o.state == RESOURCE_ONLINE && (r->loss || !r->verified || r->is_unprobed))
             return true;
     }
     return false;

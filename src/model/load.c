@@ -327,6 +327,8 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
     if (result == 0)
         result = row_get_optional_flag(j, "promotable", &r->is_promotable);
     if (result == 0)
+        result = row_get_optional_flag(j, "unprobed", &r->is_unprobed);
+    if (result == 0)
         result = row_get_optional_flag(j, "degraded", &r->degraded);
     if (result == 0)
         result = row_get_optional_flag(j, "restarts", &r->restarts);

@@ -206,6 +206,7 @@ struct resource {
     /* ---- reports of the engine, beside the state ---- */
     /* The state was checked since the service started. This is not stored, and always true in a mirror. */
     bool verified;
+    bool is_unprobed;    /* the state is the last known one, until Pacemaker has probed it */
     bool degraded;       /* online, but with a problem */
     bool restarts;       /* failed, and will restart automatically */
     bool in_maintenance; /* online, and not checked while an administrator works on it */

@@ -182,7 +182,7 @@ bool resource_needs_restart(const struct resource *r)
 
 static uint64_t status_of_resource(const struct resource *r)
 {
-    return (r->verified ? 0 : STATUS_BEING_CHECKED) |
+    return (r->verified && !r->is_unprobed ? 0 : STATUS_BEING_CHECKED) |
            (resource_needs_restart(r) ? STATUS_NEEDS_RESTART : 0) |
            (r->degraded || r->loss ? STATUS_DEGRADED : 0) | (r->restarts ? STATUS_RESTARTS : 0) |
            (r->is_promoted ? STATUS_PROMOTED : 0);

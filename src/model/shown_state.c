@@ -66,6 +66,15 @@ void model_record_awaited(struct model *m, const struct object *o, bool is_await
     object_set_state(m, own, o->state, o->detail, REASON_NONE);
 }
 
+void model_record_unprobed(struct model *m, const struct resource *r, bool is_unprobed)
+{
+    struct resource *own = (struct resource *)r;
+    if (r->is_unprobed == is_unprobed)
+        return;
+    own->is_unprobed = is_unprobed;
+    object_touch(m, &own->o);
+}
+
 void model_show_group_states(struct model *m)
 {
     const struct map *groups = m->by_id[OBJECT_GROUP];

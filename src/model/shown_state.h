@@ -33,6 +33,8 @@ bool object_is_in_transition(const struct object *o);
 bool group_may_be_clone(const struct group *g);
 /* Shows a resource or clone as pending until its state changes to a result, or ends that. */
 void model_record_awaited(struct model *m, const struct object *o, bool is_awaited);
+/* Marks the state of a resource as only the last known one, or ends that. */
+void model_record_unprobed(struct model *m, const struct resource *r, bool is_unprobed);
 /* Brings the shown states of groups up to date, after their resources have changed. */
 void model_show_group_states(struct model *m);
 

@@ -471,6 +471,15 @@ static void add_ended_outages(const struct cause_watch *w, json_t *report, int64
         const char *id = json_field_text(node, "id");
         const struct outage *o = outages_find(w->past.outages, id);
         const bool is_joining = strcmp(json_field_text(node, "state"), "Joining") == 0;
+        const struct first_join join = objects_find_first_join(w->snapshot->objects, id);
+        if (join.ended_ms && (!o || o->began_ms <= join.ended_ms)) {
+            if (join.was_down)
+                json_array_append_new(list,
+                                      json_pack("{s:s, s:I, s:I, s:b}", "node", id, "ago_ms",
+                                                now_ms - join.ended_ms, "duration_ms",
+                                                join.ended_ms - join.began_ms, "has_gap", true));
+            continue;
+        }
         if (!o || o->is_minority_view || !(o->ended_ms || is_joining))
             continue;
         const json_int_t end_ms = o->ended_ms ? o->ended_ms : now_ms;

@@ -287,7 +287,7 @@ static void disconnect_cib(struct cib_connection *c)
     }
     c->is_pinging = c->is_silent = false;
     c->reading = 0;
-    objects_forget(c->snapshot->objects);
+    objects_note_disconnect(c->snapshot->objects);
     fail_writes(c);
 }
 
@@ -385,7 +385,7 @@ bool cib_connection_ping(struct cib_connection *c)
     c->pinged_ms = adapter_now_ms();
     if (!c->snapshot->tree)
         return c->trouble != NULL; /* the service knows of the trouble */
-    const bool has_answered = !c->is_silent;
+    const bool has_answered = !c->is_silent && !objects_are_overdue(c->snapshot->objects);
     c->is_silent = true;
     if (c->is_pinging)
         return has_answered;

@@ -38,7 +38,8 @@ void cib_connection_repeat(struct cib_connection *c);
 /* Derives and reports the state if patches have come since the last report. Until then the objects may point into a state that
  * has ended, so a callback of the loop calls this before it reads them. */
 void cib_connection_update(struct cib_connection *c);
-/* Asks Pacemaker for a sign of life. Returns false if the last call is still without one: changes may then be missing. */
+/* Asks Pacemaker for a sign of life. Returns false if the last call is still without one,
+ * or if Pacemaker has failed to learn what runs: changes may then be missing. */
 bool cib_connection_ping(struct cib_connection *c);
 /* Returns whether the objects may be read without cib_connection_update(). */
 bool cib_connection_is_current(const struct cib_connection *c);

@@ -81,7 +81,8 @@ void causes_resume(struct incidents *t, int64_t recorded_until_ns, const json_t 
     incidents_resume(t, recorded_until_ns, reported_duration(report, "seen_ms"));
     for (size_t i = 0; (o = json_array_get(outages, i)); i++)
         incidents_note_outage(t, reported_text(o, "node"), reported_duration(o, "ago_ms"),
-                              reported_duration(o, "duration_ms"));
+                              reported_duration(o, "duration_ms"),
+                              json_is_true(json_object_get(o, "has_gap")));
 }
 
 void causes_apply_state(struct incidents *t, const json_t *report)

@@ -468,6 +468,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_degraded(c->m, r, json_is_true(json_object_get(o, "degraded")));
     model_record_management(c->m, r, reported_management(o));
     model_record_verified(c->m, r, true);
+    model_record_unprobed(c->m, r, json_is_true(json_object_get(o, "unprobed")));
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));
     model_record_state(c->m, r, state, detail ? detail : reported_text(o, "detail"),
                        has_failed || state == RESOURCE_FAILED ? REASON_FAILURE : c->reason);
@@ -477,6 +478,19 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_instance(c->m, r, json_is_true(json_object_get(o, "instance")),
                           json_is_true(json_object_get(o, "promotable")));
     model_record_node(c->m, r, node);
+}
+
+void mirror_doubt_states(struct model *m)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (r->o.state != RESOURCE_ONLINE)
+            continue;
+        model_record_unprobed(m, r, true);
+        model_record_state(m, r, RESOURCE_ONLINE, "last known state: Pacemaker is starting",
+                           REASON_ENGINE);
+    }
 }
 
 static bool is_reported_stopped(const json_t *o)

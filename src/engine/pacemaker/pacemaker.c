@@ -100,15 +100,23 @@ static bool has_change_of_kind(const struct buffer *changes, enum change_kind ki
     return false;
 }
 
+static void record_doubt(struct pacemaker *p)
+{
+    const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
+    struct model_output out = {0};
+    pacemaker_begin(p, &actor, &out);
+    mirror_doubt_states(p->options->model);
+    pacemaker_end(p, &out);
+}
+
 /* The journal counts nodes and not votes, so a leader can be cut off from the quorum. It then keeps
- * the last states, like a node without a leader. So it does while Pacemaker probes what was left
- * running in maintenance mode. Returns whether the report is to be skipped. */
+ * the last states, like a node without a leader. So it does while its Pacemaker has yet to learn
+ * what runs. Returns whether the report is to be skipped. */
 static bool skip_while_blind(struct pacemaker *p, const json_t *line)
 {
     const bool was_blind = p->is_blind;
     if (json_object_get(line, "quorate"))
-        p->is_blind = json_is_true(json_object_get(line, "cut_off")) ||
-                      json_is_true(json_object_get(line, "probing"));
+        p->is_blind = json_is_true(json_object_get(line, "cut_off")) || p->is_probing;
     if (!p->leads || !model_cluster(p->options->model))
         return false;
     if (!p->is_blind) {
@@ -119,6 +127,8 @@ static bool skip_while_blind(struct pacemaker *p, const json_t *line)
     p->awaits_whole_report = true;
     if (!p->is_suspended)
         record_lost_view(p);
+    if (!p->model_is_broken && json_is_true(json_object_get(line, "probing")))
+        record_doubt(p);
     if (!p->model_is_broken) /* without quorum the adapter refuses the requests that wait */
         pending_take_report(p, json_is_true(json_object_get(line, "whole")),
                             json_is_true(json_object_get(line, "joining")));
@@ -133,8 +143,10 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     const bool is_joining = json_is_true(json_object_get(line, "joining"));
     handle_quorum_report(p, line);
     p->is_pacemaker_down = false;
+    if (json_object_get(line, "quorate"))
+        p->is_probing = json_is_true(json_object_get(line, "probing"));
     /* After a quick reboot the CIB is empty for some seconds, while the other nodes know better. */
-    if (!p->is_available && !(is_joining && model_cluster(p->options->model)))
+    if (!p->is_available && !((is_joining || p->is_probing) && model_cluster(p->options->model)))
         announce_availability(p, true);
     if (parking_read_report(p, line) < 0 || timeouts_read_report(p, line) < 0) {
         p->model_is_broken = true;
@@ -186,6 +198,7 @@ static void handle_unavailable_report(struct pacemaker *p, const char *detail)
 {
     log_warning("pacemaker_unavailable reason=%s", log_quote(detail));
     p->is_pacemaker_down = true;
+    p->is_probing = false;
     pending_await_report(p);
     announce_availability(p, false);
     if (!p->leads || !model_cluster(p->options->model))

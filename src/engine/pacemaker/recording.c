@@ -141,7 +141,10 @@ void record_lost_view(struct pacemaker *p)
         return;
     p->is_suspended = true;
     pacemaker_begin(p, &actor, &out);
-    incidents_suspend(p->recorder.tracker, p->options->recorded_until_ns);
+    if (p->is_probing)
+        incidents_await_start(p->recorder.tracker, p->options->recorded_until_ns);
+    else
+        incidents_suspend(p->recorder.tracker, p->options->recorded_until_ns);
     if (!p->awaits_whole_report)
         forecast_record_outdated(p->options->model, p->options->node_name,
                                  "the leading node has lost its connection to Pacemaker");

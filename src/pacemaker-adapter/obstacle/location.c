@@ -6,6 +6,7 @@
 #include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/obstacle/internal.h"
+#include "pacemaker-adapter/obstacle/probe.h"
 
 /* Adds the scores that location constraints and a node's health give the node, as Pacemaker does. */
 
@@ -260,4 +261,35 @@ struct obstacle obstacle_find_ban(const struct obstacle_search *s)
     const struct obstacle o = sum_scores(&each);
     each.r = &anchor;
     return o.kind ? o : sum_scores(&each);
+}
+
+/* ---- probes ---- */
+
+bool obstacle_allows_probe(const struct cluster_state *state, const xmlNode *cib,
+                           const xmlNode *primitive, const struct cib_node *n)
+{
+    if (!primitive || cib_is(obstacle_outermost(primitive), "bundle") ||
+        !cib_true(obstacle_cluster_option(state, "enable-startup-probes"), true))
+        return false;
+    if (n->kind != CIB_NODE_MEMBER &&
+        !cib_true(cib_node_attribute(n, "resource-discovery-enabled"), true))
+        return false;
+    struct obstacle_search s = obstacle_search_for(state, cib, NULL);
+    const struct cib_resource r = obstacle_resource_of(&s, primitive);
+    bool has_exclusive = false, is_included = false;
+    s.r = &r;
+    s.node = n;
+    CIB_FOREACH (c, cib_first(s.configuration, "constraints"), "rsc_location") {
+        const bool is_exclusive = cib_has(c, "resource-discovery", "exclusive");
+        int64_t score;
+        if ((!is_exclusive && !cib_has(c, "resource-discovery", "never")) ||
+            !obstacle_is_constrained(&s, c))
+            continue;
+        const bool applies = read_location(&s, c, &score);
+        if (applies && !is_exclusive)
+            return false;
+        has_exclusive = has_exclusive || is_exclusive;
+        is_included = is_included || applies;
+    }
+    return !has_exclusive || is_included;
 }

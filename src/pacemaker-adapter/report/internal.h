@@ -15,8 +15,8 @@
 /* These times, each with transition-delay, limit how long a state is shown as pending while no operation is. */
 #define FAILOVER_MS 10000      /* from the fencing of a resource's node to its start elsewhere */
 #define NEXT_OPERATION_MS 3000 /* between two operations of a start or move */
-/* A cleanup, or a node that joins, erases the history of a resource. Its last state is shown until the probe, or until Pacemaker has
- * been idle for this long. */
+/* A cleanup, or a node that joins, erases the history of a resource. Its last state is shown until
+ * the probe, and is marked as unprobed when Pacemaker has been idle for this long. */
 #define PROBE_MS 60000
 /* The DC usually rewrites the status of a replaced CIB within a tenth of a second. */
 #define REBUILD_MS 5000
@@ -50,6 +50,7 @@ struct reported_object {
     char *failure;   /* failure for which the node is fenced; NULL if there is none */
     enum departure departure; /* a node's clean shutdown */
     enum absence absence;
+    struct first_join join;
     int64_t joined_ms;    /* the node's last time in external_state.members */
     bool is_stopping;     /* the node was last reported as shutting down */
     bool is_unmanaged;    /* Pacemaker did not manage the resource when it was last active */
@@ -80,6 +81,10 @@ struct reported_objects {
     bool has_failover;        /* a hold is due to a lost node */
     int64_t failover_until;   /* until then, whole reports have the reason "failover" */
     bool is_probing;          /* the last report of the cluster had "probing" */
+    bool is_overdue;          /* that has made no progress for PROBE_MS with quorum */
+    int64_t joining_ms;       /* time of the first report, if it had "joining"; else 0 */
+    size_t result_count;      /* histories with a result, while `is_probing` */
+    bool has_reconnected;     /* Pacemaker has ended here while resources may have been running */
     bool has_dc;              /* the last reported CIB has named a DC */
     int64_t rebuilt_by;       /* reports wait for a replaced CIB until then; 0 if they do not */
 };
@@ -167,9 +172,11 @@ const xmlNode *report_find_history(const xmlNode *cib, const struct cib_node *n,
                                    const char *resource);
 /* Returns whether the node has a result for the resource. */
 bool report_has_history(const xmlNode *cib, const struct cib_node *n, const char *resource);
-/* Does the same for each primitive below an element, except those inside bundles. */
-bool report_has_all_histories(const xmlNode *cib, const struct cib_node *n, const xmlNode *parent);
 bool report_has_pending_operation(const struct cluster_state *s, const char *name);
+/* Returns whether no node is online yet. */
+bool report_is_joining(const struct cluster_state *s);
+/* Sets `is_probing` and `is_overdue`, before the entry of the cluster gets its new report. */
+void report_follow_start(struct report_builder *b, struct reported_object *cluster);
 
 /* ---- remote_nodes.c ---- */
 

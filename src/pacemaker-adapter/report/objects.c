@@ -68,6 +68,12 @@ const struct cib_object *objects_find(const struct reported_objects *all, const 
     return e && e->is_there && (e->o.kind != OBJECT_RESOURCE || e->o.resource) ? &e->o : NULL;
 }
 
+struct first_join objects_find_first_join(const struct reported_objects *all, const char *node_id)
+{
+    const struct reported_object *e = g_hash_table_lookup(all->by_id, node_id);
+    return e ? e->join : (struct first_join){0};
+}
+
 const struct cluster_timing *objects_timing(const struct reported_objects *all)
 {
     return &all->timing;
@@ -98,7 +104,18 @@ void objects_forget(struct reported_objects *all)
     g_hash_table_remove_all(all->by_id);
     g_hash_table_remove_all(all->remote_nodes);
     all->is_whole = true;
-    all->has_dc = false;
+    all->has_dc = all->is_probing = all->is_overdue = false;
+}
+
+void objects_note_disconnect(struct reported_objects *all)
+{
+    all->has_reconnected = all->has_reconnected || all->has_dc;
+    objects_forget(all);
+}
+
+bool objects_are_overdue(const struct reported_objects *all)
+{
+    return all->is_overdue;
 }
 
 void objects_repeat(struct reported_objects *all)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/obstacle/probe.h"
 #include "pacemaker-adapter/report/internal.h"
 
 /* A remote or guest node is online only by the history that another node, its host, has of the
@@ -65,8 +66,13 @@ static bool hold_remote_node(struct report_builder *b, const struct cib_node *n,
     if (known->held_until == 0 || (awaits_probe && report_has_pending_operation(b->state, NULL)))
         known->held_until = due_ms;
     known->held_until = MIN(known->held_until, due_ms);
-    if (known->held_until <= b->now_ms)
-        return false;
+    if (known->held_until <= b->now_ms) { /* only a probe that is still to come outlasts the time */
+        const struct cib_resource *probed = container ? container : connection;
+        const xmlNode *resources = cib_first(cib_first(b->cib, "configuration"), "resources");
+        return awaits_probe && !host->is_idle && is_carrier_unknown(b, probed, host) &&
+               obstacle_allows_probe(b->state, b->cib, cib_find_primitive(resources, probed->id),
+                                     host);
+    }
     b->until = MIN(b->until, known->held_until);
     return true;
 }

@@ -330,33 +330,6 @@ static bool is_cut_off_from_quorum(const struct report_builder *b)
     return false;
 }
 
-static bool is_joining(const struct cluster_state *s)
-{
-    for (size_t n = 0; n < s->node_count; n++)
-        if (s->nodes[n].online)
-            return false;
-    return true;
-}
-
-/* In maintenance mode the resources outlive a restart of Pacemaker on all nodes, but the new CIB
- * calls them stopped until they are probed. `e` is the entry of the cluster. */
-static bool awaits_first_probes(struct report_builder *b, struct reported_object *e)
-{
-    const struct cluster_state *s = b->state;
-    if (!s->maintenance || !(e->last ? b->all->is_probing : is_joining(s)))
-        return false;
-    if (b->external->cluster && !b->external->is_quorate) {
-        e->held_until = 0; /* the other nodes may be started much later */
-        return true;
-    }
-    const xmlNode *resources = cib_first(cib_first(b->cib, "configuration"), "resources");
-    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
-        if (n->kind == CIB_NODE_MEMBER && !report_is_lost(b, n) &&
-            !report_has_all_histories(b->cib, n, resources))
-            return report_hold(b, e, PROBE_MS);
-    return false;
-}
-
 static void report_cluster(struct report_builder *b)
 {
     char id[REPORT_ID_SIZE];
@@ -379,7 +352,7 @@ static void report_cluster(struct report_builder *b)
     json_set_value(j, "warnings", warnings);
     if (is_cut_off_from_quorum(b))
         json_set_value(j, "cut_off", json_true());
-    b->all->is_probing = awaits_first_probes(b, e);
+    report_follow_start(b, e);
     if (b->all->is_probing)
         json_set_value(j, "probing", json_true());
     json_set_value(j, "timing", report_timing(b));
@@ -549,7 +522,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     put_reason(&b);
     if (all->is_whole)
         json_set_value(b.report, "whole", json_true());
-    if (is_joining(s))
+    if (report_is_joining(s))
         json_set_value(b.report, "joining", json_true());
     all->is_whole = false;
     if (b.constraints)

@@ -29,6 +29,12 @@ void objects_destroy(struct reported_objects *all); /* accepts NULL */
 const struct cib_object *objects_find(const struct reported_objects *all, const char *id);
 /* Returns whether a <primitive> has the clusapi-id of another one. */
 bool objects_is_copy(const struct reported_objects *all, const xmlNode *xml);
+/* The time from this Pacemaker's start until it knew a node. */
+struct first_join {
+    int64_t began_ms, ended_ms; /* both are 0 if the node has not joined during "probing" */
+    bool was_down;              /* otherwise the node only looked down in the new CIB */
+};
+struct first_join objects_find_first_join(const struct reported_objects *all, const char *node_id);
 /* Returns the times of the last reported state. The pointer stays valid. */
 const struct cluster_timing *objects_timing(const struct reported_objects *all);
 /* Returns whether a resource in the last reported state has failed and Pacemaker may be about to restart it. */
@@ -44,6 +50,11 @@ const char *objects_group_id(const struct reported_objects *all, const struct cl
  * object can depend on its earlier state. */
 void objects_forget(struct reported_objects *all);
 void objects_repeat(struct reported_objects *all);
+/* Notes that the connection to the CIB is lost. Resources outlive a crash of Pacemaker, so the next
+ * reports have "probing" until it has probed them. */
+void objects_note_disconnect(struct reported_objects *all);
+/* Returns whether the reports have had "probing" for longer than a start of Pacemaker takes. */
+bool objects_are_overdue(const struct reported_objects *all);
 
 /* Returns a `state` report, or NULL if nothing differs. `now_ms` is from a monotonic clock. *ret_until is the time at which
  * the caller must report the same state again, or INT64_MAX. */

@@ -6,6 +6,7 @@
 #include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/obstacle/probe.h"
 #include "pacemaker-adapter/report/internal.h"
 #include "pacemaker-adapter/report/text.h"
 
@@ -206,8 +207,29 @@ static bool is_held_with_remote_node(const struct report_builder *b, const struc
 }
 
 /* The CIB says "stopped" for a resource that is not probed yet or whose node was just lost, and "started" for one whose node
- * has just come back. None of that is certain, so the report holds the last state, or shows a failover. */
-enum state_hold { HELD_NOT, HELD_LAST, HELD_FAILOVER, HELD_RUNNING };
+ * has just come back. None of that is certain, so the report holds the last state, or shows a failover.
+ * HELD_UNPROBED follows HELD_LAST when the probe is overdue. */
+enum state_hold { HELD_NOT, HELD_LAST, HELD_UNPROBED, HELD_FAILOVER, HELD_RUNNING };
+
+static bool is_probe_overdue(struct report_builder *b, struct reported_object *e,
+                             const xmlNode *history)
+{
+    return json_is_true(json_object_get(e->last, "unprobed")) || !hold_until_probe(b, e, history);
+}
+
+/* Holds a <primitive> that was active on the node, if its history there is erased. Only a result
+ * ends that, unless Pacemaker will not probe it. */
+static enum state_hold hold_erased(struct report_builder *b, struct reported_object *e,
+                                   const xmlNode *primitive, const char *id,
+                                   const struct cib_node *n)
+{
+    if (report_has_history(b->cib, n, id))
+        return HELD_NOT;
+    if (!is_probe_overdue(b, e, report_find_history(b->cib, n, id)))
+        return HELD_LAST;
+    return !n->is_idle && obstacle_allows_probe(b->state, b->cib, primitive, n) ? HELD_UNPROBED
+                                                                                : HELD_NOT;
+}
 
 static enum state_hold choose_hold(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r)
@@ -221,7 +243,7 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
     bool is_away = was_failing_over || (n && ((!n->online && !n->pending) || report_is_lost(b, n)));
     e->is_failing_over = false;
     if (was_active && is_held_with_remote_node(b, r, n))
-        return HELD_LAST;
+        return is_probe_overdue(b, e, NULL) ? HELD_UNPROBED : HELD_LAST;
     if (!is_stopped)
         e->is_unmanaged = !r->managed;
     else if (!r->managed && is_left_running(b, e, n))
@@ -236,11 +258,10 @@ static enum state_hold choose_hold(struct report_builder *b, struct reported_obj
         return HELD_NOT;
     }
     if (!is_away)
-        return !report_has_history(b->cib, n, r->id) &&
-                       hold_until_probe(b, e, report_find_history(b->cib, n, r->id))
-                   ? HELD_LAST
-                   : HELD_NOT;
-    if (was_failing_over && may_be_next(b, r))
+        return hold_erased(b, e, r->xml, r->id, n);
+    if (!was_failing_over) /* a wait for a probe may have used the time */
+        e->held_until = 0;
+    else if (may_be_next(b, r))
         e->held_until = INT64_MAX;
     else if (e->held_until == INT64_MAX)
         e->held_until = find_next_operation_due(b);
@@ -476,6 +497,17 @@ static void forget_reported_failure(json_t *shown)
     json_set_value(shown, "simulated", json_false());
 }
 
+/* Gives a report the last known state, and says that it is no more than that. */
+static void show_unprobed(json_t *shown, const json_t *last)
+{
+    json_set_text(shown, "state", json_field_text(last, "state"));
+    json_set_text(shown, "node", json_field_text(last, "node"));
+    json_set_value(shown, "promoted",
+                   json_boolean(json_is_true(json_object_get(last, "promoted"))));
+    json_set_text(shown, "detail", "last known state: Pacemaker has yet to probe it");
+    json_set_value(shown, "unprobed", json_true());
+}
+
 /* Takes the reference to `shown`. The fail counts are current even while the rest is held, as it is after a cleanup. */
 static void show_reported_resource(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r, json_t *shown)
@@ -520,7 +552,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                          g->lacks_promoted);
         b->has_held[g - b->state->groups] |= held != HELD_NOT;
         b->is_failing_over[g - b->state->groups] |= held == HELD_FAILOVER;
-        b->has_unknown[g - b->state->groups] |= held == HELD_LAST || held == HELD_RUNNING;
+        b->has_unknown[g - b->state->groups] |= held != HELD_NOT && held != HELD_FAILOVER;
         b->has_waiting[g - b->state->groups] |= is_waiting;
         b->has_given_up[g - b->state->groups] |= is_down;
         b->has_lost_failure[g - b->state->groups] |= is_overlooked;
@@ -557,6 +589,9 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     json_set_value(j, "promotable", json_boolean(r->awaits_promotion));
     json_set_value(j, "unmanaged", json_boolean(!r->managed && !r->blocked));
+    json_set_value(j, "unprobed", json_false());
+    if (held == HELD_UNPROBED)
+        show_unprobed(j, e->last);
     b->has_failover = b->has_failover || held == HELD_FAILOVER;
     if (b->state->has_ruled_parameters)
         put_ruled_parameters(b, e, j, r);
@@ -607,10 +642,16 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     if (*json_field_text(j, "failure") && node->online && !report_has_history(b->cib, node, id))
         forget_reported_failure(j);
     const bool was_active = was_resource_active(e);
-    const bool is_erased = was_active && node->online && !report_is_lost(b, node) &&
-                           !report_has_history(b->cib, node, id);
-    const bool is_held = is_left || (was_active && report_holds_remote_node(b, node));
-    if (is_held || (is_erased && hold_until_probe(b, e, report_find_history(b->cib, node, id)))) {
+    enum state_hold held = is_left ? HELD_RUNNING : HELD_NOT;
+    if (!is_left && was_active && report_holds_remote_node(b, node))
+        held = is_probe_overdue(b, e, NULL) ? HELD_UNPROBED : HELD_LAST;
+    else if (!is_left && was_active && (node->online || (node->pending && !node->is_idle)) &&
+             !report_is_lost(b, node))
+        held = hold_erased(b, e, primitive, id, node);
+    json_set_value(j, "unprobed", json_false());
+    if (held == HELD_UNPROBED)
+        show_unprobed(j, e->last);
+    if (held != HELD_NOT) {
         b->has_held[group] = b->has_unknown[group] = true;
         show_cleaned_stop(b, j, group);
     } else {

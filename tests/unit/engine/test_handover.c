@@ -2,6 +2,7 @@
 #include "adapter_fixture.h"
 
 #include "base/map.h"
+#include "model/health.h"
 #include "support/frozen_clock.h"
 
 /* Requests to Pacemaker outlast their adapter and their leader. */
@@ -66,6 +67,36 @@ static void a_request_waits_for_the_cib_of_the_cluster(void **state)
     report_and_wait(f, PART);
     expect_command(TAKE_OVER(7));
     assert_true(is_available);
+}
+
+#define SITE_IS(state)                                                                             \
+    "'groups':[{'id':'web','name':'web','state':'" state "'}],'resources':[{'id':'site',"          \
+    "'name':'site','group':'web','agent':'a:b:c','state':'" state "'"
+
+static enum group_health health_of_web(const struct engine_fixture *f)
+{
+    return health_if_certain(f->model, model_group(f->model, "web"), (struct health_facts){0},
+                             true);
+}
+
+static void a_leader_keeps_the_last_states_until_its_pacemaker_knows_them(void **state)
+{
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    report_and_wait(f, "{'report':'state'," SITE_IS("Online") "}]}\n");
+    const size_t events = count_changes(f, CHANGE_RESOURCE_STATE);
+    report_and_wait(f, "{'report':'unavailable'}\n"
+                       "{'report':'state','whole':true,'quorate':true,'probing':true," SITE_IS(
+                           "Offline") "}]}\n"
+                                      "{'report':'state'," SITE_IS("Offline") "}]}\n");
+    assert_int_equal(health_of_web(f), HEALTH_UNKNOWN);
+    assert_false(is_available); /* a node that knows better may lead */
+    report_and_wait(f, "{'report':'state','whole':true,'quorate':true," SITE_IS("Online") "}]}\n");
+    assert_int_equal(health_of_web(f), HEALTH_WHOLE);
+    assert_true(is_available);
+    report_and_wait(f, "{'report':'state'," SITE_IS("Online") ",'unprobed':true}]}\n");
+    assert_int_equal(health_of_web(f), HEALTH_UNKNOWN);
+    assert_int_equal(count_changes(f, CHANGE_RESOURCE_STATE), events);
 }
 
 static void the_next_adapter_continues_a_request(void **state)
@@ -147,6 +178,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(the_next_leader_continues_a_request),
         TEST(a_request_waits_for_the_cib_of_the_cluster),
+        TEST(a_leader_keeps_the_last_states_until_its_pacemaker_knows_them),
         TEST(the_next_adapter_continues_a_request),
         TEST(a_lost_write_is_handed_back_after_a_second),
         TEST(a_request_is_finished_after_its_caller_has_gone),

@@ -374,6 +374,9 @@ static void play_step(const char *word, char *rest)
                             json_integer(atoi(rest)));
     } else if (strcmp(word, "seen") == 0) {
         json_object_set_new(the.state, "seen_ms", json_integer(atoi(rest)));
+    } else if (strcmp(word, "probing") == 0) {
+        json_object_set_new(the.state, "quorate", json_true());
+        json_object_set_new(the.state, "probing", json_boolean(strcmp(rest, "on") == 0));
     } else if (strcmp(word, "timing") == 0) {
         json_object_set_new(the.state, "timing", parse_members(rest));
     } else if (strcmp(word, "seen-outage") == 0) {
