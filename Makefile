@@ -13,7 +13,7 @@ bench-agents bench-crowd bench-recovery promises: \
 	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 SUITES = check-costly check-release check-deb check-rpm check-page check-wine check-musl \
 	check-processors check-debian-11 check-debian-13 check-cluster check-cluster-13 \
-	check-machines check-kernel
+	check-machines check-kernel check-servers
 .PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan \
 	check-tsan check-clang check-selinux long-run bench bench-agents bench-cluster bench-crowd \
 	bench-recovery lint format install uninstall abi promises deb rpm clean \
@@ -145,6 +145,7 @@ check-costly:    ## the tests of `make check-all` for which CI has no time (root
 check-release:   ## programs, commands and stored data of released versions with today's (root)
 check-deb:       ## installs, upgrades and purges the Debian packages, also on a bare Debian (root)
 check-rpm:       ## builds the RPM packages on Debian; installs, uses, upgrades and removes them (root)
+check-servers:   ## Debian's common servers and podman, on a fresh Debian that boots with systemd (root)
 check-page:      ## the page of `clusport serve` in a browser
 check-wine:      ## Windows programs, run by Wine
 check-musl:      ## the library and the command line with musl, as on Alpine

@@ -12,7 +12,7 @@ PACKAGES = "deb.* rpm.* machines.*"
 NODES = "cluster* release.* machines.*"
 # The rules hold only for checks that run one known program. The others run tests by the hundred,
 # or borrow from many folders.
-NARROW = f"{PACKAGES} {NODES}"
+NARROW = f"{PACKAGES} {NODES} servers.*"
 BROAD = "*.configurations *.advice *.installed-lab"
 TEST_PROGRAMS = "tests/*/test_*.py tests/*/test_*.c"
 # These are files, and the narrow checks that read them. The first line that fits counts.
@@ -20,6 +20,7 @@ READERS = {
     "*meson.build tests/compat/release/released": "*",
     "README.md CHANGELOG.md": PACKAGES,
     "docs/COMPATIBILITY.md docs/PACEMAKER.md": "cluster* machines.*",
+    "docs/FIRST-STEPS.md": "servers.*",
     "*.md": "",
     "docs/man/*": f"{PACKAGES} release.*",
     "tests/compat/release/*": "release.*",

@@ -82,6 +82,7 @@ suites = {
   'release': release,
   'deb': deb,
   'rpm': {'packages': 'tests/install/packages/rpm'},
+  'servers': {'debian': 'tests/install/test_servers.py "$BUILD"'},
   'page': {'browser': 'tests/system/cli/test_page.py "$BUILD"'},
   'wine': {'programs': 'wine/test/test_wine.py "$BUILD"'},
   'musl': {'tests': 'tests/compat/portability/musl "$BUILD"'},
@@ -101,7 +102,7 @@ suites = {
 # stored data of all releases, in promises-data. There is time for only one month.
 previous = listed['parts'][0].split()[0]
 core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
-  'cluster.engines.short', 'cluster.installers.short']
+  'cluster.engines.short', 'cluster.installers.short', 'servers.debian']
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
   core += [f'cluster.@name@', f'cluster-13.@name@']
 endforeach

@@ -1,0 +1,245 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""Debian's common servers run by their obvious names, and so does the container of
+docs/FIRST-STEPS.md, each on a machine of its own: tests/install/test_servers.py BUILD
+`test_servers.py --prepare` first installs them into a fresh Debian, which needs the network."""
+
+import json
+import os
+import re
+import sys
+import unittest
+
+import debian_machine
+from files import read, shell, write, write_script
+from harness import SOURCE, main, skip, until
+from loops import Loop, isolate_disks
+
+# These are the units, their packages, and commands that succeed if the server answers.
+SERVERS = {
+    "postgresql": ("postgresql", "pg_isready"),
+    "mariadb": ("mariadb-server", "mariadb --execute 'SELECT 1'"),
+    "redis-server": ("redis-server", "redis-cli ping | grep PONG"),
+    "nginx": ("nginx", "curl --fail --head localhost"),
+    "apache2": ("apache2", "curl --fail --head localhost"),
+    "haproxy": ("haproxy", "echo show info | socat -t 9 - /run/haproxy/admin.sock | grep Uptime"),
+    "postfix": ("postfix", "curl smtp://localhost --request NOOP"),
+    "memcached": ("memcached", "echo version | socat -t 9 - TCP:127.0.0.1:11211 | grep VERSION"),
+    "smbd": ("samba", "smbclient --no-pass --list localhost"),
+    "mosquitto": ("mosquitto", "mosquitto_pub --topic a --message b --qos 1"),
+}
+TOOLS = "systemd-sysv dbus runc busybox-static curl socat smbclient mosquitto-clients"
+PACKAGES = " ".join(package for package, _ in SERVERS.values())
+# Only podman comes with what it recommends, since its options need some of that.
+APT = f"""export DEBIAN_FRONTEND=noninteractive
+apt-get install -y -qq $options --no-install-recommends {TOOLS} {PACKAGES}
+apt-get install -y -qq $options podman
+"""
+DOWNLOAD = f"apt-get update -qq; options=--download-only; {APT}"
+# The first steps tell users to disable the server's unit. The other units would count as its
+# processes. Sockets stay as the packages leave them.
+INSTALL = f"""printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d
+chmod +x /usr/sbin/policy-rc.d
+{APT}
+rm /usr/sbin/policy-rc.d
+systemctl --quiet disable {" ".join(SERVERS)}
+systemctl --quiet disable nmbd samba-ad-dc logd podman podman-restart podman-auto-update
+"""
+# This prints the server's processes, oldest first: all that are not the machine's or the test's.
+PROCESSES = r"""ps -e --no-headers --sort pid -o pid,stat,cgroup:200,args | tr -s ' ' | awk '
+    $2 ~ /^Z/ || $3 ~ /0::.(login|init.scope)$|mount$/ { next }
+    $3 !~ /\/(systemd-[a-z-]*|dbus|clusportd).service$/ || $4 ~ /(podman|conmon)$/'"""
+# A neighbour of the server notes what it finds when it has to stop. The client takes its time, so
+# that a server which does not wait for it is gone by then.
+NEIGHBOUR = """stop() {
+    trap '' TERM
+    rm /run/$1
+    [ "$1" = base ] || sleep 2
+    server='is gone'
+    [ -z "$(processes)" ] || server='has processes'
+    ! answers >/dev/null 2>&1 || server=answers
+    mountpoint -q /srv/data && disk=mounted || disk=gone
+    echo "$1: the server $server, the disk is $disk" >>/var/log/stops
+    exit 0
+}
+trap 'stop $1' TERM
+touch /run/$1
+while :; do sleep 60 & wait; done"""
+# The machine may itself be in a container: without controllers for its cgroups, and without the
+# right to raise limits, which crun needs.
+PODMAN = """[containers]
+pids_limit = 0
+default_ulimits = []
+[engine]
+runtime = "runc"
+"""
+# As most scripts, the image's command has no handler for SIGTERM.
+IMAGE = """mkdir -p /tmp/image/bin
+cd /tmp/image
+cp /bin/busybox bin
+chroot . /bin/busybox --install -s /bin
+printf '#!/bin/sh\\nhttpd -f -h /bin\\nexit 1\\n' >bin/serve
+chmod +x bin/serve
+tar -cf ../image.tar .
+podman import --change ENV=PATH=/bin --change CMD=serve ../image.tar """
+CLEAN_STOP = ["client: the server answers, the disk is mounted",
+              "base: the server is gone, the disk is mounted"]
+
+
+class Servers(unittest.TestCase):
+    """A group has a disk, a base program, the server and a client. Each depends on the former."""
+
+    def setUp(self):
+        self.machine = debian_machine.DebianMachine()
+        self.addCleanup(self.machine.close)
+        self.install("processes", PROCESSES)
+        self.install("neighbour", NEIGHBOUR)
+        self.machine.boot()
+        self.done("systemctl enable --now clusportd")
+
+    def install(self, name, script):
+        write_script(f"{self.machine.root}/usr/local/bin/{name}", script)
+
+    def done(self, script):
+        """Returns the output and the errors of a script that must succeed."""
+        result = self.machine.run(script)
+        self.assertEqual(result.returncode, 0, f"{script}\n{result.stdout}")
+        return result.stdout
+
+    def wait_for(self, condition, what):
+        until(condition, lambda: f"{what}\n{self.machine.run('processes; clusport status').stdout}"
+              + self.machine.journal("--lines=30"))
+
+    def processes(self):
+        return self.done("processes").splitlines()
+
+    def pids(self):
+        return [line.split()[0] for line in self.processes()]
+
+    def note(self):
+        resources = json.loads(self.done("clusport status --format json"))["resources"]
+        return next(each["detail"] for each in resources if each["name"] == self.server)
+
+    def add_neighbours(self):
+        image = f"{self.machine.directory}/disk"
+        shell(f"truncate -s 16M {image}; mkfs.ext4 -q {image}")
+        disk = Loop(image)
+        self.addCleanup(disk.close)
+        self.machine.add_device(disk.path)
+        self.done(f"""add() {{ clusport resource create --group {self.group} "$@"; }}
+            add disk --type 'Physical Disk' Device={disk.path} Directory=/srv/data
+            for name in base client; do
+                add $name --type 'Generic Application' "CommandLine=neighbour $name" \\
+                    "CheckCommand=test -e /run/$name"
+            done
+            clusport resource depend base disk
+            clusport resource depend {self.server} base
+            clusport resource depend client {self.server}""")
+
+    def await_server(self):
+        self.wait_for(lambda: self.machine.run("answers").returncode == 0, "the server's answer")
+        self.done(f"clusport wait --for state=online group {self.group} --timeout 50s")
+
+    def start(self):
+        """Returns what the user is told."""
+        said = self.done(f"clusport group online {self.group} --wait")
+        self.await_server()
+        return said
+
+    def stop(self):
+        self.done(f"clusport group offline {self.group} --wait")
+
+    def assert_clean(self, stop):
+        stops = write(f"{self.machine.root}/var/log/stops")
+        stop()
+        self.assertEqual(read(stops).splitlines(), CLEAN_STOP, self.machine.journal("--lines=60"))
+
+    def check_stops(self):
+        with self.subTest("offline"):
+            self.assert_clean(self.stop)
+            self.assertEqual(self.processes(), [])
+        self.start()
+        with self.subTest("shutdown"):
+            self.assert_clean(self.machine.shut_down)
+            self.assertNotIn("ordering cycle", self.machine.journal())
+        self.machine.boot()
+        self.await_server()
+
+    def check_kill(self, pid):
+        old = set(self.pids())
+        self.done(f"kill -KILL {pid}")
+        # The children of a killed server can still answer.
+        self.wait_for(lambda: old.isdisjoint(self.pids()), "the end of the killed server")
+        self.await_server()
+
+    def check_sockets(self, unit):
+        """Any client would start the server through its socket, so the user must learn of it."""
+        for socket in self.done(f"systemctl show --value --property TriggeredBy {unit}").split():
+            with self.subTest(socket):
+                self.assertIn(socket, self.machine.run("clusport check").stdout)
+            self.done(f"systemctl disable --now {socket}")
+
+    def follow_warning(self, unit, said):
+        """Only a warning that names the server's real unit excuses a kill that is not repaired."""
+        real = re.search(r"([^/]+)\.service ", self.processes()[0])[1]
+        self.assertNotEqual(real, unit, self.note())
+        for text in said, self.note(), self.machine.run("clusport check").stdout:
+            self.assertIn(real, text)
+        self.stop()
+        self.done(f"clusport resource set {self.server} ServiceName={real}")
+        self.start()
+        self.assertFalse(self.note())
+
+    def try_server(self, unit):
+        self.group, self.server = "g", "server"
+        self.install("answers", SERVERS[unit][1])
+        self.done(f"""clusport group create g
+            clusport resource create server --group g --type 'Generic Service' \\
+                ServiceName={unit}""")
+        self.add_neighbours()
+        self.check_sockets(unit)
+        self.assertEqual(self.processes(), [])
+        said = self.start()
+        self.check_stops()
+        if self.note():
+            self.follow_warning(unit, said)
+            self.check_stops()
+        self.check_kill(self.pids()[0])
+        self.stop()
+        self.assertEqual(self.processes(), [])
+
+    def test_podman(self):
+        section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("\n## A container\n")[1]
+        recipe = re.search(r"```sh\n(.*?)```", section, re.S)[1]
+        self.group, self.server = (re.search(rf"{kind} create (\S+)", recipe)[1]
+                                   for kind in ("group", "resource"))
+        write(f"{self.machine.root}/etc/containers/containers.conf", PODMAN)
+        self.done(IMAGE + re.search(r"an image named `(.*?)`", section)[1])
+        self.install("answers", 'nsenter -n -t "$(pgrep -xo httpd)" curl --fail localhost/serve')
+
+        self.assertNotIn("warning", self.done(recipe).lower())
+        self.await_server()
+        self.stop()
+        self.add_neighbours()
+        self.start()
+        self.check_stops()
+        for program in "httpd", "podman", "conmon":
+            self.check_kill(self.done(f"pgrep --oldest --exact {program}").strip())
+        self.stop()
+        self.assertEqual(self.processes(), [])
+
+
+for name in SERVERS:
+    setattr(Servers, "test_" + name.replace("-", "_"),
+            lambda self, unit=name: self.try_server(unit))
+
+
+if __name__ == "__main__":
+    if sys.argv[1:] == ["--prepare"]:
+        debian_machine.prepare(DOWNLOAD, INSTALL)
+        sys.exit(0)
+    if not os.path.exists(debian_machine.PREPARED):
+        skip(f"this test needs the system that `{sys.argv[0]} --prepare` makes")
+    debian_machine.own_cgroup()
+    isolate_disks()
+    main()
