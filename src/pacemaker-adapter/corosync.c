@@ -34,10 +34,6 @@ struct corosync_monitor {
     bool is_quorate; /* quorum as it was last reported */
 };
 
-static const struct {
-    const char *network, *interface;
-} state_names[] = {{"Down", "Unreachable"}, {"Up", "Up"}};
-
 /* The keys "runtime" have the defaults and token_coefficient applied. */
 static void read_corosync_timing(const struct corosync_monitor *c)
 {
@@ -125,7 +121,15 @@ static void append_or_abort(json_t *list, json_t *o)
         abort();
 }
 
-/* Takes both lists. Each node sees only its own links. A link is up when it reaches another node. */
+static void mark_connection(json_t *interface, bool is_connected)
+{
+    if (is_connected)
+        json_object_del(interface, "disconnected");
+    else
+        json_set_value(interface, "disconnected", json_true());
+}
+
+/* Takes both lists. This node's own interface is connected when it reaches another node. */
 static void publish_links(const struct corosync_monitor *c, json_t *networks, json_t *interfaces)
 {
     json_t *network, *o;
@@ -138,12 +142,10 @@ static void publish_links(const struct corosync_monitor *c, json_t *networks, js
                 continue;
             own = strcmp(json_field_text(o, "node"), c->external->local) == 0 ? o : own;
             others += o != own;
-            reached += o != own && strcmp(json_field_text(o, "state"), "Up") == 0;
+            reached += o != own && !json_object_get(o, "disconnected");
         }
-        const bool up = reached > 0 || others == 0;
-        json_set_text(network, "state", state_names[up].network);
         if (own)
-            json_set_text(own, "state", state_names[up].interface);
+            mark_connection(own, reached > 0 || others == 0);
     }
     json_decref(c->external->networks);
     json_decref(c->external->interfaces);
@@ -188,13 +190,12 @@ static void read_corosync_maps(struct corosync_monitor *c)
             char *address = corosync_read_text(c->config, "nodelist.node.%u.ring%u_addr", i, link);
             char *name = corosync_read_text(c->config, "nodelist.node.%u.name", i);
             if (address) {
-                bool up = node == local || is_link_connected(c, node, link);
                 make_interface_id(id, cluster, node, link);
                 g_autofree char *title = g_strdup_printf("%s - link %u", name ? name : text, link);
-                json_t *o = json_pack("{s:s, s:s, s:s, s:s, s:s, s:s}", "id", id, "name", title,
-                                      "network", network, "node", text, "address", address, "state",
-                                      state_names[up].interface);
+                json_t *o = json_pack("{s:s, s:s, s:s, s:s, s:s}", "id", id, "name", title,
+                                      "network", network, "node", text, "address", address);
                 append_or_abort(interfaces, o);
+                mark_connection(o, node == local || is_link_connected(c, node, link));
                 own = node == local ? o : own;
                 others += node != local;
             }
@@ -206,8 +207,8 @@ static void read_corosync_maps(struct corosync_monitor *c)
         g_autofree char *title = g_strdup_printf("link %u", link);
         const char *subnet = own ? subnets[own_links++] : NULL;
         if (own || others > 0)
-            append_or_abort(networks, json_pack("{s:s, s:s, s:s, s:s*}", "id", network, "name",
-                                                title, "state", "", "subnet", subnet));
+            append_or_abort(networks, json_pack("{s:s, s:s, s:s*}", "id", network, "name", title,
+                                                "subnet", subnet));
     }
     for (unsigned i = 0; i < MAX_LINKS; i++) {
         g_free(subnets[i]);
@@ -241,8 +242,7 @@ static void on_link_state_changed(cmap_handle_t map, cmap_track_handle_t track, 
     json_t *interfaces = json_must(json_deep_copy(c->external->interfaces));
     for (size_t i = 0; i < json_array_size(interfaces); i++)
         if (strcmp(json_field_text(json_array_get(interfaces, i), "id"), id) == 0)
-            json_set_text(json_array_get(interfaces, i), "state",
-                          state_names[*(const uint8_t *)now.data != 0].interface);
+            mark_connection(json_array_get(interfaces, i), *(const uint8_t *)now.data != 0);
     publish_links(c, json_must(json_deep_copy(c->external->networks)), interfaces);
 }
 

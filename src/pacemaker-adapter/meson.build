@@ -75,6 +75,7 @@ if has_adapter
     'report/fail_counts.c',
     'report/history.c',
     'report/instance.c',
+    'report/networks.c',
     'report/objects.c',
     'report/remote_nodes.c',
     'report/report.c',

@@ -8,7 +8,7 @@
 static const char *const state_words[] = {
     [STATE_UP] = "Up",           [STATE_PAUSED] = "Paused", [STATE_JOINING] = "Joining",
     [STATE_DOWN] = "Down",       [STATE_ONLINE] = "Online", [STATE_OFFLINE] = "Offline",
-    [STATE_PENDING] = "Pending", [STATE_FAILED] = "Failed",
+    [STATE_PENDING] = "Pending", [STATE_FAILED] = "Failed", [STATE_UNAVAILABLE] = "Unavailable",
 };
 
 static const char *const health_words[] = {

@@ -178,8 +178,8 @@ static void examine_node(struct problem_list *list, const struct view_node *n)
 
 /* ---- links ---- */
 
-/* Corosync notices the loss of an only link itself. While a node is down, one without any link is
- * that node or the only one left. */
+/* Corosync notices the loss of an only link itself. While a node is down, a leader of release 1.4.0
+ * or older shows no link for that node, nor for the only one left. */
 static bool is_link_lost_with_node(const struct cluster_view *v, const char *node)
 {
     size_t count = 0, working = 0;
@@ -197,7 +197,8 @@ static void examine_interface(struct problem_list *list, const struct view_inter
 {
     const struct cluster_view *v = list->view;
     const bool is_device = i->state == STATE_FAILED; /* of a single machine, which needs none */
-    if (i->state == STATE_UP || (!is_device && is_link_lost_with_node(v, i->node)))
+    if (i->state == STATE_UP || i->state == STATE_UNAVAILABLE ||
+        (!is_device && is_link_lost_with_node(v, i->node)))
         return;
     struct root root = {ROOT_LINK, i->network};
     if (strncmp(root.name, "link ", strlen("link ")) == 0)

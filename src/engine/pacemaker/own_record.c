@@ -91,7 +91,8 @@ static void read_own_interface(struct own_record *o, const json_t *interface)
     snprintf(l->id, sizeof(l->id), "%s", id);
     if (*device)
         snprintf(l->device, sizeof(l->device), "%s", device);
-    l->is_up = strcmp(reported_text(interface, "state"), "Up") == 0;
+    /* The state comes later, and ignores the nodes that this one has lost. */
+    l->is_up = !json_is_true(json_object_get(interface, "disconnected"));
 }
 
 static void read_own_links(struct own_record *o, const json_t *report)

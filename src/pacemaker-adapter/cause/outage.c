@@ -120,7 +120,7 @@ static bool has_working_link(const struct external_state *external, const struct
     const json_t *interface;
     json_array_foreach (external->interfaces, i, interface) {
         if (strcmp(json_field_text(interface, "node"), n->id) == 0 &&
-            strcmp(json_field_text(interface, "state"), "Up") == 0)
+            !json_object_get(interface, "disconnected"))
             return true;
     }
     return false;

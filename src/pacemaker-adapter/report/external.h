@@ -21,7 +21,7 @@ struct external_state {
     bool are_most_new;  /* the majority was new then, so this node is the one that was away */
     int64_t woke_ms;    /* end of this node's last pause that cost it its membership, or 0 */
     json_t *configured; /* like `members`, for the nodes of corosync.conf */
-    json_t *networks;   /* array of networks as they are reported; NULL if unknown */
+    json_t *networks;   /* array of reported networks, without states; NULL if unknown */
     json_t *interfaces; /* like `networks`, for interfaces */
     json_t *author;     /* author of the last change; NULL if <cib> names it */
     json_t *fenced;     /* object: name of a node → outcome of its last fencing */

@@ -9,8 +9,8 @@
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/report.h"
 
-/* The state that the files of a report share. report.c reports the cluster, its nodes, groups and networks, resource.c
- * the resources, and objects.c remembers what was reported. */
+/* The state that the files of a report share. report.c reports the cluster, its nodes and groups, resource.c
+ * the resources, networks.c the links, and objects.c remembers what was reported. */
 
 /* These times, each with transition-delay, limit how long a state is shown as pending while no operation is. */
 #define FAILOVER_MS 10000      /* from the fencing of a resource's node to its start elsewhere */
@@ -58,7 +58,7 @@ struct reported_object {
     bool is_unheard;      /* the node was down, and has not yet reported what runs there */
     bool recovers;        /* the resource has failed, and `given_up_at` has not come */
     bool has_waited;      /* in the last report its recovery waited for another operation */
-    bool is_missing; /* the resource is wanted but stopped, perhaps because of another object */
+    bool is_missing; /* the resource is not as it is wanted, perhaps because of another object */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;
     bool is_failing_over;       /* the resource's node was lost, and `last` no longer names it */

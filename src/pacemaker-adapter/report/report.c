@@ -9,6 +9,7 @@
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/report/networks.h"
 #include "pacemaker-adapter/report/text.h"
 
 /* ---- nodes ---- */
@@ -279,17 +280,6 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     report_show(b, "groups", o, j);
 }
 
-/* ---- networks ---- */
-
-static void report_list(struct report_builder *b, const char *list, enum object_type kind,
-                        const json_t *values)
-{
-    size_t i;
-    json_t *value;
-    json_array_foreach (values, i, value)
-        report_show(b, list, (struct cib_object){.kind = kind}, json_incref(value));
-}
-
 /* ---- the cluster ---- */
 
 static void append_cluster_warning(json_t *list, const char *subject, const char *effect)
@@ -416,8 +406,7 @@ static void report_all_objects(struct report_builder *b)
     for (size_t n = 0; n < s->node_count; n++)
         if (!s->nodes[n].internal && !node_is_removed(b->external, &s->nodes[n]))
             report_node(b, &s->nodes[n]);
-    report_list(b, "networks", OBJECT_NETWORK, b->external->networks);
-    report_list(b, "interfaces", OBJECT_NETWORK_INTERFACE, b->external->interfaces);
+    report_networks(b);
     for (size_t n = 0; n < s->resource_count; n++)
         if (s->resources[n].part == CIB_PART_RESOURCE)
             report_resource(b, &s->resources[n]);
@@ -442,6 +431,7 @@ static void report_touched_objects(struct report_builder *b)
         if (s->nodes[n].touched && !s->nodes[n].internal &&
             !node_is_removed(b->external, &s->nodes[n]))
             report_node(b, &s->nodes[n]);
+    report_networks(b);
     for (size_t n = 0; n < s->resource_count; n++) {
         const struct cib_resource *r = &s->resources[n];
         if (r->part == CIB_PART_RESOURCE && (r->in->touched || was_missing(b, r)))

@@ -102,6 +102,7 @@ static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
                     "group:db critical/critical! db; node:n2 warning/warning!");
     expect_problems(NODES("Up", "Down") LINKS("Up", "Unreachable"),
                     "node:n3 warning/warning; link:1 warning/warning");
+    expect_problems(NODES("Up", "Up") LINKS("Up", "Unavailable"), "");
     expect_problems(NODES("Up", "Up") LINKS("Unreachable", "Unreachable"),
                     "link:0 warning/warning; link:1 warning/warning");
 }

@@ -26,10 +26,11 @@ ERRORS = {int(number): name for name, number in re.findall(
 USUAL_COMMON = {"PendingTimeout": "20000", "IsAlivePollInterval": "0", "RestartAction": "2", "RestartThreshold": "4294967295",
                 "RestartPeriod": "4294967295"}
 
-# Stands for crm_resource, pcs and crm_simulate. A forecast is the input with the next prepared <status>.
+# Stands for crm_resource, pcs, crmadmin and crm_simulate. A forecast is the input with the next prepared <status>.
 TOOL = r"""#!/bin/sh
 PATH=/usr/bin:/bin
 cd "${0%/*}"
+[ "${0##*/}" != crmadmin ] || exec cat controller
 if [ "${0##*/}" != crm_simulate ]; then
     echo "${0##*/} $*" >>runs
     [ "$1" != --force-check ] || { cat check; exit "$(cat check.status)"; }
@@ -82,7 +83,7 @@ class Stage:
     def __init__(self, program):
         self.program, self.process = program, None
         self.is_quiet = False
-        self.shown = set()  # "states", and "watch" for the reports to the service's watch
+        self.shown = set()  # "states", "timing", "links", and "watch" for the reports to the service's watch
         self.fields = ("state", "node", "owner", "detail")  # the step `states` prints these
         self.cib = sketch.make_cib()
         self.known, self.ids, self.names = {}, {}, {}
@@ -106,7 +107,7 @@ class Stage:
         self.steps = []  # stored steps for which the adapter has no `proceed` yet
         self.is_journal_slow = False
         self.late_write = None
-        for tool in map(pathlib.Path, ("crm_resource", "pcs", "crm_simulate")):
+        for tool in map(pathlib.Path, ("crm_resource", "pcs", "crmadmin", "crm_simulate")):
             tool.write_text(TOOL)
             tool.chmod(0o755)
         self.do_tools_exit(0)
@@ -217,7 +218,9 @@ class Stage:
         for each in (each for objects in lists.values() for each in objects):
             name = self.names[each.pop("id")]
             del each["name"]
-            if not is_whole or self.known.get(name) != flatten(each):
+            if "link " in name and "links" not in self.shown:
+                self.known[name] = flatten(each)
+            elif not is_whole or self.known.get(name) != flatten(each):
                 self.note_object(name, flatten(each))
         for name in sorted(self.names.get(id_, id_) for id_ in gone):
             self.known.pop(name, None)
@@ -349,11 +352,16 @@ class Stage:
         self.forecast_number += 1
         pathlib.Path(f"forecast.{self.forecast_number:03}").write_text(text or text_of(sketch.make_cib(parts).find("status")))
 
-    def do_scheduled(self, *resources):
-        """Sets the resources that each transition of crm_simulate starts."""
-        starts = "".join(f'<synapse><action_set><rsc_op operation="start" on_node="node3" on_node_uuid="3"><primitive id="{each}"/>'
-                         "</rsc_op></action_set></synapse>" for each in resources)
+    def do_scheduled(self, *resources, blocked=False):
+        """Sets the resources that each transition of crm_simulate starts, each after the next one. The last
+        one can wait for an action that the graph lacks."""
+        inputs = [f'<trigger><rsc_op id="{k + 1}"/></trigger>' * (blocked or k + 1 < len(resources)) for k in range(len(resources))]
+        starts = "".join(f'<synapse><action_set><rsc_op id="{k}" operation="start" on_node="node3" on_node_uuid="3"><primitive id="{each}"/>'
+                         f"</rsc_op></action_set><inputs>{inputs[k]}</inputs></synapse>" for k, each in enumerate(resources))
         pathlib.Path("graph").write_text(f"<transition_graph>{starts}</transition_graph>")
+
+    def do_controller(self, state):
+        pathlib.Path("controller").write_text(f"Controller on node1 in state {state}: ok")
 
     def do_uninstall(self, tool):
         os.unlink(tool)
