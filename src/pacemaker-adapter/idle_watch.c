@@ -80,12 +80,38 @@ static void on_idle_check_done(struct scheduler_result *result, void *watch)
     postpone_idle_check(w);
 }
 
+static void on_controller_state(struct scheduler_result *result, void *watch)
+{
+    struct idle_watch *w = watch;
+    w->job = NULL;
+    if (result->is_idle && w->is_answer_current && cib_connection_is_current(w->connection)) {
+        g_hash_table_remove_all(w->worked_on);
+        answer_idle_question(w, NULL);
+    }
+    postpone_idle_check(w);
+}
+
+/* Nothing has happened since the scheduler's last answer. Returns whether the question is asked. */
+static bool ask_about_planned_work(struct idle_watch *w)
+{
+    const struct cluster_snapshot *s = w->snapshot;
+    if (!scheduler_is_unsettled(s->state))
+        w->job = scheduler_ask_controller(
+            s->state, s->tree, objects_timing(s->objects)->reaction_ms, on_controller_state, w);
+    return w->job != NULL;
+}
+
 static gboolean on_idle_check_due(gpointer watch)
 {
     struct idle_watch *w = watch;
-    if (w->is_answer_current || !cib_connection_is_current(w->connection) ||
-        scheduler_awaits_nodes(w->snapshot->state))
+    if (!cib_connection_is_current(w->connection) || scheduler_awaits_nodes(w->snapshot->state))
         return G_SOURCE_CONTINUE;
+    if (w->is_answer_current) {
+        if (!ask_about_planned_work(w))
+            return G_SOURCE_CONTINUE;
+        w->timer = 0;
+        return G_SOURCE_REMOVE;
+    }
     const struct scheduler_options options = {.limit_ms = SCHEDULER_LIMIT_MS};
     xmlDoc *copy = cib_copy_document(w->snapshot->tree);
     w->timer = 0;

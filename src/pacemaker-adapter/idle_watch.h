@@ -7,7 +7,7 @@
 
 /* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what it is busy
  * with. Silence proves nothing, because the CIB shows no transition, notification or fencing. So the
- * scheduler is asked. */
+ * scheduler is asked, and the controller if nothing comes of its plan. */
 struct idle_watch;
 
 struct idle_watch *idle_watch_create(const struct cluster_snapshot *snapshot,

@@ -251,8 +251,7 @@ static void plan_next_part(struct preview *v)
     }
     begin_plan_of_preview(v, &v->rehearsed, awaits_stop ? 1 : v->plan.stage);
     if (awaits_stop && !plan_has_stopped(&v->plan))
-        cib_edit_refuse(&v->plan.edit, ERR_CAN_NOT_COMPLETE,
-                        "Pacemaker would not stop it now, so the request would wait");
+        cib_edit_refuse(&v->plan.edit, ERR_CAN_NOT_COMPLETE, "Pacemaker would not stop it now");
     else
         plan_request(&v->plan);
     if (!refuse_as_planned(v))

@@ -27,9 +27,12 @@
 #ifndef MOVE_IDLE_MS    /* the tests are less patient */
 #define MOVE_IDLE_MS 10000
 #endif
+#define STAGE_NOT_STOPPED 2 /* a restart takes its stop back, and then fails */
+#define NOT_STOPPED "Pacemaker does not stop it; a resource that must stop first may be unmanaged"
 
 static void advance_request(struct adapter_request *r);
 static gboolean on_turn(gpointer context);
+static void postpone_inquiry(struct adapter_request *r);
 
 /* ---- the end of a request ---- */
 
@@ -426,18 +429,45 @@ static void finish_request(struct adapter_request *r)
 }
 
 /* Begins the next stage when none of the request's resources runs. */
+static void cancel_inquiry(struct adapter_request *r)
+{
+    scheduler_cancel(TAKE_PTR(r->inquiry));
+    g_clear_handle_id(&r->timer, g_source_remove);
+}
+
+static void continue_after_stop(struct adapter_request *r, unsigned stage)
+{
+    cancel_inquiry(r);
+    r->wait = WAIT_NONE;
+    r->plan.stage = stage;
+    plan_and_advance(r);
+}
+
+/* Ends a request whose stop Pacemaker does not make. A restart first takes that stop back, or it
+ * would surprise the administrator later. That is refused while a resource is unmanaged. */
+static void give_up_stop(struct adapter_request *r)
+{
+    RESOURCES_FOREACH (one, r->runner->snapshot) {
+        if (!one->managed && plan_lists_resource(&r->plan, "objects", one))
+            return;
+    }
+    if (strcmp(json_field_text(r->in, "command"), "restart") == 0)
+        continue_after_stop(r, STAGE_NOT_STOPPED);
+    else
+        answer_request(r, ERR_CAN_NOT_COMPLETE, NOT_STOPPED);
+}
+
 static void check_stop(struct adapter_request *r)
 {
     struct plan now = {.snapshot = r->runner->snapshot, .in = r->in};
     cib_edit_begin(&now.edit, r->runner->snapshot->tree);
     r->wait = WAIT_STOP;
-    if (plan_has_stopped(&now)) {
-        r->wait = WAIT_NONE;
-        r->plan.stage = 1;
-        plan_and_advance(r);
-    } else if (now.edit.code) {
+    if (plan_has_stopped(&now))
+        continue_after_stop(r, 1);
+    else if (now.edit.code)
         answer_request(r, now.edit.code, now.edit.reason);
-    }
+    else if (!r->timer || scheduler_is_unsettled(r->runner->snapshot->state))
+        postpone_inquiry(r);
     cib_edit_fini(&now.edit);
 }
 
@@ -479,8 +509,7 @@ static void refuse_move(struct adapter_request *r)
 
 static void continue_after_move(struct adapter_request *r)
 {
-    scheduler_cancel(TAKE_PTR(r->inquiry));
-    g_clear_handle_id(&r->timer, g_source_remove);
+    cancel_inquiry(r);
     upkeep_end_move(r->runner->upkeep, r->plan.move);
     r->wait = WAIT_NONE;
     plan_and_advance(r);
@@ -510,27 +539,55 @@ static void check_move(struct adapter_request *r, bool is_last)
     cib_edit_fini(&now.edit);
 }
 
-/* Ends a move when the scheduler has nothing left to do. The actions of all resources count, because their agents may set the
- * attributes that let the group start. Without an answer the move stays. */
-static void on_remaining_work(struct scheduler_result *result, void *context)
+static void give_up_waiting(struct adapter_request *r)
 {
-    struct adapter_request *r = context;
     struct request_runner *runner = r->runner;
-    const bool had_work = r->has_work;
-    r->inquiry = NULL;
-    if (!result->transition || !cib_connection_is_current(runner->connection))
+    if (r->wait == WAIT_STOP) {
+        give_up_stop(r);
         return;
-    r->has_work = result->transition->actions->len > 0;
-    /* The last action may have ended just now, and its attributes come later. */
-    if (r->has_work || had_work || cib_changes_since(runner->snapshot->tree, r->planned_on) != 0)
-        return;
+    }
     check_move(r, true); /* the answer frees r */
     upkeep_constraints(runner->upkeep);
 }
 
+static bool is_inquiry_current(const struct adapter_request *r)
+{
+    return cib_connection_is_current(r->runner->connection) &&
+           cib_changes_since(r->runner->snapshot->tree, r->planned_on) == 0;
+}
+
+static void on_controller_inquired(struct scheduler_result *result, void *context)
+{
+    struct adapter_request *r = context;
+    r->inquiry = NULL;
+    if (result->is_idle && is_inquiry_current(r))
+        give_up_waiting(r);
+}
+
+/* Ends a move or stop when Pacemaker has nothing left to do. The actions of all resources count, because their agents may set the
+ * attributes that let the group start. Without an answer the request stays. */
+static void on_remaining_work(struct scheduler_result *result, void *context)
+{
+    struct adapter_request *r = context;
+    const struct cluster_snapshot *s = r->runner->snapshot;
+    const bool had_work = r->has_work;
+    r->inquiry = NULL;
+    if (!result->transition || !cib_connection_is_current(r->runner->connection))
+        return;
+    r->has_work = result->transition->actions->len > 0;
+    /* The last action may have ended just now, and its attributes come later. */
+    if (r->has_work != had_work || !is_inquiry_current(r))
+        return;
+    if (r->has_work)
+        r->inquiry = scheduler_ask_controller(
+            s->state, s->tree, objects_timing(s->objects)->reaction_ms, on_controller_inquired, r);
+    else
+        give_up_waiting(r);
+}
+
 /* Asks the scheduler, because silence proves nothing. The CIB shows no notification, fencing or transition-delay as pending, and
  * with record-pending=false no operation at all. */
-static gboolean on_move_idle(gpointer context)
+static gboolean on_inquiry_due(gpointer context)
 {
     struct adapter_request *r = context;
     const struct cluster_snapshot *snapshot = r->runner->snapshot;
@@ -545,18 +602,17 @@ static gboolean on_move_idle(gpointer context)
     return G_SOURCE_CONTINUE;
 }
 
-static void postpone_move_inquiry(struct adapter_request *r)
+static void postpone_inquiry(struct adapter_request *r)
 {
-    scheduler_cancel(TAKE_PTR(r->inquiry));
-    g_clear_handle_id(&r->timer, g_source_remove);
+    cancel_inquiry(r);
     r->has_work = false;
-    r->timer = g_timeout_add(MOVE_IDLE_MS, on_move_idle, r);
+    r->timer = g_timeout_add(MOVE_IDLE_MS, on_inquiry_due, r);
 }
 
 static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
-    postpone_move_inquiry(r);
+    postpone_inquiry(r);
     const struct cib_object *to =
         cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
     g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
@@ -618,6 +674,8 @@ static void advance_request(struct adapter_request *r)
         check_stop(r);
     else if (r->plan.is_part)
         plan_and_advance(r);
+    else if (r->plan.stage == STAGE_NOT_STOPPED)
+        answer_request(r, ERR_CAN_NOT_COMPLETE, NOT_STOPPED);
     else
         finish_request(r);
 }
@@ -710,7 +768,7 @@ void adapter_request_state_changed(struct adapter_request *r)
         interrupt_request(r);
     } else if (r->wait == WAIT_ARRIVAL) {
         if (scheduler_is_unsettled(r->runner->snapshot->state))
-            postpone_move_inquiry(r);
+            postpone_inquiry(r);
         check_move(r, false);
     } else if (r->wait != WAIT_STORED) {
         r->wait = WAIT_NONE;

@@ -42,7 +42,7 @@ struct adapter_request {
     json_t *inherited; /* a step of another adapter that may still happen, or NULL */
     enum request_wait wait;
     guint timer;
-    struct scheduler_job *inquiry; /* finds out whether a move still has work ahead, or NULL */
+    struct scheduler_job *inquiry; /* finds out whether Pacemaker still has work ahead, or NULL */
     bool has_work;                 /* the answer of the last inquiry */
     json_t *cleaned;               /* cleanups whose effect is awaited, or NULL */
     bool is_effect_overdue;        /* the wait for the effect of a program has ended */

@@ -85,6 +85,26 @@ class Contract(Nodes):
         self.assertEqual(self.states("node2", "resource/holder"), ["OnlinePending", "Offline"])
         self.assertIn("ticket", self.show("holder", "node2")["detail"])
 
+    def test_stop_that_never_happens(self):
+        """Pacemaker's graph gets stuck. With `front` unmanaged, the next one would not."""
+        self.create(f'<group id="base">{primitive("store", AGENT)}</group>', "group")
+        self.create(f'<group id="shop">{primitive("front", AGENT)}{primitive("back", AGENT)}</group>',
+                    "group")
+        self.configure("constraints", '<rsc_order id="base-first" first="base" then="shop"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
+                        '<rsc_order id="base-first"/>')
+        self.wait(["node2"], "state=online", "group", "shop")
+        group = call("OpenClusterGroup", self.cluster, "base")
+        for member in "back", "front":
+            manage = "node1", "crm_resource", "--resource", member, "--meta", "-p", "is-managed", "-v"
+            self.settle()
+            self.inside(*manage, "false")
+            self.assertEqual(library.OfflineClusterGroup(group), IO_PENDING)
+            self.assertEqual(wait_while_pending("Group", group), "Online")
+            self.assertIn(f"{member} should stop first", self.show("store", "node2")["detail"])
+            self.start(group)
+            self.inside(*manage, "true")
+
     def test_clone(self):
         self.create(f'<clone id="copies">{primitive("copy", AGENT)}</clone>', "clone")
         self.settle()

@@ -99,6 +99,11 @@ bool obstacle_is_replica(const struct cluster_state *s, const xmlNode *cib,
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
                                                       const xmlNode *cib,
                                                       const struct cib_resource *r);
+/* Returns an unmanaged or blocked resource that should stop before this one, or NULL. Only the
+ * scheduler knows whether it waits for that: it does for the member of a <group>. */
+const struct cib_resource *obstacle_unmanaged_dependent(const struct cluster_state *s,
+                                                        const xmlNode *cib,
+                                                        const struct cib_resource *r);
 
 /* Adds the scores with which the optional colocations of a resource pull at others. `pulls` maps the ids of outermost primitives
  * and groups to their sums. */

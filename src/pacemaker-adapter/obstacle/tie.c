@@ -342,16 +342,40 @@ static bool stops_before(struct obstacle_search s, const struct cib_resource *pr
     return false;
 }
 
-const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
-                                                      const xmlNode *cib,
-                                                      const struct cib_resource *r)
+static bool is_blocked_by_failure(const struct cib_resource *r)
+{
+    return r->blocked && r->failed;
+}
+
+static bool is_active_unmanaged(const struct cib_resource *r)
+{
+    return !r->managed && r->role != CIB_STOPPED && r->xml;
+}
+
+static const struct cib_resource *find_dependent(const struct cluster_state *s, const xmlNode *cib,
+                                                 const struct cib_resource *r,
+                                                 bool (*counts)(const struct cib_resource *))
 {
     g_autofree bool *is_seen = g_new0(bool, s->resource_count);
     for (size_t i = 0; i < s->resource_count; i++) {
         const struct cib_resource *other = &s->resources[i];
-        if (other->blocked && other->failed && other != r &&
+        if (counts(other) && other != r &&
             stops_before(obstacle_search_for(s, cib, other), r, is_seen))
             return other;
     }
     return NULL;
+}
+
+const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
+                                                      const xmlNode *cib,
+                                                      const struct cib_resource *r)
+{
+    return find_dependent(s, cib, r, is_blocked_by_failure);
+}
+
+const struct cib_resource *obstacle_unmanaged_dependent(const struct cluster_state *s,
+                                                        const xmlNode *cib,
+                                                        const struct cib_resource *r)
+{
+    return find_dependent(s, cib, r, is_active_unmanaged);
 }

@@ -442,10 +442,15 @@ static bool waits_for_start(struct report_builder *b, struct reported_object *e,
     return true;
 }
 
-/* Returns why a wanted resource does not run, or "". The service itself says which provider it waits for. */
+/* Returns why a wanted resource does not run or an unwanted one does, or "". The service itself says which provider it waits for. */
 static char *explain_absence(struct report_builder *b, struct reported_object *e,
-                             const struct cib_resource *r)
+                             const struct cib_resource *r, const struct cib_resource *obstacle)
 {
+    if (obstacle) {
+        e->is_missing = true;
+        return g_strdup_printf("%s should stop first, but is %s", obstacle_resource_name(obstacle),
+                               obstacle->blocked ? "blocked" : "unmanaged");
+    }
     e->is_missing =
         r->role == CIB_STOPPED && r->condition != CIB_PENDING && r->wanted && r->managed && r->xml;
     if (e->is_missing && has_parking_ban(b, r))
@@ -462,6 +467,15 @@ static char *explain_absence(struct report_builder *b, struct reported_object *e
                      ? obstacle_explain(b->state, b->cib, r)
                      : NULL;
     return text ? text : g_strdup("");
+}
+
+/* Returns the resource that may keep Pacemaker from stopping this one, or NULL. */
+static const struct cib_resource *find_obstacle_to_stop(const struct report_builder *b,
+                                                        const struct cib_resource *r)
+{
+    const bool is_to_stop =
+        !r->wanted && r->managed && r->owner && !r->owner->unclean && !r->pending_operation;
+    return is_to_stop ? obstacle_unmanaged_dependent(b->state, b->cib, r) : NULL;
 }
 
 /* A stopped resource keeps the values of its last node. Otherwise each restart would seem to change them twice. */
@@ -528,10 +542,11 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     struct reported_object *e = report_entry(b, id);
     enum state_hold held = choose_hold(b, e, r);
     const bool is_overlooked = has_overlooked_failure(e, r);
-    const bool is_down = is_overlooked || counts_as_failed(b, r);
+    const struct cib_resource *obstacle = find_obstacle_to_stop(b, r);
+    const bool is_down = is_overlooked || counts_as_failed(b, r) || (obstacle && r->failed);
     const bool waits = waits_for_start(b, e, r);
     g_autofree char *failure = text_of_failure(r);
-    g_autofree char *absence = explain_absence(b, e, r);
+    g_autofree char *absence = explain_absence(b, e, r, obstacle);
     g_autofree char *detail = is_overlooked ? text_of_overlooked_failure(r)
                                             : text_of_detail(r, is_down, waits ? "" : absence);
     const struct cib_group *g = r->in;

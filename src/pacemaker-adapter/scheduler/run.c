@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/wait.h>
@@ -13,6 +14,8 @@
 #include "base/log.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
+
+#define CONTROLLER_LIMIT_MS 10000
 
 enum scheduler_file { FILE_INPUT, FILE_OUTPUT, FILE_GRAPH, FILE_SUMMARY, FILE_COUNT };
 
@@ -153,6 +156,49 @@ struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options 
     if (options.limit_ms)
         job->limit = g_timeout_add(options.limit_ms, on_scheduler_limit, job);
     g_child_watch_add(job->pid, on_scheduler_exited, job);
+    return job;
+}
+
+static void on_controller_answered(GPid pid, gint status, gpointer context)
+{
+    struct scheduler_job *job = context;
+    char answer[512] = "";
+    struct scheduler_result result = {
+        .is_idle = status == 0 &&
+                   pread(job->files[FILE_SUMMARY], answer, sizeof(answer) - 1, 0) > 0 &&
+                   strstr(answer, "S_IDLE")};
+    g_spawn_close_pid(pid);
+    if (job->done)
+        job->done(&result, job->context);
+    scheduler_job_free(job);
+}
+
+struct scheduler_job *scheduler_ask_controller(const struct cluster_state *s, const xmlNode *cib,
+                                               int64_t reaction_ms, scheduler_done *done,
+                                               void *context)
+{
+    g_autofree char *option = NULL;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count && !option; n++)
+        if (n->kind == CIB_NODE_MEMBER && cib_has(cib, "dc-uuid", n->id))
+            option = g_strconcat("--status=", n->name, NULL);
+    if (!option || reaction_ms > 0)
+        return NULL;
+    struct scheduler_job *job = g_new(struct scheduler_job, 1);
+    *job = (struct scheduler_job){.done = done, .context = context};
+    for (int i = 0; i < FILE_COUNT; i++)
+        job->files[i] = i == FILE_SUMMARY ? memfd_create("controller", MFD_CLOEXEC) : -1;
+    const char *argv[] = {"crmadmin", option, NULL};
+    g_auto(GStrv) environment = make_scheduler_environment();
+    if (job->files[FILE_SUMMARY] < 0 ||
+        !g_spawn_async_with_fds(NULL, (gchar **)argv, environment,
+                                G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
+                                    G_SPAWN_STDERR_TO_DEV_NULL,
+                                NULL, NULL, &job->pid, -1, job->files[FILE_SUMMARY], -1, NULL)) {
+        scheduler_job_free(job);
+        return NULL;
+    }
+    job->limit = g_timeout_add(CONTROLLER_LIMIT_MS, on_scheduler_limit, job);
+    g_child_watch_add(job->pid, on_controller_answered, job);
     return job;
 }
 

@@ -20,6 +20,7 @@ struct scheduler_options {
 struct scheduler_result {
     struct transition *transition;
     xmlDoc *after; /* the CIB when each action has succeeded */
+    bool is_idle;  /* the answer to scheduler_ask_controller() */
 };
 
 struct scheduler_job;
@@ -29,6 +30,13 @@ typedef void scheduler_done(struct scheduler_result *result, void *context);
  * call begins. */
 struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
                                     scheduler_done *done, void *context);
+/* Asks whether the DC's controller is idle, like scheduler_run(). It can be although the scheduler
+ * plans actions: after a transition that got stuck, it asks the scheduler only at the next change or
+ * recheck. It also calls itself idle during transition-delay, which is `reaction_ms`, so it is not
+ * asked then. */
+struct scheduler_job *scheduler_ask_controller(const struct cluster_state *s, const xmlNode *cib,
+                                               int64_t reaction_ms, scheduler_done *done,
+                                               void *context);
 /* Ends a job without its callback. Accepts NULL. */
 void scheduler_cancel(struct scheduler_job *job);
 

@@ -80,6 +80,56 @@ static void read_graph_action(struct transition *t, const xmlNode *n)
             add_graph_action(t, words[i].kind, n);
 }
 
+static const xmlNode *action_of_synapse(const xmlNode *synapse)
+{
+    return cib_first(cib_first(synapse, "action_set"), NULL);
+}
+
+static const char *id_of_graph_action(const xmlNode *action)
+{
+    const char *id = cib_attribute(action, "id");
+    return id ? id : "";
+}
+
+static bool are_inputs_in(GHashTable *ids, const xmlNode *synapse)
+{
+    CIB_FOREACH (trigger, cib_first(synapse, "inputs"), "trigger") {
+        if (!g_hash_table_contains(ids, id_of_graph_action(cib_first(trigger, NULL))))
+            return false;
+    }
+    return true;
+}
+
+/* Returns the ids of the actions that the controller can reach. The graph also has actions that
+ * wait for one that it lacks, as for the stop of a group with an unmanaged member. */
+static GHashTable *find_reachable_actions(const xmlNode *graph)
+{
+    GHashTable *ids = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) waiting = g_ptr_array_new();
+    CIB_FOREACH (synapse, graph, "synapse") {
+        g_ptr_array_add(waiting, (void *)synapse);
+    }
+    for (guint before = G_MAXUINT; waiting->len < before;) {
+        before = waiting->len;
+        for (guint i = before; i-- > 0;)
+            if (are_inputs_in(ids, waiting->pdata[i])) {
+                const xmlNode *action =
+                    action_of_synapse(g_ptr_array_remove_index_fast(waiting, i));
+                g_hash_table_add(ids, (void *)id_of_graph_action(action));
+            }
+    }
+    return ids;
+}
+
+static void read_graph(struct transition *t, const xmlNode *graph)
+{
+    g_autoptr(GHashTable) reachable = find_reachable_actions(graph);
+    CIB_FOREACH (synapse, graph, "synapse") {
+        if (are_inputs_in(reachable, synapse))
+            read_graph_action(t, action_of_synapse(synapse));
+    }
+}
+
 static void read_decision(struct transition *t, const xmlNode *n)
 {
     const char *task = cib_attribute(n, "task");
@@ -116,9 +166,7 @@ struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary)
         t->starting = g_hash_table_new(g_str_hash, g_str_equal);
         t->fenced = g_hash_table_new(g_str_hash, g_str_equal);
         t->strings = g_string_chunk_new(4096);
-        CIB_FOREACH (synapse, xmlDocGetRootElement(graph), "synapse") {
-            read_graph_action(t, cib_first(cib_first(synapse, "action_set"), NULL));
-        }
+        read_graph(t, xmlDocGetRootElement(graph));
         g_array_sort(t->actions, compare_action_kinds);
         CIB_FOREACH (n, cib_first(xmlDocGetRootElement(summary), "actions"), NULL) {
             read_decision(t, n);
