@@ -59,45 +59,65 @@ static bool is_running_part(const json_t *unit)
     return !unit_is_down(unit) || json_integer_value(json_object_get(unit, "Job")) != 0;
 }
 
+static bool is_failed_part(const json_t *unit)
+{
+    return !unit_is_aside(unit) && !is_running_part(unit) &&
+           strcmp(unit_text(unit, "ActiveState"), "failed") == 0;
+}
+
 const char *units_find_only_part(const json_t *units)
 {
     const json_t *found = NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
-        if (!is_running_part(json_array_get(units, i)))
+        const json_t *unit = json_array_get(units, i);
+        if (!is_running_part(unit) && !is_failed_part(unit))
             continue;
         if (found)
             return NULL;
-        found = json_array_get(units, i);
+        found = unit;
     }
     return found && !stays_active_without_process(found) ? unit_text(found, "name") : NULL;
 }
 
 /* Returns the first name after `last`, or NULL. systemd's own order changes with each reload. */
-static const char *find_next_running_part(const json_t *units, const char *last)
+static const char *find_next_part(const json_t *units, bool (*is_wanted)(const json_t *unit),
+                                  const char *last)
 {
     const char *next = NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *unit = json_array_get(units, i);
         const char *name = unit_text(unit, "name");
-        if (is_running_part(unit) && strcmp(name, last) > 0 && (!next || strcmp(name, next) < 0))
+        if (is_wanted(unit) && strcmp(name, last) > 0 && (!next || strcmp(name, next) < 0))
             next = name;
     }
     return next;
+}
+
+/* Appends a clause such as "; running units that belong to it: a, b". Returns their number. */
+static size_t append_unit_parts(struct buffer *text, const json_t *units, const char *adjective,
+                                bool (*is_wanted)(const json_t *unit))
+{
+    size_t count = 0;
+    for (const char *name = ""; (name = find_next_part(units, is_wanted, name)); count++) {
+        if (count == 0)
+            buffer_printf(text, "; %s units that belong to it: %s", adjective, name);
+        else if (count < MAX_NAMED_PARTS)
+            buffer_printf(text, ", %s", name);
+    }
+    if (count > MAX_NAMED_PARTS)
+        buffer_printf(text, " and %zu more", count - MAX_NAMED_PARTS);
+    return count;
 }
 
 char *units_explain_hidden_crash(const json_t *units)
 {
     const json_t *first = json_array_get(units, 0);
     _cleanup_(buffer_fini) struct buffer text = {0};
-    size_t count = 0;
 
     buffer_printf(&text, NOTE_UNMONITORED "%s is active without a main process",
                   unit_text(first, "name"));
-    for (const char *name = ""; (name = find_next_running_part(units, name)); count++)
-        if (count < MAX_NAMED_PARTS)
-            buffer_printf(&text, "%s %s", count ? "," : "; running units that belong to it:", name);
-    if (count > MAX_NAMED_PARTS)
-        buffer_printf(&text, " and %zu more", count - MAX_NAMED_PARTS);
+    size_t count = append_unit_parts(&text, units, "running", is_running_part);
+    count += append_unit_parts(&text, units, "failed", is_failed_part);
     if (count == 0 && json_array_size(json_object_get(first, "ConsistsOf")) > 0)
         buffer_printf(&text, "; no unit that belongs to it is running");
     if (buffer_append(&text, "", 1) < 0)

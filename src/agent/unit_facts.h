@@ -17,9 +17,10 @@ bool unit_is_down(const json_t *unit);
 extern const struct unit_query unit_query_monitor;
 /* Returns whether the first unit is active, and would stay so after a crash of what it started. */
 bool units_hide_crash(const json_t *units);
-/* Returns a malloc'ed note that says so and names the running parts, or NULL if out of memory. */
+/* Returns a malloc'ed note that says so and names the running and the failed parts, or NULL if out
+ * of memory. */
 char *units_explain_hidden_crash(const json_t *units);
-/* Returns the name of the running part if there is exactly one, or else NULL. */
+/* Returns the name of the only part that runs or has failed, or else NULL. */
 const char *units_find_only_part(const json_t *units);
 
 /* The next two need the properties of this query. */
