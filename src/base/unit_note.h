@@ -9,6 +9,9 @@
  * note only as the string ResourceSpecificStatus. */
 #define NOTE_UNMONITORED "not monitored: "
 
+/* This kind of a check's note says that the unit of an Offline resource runs. */
+#define NOTE_KIND_UNIT_ACTIVE "unit-active"
+
 static inline bool note_says_unmonitored(const char *note)
 {
     return strncmp(note, NOTE_UNMONITORED, strlen(NOTE_UNMONITORED)) == 0;

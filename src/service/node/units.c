@@ -9,9 +9,9 @@
 #define PATIENCE_MS 2000 /* shorter than the asker's, who then learns of the silence */
 
 static const struct unit_query check_query = {
-    .properties =
-        (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit", "UnitFileState",
-                              "ConsistsOf", "TriggeredBy", "WantedBy", "RequiredBy", NULL},
+    .properties = (const char *const[]){"Id", "ActiveState", "Job", "MainPID", "RemainAfterExit",
+                                        "UnitFileState", "ConsistsOf", "TriggeredBy", "WantedBy",
+                                        "RequiredBy", NULL},
     .link = "ConsistsOf",
     .side_links = (const char *const[]){"TriggeredBy", "WantedBy", "RequiredBy", NULL}};
 

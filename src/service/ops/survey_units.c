@@ -5,6 +5,7 @@
 #include "agent/unit_facts.h"
 #include "base/quote.h"
 #include "base/text.h"
+#include "base/unit_note.h"
 #include "model/json_text.h"
 #include "service/node/node_work.h"
 #include "service/ops/disk_claims.h"
@@ -55,16 +56,28 @@ struct unit_report {
     const struct resource *resource;
     const char *unit;
     const json_t *units; /* the result of the walk */
+    const json_t *index; /* see index_unit_resources() */
 };
 
 static void add_unit_note(const struct unit_report *u, const char *kind, const char *text,
                           const char *remedy)
 {
-    json_t *note = json_pack("{s:s, s:s, s:s, s:n, s:s?, s:s?}", "kind", kind, "node",
+    json_t *note = json_pack("{s:s, s:s, s:s, s:n, s:s?, s:s*, s:s*}", "kind", kind, "node",
                              u->node->o.name, "text", text, "time", "remedy", remedy, "group",
-                             u->resource ? u->resource->group->o.name : NULL);
+                             u->resource ? u->resource->group->o.name : NULL, "resource",
+                             u->resource ? u->resource->o.name : NULL);
     survey_note_result(u->survey,
                        json_array_append_new(json_object_get(u->survey->forecast, "notes"), note));
+}
+
+static const char *resource_argument(const struct resource *r)
+{
+    return *r->o.name == '-' ? r->o.id : r->o.name;
+}
+
+static bool has_service_name(const struct resource *r)
+{
+    return text_equal(r->resource_type->o.name, "Generic Service");
 }
 
 static void note_hidden_crash(const struct unit_report *u)
@@ -75,54 +88,118 @@ static void note_hidden_crash(const struct unit_report *u)
     const char *part = units_find_only_part(u->units);
     _cleanup_free_ char *reason = units_explain_hidden_crash(u->units), *remedy = NULL;
     _cleanup_free_ char *text = reason ? text_format("%s is %s", r->o.name, reason) : NULL;
-    if (part && text_equal(r->resource_type->o.name, "Generic Service"))
+    if (part && has_service_name(r))
         remedy = text_format("clusport resource set %s ServiceName=%s",
-                             shell_escaped(*r->o.name == '-' ? r->o.id : r->o.name),
-                             shell_escaped(part));
+                             shell_escaped(resource_argument(r)), shell_escaped(part));
     add_unit_note(u, "unit-unmonitored", text, remedy);
 }
 
-static void note_stray_unit(const struct unit_report *u)
+/* Returns whether the unit is a socket, timer or path that starts the first one. It may be a part
+ * of that too. */
+static bool is_unit_trigger(const json_t *units, const json_t *unit)
+{
+    const json_t *triggers = json_object_get(json_array_get(units, 0), "TriggeredBy");
+    for (size_t i = 0; i < json_array_size(triggers); i++)
+        if (json_equal(json_array_get(triggers, i), json_object_get(unit, "name")))
+            return true;
+    return false;
+}
+
+/* A unit that is another resource runs because the cluster wants it to. */
+static bool runs_without_cluster(const struct unit_report *u, const json_t *unit)
+{
+    const char *name = unit_text(unit, "name");
+    return !unit_is_down(unit) && !is_resource_up_on(u->resource, u->node) &&
+           (strcmp(name, u->unit) == 0 || !json_object_get(u->index, name));
+}
+
+/* Returns whether it has added a note. */
+static bool note_stray_unit(const struct unit_report *u, const json_t *unit)
 {
     const struct resource *r = u->resource;
-    const char *state = unit_text(json_array_get(u->units, 0), "ActiveState");
-    if (r->o.state != RESOURCE_OFFLINE || strcmp(state, "active") != 0)
+    const char *name = unit_text(unit, "name");
+    if (r->o.state != RESOURCE_OFFLINE || !runs_without_cluster(u, unit))
+        return false;
+    _cleanup_free_ char *text =
+        text_format("%s is Offline, but %s is %s", r->o.name, name, unit_text(unit, "ActiveState"));
+    _cleanup_free_ char *remedy = text_format("systemctl stop %s", shell_escaped(name));
+    add_unit_note(u, NOTE_KIND_UNIT_ACTIVE, text, remedy);
+    return true;
+}
+
+/* A stop of the first unit stops its parts too, so they need no notes of their own. */
+static void note_stray_units(const struct unit_report *u)
+{
+    if (note_stray_unit(u, json_array_get(u->units, 0)))
         return;
-    _cleanup_free_ char *text = text_format("%s is Offline, but %s is active", r->o.name, u->unit);
-    _cleanup_free_ char *remedy = text_format("systemctl stop %s", shell_escaped(u->unit));
-    add_unit_note(u, "unit-active", text, remedy);
+    for (size_t i = 1; i < json_array_size(u->units); i++) {
+        const json_t *unit = json_array_get(u->units, i);
+        if (!unit_is_aside(unit) && !is_unit_trigger(u->units, unit))
+            note_stray_unit(u, unit);
+    }
 }
 
 /* "enabled-runtime" does not count: generators say that of a part which its unit pulls in. */
-static void note_enabled_unit(const struct unit_report *u, const json_t *starter)
+static bool is_unit_enabled(const json_t *unit)
 {
-    const char *name = unit_text(starter, "name"), *resource = u->resource->o.name;
-    if (strcmp(unit_text(starter, "UnitFileState"), "enabled") != 0)
-        return;
-    _cleanup_free_ char *remedy = text_format("systemctl disable %s", shell_escaped(name));
+    return strcmp(unit_text(unit, "UnitFileState"), "enabled") == 0;
+}
+
+/* `systemctl disable` removes the unit's aliases. A running resource keeps the name that it was
+ * started with, so it needs a restart before that. */
+static void note_enabled_alias(const struct unit_report *u, const char *id)
+{
+    const struct resource *r = u->resource;
+    const char *argument = resource_argument(r);
+    _cleanup_(buffer_fini) struct buffer remedy = {0};
     _cleanup_free_ char *text =
-        text_format("%s is enabled, so systemd can start %s without the cluster", name, resource);
-    add_unit_note(u, "unit-enabled", text, remedy);
+        text_format("%s is enabled, so systemd can start %s without the cluster; disabling it can "
+                    "remove the alias %s, which the resource uses",
+                    id, r->o.name, u->unit);
+    buffer_printf(&remedy, "clusport resource set %s ServiceName=%s", shell_escaped(argument),
+                  shell_escaped(id));
+    if (r->o.state != RESOURCE_OFFLINE)
+        buffer_printf(&remedy, " && clusport resource restart %s", shell_escaped(argument));
+    buffer_printf(&remedy, " && systemctl disable %s", shell_escaped(id));
+    if (buffer_append(&remedy, "", 1) < 0)
+        u->survey->lacks_memory = true;
+    else
+        add_unit_note(u, "unit-enabled", text,
+                      has_service_name(r) ? (const char *)remedy.data : NULL);
 }
 
-/* Returns whether a unit of the walk is the first one, or triggers, wants or requires it. */
-static bool starts_first_unit(const json_t *units, size_t at)
+/* A trigger is stopped only where the resource does not run: its stop would take a unit that
+ * requires it along. */
+static void note_starting_unit(const struct unit_report *u, const json_t *unit)
 {
-    const json_t *unit = json_array_get(units, at);
-    const json_t *triggers = json_object_get(json_array_get(units, 0), "TriggeredBy");
-    for (size_t i = 0; i < json_array_size(triggers); i++) /* a socket may be a part too */
-        if (json_equal(json_array_get(triggers, i), json_object_get(unit, "name")))
-            return true;
-    return at == 0 || unit_is_aside(unit);
+    const char *name = unit_text(unit, "name"), *resource = u->resource->o.name;
+    const bool is_enabled = is_unit_enabled(unit);
+    const bool must_stop = is_unit_trigger(u->units, unit) && runs_without_cluster(u, unit);
+    if (!is_enabled && !must_stop)
+        return;
+    const char *verb = !is_enabled ? "stop" : must_stop ? "disable --now" : "disable";
+    _cleanup_free_ char *remedy = text_format("systemctl %s %s", verb, shell_escaped(name));
+    _cleanup_free_ char *text = text_format("%s is %s, so systemd can start %s without the cluster",
+                                            name, is_enabled ? "enabled" : "active", resource);
+    add_unit_note(u, is_enabled ? "unit-enabled" : "unit-trigger", text, remedy);
 }
 
+/* The remedies work in this order: a trigger would start a stopped unit again. */
 static void note_unit_report(const struct unit_report *u)
 {
+    const json_t *first = json_array_get(u->units, 0);
+    const char *id = unit_text(first, "Id");
     note_hidden_crash(u);
-    note_stray_unit(u);
-    for (size_t i = 0; i < json_array_size(u->units); i++)
-        if (starts_first_unit(u->units, i))
-            note_enabled_unit(u, json_array_get(u->units, i));
+    if (is_unit_enabled(first) && *id && strcmp(id, u->unit) != 0)
+        note_enabled_alias(u, id);
+    else
+        note_starting_unit(u, first);
+    for (size_t i = 1; i < json_array_size(u->units); i++) {
+        const json_t *unit = json_array_get(u->units, i);
+        if (unit_is_aside(unit) || is_unit_trigger(u->units, unit))
+            note_starting_unit(u, unit);
+    }
+    note_stray_units(u);
 }
 
 static void on_units_described(struct survey *s, const struct survey_answer *a)
@@ -139,6 +216,7 @@ static void on_units_described(struct survey *s, const struct survey_answer *a)
     }
     json_auto_t *answer = NULL, *index = index_unit_resources(s, u.node);
     const json_t *id;
+    u.index = index;
     if (json_text_parse(a->data, a->size, NULL, &answer) == -ENOMEM)
         s->lacks_memory = true;
     json_object_foreach (index, u.unit, id) {
