@@ -158,9 +158,11 @@ static const char *unit_of_job(const struct unit_operation *u)
 static void finish_unit_stop(struct unit_operation *u)
 {
     const char *trigger = units_find_active_trigger(u->walk.units);
-    _cleanup_free_ char *remark =
-        trigger ? text_format("%s was left active, and can start %s again", trigger, u->unit)
-                : NULL;
+    _cleanup_free_ char *remark = trigger
+                                      ? text_format("%s was left active, and can start %s again; "
+                                                    "'clusport check' says whether it has",
+                                                    trigger, u->unit)
+                                      : NULL;
 
     finish_with_remark(u, remark);
 }

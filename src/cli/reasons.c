@@ -8,6 +8,8 @@
 #include <jansson.h>
 
 #include "base/unit_note.h"
+#include "cli/actor.h"
+#include "cli/answer.h"
 #include "cli/diagnostics.h"
 #include "cli/names.h"
 #include "cli/object.h"
@@ -18,6 +20,7 @@
 /* This file explains why a resource or group has not reached the requested state. */
 
 #define MAX_REASONS_IN_LINE 2
+#define UNIT_CHECK_MS 5000
 
 /* The kinds are in the order of how much they explain: an Offline resource mostly waits for one of
  * the others. A list of reasons is an array of {"kind", "text"}. */
@@ -110,6 +113,42 @@ void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char 
         if (note_says_unmonitored(note))
             cli_note(cli, "resource '%s' is %s", resource, note);
     }
+}
+
+static bool is_unit_resource(struct cli *cli, const char *resource)
+{
+    static const char prefix[] = "systemd:";
+    _cleanup_object_ struct cli_object r = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+    json_auto_t *answer =
+        r.handle ? ask_text(r.resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE) : NULL;
+    const char *type = json_string_value(answer);
+    return type &&
+           (strcmp(type, "Generic Service") == 0 || strncmp(type, prefix, strlen(prefix)) == 0);
+}
+
+/* On Pacemaker a check waits until the whole cluster has settled, which is too long here. */
+bool report_stray_units(struct cli *cli, const struct cli_object *o)
+{
+    json_auto_t *names = cli_object_resource_names(o), *of_units = or_exit(json_object());
+    JSON_FOREACH (each, names)
+        if (is_unit_resource(cli, json_string_value(each)))
+            json_object_set(of_units, json_string_value(each), json_true());
+    if (json_object_size(of_units) == 0 || !actor_context_of(cli).is_single_machine)
+        return false;
+
+    DWORD ignored;
+    bool has_printed = false;
+    json_auto_t *check = fetch_forecast(cli->cluster, UNIT_CHECK_MS, &ignored);
+    JSON_FOREACH (note, json_object_get(check, "notes")) {
+        if (!json_has_text(note, "kind", NOTE_KIND_UNIT_ACTIVE) ||
+            !json_is_set(of_units, json_text_field(note, "resource")))
+            continue;
+        cli_fail(cli, ERROR_SUCCESS,
+                 "%s: it was started without the cluster; 'clusport check' says how to stop it",
+                 json_text_field(note, "text"));
+        has_printed = true;
+    }
+    return has_printed;
 }
 
 static json_t *provider_names(struct cli *cli, const char *resource)
