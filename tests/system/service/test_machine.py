@@ -140,6 +140,18 @@ class Life(CliTest):
         notes = json.loads(run("check", group, "--format", "json").stdout)["notes"]
         return [(note["kind"], note["text"], note["remedy"]) for note in notes]
 
+    def follow_remedies(self, group):
+        """Types all remedies as they are printed. They must leave no note."""
+        commands = f'clusport() {{ {CLUSPORT} "$@"; }}; systemctl() {{ command systemctl --user "$@"; }}\n'
+        for _, _, remedy in self.unit_notes(group):
+            subprocess.run(["sh", "-c", commands + remedy], capture_output=True, check=True)
+        self.assertEqual(self.unit_notes(group), [])
+
+    def assert_not_offline(self, text, *command):
+        result = run(*command)
+        self.assertEqual((result.returncode, result.stdout), (3, ""))
+        self.assertIn(text, result.stderr)
+
     def test_unit_without_a_process(self):
         """Its server is a part of it, which systemd stops without waiting for it."""
         machine.write_unit("db.service", UMBRELLA)
@@ -161,8 +173,22 @@ class Life(CliTest):
         subprocess.run([f"{BUILD}/agents/clusport/generic-service", "stop"], env={**os.environ, "OCF_RESKEY_unit": "db"}, check=True)
         self.assert_stopped_in_order("main")
 
+        m.start("db@main")
+        self.await_steps("main")
+        stray = "server is Offline, but db@main.service is active"
+        self.assertEqual(self.unit_notes("db"), [("unit-active", stray, "systemctl stop db@main.service")])
+        self.assert_not_offline(stray, "resource", "offline", "server")
+        self.do("resource offline front", "resource create own --group db --type 'Generic Service' ServiceName=db@main",
+                "resource online own --wait")
+        self.assertEqual(self.unit_notes("db"), [], "the part is a resource of its own")
+        self.do("resource offline own --wait", "resource delete own")
+
         self.do("resource set server --common LooksAlivePollInterval=100ms", "group online db --wait")
         machine.systemctl("kill", "--signal=KILL", "db@main")
+        note = note.replace("running", "failed")
+        until(lambda: note in self.done("resource", "show", "server"))
+        self.assertEqual(self.unit_notes("db"), [("unit-unmonitored", f"server is {note}", remedy)])
+        machine.systemctl("reset-failed", "db@main")
         until(lambda: "no unit that belongs to it is running" in self.done("resource", "show", "server"))
         self.do(remedy.removeprefix("clusport "))
         self.assertEqual(run("resource", "restart", "server").stderr, "")
@@ -225,16 +251,51 @@ class Life(CliTest):
         self.assertEqual(self.unit_notes("echo"), [
             ("unit-enabled", f"{unit} is enabled, so systemd can start answerer without the cluster", f"systemctl disable {unit}")
             for unit in units])
-        machine.systemctl("disable", *units)
+        m.start("echo.socket")
+        self.assertIn("systemctl disable --now echo.socket", [remedy for _, _, remedy in self.unit_notes("echo")])
+        self.follow_remedies("echo")
 
         m.start("echo.socket")
         self.done("group", "online", "echo", "--wait")
-        self.assertIn("echo.socket was left active, and can start echo.service again", run("group", "offline", "echo", "--wait").stderr)
+        stop = run("group", "offline", "echo", "--wait")
+        self.assertEqual(stop.returncode, 0)
+        self.assertIn("echo.socket was left active, and can start echo.service again", stop.stderr)
         with socket.socket(socket.AF_UNIX) as client:
             client.connect("/run/echo")
             until(lambda: machine.systemctl("is-active", "echo").returncode == 0)
-        self.assertEqual(self.unit_notes("echo"), [("unit-active", "answerer is Offline, but echo.service is active", "systemctl stop echo.service")])
+        stray = "answerer is Offline, but echo.service is active"
+        self.assertEqual(self.unit_notes("echo"), [
+            ("unit-trigger", "echo.socket is active, so systemd can start answerer without the cluster", "systemctl stop echo.socket"),
+            ("unit-active", stray, "systemctl stop echo.service")])
+        self.assert_not_offline(stray, "group", "offline", "echo", "--wait")
+        self.follow_remedies("echo")
+        self.do("group offline echo --wait")
+
+        # A stop of this socket would stop the resource.
+        machine.write_unit("echo.service", "[Unit]\nRequires=echo.socket\n[Service]\nExecStart=sleep infinity\n")
+        machine.systemctl("enable", "echo.socket")
+        self.do("group online echo --wait")
+        self.assertEqual([remedy for _, _, remedy in self.unit_notes("echo")], ["systemctl disable echo.socket"])
+        self.follow_remedies("echo")
+        self.assert_active("echo")
         self.done("group", "delete", "echo", "--recursive")
+        m.shut_down()
+
+    def test_enabled_unit_by_its_alias(self):
+        """As Debian's redis.service, the alias exists only while the unit is enabled."""
+        machine.write_unit("kv-server.service",
+                           "[Service]\nExecStart=sleep infinity\n[Install]\nWantedBy=default.target\nAlias=kv.service\n")
+        m = boot("clusportd")
+        self.do("group create kv", "resource create keys --group kv --type 'Generic Service' ServiceName=kv")
+        for verb, state in ("online", "active"), ("offline", "inactive"):
+            self.assertEqual(machine.systemctl("enable", "kv-server").returncode, 0)
+            self.do("resource set keys ServiceName=kv", f"group {verb} kv --wait")
+            self.assertEqual([kind for kind, _, _ in self.unit_notes("kv")], ["unit-enabled"])
+            self.follow_remedies("kv")
+            self.assertEqual(machine.systemctl("is-active", "kv-server").stdout.strip(), state)
+            self.do("group online kv --wait", "group offline kv --wait")
+            self.assertEqual(machine.systemctl("is-active", "kv-server").stdout.strip(), "inactive")
+        self.done("group", "delete", "kv", "--recursive")
         m.shut_down()
 
     def test_logs_of_a_unit(self):
