@@ -255,7 +255,8 @@ static int wait_until_offline(struct cli *cli, const struct cli_object *o, DWORD
     const int exit_code = wait_for_state_silently(cli, o, "Offline", timeout_ms);
     if (exit_code != EXIT_DONE)
         return exit_code;
-    return report_stray_units(cli, o) ? EXIT_FALSE : print_reached_state(cli, o, "Offline");
+    warn_of_stray_units(cli, o);
+    return print_reached_state(cli, o, "Offline");
 }
 
 static bool has_whole_group_failed(struct cli *cli, const struct cli_object *group)
@@ -340,8 +341,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         return cli_fail(cli, r, "cannot %s %s '%s'", argv[0], object_type_word(type), name);
     if (waits && request == REQUEST_OFFLINE)
         return wait_until_offline(cli, &o, timeout);
-    if (request == REQUEST_OFFLINE && r == ERROR_SUCCESS && report_stray_units(cli, &o))
-        return EXIT_FALSE;
+    if (request == REQUEST_OFFLINE && r == ERROR_SUCCESS)
+        warn_of_stray_units(cli, &o);
     if (waits && request == REQUEST_ONLINE) /* a move may have used up the time */
         return wait_until_online(cli, &o, &node, node.handle ? deadline_left(&deadline) : timeout);
     if (waits && report_other_owner(cli, &o, &node))

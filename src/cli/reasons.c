@@ -127,28 +127,26 @@ static bool is_unit_resource(struct cli *cli, const char *resource)
 }
 
 /* On Pacemaker a check waits until the whole cluster has settled, which is too long here. */
-bool report_stray_units(struct cli *cli, const struct cli_object *o)
+void warn_of_stray_units(struct cli *cli, const struct cli_object *o)
 {
     json_auto_t *names = cli_object_resource_names(o), *of_units = or_exit(json_object());
     JSON_FOREACH (each, names)
         if (is_unit_resource(cli, json_string_value(each)))
             json_object_set(of_units, json_string_value(each), json_true());
     if (json_object_size(of_units) == 0 || !actor_context_of(cli).is_single_machine)
-        return false;
+        return;
 
     DWORD ignored;
-    bool has_printed = false;
     json_auto_t *check = fetch_forecast(cli->cluster, UNIT_CHECK_MS, &ignored);
     JSON_FOREACH (note, json_object_get(check, "notes")) {
         if (!json_has_text(note, "kind", NOTE_KIND_UNIT_ACTIVE) ||
             !json_is_set(of_units, json_text_field(note, "resource")))
             continue;
-        cli_fail(cli, ERROR_SUCCESS,
-                 "%s: it was started without the cluster; 'clusport check' says how to stop it",
-                 json_text_field(note, "text"));
-        has_printed = true;
+        cli_note(
+            cli,
+            "warning: %s: it was started without the cluster; 'clusport check' says how to stop it",
+            json_text_field(note, "text"));
     }
-    return has_printed;
 }
 
 static json_t *provider_names(struct cli *cli, const char *resource)

@@ -12,9 +12,8 @@ bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *
 bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name);
 /* Prints a note for the resource, or each resource of a group, whose crash would go unnoticed. */
 void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name);
-/* Prints an error for each unit that runs although its resource is Offline. `o` is that resource or
- * its group. Returns whether it has printed one. */
-bool report_stray_units(struct cli *cli, const struct cli_object *o);
+/* Warns of each unit that runs although its resource is Offline. `o` is that resource or its group. */
+void warn_of_stray_units(struct cli *cli, const struct cli_object *o);
 /* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if there is none. */
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name);
 /* Returns whether the resource depends on one that is down and is not started again soon. */

@@ -147,10 +147,10 @@ class Life(CliTest):
             subprocess.run(["sh", "-c", commands + remedy], capture_output=True, check=True)
         self.assertEqual(self.unit_notes(group), [])
 
-    def assert_not_offline(self, text, *command):
+    def assert_warns(self, text, *command):
         result = run(*command)
-        self.assertEqual((result.returncode, result.stdout), (3, ""))
-        self.assertIn(text, result.stderr)
+        self.assertEqual(result.returncode, 0)
+        self.assertIn(f"warning: {text}", result.stderr)
 
     def test_unit_without_a_process(self):
         """Its server is a part of it, which systemd stops without waiting for it."""
@@ -177,7 +177,7 @@ class Life(CliTest):
         self.await_steps("main")
         stray = "server is Offline, but db@main.service is active"
         self.assertEqual(self.unit_notes("db"), [("unit-active", stray, "systemctl stop db@main.service")])
-        self.assert_not_offline(stray, "resource", "offline", "server")
+        self.assert_warns(stray, "resource", "offline", "server")
         self.do("resource offline front", "resource create own --group db --type 'Generic Service' ServiceName=db@main",
                 "resource online own --wait")
         self.assertEqual(self.unit_notes("db"), [], "the part is a resource of its own")
@@ -267,7 +267,7 @@ class Life(CliTest):
         self.assertEqual(self.unit_notes("echo"), [
             ("unit-trigger", "echo.socket is active, so systemd can start answerer without the cluster", "systemctl stop echo.socket"),
             ("unit-active", stray, "systemctl stop echo.service")])
-        self.assert_not_offline(stray, "group", "offline", "echo", "--wait")
+        self.assert_warns(stray, "group", "offline", "echo", "--wait")
         self.follow_remedies("echo")
         self.do("group offline echo --wait")
 
