@@ -594,8 +594,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusterNetInterfaceControl(HNETINTERFACE hNetInter
  * Nodes\ID, Networks\ID and NetworkInterfaces\ID. Their values are the object's common properties, and those of their
  * subkey Parameters are the private ones. A group's value "Contains" has the ids of its resources. Setting such a
  * value sets the property, as a control code does, and deleting it sets the default. Read-only properties, and all
- * properties in a batch with other changes, give ERROR_ACCESS_DENIED. These values raise the events of properties, and
- * none of the registry. Programs can add subkeys, and values with other names; these are deleted with the object. */
+ * properties in a batch with other changes, give ERROR_ACCESS_DENIED.
+ * Programs can add values with other names to an object's key, and subkeys, but no subkeys to Parameters. These are
+ * deleted with the object.
+ *
+ * A change of a private property, however it is made, raises REGISTRY_VALUE for the key Parameters as well as the
+ * object's PROPERTY event: see clusapi_notify.h. Differs: a common property raises only the PROPERTY event, and ports for
+ * batches report no properties. */
 
 /* Opens the root key, or returns NULL on failure. The caller closes each key with ClusterRegCloseKey. */
 CLUSAPI_FUNCTION HKEY WINAPI GetClusterKey(HCLUSTER hCluster, REGSAM samDesired);

@@ -32,7 +32,9 @@ CLUSAPI_BEGIN
  *                        group's resources
  *   REGISTRY_NAME        a key was created or deleted
  *   REGISTRY_ATTRIBUTES  a key's security changed
- *   REGISTRY_VALUE       a value was set or deleted
+ *   REGISTRY_VALUE       a value was set or deleted. For an object's key Parameters it comes once for each private
+ *                        property that has changed, except where the same call has registered the object's PROPERTY
+ *                        event too, as CLUSTER_CHANGE_ALL does
  *   REGISTRY_SUBTREE     is never delivered; it extends the other REGISTRY flags to the keys below
  *   CLUSTER_PROPERTY     includes the cluster's name and its quorum resource
  *   QUORUM_STATE         the state of that resource changed. With the cluster's name, this node has lost or regained
@@ -274,8 +276,8 @@ CLUSAPI_FUNCTION HCHANGE WINAPI CreateClusterNotifyPort(HCHANGE hChange, HCLUSTE
  *   dwFilterType  flags of one object type, which say what hObject is. HANDLE_CLOSE goes with any type. 0, or
  *                 REGISTRY_SUBTREE without another REGISTRY flag, gives no events
  *   hObject       an HCLUSTER (CLUSTER_*, RESOURCE_TYPE_*, QUORUM_STATE), HNODE, HGROUP, HRESOURCE, HNETWORK,
- *                 HNETINTERFACE or HKEY. For a key, names are relative to it, and REGISTRY_SUBTREE includes all keys
- *                 below it. The caller keeps the handle
+ *                 HNETINTERFACE or HKEY. For a key, REGISTRY_SUBTREE includes all keys below it, such as the
+ *                 Parameters of an object's key. The caller keeps the handle
  *   dwNotifyKey   is returned with each event
  * The registration ends only when hObject or the port is closed. It follows the object through renames. Registering
  * twice delivers twice. ERROR_INVALID_HANDLE (either handle, or hObject's type does not match the flags),

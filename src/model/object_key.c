@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <strings.h>
 
+#include "change/parameters.h"
+
 /* Objects have keys in the registry, FOLDER\ID, as on Windows. The service shows their properties there
  * (src/service/ops/key_view.c), and sets the properties when programs write these values. Other values and subkeys
  * of programs are stored as in any key, and are deleted with the object.
@@ -12,8 +14,6 @@
  * also at paths where an object's key is now, and keep these keys. */
 
 #define CLUSTER_NAME "ClusterName"
-#define PARAMETERS "Parameters" /* has an object's private properties */
-#define MAX_ID 1024
 
 static enum object_type find_object_folder(const char *path, size_t length)
 {
@@ -28,12 +28,12 @@ struct key_place model_key_place(const struct model *m, const char *path)
     size_t length = strcspn(path, "\\");
     struct key_place place = {.folder =
                                   length > 0 ? find_object_folder(path, length) : OBJECT_NONE};
-    char id[MAX_ID + 1];
+    char id[MAX_KEY_ID + 1];
     if (place.folder == OBJECT_NONE || !path[length])
         return place;
     place.id = path + length + 1;
     length = strcspn(place.id, "\\");
-    if (length > MAX_ID)
+    if (length > MAX_KEY_ID)
         return place;
     memcpy(id, place.id, length);
     id[length] = 0;

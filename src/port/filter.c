@@ -6,6 +6,7 @@
 
 #include "base/macro.h"
 #include "base/text.h"
+#include "change/parameters.h"
 
 /* The flags of version 1 that are valid for each type of handle. */
 static const struct {
@@ -114,6 +115,24 @@ int registration_set_events(struct registration *r, const struct port_registrati
     }
 }
 
+void registrations_set_parameter_kinds(struct registration *const *all, size_t count,
+                                       enum port_version version)
+{
+    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
+        if (!parameters_follow_kind(kind))
+            continue;
+        /* A program that watches the whole cluster must not get one change in two forms. With
+         * clusport.h it gets only the records of the log, as `clusport watch` and hooks do. */
+        bool needs_key = version == PORT_CLUSPORT;
+        for (size_t i = 0; i < count; i++)
+            needs_key |= filter_has_kind(all[i]->kinds, kind);
+        for (size_t i = 0; i < count; i++)
+            if (filter_has_kind(all[i]->kinds, CHANGE_REGISTRY_VALUE) &&
+                (all[i]->object_id || !needs_key))
+                filter_add_kind(all[i]->parameter_kinds, kind);
+    }
+}
+
 bool port_registration_has_close(const struct port_registration *r, enum port_version version)
 {
     return (version == PORT_V1 && (r->v1_flags & V1_HANDLE_CLOSE)) ||
@@ -126,20 +145,25 @@ static bool is_same_id(const char *a, const char *b)
     return strcmp(a, b) == 0 || text_equal(a, b);
 }
 
-static bool registration_matches_key(const struct registration *r, const struct change *c)
+static bool registration_covers(const struct registration *r, const struct change *c)
+{
+    return c->revision >= r->from && c->revision < r->until;
+}
+
+static bool registration_matches_key(const struct registration *r, const char *key)
 {
     const char *path = r->object_id ? r->object_id : "";
-    return r->subtree ? text_path_within(c->name, path) : is_same_id(c->name, path);
+    return r->subtree ? text_path_within(key, path) : is_same_id(key, path);
 }
 
 bool registration_matches(const struct registration *r, enum port_version version,
                           const struct change *c)
 {
-    if (c->revision < r->from || c->revision >= r->until || !filter_has_kind(r->kinds, c->kind))
+    if (!registration_covers(r, c) || !filter_has_kind(r->kinds, c->kind))
         return false;
     const struct change_kind_info *info = change_kind_info(c->kind);
     if (info->object == OBJECT_REGISTRY)
-        return registration_matches_key(r, c);
+        return registration_matches_key(r, c->name);
     if (!r->object_id)
         return true;
     switch (version) {
@@ -156,6 +180,13 @@ bool registration_matches(const struct registration *r, enum port_version versio
     }
 }
 
+bool registration_matches_parameters(const struct registration *r, const struct change *c,
+                                     const char *path)
+{
+    return registration_covers(r, c) && filter_has_kind(r->parameter_kinds, c->kind) &&
+           registration_matches_key(r, path);
+}
+
 bool registration_matches_initial(const struct registration *r, const struct change *c)
 {
     enum object_type type = change_kind_info(c->kind)->object;
@@ -163,7 +194,7 @@ bool registration_matches_initial(const struct registration *r, const struct cha
         if (!filter_has_kind(r->kinds, kind) || change_kind_info(kind)->object != type)
             continue;
         if (type == OBJECT_REGISTRY)
-            return registration_matches_key(r, c);
+            return registration_matches_key(r, c->name);
         return !r->object_id || is_same_id(c->object_id, r->object_id);
     }
     return false;

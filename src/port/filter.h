@@ -17,7 +17,8 @@
 
 /* A registration of a port. Callers describe one in a struct port_registration. */
 struct registration {
-    uint64_t kinds[PORT_KIND_WORDS]; /* kinds that the flags ask for */
+    uint64_t kinds[PORT_KIND_WORDS];           /* kinds that the flags ask for */
+    uint64_t parameter_kinds[PORT_KIND_WORDS]; /* kinds that it gets as changes of values */
     int64_t v2_flags;
     uint32_t v2_type;
     uint32_t v1_flags; /* as registered, including those of synthetic events */
@@ -46,9 +47,15 @@ int64_t filter_v2_handle_close(uint32_t v2_type);
 /* Sets kinds, flags and subtree. Returns 0, -EINVAL or -EBADF as port_add() does. */
 int registration_set_events(struct registration *r, const struct port_registration *wanted,
                             enum port_version version);
+/* Sets parameter_kinds of the registrations that a program has made with one call. */
+void registrations_set_parameter_kinds(struct registration *const *all, size_t count,
+                                       enum port_version version);
 
 bool registration_matches(const struct registration *r, enum port_version version,
                           const struct change *c);
+/* Returns whether it gets this change as changes of values. `path` is from parameters_path(). */
+bool registration_matches_parameters(const struct registration *r, const struct change *c,
+                                     const char *path);
 bool registration_matches_initial(const struct registration *r, const struct change *c);
 bool registration_asks_for(const struct registration *r, enum port_version version,
                            unsigned synthetic);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "change/parameters.h"
 #include "feed/feed.h"
 #include "port/filter.h"
 
@@ -21,6 +22,9 @@
  *                          QUORUM_STATE
  *   4. the change itself   to each registration that matches
  *
+ * A registration on the key that shows an object's private properties gets their change as one notification for
+ * each value. `next_registration` moves on with the first of them, and `values_left` counts the rest.
+ *
  * port_peek() finds the next notification and remembers in `peeked` which of the four it is. port_consume()
  * moves past it. A reader whose buffer was too small peeks again, and must get the same notification although a
  * handle was closed or the connection came back in between. So a new synthetic event is placed after what was
@@ -34,7 +38,8 @@
  * changes back, the event is cancelled. If the program has peeked at it, it stays, and says the current state.
  *
  * (1) Every change before `revision` was delivered to all matching registrations, or reported as lost.
- * (2) The registrations before `next_registration` have got the change at `revision`, or do not match it.
+ * (2) The registrations before `next_registration` have got the change at `revision`, except for `values_left`,
+ *     or do not match it.
  * (3) Registrations leave the list only when `next_registration` is 0, so (2) keeps its meaning.
  * (4) pending_count, closed_count and unresolved_count are sums over `registrations`. */
 
@@ -71,6 +76,7 @@ void port_destroy(struct port *p)
     free(p->registrations);
     free(p->cluster_name);
     buffer_fini(&p->snapshot);
+    buffer_fini(&p->values);
     free(p);
 }
 
@@ -104,13 +110,16 @@ static int registration_create(const struct port_registration *wanted, enum port
 static void port_add_kinds(struct port *p, size_t first)
 {
     for (size_t i = first; i < p->registration_count; i++) {
-        for (size_t word = 0; word < PORT_KIND_WORDS; word++)
-            p->kinds[word] |= p->registrations[i]->kinds[word];
-        if (registration_asks_for(p->registrations[i], p->version, SYNTHETIC_RECONNECT))
+        const struct registration *r = p->registrations[i];
+        for (size_t word = 0; word < PORT_KIND_WORDS; word++) {
+            p->kinds[word] |= r->kinds[word];
+            p->read_kinds[word] |= r->kinds[word] | r->parameter_kinds[word];
+        }
+        if (registration_asks_for(r, p->version, SYNTHETIC_RECONNECT))
             p->wake_bits |= feed_bits_of_kind(CHANGE_QUORUM_STATE);
     }
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
-        if (filter_has_kind(p->kinds, kind))
+        if (filter_has_kind(p->read_kinds, kind))
             p->wake_bits |= feed_bits_of_kind(kind);
 }
 
@@ -158,6 +167,8 @@ int port_add(struct port *p, const struct port_registration *registrations, size
     }
     if (first == 0 && count > 0 && p->lost_first == 0)
         p->revision = registrations[0].from; /* no registration asks for earlier changes */
+    if (count > 0)
+        registrations_set_parameter_kinds(p->registrations + first, count, p->version);
     port_add_kinds(p, first);
     if (p->quorum_lost) {
         p->quorum_changed.revision = MAX(p->quorum_changed.revision, p->peeked_before);
@@ -197,6 +208,7 @@ static void remove_ended(struct port *p)
         return;
     p->registration_count = kept;
     memset(p->kinds, 0, sizeof(p->kinds));
+    memset(p->read_kinds, 0, sizeof(p->read_kinds));
     p->wake_bits = 0;
     port_add_kinds(p, 0);
 }
@@ -307,6 +319,15 @@ void port_set_quorum(struct port *p, bool quorate)
     remove_ended(p);
 }
 
+/* Makes `revision` the position, with nothing of its change delivered. */
+static void port_set_revision(struct port *p, uint64_t revision)
+{
+    p->revision = revision;
+    p->next_registration = 0;
+    p->values_left = 0;
+    buffer_fini(&p->values);
+}
+
 void port_begin_history(struct port *p, uint64_t next_revision)
 {
     for (size_t i = 0; i < p->registration_count; i++) {
@@ -322,8 +343,7 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     p->lost_first = 1;
     p->lost_last = UINT64_MAX;
     p->new_history = true;
-    p->revision = next_revision;
-    p->next_registration = 0;
+    port_set_revision(p, next_revision);
 }
 
 bool port_position(const struct port *p, uint64_t *ret_revision)
@@ -338,8 +358,7 @@ bool port_position(const struct port *p, uint64_t *ret_revision)
 
 static void port_advance(struct port *p, uint64_t next)
 {
-    p->revision = next;
-    p->next_registration = 0;
+    port_set_revision(p, next);
     if (p->closed_count > 0)
         remove_ended(p);
 }
@@ -350,7 +369,7 @@ static void port_set_lost(struct port *p, uint64_t next)
     p->lost_first = p->revision;
     p->lost_last = next - 1;
     p->lost += next - p->revision;
-    p->revision = next;
+    port_set_revision(p, next);
 }
 
 /* Fills in *ret, whose change is already set. */
@@ -548,29 +567,66 @@ static bool peek_synthetic(struct port *p, uint64_t limit, unsigned events,
     return true;
 }
 
+/* Derives the records of values from a change, if a registration needs them. That happens before any registration
+ * gets the change, because only then can a failure be reported as a loss. Returns 0 or -errno. */
+static int port_derive_values(struct port *p, const struct change *c, const char *path)
+{
+    if (p->next_registration > 0 || p->values.size > 0)
+        return 0;
+    for (size_t i = 0; i < p->registration_count; i++)
+        if (registration_matches_parameters(p->registrations[i], c, path))
+            return parameters_encode_changes(c, path, &p->values);
+    return 0;
+}
+
+/* Peeks at the change in *ret for a registration. If `left` is not 0, the derived record that begins so many bytes
+ * before the end of `values` takes its place. */
+static void peek_for_registration(struct port *p, size_t registration, size_t left,
+                                  struct port_notification *ret)
+{
+    if (left > 0) {
+        const uint8_t *record = p->values.data + p->values.size - left;
+        const int r = change_decode(record, change_size(record), &ret->change);
+        INVARIANT(r == 0);
+        left -= change_size(record);
+    }
+    p->peeked = PEEKED_CHANGE;
+    p->peeked_at = registration;
+    p->peeked_left = left;
+    p->peeked_before = p->revision + 1;
+    notification_of_change(p, p->registrations[registration], ret);
+}
+
 /* Finds the next registration for a change. Returns false if there is none, or if the record is unreadable and
  * so lost. */
 static bool peek_change(struct port *p, const void *record, size_t size,
                         struct port_notification *ret)
 {
     uint64_t revision = change_peek_revision(record);
+    char path[PARAMETERS_PATH_SIZE];
 
     if (revision > p->revision) {
         if (p->pending_count > 0 && peek_synthetic(p, revision, SYNTHETIC_ALL, ret))
             return true;
         port_advance(p, revision);
     }
-    if (change_decode(record, size, &ret->change) < 0) {
+    if (p->values_left > 0) {
+        peek_for_registration(p, p->next_registration - 1, p->values_left, ret);
+        return true;
+    }
+    const int r = change_decode(record, size, &ret->change);
+    const bool has_key = r == 0 && parameters_path(&ret->change, path);
+    if (r < 0 || (has_key && port_derive_values(p, &ret->change, path) < 0)) {
         port_set_lost(p, revision + 1);
         return false;
     }
     for (size_t i = p->next_registration; i < p->registration_count; i++) {
-        if (!registration_matches(p->registrations[i], p->version, &ret->change))
+        const struct registration *each = p->registrations[i];
+        const bool gets_values = has_key && p->values.size > 0 &&
+                                 registration_matches_parameters(each, &ret->change, path);
+        if (!gets_values && !registration_matches(each, p->version, &ret->change))
             continue;
-        p->peeked = PEEKED_CHANGE;
-        p->peeked_at = i;
-        p->peeked_before = revision + 1;
-        notification_of_change(p, p->registrations[i], ret);
+        peek_for_registration(p, i, gets_values ? p->values.size : 0, ret);
         return true;
     }
     port_advance(p, revision + 1);
@@ -594,7 +650,7 @@ enum port_result port_peek(struct port *p, struct port_source *s, struct port_no
         if (p->pending_count > 0 && p->next_registration == 0 &&
             peek_synthetic(p, p->revision, SYNTHETIC_ALL, ret))
             return PORT_NOTIFICATION;
-        switch (s->methods->next(s, p->revision, p->kinds, &record, &size, &next)) {
+        switch (s->methods->next(s, p->revision, p->read_kinds, &record, &size, &next)) {
         case SOURCE_RECORD:
             if (peek_change(p, record, size, ret))
                 return PORT_NOTIFICATION;
@@ -653,7 +709,8 @@ void port_consume(struct port *p)
         break;
     case PEEKED_CHANGE:
         p->next_registration = p->peeked_at + 1;
-        if (p->next_registration == p->registration_count)
+        p->values_left = p->peeked_left;
+        if (p->next_registration == p->registration_count && p->values_left == 0)
             port_advance(p, p->revision + 1);
         break;
     }

@@ -59,8 +59,9 @@ struct port {
     size_t registration_count, registration_capacity;
     size_t pending_count; /* number of undelivered synthetic events */
     size_t closed_count, unresolved_count;
-    uint64_t kinds[PORT_KIND_WORDS]; /* kinds of all registrations */
-    uint32_t wake_bits; /* feed_bits_of_kind() of `kinds`, and of quorum for RECONNECT */
+    uint64_t kinds[PORT_KIND_WORDS];      /* kinds of all registrations */
+    uint64_t read_kinds[PORT_KIND_WORDS]; /* `kinds`, and those from which it derives values */
+    uint32_t wake_bits; /* feed_bits_of_kind() of `read_kinds`, and of quorum for RECONNECT */
 
     uint64_t revision;              /* revision of the next change to deliver */
     size_t next_registration;       /* next registration to try with that change */
@@ -68,6 +69,8 @@ struct port {
     bool new_history;               /* the lost changes are those of the old history */
     struct buffer snapshot;         /* encoded records, delivered before all changes */
     size_t snapshot_at;
+    struct buffer values; /* records derived from the change at `revision`: change/parameters.h */
+    size_t values_left;   /* bytes at their end that are due to the previous registration */
 
     /* The position of synthetic events of the whole port, among changes and among each other. */
     struct port_moment {
@@ -86,6 +89,7 @@ struct port {
         PEEKED_INITIAL
     } peeked;
     size_t peeked_at;       /* index of its registration */
+    size_t peeked_left;     /* `values_left` after it */
     uint64_t peeked_before; /* the peeked notification comes before this revision; 0 without one */
     /* The registration and type of a synthetic event that was peeked at and not consumed. */
     const struct registration *peeked_registration;

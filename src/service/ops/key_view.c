@@ -6,21 +6,11 @@
 
 #include "base/error.h"
 #include "base/text.h"
+#include "change/parameters.h"
 
-#define PARAMETERS "Parameters"
 #define HIDDEN " (program)"
 
 static const struct registry_key listed = {.o.type = OBJECT_REGISTRY}; /* stands for a subkey */
-
-static uint32_t registry_type(enum property_format format)
-{
-    static const uint32_t types[] = {
-        [PROPERTY_BINARY] = 3,    [PROPERTY_DWORD] = 4,    [PROPERTY_SZ] = 1,
-        [PROPERTY_EXPAND_SZ] = 2, [PROPERTY_MULTI_SZ] = 7, [PROPERTY_ULARGE_INTEGER] = 11,
-        [PROPERTY_LONG] = 4,
-    };
-    return format < ARRAY_SIZE(types) && types[format] ? types[format] : 3;
-}
 
 static enum property_format format_of_registry_type(uint32_t type)
 {
@@ -62,7 +52,7 @@ static int add_property_value(struct key_view *v, const struct property *p)
         return r;
     struct registry_value *value = &v->own_values[v->own_count++];
     value->name = strdup(p->name);
-    value->type = registry_type(p->format);
+    value->type = parameters_value_type(p->format);
     value->data = buffer_take(&data, &value->size);
     return value->name ? map_put(v->made.values, value->name, value) : -ENOMEM;
 }
@@ -233,7 +223,7 @@ uint32_t key_properties_add(const struct key_properties *k, const char *name, ui
     _cleanup_(buffer_fini) struct buffer list = {0};
     _cleanup_(property_table_fini) struct property_table one = {0};
     const struct property *known = property_find(&k->known, name);
-    const enum property_format format = known && registry_type(known->format) == type
+    const enum property_format format = known && parameters_value_type(known->format) == type
                                             ? known->format
                                             : format_of_registry_type(type);
     int r = property_list_encode_one(name, format, data, size, &list);
