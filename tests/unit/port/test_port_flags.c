@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "change/property_list.h"
 #include "history.h"
 #include "port/filter.h"
 
@@ -149,6 +150,51 @@ static void keys_are_watched_alone_or_with_what_is_below(_unused_ void **state)
     expect_nothing();
 }
 
+static void change_two_parameters(enum change_kind kind)
+{
+    _cleanup_(property_table_fini) struct property_table t = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    assert_int_equal(property_set_dword(&t, "a", 1), 0);
+    assert_int_equal(property_set_text(&t, "b", "text"), 0);
+    assert_int_equal(property_list_encode(&t, &list), 0);
+    happen_as((struct change){
+        .kind = kind,
+        .object_id = "1",
+        .new_value = {.kind = VALUE_PROPERTIES, .data = list.data, .size = list.size}});
+}
+
+static void private_properties_of_each_object_are_values(_unused_ void **state)
+{
+    static const char *const keys[] = {
+        "Nodes\\1\\Parameters",     "Groups\\1\\Parameters",
+        "Resources\\1\\Parameters", "ResourceTypes\\1\\Parameters",
+        "Networks\\1\\Parameters",  "NetworkInterfaces\\1\\Parameters"};
+    add_v1(0x40 | SUBTREE, 1);
+    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
+        if (kind != CHANGE_REGISTRY_VALUE)
+            change_two_parameters(kind);
+    for (size_t i = 0; i < 2 * ARRAY_SIZE(keys); i++)
+        expect(1, 0x40, keys[i / 2]);
+    expect_nothing();
+}
+
+static void a_change_is_pending_until_its_last_value(_unused_ void **state)
+{
+    const char *key = "Nodes\\1\\Parameters";
+    uint64_t position;
+    assert_int_equal(try_v1(0x40 | HANDLE_CLOSE, OBJECT_REGISTRY, key, 1), 0);
+    change_two_parameters(CHANGE_NODE_PRIVATE_PROPERTY);
+    assert_string_equal(peek().change.parent_id, "a");
+    expect(1, 0x40, key);
+    assert_true(port_position(port, &position));
+    assert_int_equal(position, 0);
+    port_handle_closed(port, 1001, 1);
+    assert_string_equal(peek().change.parent_id, "b");
+    expect(1, 0x40, key);
+    expect(1, HANDLE_CLOSE, "owner");
+    expect_nothing();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -158,6 +204,8 @@ int main(void)
         PORT_TEST(flags_must_go_together_and_with_the_handle),
         PORT_TEST(a_registration_on_one_object_follows_its_id),
         PORT_TEST(version_2_compares_the_field_of_the_table),
+        PORT_TEST(private_properties_of_each_object_are_values),
+        PORT_TEST(a_change_is_pending_until_its_last_value),
         PORT_TEST(keys_are_watched_alone_or_with_what_is_below),
     };
     return cmocka_run_group_tests_name("port-flags", tests, NULL, NULL);

@@ -8,7 +8,7 @@ in the log a closed handle falls. All ways that fit are followed at once, and th
 from .history import FOREVER, SEEN_LATE, clip
 from .kinds import (CLUSTER_STATE, HANDLE_CLOSE, QUORUM_STATE, RECONNECT, V2_HANDLE_CLOSE, V2_LOST, V2_QUORUM,
                     V2_RECONNECT, V2_STATE)
-from .log import NUMBER
+from .log import NUMBER, as_values
 
 TAKEN, KEPT, NOTHING, GONE = 0, 234, 258, 6  # what a call on a port returns
 FEED_ENTRANCE = 64  # a reader enters a feed at revisions that are divisible by it
@@ -57,7 +57,8 @@ class Delivery:
         self.history, self.port, self.log = history, port, port.log
         self.entries, self.next_record = [], 0
         self.registrations = port.registrations
-        self.kinds = set().union(*(r.kinds for r in port.registrations))
+        self.parameter_kinds = [r.parameter_kinds for r in port.registrations]
+        self.kinds = set().union(*(r.kinds for r in port.registrations), *self.parameter_kinds)
         self.unfinished = [c for c in port.gets if c.result is None]
         close = port.handle.closed
         self.closed_at = close.end if close else FOREVER
@@ -78,9 +79,11 @@ class Delivery:
                 continue
             before = len(self.entries)
             for i, r in enumerate(self.registrations):
-                if r.low < record.index < r.close_sure and r.matches(record):
+                if not r.low < record.index < r.close_sure:
+                    continue
+                for shown in filter(r.matches, as_values(record) if record.number in self.parameter_kinds[i] else [record]):
                     e = Entry()
-                    e.record, e.registration, e.bit = record, r, 1 << i
+                    e.record, e.registration, e.bit = shown, r, 1 << i
                     e.maybe_begun = record.index < r.sure
                     e.maybe_ended = record.index > r.close_low
                     self.entries.append(e)

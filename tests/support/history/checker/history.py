@@ -10,7 +10,7 @@ from . import log as logs
 from .cluster import unite
 from .kinds import (CLUSTER, GROUP, HANDLE_CLOSE, KINDS, LINK, NETWORK, NODE, QUORUM, RECONNECT,
                     REGISTRY, REGISTRY_SUBTREE, RESOURCE, TYPE, V2_HANDLE_CLOSE, V2_LOST, V2_RECONNECT, V2_STATE,
-                    V2_SUBTREE, CLUSTER_STATE)
+                    V2_SUBTREE, CLUSTER_STATE, PARAMETER_KINDS, VALUE_KIND)
 
 NOWHERE = (1 << 64) - 1  # INVALID_HANDLE_VALUE
 FOREVER = float("inf")
@@ -74,6 +74,15 @@ class Registration:
     @property
     def quorum(self):
         return any(KINDS[n].object == QUORUM for n in self.kinds)
+
+    @property
+    def parameter_kinds(self):
+        """Returns the kinds that it gets as changes of values below Parameters."""
+        if VALUE_KIND not in self.kinds or self.port.version == 3 and self.path is None:
+            return set()
+        if self.port.version == 3:
+            return PARAMETER_KINDS
+        return PARAMETER_KINDS.difference(*(r.kinds for r in self.port.registrations if r.call is self.call))
 
     def matches(self, record):
         if record.number not in self.kinds:

@@ -99,5 +99,9 @@ def _kinds():
 
 
 KINDS = [None] + [Kind(*row) for row in _kinds()]  # by the record's number
+FOLDERS = {GROUP: "Groups", RESOURCE: "Resources", TYPE: "ResourceTypes", LINK: "NetworkInterfaces", NETWORK: "Networks",
+           NODE: "Nodes"}
+VALUE_KIND = next(n for n, k in enumerate(KINDS) if k and k.name == "registry.value")
+PARAMETER_KINDS = {n for n, k in enumerate(KINDS) if k and k.name.endswith(".private-property") and k.object in FOLDERS}
 OBJECT_OF_PREFIX = {"group": GROUP, "resource": RESOURCE, "node": NODE, "network": NETWORK, "netinterface": LINK,
                     "key": REGISTRY, "cluster": CLUSTER}

@@ -4,11 +4,12 @@
 It is put together from the commits of all the service's incarnations and from the journal that it left. Only this
 module decodes records from their bytes (src/change/record_head.h has the format)."""
 
+import copy
 import os
 import sqlite3
 import struct
 
-from .kinds import KINDS
+from .kinds import FOLDERS, KINDS, VALUE_KIND
 
 HEAD = struct.Struct("<IHBBQQqIIBBBBIIII7I")
 HEAD_SIZE = 128
@@ -16,7 +17,8 @@ NEWER_KIND = 88  # the place of a kind that d2f6a1e does not know
 # A released library must report the kinds after its own last one as their stand-in, and only to filters that ask for that.
 LAST_KNOWN_KIND = int(os.environ.get("CLUSPORT_HISTORY_LAST_KIND", len(KINDS) - 1))
 DONE = 101  # SQLITE_DONE
-NUMBER, TEXT = 1, 2  # enum value_kind
+NUMBER, TEXT, PROPERTIES = 1, 2, 4  # enum value_kind
+PROPERTY_NAME = 0x40003  # CLUSPROP_SYNTAX_NAME
 
 
 class Record:
@@ -53,6 +55,30 @@ def decode(data):
     r.new = (new_kind, new_number, data[at + old_size:at + old_size + new_size])
     r.overwritten, r.branch, r.index, r.incarnation, r.visible = False, 0, -1, -1, 0
     return r
+
+
+def property_names(value):
+    """Returns the names in the property list of a record."""
+    kind, _, data = value
+    at, names = 4, []
+    while kind == PROPERTIES and at + 8 <= len(data):
+        syntax, size = struct.unpack_from("<II", data, at)
+        if syntax == PROPERTY_NAME:
+            names.append(data[at + 8:at + 6 + size].decode("utf-16-le", "surrogatepass"))
+        at += 8 + (size + 3) // 4 * 4 if syntax else 4
+    return names
+
+
+def as_values(record):
+    """Returns the changes of values below Parameters that a change of private properties stands for."""
+    values, names = [], list(dict.fromkeys(property_names(record.new) + property_names(record.old)))
+    for name in names:
+        value = copy.copy(record)
+        value.kind, value.number, value.parent = KINDS[VALUE_KIND], VALUE_KIND, name
+        value.id = value.name = "%s\\%s\\Parameters" % (FOLDERS[record.kind.object], record.id)
+        value.node, value.type, value.last = "", "", record.last and name == names[-1]
+        values.append(value)
+    return values
 
 
 def split(data):

@@ -5,7 +5,8 @@ port stops fitting, it says which of them is broken."""
 from .cluster import differences
 from .delivery import GONE, KEPT, TAKEN, Delivery
 from .history import FOREVER, clip, fold
-from .kinds import REGISTRY
+from .kinds import PARAMETER_KINDS, REGISTRY
+from .log import as_values
 
 TEXT_TYPES = (1, 2, 7)  # REG_SZ, REG_EXPAND_SZ, REG_MULTI_SZ
 CALLS_SHOWN = 15  # before and after the one that is wrong
@@ -93,6 +94,8 @@ def says_what_is_kept(port):
         record = port.log.at_revision(o["revision"], c.end)
         if record is None:
             continue  # delivery.py finds it
+        if o["kind"] == "registry.value" and record.number in PARAMETER_KINDS:
+            record = next((value for value in as_values(record) if clip(value.parent) == o.get("parent")), record)
         if (o["transaction"], bool(o["last"])) != (record.transaction, record.last):
             return [("atomic", c, "it gives transaction %d%s; %s is of %d%s" % (
                 o["transaction"], " (last)" if o["last"] else "", record, record.transaction,
@@ -167,10 +170,12 @@ def carries_out_once(history, cluster):
 class Acknowledged:
     def __init__(self, log):
         self.log = log
-        self.values, self.named = {}, {}
+        self.values, self.named, self.parameters = {}, {}, set()
         for r in log.play:
             if r.kind.name == "registry.value":
                 self.values.setdefault((fold(clip(r.name)), fold(clip(r.parent))), []).append(r)
+            elif r.number in PARAMETER_KINDS:
+                self.parameters.update((fold(clip(value.name)), fold(clip(value.parent))) for value in as_values(r))
             elif r.kind.name in ("group.added", "resource.added"):
                 self.named.setdefault((r.kind.name, fold(clip(r.name))), []).append(r)
 
@@ -189,7 +194,10 @@ class Acknowledged:
     def value(self, c, handle):
         if c.result != 0 or "data" not in c.a or handle.kind != REGISTRY:
             return None
-        records = self.values.get((fold(clip(handle.name)), fold(c.a.get("name", ""))), [])
+        name = fold(clip(handle.name)), fold(c.a.get("name", ""))
+        if name in self.parameters:
+            return None  # the data of properties is not decoded
+        records = self.values.get(name, [])
         wire = wire_value(c.a["type"], bytes.fromhex(c.a["data"]), c.a.get("wide", 4))
         for i, r in enumerate(records):  # a value that is set to what it is makes no change
             if r.visible < c.end and self._until(records, i) > c.begin and r.new[1] == c.a["type"]:
