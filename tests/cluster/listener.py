@@ -4,20 +4,22 @@ event names it. It must know what a fresh enumeration shows, and what crm_mon do
 
 import contextlib
 import ctypes
+import itertools
 import re
 import threading
-from ctypes import byref, c_uint32
+from ctypes import byref, c_uint32, c_void_p
 from xml.etree import ElementTree
 
 from callers import Refused, call, library
 from files import read
 from harness import SOURCE, until
-from twins import (CONTROLS, GET_COMMON, GET_PRIVATE, GET_READ_ONLY, Engine,
+from twins import (CONTROLS, FLAGS, GET_COMMON, GET_PRIVATE, GET_READ_ONLY, V2_TYPES, Engine,
                    read_properties, read_state, text_buffer)
 
-KINDS = ("Node", "Group", "Resource")
+KINDS = {kind.upper(): kind for kind in ("Node", "Group", "Resource", "Network", "NetInterface")}
 GET_ID, INFINITE = 0x39, c_uint32(0xffffffff)
-GONE = {5006, 5007, 5012, 5013, 5042}
+KEY_READ = 0x20019
+GONE = {5006, 5007, 5012, 5013, 5042, 5045, 5047}
 SILENT = set(re.findall(r"`(\w+)`", read(f"{SOURCE}/docs/COMPATIBILITY.md")
                         .split("### Values without an event")[1].split("\n#")[0]))
 
@@ -57,23 +59,59 @@ def read_object(cluster, kind, name):
     return {"state": state, "node": "" if is_node_silent else node}, values
 
 
-class Cache:
-    """Has each object's state and other values, by its kind and id."""
+def read_parameters(key):
+    """Returns the values of the subkey Parameters. A deleted resource has none."""
+    parameters, values = c_void_p(), {}
+    if library.ClusterRegOpenKey(key, "Parameters", KEY_READ, byref(parameters)) != 0:
+        return values
+    for index in itertools.count():
+        name, data, size = text_buffer(), ctypes.create_string_buffer(65536), c_uint32(65536)
+        if library.ClusterRegEnumValue(parameters, index, *name, None, data, byref(size)) != 0:
+            break
+        values[f"key {name[0].value}"] = data.raw[:size.value]
+    library.ClusterRegCloseKey(parameters)
+    return values
 
-    def __init__(self, engine):
-        self.engine, self.objects = engine, {}
+
+class Filter(ctypes.Structure):
+    _fields_ = [("type", c_uint32), ("flags", ctypes.c_int64)]
+
+
+class Cache:
+    """Has each object's state and other values, by its kind and id. It reads a resource's key again
+    only for an event of the registry, for which `register` gets the key."""
+
+    def __init__(self, engine, register=lambda key: None):
+        self.engine, self.register = engine, register
+        self.objects, self.keys, self.parameters = {}, {}, {}
         self.read_all()
+
+    def close(self):
+        for key in self.keys.values():
+            library.ClusterRegCloseKey(key)
 
     def read_all(self):
         self.objects = {}
-        for kind in KINDS:
+        for kind in KINDS.values():
             for name in self.engine.names(kind):
                 self.read_one(kind, name, has_new_state=True)
+        self.parameters = {id_: read_parameters(key) for id_, key in self.keys.items()}
+
+    def follow_key(self, id_, name):
+        library.GetClusterResourceKey.restype = c_void_p
+        with opened(self.engine.cluster, "Resource", name) as handle:
+            key = c_void_p(library.GetClusterResourceKey(handle, KEY_READ))
+        if key:
+            self.keys[id_] = key
+            self.register(key)
+            self.parameters[id_] = read_parameters(key)
 
     def read_one(self, kind, name, has_new_state):
         try:
             key = kind, read_id(self.engine.cluster, kind, name)
             state, values = read_object(self.engine.cluster, kind, name)
+            if kind == "Resource" and key[1] not in self.keys:
+                self.follow_key(key[1], name)
         except Refused as refusal:
             if refusal.args[0] not in GONE:
                 print(f"cannot read {name}: {refusal}")
@@ -89,8 +127,11 @@ class Cache:
         kind, what = flag.removesuffix("_V2").split("_", 1)
         if what.endswith("_ADDED"):  # version 2 reports this for the parent
             kind, what = what.rsplit("_", 1)
-        kind = kind.title()
-        if kind not in KINDS or what.startswith("TYPE_"):
+        if kind == "REGISTRY" and what == "VALUE":
+            for id_ in filter(lambda id_: id_ in name, self.keys):
+                self.parameters[id_] = read_parameters(self.keys[id_])
+        kind = KINDS.get(kind)
+        if not kind or what.startswith("TYPE_"):
             return
         if what == "DELETED":
             self.objects = {key: each for key, each in self.objects.items()
@@ -101,7 +142,7 @@ class Cache:
     def list_values(self):
         return {(*key, values["name"], aspect, str(value))
                 for key, (state, values) in self.objects.items()
-                for aspect, value in {**state, **values}.items()}
+                for aspect, value in {**state, **values, **self.parameters.get(key[1], {})}.items()}
 
     def list_places(self):
         """Returns the states in the form of list_places_by_crm_mon()."""
@@ -146,12 +187,21 @@ class Listener:
 
     def __init__(self, environment, run_crm_mon=None):
         self.engine, self.run_crm_mon = Engine(environment), run_crm_mon
-        self.caches = [Cache(self.engine), Cache(self.engine)]
+        self.caches = [Cache(self.engine, self.register), Cache(self.engine, self.register_v2)]
         takers = self.engine.take_event, self.engine.take_event_v2
         self.threads = [threading.Thread(target=self.listen, args=each, daemon=True)
                         for each in zip(self.caches, takers)]
         for thread in self.threads:
             thread.start()
+
+    def register(self, key):
+        flags = FLAGS["REGISTRY_VALUE"] | FLAGS["REGISTRY_SUBTREE"]
+        call("RegisterClusterNotify", self.engine.port, flags, key, None)
+
+    def register_v2(self, key):
+        flags = FLAGS["REGISTRY_VALUE_V2"] | FLAGS["REGISTRY_SUBTREE_V2"]
+        call("RegisterClusterNotifyV2", self.engine.port_v2,
+             Filter(V2_TYPES.index("REGISTRY") + 1, flags), key, None)
 
     @staticmethod
     def listen(cache, take):
@@ -166,6 +216,7 @@ class Listener:
 
     def list_errors(self):
         fresh = Cache(self.engine)
+        fresh.close()
         errors = [(f"version {version}", *each) for version, cache in enumerate(self.caches, 1)
                   for each in sorted(cache.list_values() ^ fresh.list_values())]
         if not fresh.objects or any(each[-1] == "Unknown" for each in fresh.list_values()):

@@ -60,6 +60,14 @@ class Listening(Nodes):
         events = self.events(self.home, what, what.split("/")[0] + ".state")
         return [each["owner"] for each in events if each["old"] == each["new"]]
 
+    def link_events(self):
+        """Returns the new states of the networks and interfaces that have had any."""
+        status = self.status(self.home)
+        states = {each["name"]: self.states(self.home, f"{kind}/{each['name']}")
+                  for kind, key in (("network", "networks"), ("netinterface", "interfaces"))
+                  for each in status[key]}
+        return {name: each for name, each in states.items() if each}
+
 
 class Short(Listening):
     def test_moves_without_a_new_state(self):
@@ -68,6 +76,7 @@ class Short(Listening):
         self.clusport("node1", "group", "move", "spare", "--node", "node1")
         self.listen("node3")
         self.step("clusport group move spare --node node2")
+        self.step("crm_resource --resource web --set-parameter fake --parameter-value new")
         self.assertEqual(self.moves("group/spare"), ["node2"])
         for node in "node1", "node2":
             self.stop_daemon(node, "clusportd")
@@ -133,6 +142,7 @@ class Long(Listening):
         self.check()
         self.make_whole()
         self.check()
+        self.assertEqual(self.link_events(), {"node2 - link 0": ["Unavailable", "Up"]})
 
     def test_failover_has_no_extra_events(self):
         self.own_group("frail", "picky", AGENT)
@@ -212,6 +222,45 @@ class Long(Listening):
         self.step("crm_resource --refresh")
         self.assertEqual(self.states(home, "node/far") + self.states(home, "resource/distant"), [])
         self.step("pcs resource disable far")
+
+
+class TwoNodes(Listening):
+    nodes = ["node1", "node2"]
+
+    def test_links(self):
+        self.listen("node1")
+        for daemon in "clusportd", "pacemakerd", "corosync":
+            self.stop_daemon("node2", daemon)
+        until(lambda: "disconnected" in self.inside("node1", "corosync-cfgtool", "-s"), "silence")
+        self.check()
+        self.make_whole()
+        lab("kill", "--wait", "node2", check=True)
+        self.check()
+        self.make_whole()
+        self.check()
+        self.assertEqual(self.link_events(), {"node2 - link 0": ["Unavailable", "Up"] * 2})
+
+        self.add_second_link()
+        self.since = self.revision()
+        address = "10.1.0.2/24", "dev", "eth0"
+        self.inside("node2", "ip", "address", "delete", *address)
+        self.first("node1", "network/link 1", "Down")
+        self.check()
+        self.inside("node2", "ip", "address", "add", *address)
+        until(lambda: self.state("node1", "network", "link 1") == "Up", "the repaired link")
+        self.check()
+        self.assertEqual(self.link_events(), {"link 1": ["Down", "Up"],
+                                              "node1 - link 1": ["Unreachable", "Up"],
+                                              "node2 - link 1": ["Unreachable", "Up"]})
+
+    def add_second_link(self):
+        for node in self.nodes:
+            self.inside(node, "ip", "address", "replace", f"10.1.0.{node[-1]}/24", "dev", "eth0")
+            self.inside(node, "sed", "-i", r"s/ring0_addr: 10.0.0.\(.\)/&\nring1_addr: 10.1.0.\1/",
+                        "/etc/corosync/corosync.conf")
+        self.inside("node1", "corosync-cfgtool", "-R")
+        until(lambda: self.state("node1", "network", "link 1") == "Up" and
+              "disconnected" not in self.inside("node1", "corosync-cfgtool", "-s"), "two links")
 
 
 if __name__ == "__main__":

@@ -21,7 +21,9 @@ STATES = {
                  130: "OfflinePending"},
     "Node": {0: "Up", 1: "Down", 2: "Paused", 3: "Joining"},
 }
-ENUMS = {"Node": 1, "Resource": 4, "Group": 8, "Network": 16}
+LINK_STATES = {"Network": {0: "Unavailable", 1: "Down", 2: "Partitioned", 3: "Up"},
+               "NetInterface": {0: "Unavailable", 1: "Failed", 2: "Unreachable", 3: "Up"}}
+ENUMS = {"Node": 1, "Resource": 4, "Group": 8, "Network": 16, "NetInterface": 32}
 CONTROLS = {"Resource": 1 << 24, "ResourceType": 2 << 24, "Group": 3 << 24, "Node": 4 << 24,
             "Network": 5 << 24, "NetInterface": 6 << 24, "": 7 << 24, "GroupSet": 8 << 24}
 GET_READ_ONLY, GET_COMMON, GET_PRIVATE = 0x55, 0x59, 0x81
@@ -58,7 +60,7 @@ def read_state(kind, handle):
     """Returns the state, the owner, and a resource's group."""
     node, group = text_buffer(), text_buffer()
     number = library[f"GetCluster{kind}State"](handle, *node, *group)
-    return STATES[kind].get(number, "Unknown"), node[0].value, group[0].value
+    return {**STATES, **LINK_STATES}[kind].get(number, "Unknown"), node[0].value, group[0].value
 
 
 def read_properties(kind, handle, code):
