@@ -145,21 +145,21 @@ class OneMachine(CommandTest):
 
     def test_containers(self) -> None:
         recipe = re.search(r"CommandLine=(podman .*) shop\"", read(f"{SOURCE}/docs/FIRST-STEPS.md"))[1]
-        quiet = [f"{recipe} box", f"{recipe} -it -v /a:/b -u $(id -u) -edebug box app -d --remote",
+        quiet = [f"{recipe} box", f"{recipe} -it -v /a:/b -u $(id -u) -edebug box app --debug",
                  "exec /usr/bin/podman container run \\\n --privileged --rm=true --init -e '' "
-                 "--replace --cgroup-manager cgroupfs box -d", f"podman rm -f a;{recipe} box 2>&1",
-                 "podman exec box run", "docker logs -f start", "podman system service", "podman -",
-                 "echo 'a; podman run' docker run", "docker", "podman run 'box", "((", "\\"]
+                 "--replace --cgroup-manager cgroupfs box", f"podman rm -f a;{recipe} box 2>&1",
+                 f"sh -c '{recipe} box'", "docker logs -f box", "podman system service", "podman -",
+                 "runner run --executor docker", "docker pull box && app start", "docker",
+                 "DATA=/srv/docker app start", "/opt/docker/app run", "((", "\\"]
         podman = [recipe.replace(each, "", 1) + " box" for each in recipe.split()
                   if each.startswith("--") and each != "--name"]
         podman += [f"{recipe} {each} box" for each in
-                   ("-d", "-itd", "--detach", "-u $(id -u) -d", "--sig-proxy=false")]
-        podman += [recipe.replace("podman", each) + " box" for each in
-                   ("podman --remote", "podman -r", "podman --url unix:///a", "podman-remote")]
+                   ("-d", "-itd", "--detach", "-u $(id -u) -d")]
+        podman += [recipe.replace("podman", "podman --remote") + " box", "podman-remote run box"]
         podman += ["podman start -a box", "podman kube play a.yaml", "cd /&&A='b c' podman run box",
                    "sudo -u podman podman --syslog run box", "sh -c 'podman run a & podman run b'"]
         docker = ["docker run --rm --init box", "env A=b /usr/bin/docker -H unix:///a start box",
-                  "docker compose -f a.yaml up", "(docker-compose up -d)"]
+                  "docker compose -f a.yaml up", "(docker-compose up -d)", 'sh -c "docker run box"']
         self.resources.append("box")
         self.assertIn("--replace --init", self.warning(
             "resource", "create", "box", "--group", self.group, "--type", "Generic Application",
