@@ -58,23 +58,35 @@ static bool shows_directory_beneath(const struct beneath_search *s, const struct
     return !is_path_covered(all, m, path_format(path, "%s%s", m->target[1] ? m->target : "", rest));
 }
 
-/* Returns whether the namespace has only inherited the mount, as each `unshare --mount` does. */
+static const struct mount *find_own_copy(const struct mounts *own, const struct mount *m,
+                                         const struct mount_place *place)
+{
+    struct mount_place our_place;
+
+    for (const struct mount *ours = own->items; ours != own->end; ours++)
+        if (ours->filesystem == m->filesystem && strcmp(ours->root, m->root) == 0 &&
+            mount_find_place(own, ours, &our_place) && our_place.filesystem == place->filesystem &&
+            strcmp(our_place.path, place->path) == 0)
+            return ours;
+    return NULL;
+}
+
+/* Returns whether the namespace has only inherited the mount, as each `unshare --mount` does. A
+ * volume also brings copies of our mounts, so those above count too, unless ours lacks the disk. */
 static bool is_copy_of_own_mount(const struct beneath_search *s, const struct mounts *all,
                                  const struct mount *m)
 {
-    struct mount_place place, our_place;
-    const bool is_root = !mount_find_place(all, m, &place);
+    struct mount_place place;
 
-    if (is_root && !is_at_or_below(m->root, s->beneath.path))
-        return true;
-    for (const struct mount *ours = s->own->items; !is_root && ours != s->own->end; ours++) {
-        if (ours->filesystem != m->filesystem || strcmp(ours->root, m->root) != 0)
-            continue;
-        if (mount_find_place(s->own, ours, &our_place) &&
-            our_place.filesystem == place.filesystem && strcmp(our_place.path, place.path) == 0)
-            return true;
+    if (!mount_find_place(all, m, &place))
+        return !is_at_or_below(m->root, s->beneath.path);
+    for (ptrdiff_t left = all->end - all->items; left > 0 && mount_find_place(all, m, &place);
+         left--, m = mounts_find_id(all, m->parent_id)) {
+        const struct mount *ours = find_own_copy(s->own, m, &place);
+        if (!ours || shows_directory_beneath(s, s->own, ours))
+            return ours != NULL;
     }
-    return false;
+    return true;
 }
 
 static void on_namespace_beneath(const struct mount_namespace *n, void *search)

@@ -310,6 +310,14 @@ class Beneath(DiskTest):
         self.expect("start")
         self.expect_beneath(container)
 
+    def test_volume_has_another_mount_above_the_disk(self):
+        shell("mkdir srv; mount -t tmpfs none srv; mkdir srv/data")
+        self.parameters["directory"] = f"{self.folder}/srv/data"
+        self.program(":", PRIVATE)  # it has only inherited that mount
+        container = self.program("mount --rbind . other", PRIVATE)
+        self.expect("start")
+        self.expect_beneath(container)
+
     def test_namespaces_that_miss_nothing(self):
         shell("mount --bind data/a bin")
         self.program(":", PRIVATE)  # it has only inherited that bind
