@@ -40,6 +40,7 @@ struct reported_object {
     char *id;
     json_t *last;       /* the object as it was last reported */
     bool is_there;      /* the current state has the object */
+    bool is_outdated;   /* the configuration has changed while a hold kept `last` */
     int64_t held_until; /* end of the hold that overrides the CIB's state; 0 if none */
     /* At this time Pacemaker counts as having given the failed resource up; 0 if it has not failed. */
     int64_t given_up_at;

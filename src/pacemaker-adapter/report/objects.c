@@ -162,7 +162,7 @@ bool report_is_known(const struct report_builder *b, const struct reported_objec
 {
     const char *name;
     json_t *value;
-    if (!b->is_same_configuration || !e->last)
+    if (!b->is_same_configuration || e->is_outdated || !e->last)
         return false;
     json_object_foreach ((json_t *)state, name, value) {
         if (!json_equal(value, json_object_get(e->last, name)))

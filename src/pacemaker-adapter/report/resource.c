@@ -562,6 +562,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                              (r->failed || r->degraded_reason ||
                               (r->has_response && r->on_fail == ON_FAIL_IGNORE && *failure));
     e->recovers = may_restart(b, e, r);
+    e->is_outdated |= !b->is_same_configuration;
     if (g) {
         bool is_waiting = r->managed && (r->condition == (r->wanted ? CIB_OFFLINE : CIB_ONLINE) ||
                                          g->lacks_promoted);
@@ -615,6 +616,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
         show_reported_resource(b, e, r, json_incref(e->last));
         return;
     }
+    e->is_outdated = false;
     const char *name = report_is_plain(r) ? report_identity(b, r->xml, "clusapi-name") : NULL;
     name = name ? name : r->name;
     json_set_text(j, "name", name);
