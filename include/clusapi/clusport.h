@@ -63,7 +63,8 @@ typedef struct CLUSPORT_FILTER {
     /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL matches all. */
     const char *pszKinds;
     /* The filter matches only changes of this object, or of all objects if it is NULL. It is a handle of any kind that
-     * clusapi.h opens, and may be closed after the call. A key includes all keys below it. */
+     * clusapi.h opens, and may be closed after the call. A key includes all keys below it. It also gets
+     * changes of private properties, as one registry.value for each, with the same revision. */
     HANDLE hObject;
     DWORD_PTR dwKey; /* key that each notification returns */
 } CLUSPORT_FILTER;
