@@ -55,7 +55,8 @@ SCENARIOS = {
     "primary_is_lost_without_configuration": (None, "two web=node2 db=node1: kill pacemaker-based web for 1; +0.5 power primary for 6"),
     "majority_stops_cleanly": ("standby", "three web=node2 db=node2: shutdown web for 4; +0.2 leave dc for 10"),
     "primary_is_killed": ("resource-failed", "two: crash db primary"),
-    "controller_is_killed": (None, "three: kill pacemaker-controld web"),
+    # Within 10 s of a new membership, such as the first one, the cause of a lost controller is unknown.
+    "controller_is_killed": (None, "three: +10 kill pacemaker-controld web"),
     "node_reboots": ("standby", "qdevice: shutdown web for 5"),
     "power_fails_in_shutdown": ("node-lost", "qdevice db=node1: shutdown primary for 13; +0.5 power primary for 6"),
     "node_leaves_and_returns": ("rebalance", "two: leave web for 5"),

@@ -12,7 +12,7 @@ failback=no web stays where it is. These options set its times, in seconds:
   fencing-delay=15                    for the node of the primary, if it is one of two
   transition-delay=5
 
-A step follows the beginning of the previous one at once, after +SECONDS, or, with `then`, when
+A step follows the beginning of the previous one, or the end of the set-up, at once, after +SECONDS, or, with `then`, when
 the agents have come to rest. It is undone after its SECONDS, or else at the end. steps.py has the names. A node is given as node1, as
 `all`, or by what it is when the step begins: `web`, `primary`, `replica`, `dc`, or ClusPort's `leader` or `follower`."""
 

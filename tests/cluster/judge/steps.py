@@ -236,8 +236,9 @@ class Run:
                 for step in self.site.plan.steps:
                     if step.delay is None:
                         self.await_rest()
-                    elif self.log:
-                        time.sleep(max(self.log[-1]["began"] + step.delay - time.time(), 0))
+                    else:
+                        previous = self.log[-1]["began"] if self.log else time.time()
+                        time.sleep(max(previous + step.delay - time.time(), 0))
                     nodes = [] if step.name in WITHOUT_NODE else self.find(step.arguments[-1])
                     what = step.arguments[0] if len(step.arguments) > bool(nodes) else None
                     entry = self.note(step.name, what, nodes)
