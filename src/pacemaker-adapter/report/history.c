@@ -149,8 +149,10 @@ void report_follow_start(struct report_builder *b, struct reported_object *clust
         note_joined_nodes(b);
     const bool awaits_join =
         report_is_joining(s) || (has_dc ? lacks_history_of_node(b) : !is_first);
-    const bool may_have_survivors = all->has_reconnected || s->maintenance;
-    const enum probe_progress progress = may_have_survivors && (!is_first || all->has_reconnected)
+    /* An adapter that starts beside a running Pacemaker has no last states to hold, and a cleanup
+     * may just have erased histories. */
+    const bool may_have_survivors = all->has_reconnected || s->maintenance || !all->joining_ms;
+    const enum probe_progress progress = may_have_survivors && (has_dc || all->has_reconnected)
                                              ? find_probe_progress(b)
                                              : PROBES_DONE;
     all->is_probing = awaits_join || progress != PROBES_DONE;
