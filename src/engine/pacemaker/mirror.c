@@ -480,7 +480,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_node(c->m, r, node);
 }
 
-void mirror_doubt_states(struct model *m)
+void mirror_doubt_states(struct model *m, const char *note)
 {
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
@@ -488,8 +488,7 @@ void mirror_doubt_states(struct model *m)
         if (r->o.state != RESOURCE_ONLINE)
             continue;
         model_record_unprobed(m, r, true);
-        model_record_state(m, r, RESOURCE_ONLINE, "last known state: Pacemaker is starting",
-                           REASON_ENGINE);
+        model_record_state(m, r, RESOURCE_ONLINE, note, REASON_ENGINE);
     }
 }
 

@@ -11,7 +11,7 @@
 void mirror_apply(struct model *m, const json_t *report);
 
 /* Marks each online resource as unprobed, until a report names it. PRE: a transaction is open. */
-void mirror_doubt_states(struct model *m);
+void mirror_doubt_states(struct model *m, const char *note);
 
 /* Returns the reason that the adapter gives for a change. */
 enum change_reason mirror_reason(const json_t *report);

@@ -100,12 +100,12 @@ static bool has_change_of_kind(const struct buffer *changes, enum change_kind ki
     return false;
 }
 
-static void record_doubt(struct pacemaker *p)
+static void record_doubt(struct pacemaker *p, const char *note)
 {
     const struct change_actor actor = engine_actor(p->options, REASON_ENGINE);
     struct model_output out = {0};
     pacemaker_begin(p, &actor, &out);
-    mirror_doubt_states(p->options->model);
+    mirror_doubt_states(p->options->model, note);
     pacemaker_end(p, &out);
 }
 
@@ -128,7 +128,7 @@ static bool skip_while_blind(struct pacemaker *p, const json_t *line)
     if (!p->is_suspended)
         record_lost_view(p);
     if (!p->model_is_broken && json_is_true(json_object_get(line, "probing")))
-        record_doubt(p);
+        record_doubt(p, "last known state: Pacemaker is starting");
     if (!p->model_is_broken) /* without quorum the adapter refuses the requests that wait */
         pending_take_report(p, json_is_true(json_object_get(line, "whole")),
                             json_is_true(json_object_get(line, "joining")));
@@ -204,6 +204,8 @@ static void handle_unavailable_report(struct pacemaker *p, const char *detail)
     if (!p->leads || !model_cluster(p->options->model))
         return;
     record_lost_view(p);
+    if (!p->model_is_broken)
+        record_doubt(p, "last known state: Pacemaker does not answer");
     const struct node *own = model_node(p->options->model, p->options->node_name);
     if (own)
         apply_observation(p, &(struct model_command){.kind = COMMAND_NODE_SEEN,

@@ -85,6 +85,10 @@ static void a_leader_keeps_the_last_states_until_its_pacemaker_knows_them(void *
     start_leading(f);
     report_and_wait(f, "{'report':'state'," SITE_IS("Online") "}]}\n");
     const size_t events = count_changes(f, CHANGE_RESOURCE_STATE);
+    report_and_wait(f, "{'report':'unavailable'}\n");
+    assert_int_equal(health_of_web(f), HEALTH_UNKNOWN);
+    report_and_wait(f, "{'report':'state','whole':true,'quorate':true," SITE_IS("Online") "}]}\n");
+    assert_int_equal(health_of_web(f), HEALTH_WHOLE);
     report_and_wait(f, "{'report':'unavailable'}\n"
                        "{'report':'state','whole':true,'quorate':true,'probing':true," SITE_IS(
                            "Offline") "}]}\n"
