@@ -69,7 +69,8 @@ struct engine_host {
     /* Reports after watch_node() whether that node has been switched off or reset since, so that nothing runs there.
      * The engine withdraws the report when it loses the connection to the fencer. May be NULL. */
     void (*fenced)(void *context, uint32_t node, bool is_fenced);
-    /* Reports a fencing that proves nothing, because it began before watch_node(). May be NULL. */
+    /* Reports a fencing that proves nothing, because it began before watch_node(), or because its device may leave the node
+     * running. May be NULL. */
     void (*fenced_without_proof)(void *context, uint32_t node);
     /* Sends an observation of this node to the leader's request(), which may be this engine's and may run at once. There is
      * no answer, and the command is lost if the cluster takes no changes now. May be NULL. */

@@ -23,11 +23,14 @@ struct proof {
 };
 
 struct fencing_proofs {
-    const struct cluster_snapshot *snapshot;
+    struct cluster_snapshot *snapshot;
     struct report_output *output;
+    void (*changed)(void *context);
+    void *context;
     struct fencer *fencer; /* NULL while not connected */
     struct proof *first;
-    GHashTable *agents; /* agent → whether it only isolates; asking it takes a second */
+    GHashTable *agents;     /* agent → whether it only isolates; asking it takes a second */
+    GHashTable *unreadable; /* agents without metadata; a mark or a fencing asks them again */
 };
 
 static void report_proof(const struct proof *p)
@@ -45,6 +48,8 @@ static bool agent_only_isolates(const struct fencing_proofs *all, const char *ag
     void *known;
     if (g_hash_table_lookup_extended(all->agents, agent, NULL, &known))
         return GPOINTER_TO_INT(known);
+    if (g_hash_table_contains(all->unreadable, agent))
+        return true;
     bool is_automatic = false, resets = false;
     char *text = fencer_read_metadata(all->fencer, agent);
     xmlDoc *doc = text ? xmlReadMemory(text, (int)strlen(text), NULL, NULL,
@@ -54,6 +59,7 @@ static bool agent_only_isolates(const struct fencing_proofs *all, const char *ag
     if (!doc) {
         log_warning("fence_agent_unknown agent=%s reason=%s", log_quote(agent),
                     log_quote("its metadata cannot be read, so its fencing proves nothing"));
+        g_hash_table_add(all->unreadable, g_strdup(agent));
         return true;
     }
     CIB_FOREACH (action, cib_first(xmlDocGetRootElement(doc), "actions"), "action") {
@@ -69,33 +75,46 @@ static bool agent_only_isolates(const struct fencing_proofs *all, const char *ag
 }
 
 /* Devices can be in groups and clones. */
-static bool has_isolating_device(const struct fencing_proofs *all, const xmlNode *parent)
+static const char *find_isolating_agent(const struct fencing_proofs *all, const xmlNode *parent)
 {
     CIB_FOREACH (n, parent, NULL) {
         const char *class = cib_attribute(n, "class"), *agent = cib_attribute(n, "type");
         if (class && agent && strcmp(class, "stonith") == 0 && agent_only_isolates(all, agent))
-            return true;
-        if (!class && has_isolating_device(all, n))
-            return true;
+            return agent;
+        const char *inner = class ? NULL : find_isolating_agent(all, n);
+        if (inner)
+            return inner;
     }
-    return false;
+    return NULL;
+}
+
+/* Returns false if the devices are unknown. */
+static bool review_fence_devices(const struct fencing_proofs *all)
+{
+    const xmlNode *tree = all->snapshot->tree;
+    char **known = &all->snapshot->external.isolating_agent;
+    if (!tree || !all->fencer)
+        return false;
+    const char *agent =
+        find_isolating_agent(all, cib_first(cib_first(tree, "configuration"), "resources"));
+    if (g_strcmp0(agent, *known) != 0) {
+        g_free(*known);
+        *known = g_strdup(agent);
+        all->changed(all->context);
+    }
+    return true;
 }
 
 /* The event does not name the device, so one device that only isolates spoils the proof of all. */
 static bool devices_switch_off(const struct fencing_proofs *all)
 {
-    const xmlNode *tree = all->snapshot->tree;
-    return tree && all->fencer &&
-           !has_isolating_device(all, cib_first(cib_first(tree, "configuration"), "resources"));
+    g_hash_table_remove_all(all->unreadable);
+    return review_fence_devices(all) && !all->snapshot->external.isolating_agent;
 }
 
-static bool is_proof(const struct fencing_proofs *all, const struct fencing_event *e)
+static bool is_successful_fencing(const struct fencing_event *e)
 {
-    if (!e->has_succeeded || (strcmp(e->action, "off") != 0 && strcmp(e->action, "reboot") != 0))
-        return false;
-    if (e->is_manual)
-        return true; /* Pacemaker also acts on the administrator's confirmation */
-    return devices_switch_off(all);
+    return e->has_succeeded && (strcmp(e->action, "off") == 0 || strcmp(e->action, "reboot") == 0);
 }
 
 /* ---- marking ---- */
@@ -193,10 +212,11 @@ void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer)
     }
 }
 
-/* A confirmation is about the present, so it need not wait for a device that is still at work. */
+/* Pacemaker also acts on the administrator's confirmation. That is about the present, so it need
+ * not wait for a device that is still at work. */
 static void take_fencing(struct proof *p, const struct fencing_event *e)
 {
-    if (!p->is_marked && !e->is_manual) {
+    if (!e->is_manual && !(p->is_marked && devices_switch_off(p->all))) {
         report_output_line(p->all->output,
                            json_pack("{s:s, s:s, s:I}", "report", "fencing-unproven", "node", p->id,
                                      "mark", p->number));
@@ -219,17 +239,27 @@ void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event
             continue;
         if (p->is_fenced && !e->is_manual)
             continue;
-        if (is_proof(all, e))
+        if (is_successful_fencing(e))
             take_fencing(p, e);
     }
 }
 
-struct fencing_proofs *fencing_proofs_create(const struct cluster_snapshot *snapshot,
-                                             struct report_output *output)
+void fencing_proofs_state(struct fencing_proofs *all)
+{
+    if (all->first)
+        review_fence_devices(all);
+}
+
+struct fencing_proofs *fencing_proofs_create(struct cluster_snapshot *snapshot,
+                                             struct report_output *output,
+                                             void (*changed)(void *context), void *context)
 {
     struct fencing_proofs *all = g_new0(struct fencing_proofs, 1);
     all->snapshot = snapshot;
     all->output = output;
+    all->changed = changed;
+    all->context = context;
+    all->unreadable = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     all->agents = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return all;
 }
@@ -251,5 +281,7 @@ void fencing_proofs_destroy(struct fencing_proofs *all)
         g_free(p);
     }
     g_hash_table_destroy(all->agents);
+    g_hash_table_destroy(all->unreadable);
+    g_clear_pointer(&all->snapshot->external.isolating_agent, g_free);
     g_free(all);
 }

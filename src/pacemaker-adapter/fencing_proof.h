@@ -12,8 +12,10 @@
 
 struct fencing_proofs;
 
-struct fencing_proofs *fencing_proofs_create(const struct cluster_snapshot *snapshot,
-                                             struct report_output *output);
+/* The module keeps the snapshot's `isolating_agent` current, and calls changed() when it differs. */
+struct fencing_proofs *fencing_proofs_create(struct cluster_snapshot *snapshot,
+                                             struct report_output *output,
+                                             void (*changed)(void *context), void *context);
 void fencing_proofs_destroy(struct fencing_proofs *all); /* accepts NULL */
 
 /* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */
@@ -22,5 +24,6 @@ void fencing_proofs_mark(struct fencing_proofs *all, const char *node, json_int_
 /* Tells the module that the fencer is connected, or with NULL that the connection broke. */
 void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer);
 void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event *e);
+void fencing_proofs_state(struct fencing_proofs *all); /* follows struct cib_events */
 
 #endif

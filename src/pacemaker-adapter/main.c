@@ -149,6 +149,7 @@ static void on_cib_state(void *adapter)
     const struct adapter *a = adapter;
     running_update(a->running);
     request_runner_state_changed(a->requests);
+    fencing_proofs_state(a->proofs);
     risk_watch_state(a->risks);
     idle_watch_state(a->idle);
 }
@@ -205,7 +206,7 @@ static void create_parts(struct adapter *a, unsigned protocol)
     a->heartbeat = service_heartbeat_create(a->connection, a->output);
 
     /* The parts that receive events exist before the connections send the first one. */
-    a->proofs = fencing_proofs_create(&a->snapshot, a->output);
+    a->proofs = fencing_proofs_create(&a->snapshot, a->output, on_report_due, a);
     a->requests = request_runner_create(&a->snapshot, a->connection, a->output);
     a->running = running_create(&a->snapshot, a->connection, a->output);
     a->idle = idle_watch_create(&a->snapshot, a->connection, a->output);

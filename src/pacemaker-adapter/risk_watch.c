@@ -309,8 +309,9 @@ void risk_watch_state(struct risk_watch *w)
     if (!w->leads)
         return;
     review_old_data(w);
-    json_auto_t *outside = json_must(json_pack("[b, b, O?, O?, O?]", s != NULL, e->is_quorate,
-                                               e->members, e->configured, e->fencing_errors));
+    json_auto_t *outside =
+        json_must(json_pack("[b, b, O?, O?, O?, s?]", s != NULL, e->is_quorate, e->members,
+                            e->configured, e->fencing_errors, e->isolating_agent));
     if (!json_equal(outside, w->outside) || (s && s->now >= w->valid_until)) {
         json_decref(w->outside);
         w->outside = json_must(json_deep_copy(outside));

@@ -137,7 +137,7 @@ struct replication_methods {
                   size_t size);
     /* Tells whether the node has been fenced since its service last joined. */
     void (*fenced)(struct replication *r, uint32_t node, bool is_fenced);
-    /* Tells of a fencing that began before that. It changes only explanations. May be NULL. */
+    /* Tells of a fencing that proves nothing. It changes only explanations. May be NULL. */
     void (*fenced_without_proof)(struct replication *r, uint32_t node);
     /* Tells whether this node's engine can work, so that the node may lead. */
     void (*set_able)(struct replication *r, bool is_able);

@@ -292,7 +292,21 @@ class TwoNodes(History):
             history = "stonith_admin", "--history=node2", "--verbose", "--output-as=xml"
             self.until(lambda: 'status="pending"' in self.inside("node1", *history))
             self.comes_back(1)
-        self.wait_until_away("node1", "node2, which was fenced")
+        self.confirm_unproven_fencing()
+
+    def test_fence_device_may_leave_a_node_running(self):
+        """The event does not name the device, so one that is not even started spoils the proof."""
+        self.wait_for_votes()
+        meta = "<meta_attributes id='disks-m'><nvpair id='disks-r' name='target-role' value='Stopped'/></meta_attributes>"
+        device = f"<primitive id='disks' class='stonith' type='fence_unknown'>{meta}</primitive>"
+        self.inside("node1", "cibadmin", "--create", "--scope=resources", "--xml-text", device)
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", "<primitive id='disks'/>")
+        self.until(lambda: re.search("note: fence_unknown .*no events", self.attempt("node1", "check").stdout))
+        lab("kill", "node2", check=True)
+        self.confirm_unproven_fencing()
+
+    def confirm_unproven_fencing(self):
+        self.wait_until_away("node1", "Pacemaker has fenced node2, but it may still run")
         problem = json.loads(self.clusport("node1", "status", "--format", "json"))["problems"][0]
         self.assertEqual([each["kind"] for each in problem["conditions"]], ["fenced-peer"])
         self.inside("node1", "sh", "-c", re.search("'(stonith_admin [^']*)'", problem["advice"])[1])

@@ -28,6 +28,7 @@ struct external_state {
     json_t *is_off;     /* object: name of a node → whether that was a success; may be NULL */
     /* This object maps the name of a node to the error of a fencing, or to "", until a device has fenced the node. */
     json_t *fencing_errors;
+    char *isolating_agent; /* a configured fence agent that may leave a node running, or NULL */
     /* The keys of this object are the ids of nodes that have changed their history since they came back. */
     json_t *heard;
 };

@@ -493,11 +493,17 @@ static void append_id_if(json_t *ids, const char *id, bool applies)
 static json_t *build_cluster_notes(const struct assessment *a)
 {
     g_autofree char *limit = a->q->votes ? votes_explain_journal_limit(a->q->votes) : NULL;
-    if (!limit)
-        return NULL;
-    json_t *notes = json_must(json_array());
-    reason_add(notes, (struct risk_reason){.kind = "journal"}, "%s", limit);
-    return notes;
+    const char *agent = a->q->snapshot->external.isolating_agent;
+    json_auto_t *notes = json_must(json_array());
+    if (limit)
+        reason_add(notes, (struct risk_reason){.kind = "journal"}, "%s", limit);
+    if (agent && a->view.state->fencing && a->q->votes && a->q->votes->count == 2)
+        reason_add(
+            notes, (struct risk_reason){.kind = "journal", .subject = agent},
+            "%s may leave a fenced node running, so after a failover programs get no events "
+            "until that node returns, or you confirm that it is off; a third node avoids this",
+            agent);
+    return json_array_size(notes) > 0 ? json_incref(notes) : NULL;
 }
 
 static json_t *build_assessment(const struct assessment *a, json_t *entries)

@@ -49,6 +49,7 @@ int main(int argc, char *argv[])
                              &until));
     json_auto_t *memory = json_must(json_loads(argc > 3 ? argv[3] : "{}", 0, NULL));
     old_data_update(memory, &snapshot, time(NULL));
+    snapshot.external.isolating_agent = argc > 4 ? argv[4] : NULL;
     struct votes votes;
     json_auto_t *forecast =
         risk_assess(&(struct risk_question){.snapshot = &snapshot,

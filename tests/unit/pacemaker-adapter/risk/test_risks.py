@@ -65,12 +65,12 @@ def levels(*each):
     return "append(configuration fencing-topology(" + " ".join(f"fencing-level(l{i} index={i + 1} {level})" for i, level in enumerate(each)) + "))"
 
 
-def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None):
+def assess(sketch, members=(1, 2, 3), editor=PCS, memory=None, isolating=()):
     cib = make_cib(parse_step(f"cib top(validate-with={SCHEMA} crm_feature_set=3.16.1) " + expand_abbreviations(sketch)).calls)
     votes = "\nExpected votes: 3\nQuorum: 2\nMembership information\n" + "".join(f"{node} 1 address\n" for node in members)
     if TWO in sketch:
         votes = "Expected votes: 2\nQuorum: 1\nFlags: 2Node\n1 1\n2 1\n"
-    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {})],
+    printed = subprocess.run([PROGRAM, votes, editor, json.dumps(memory or {}), *isolating],
                              input=ET.tostring(cib), stdout=subprocess.PIPE, check=True).stdout
     return json.loads(printed)
 
@@ -250,6 +250,13 @@ class Risks(unittest.TestCase):
                 (TWO + device() + "options(priority-fencing-delay=9) rsc_defaults(meta_attributes(d priority=1))", False),
                 (TWO + device("one", pcmk_host_list="node1", delay=5) + device("two", pcmk_host_list="node2"), False)):
             self.assertEqual(["each other" in each["text"] for each in assess(FENCED + sketch)["warnings"]], [True] * can_race, sketch)
+
+    def test_fencing_by_the_disks_stops_the_events_of_two_nodes(self):
+        scsi = ["fence_scsi"]
+        for sketch, isolating, has_note in ((TWO + FENCED, scsi, True), (TWO + FENCED, [], False), (FENCED, scsi, False), (TWO + APP, scsi, False)):
+            forecast = assess(sketch + device(agent="fence_scsi"), isolating=isolating)
+            self.assertEqual(["no events" in each["text"] for each in forecast.get("notes", [])], [True] * has_note, sketch)
+            self.assertNotIn("no events", str(forecast["warnings"]))
 
     def test_unfencing_is_no_fencing(self):
         self.check([(FENCED + device(meta="provides=unfencing"), "node2")])
