@@ -388,6 +388,25 @@ static const struct candidate *find_contender(const struct replica *r,
     return NULL;
 }
 
+/* This node has no HELLO of its own while it is alone, so its disk stands in. */
+static bool is_own_journal_replaced_by(const struct replica *r, const struct candidate *c)
+{
+    const struct candidate own = {.hello = {.formed = true,
+                                            .history = r->disk.history,
+                                            .followed = r->disk.followed,
+                                            .voters = r->last_head.voters}};
+    return is_recovered_from(c, &own);
+}
+
+/* Up to release 1.3.0 only one node of two continues. Returns a member with such a release, or 0. */
+static uint32_t find_old_member(const struct replica *r)
+{
+    for (size_t i = 0; i < r->admission.count; i++)
+        if (!r->admission.candidates[i].hello.keeps_leader)
+            return r->admission.candidates[i].node;
+    return 0;
+}
+
 void admission_describe(const struct replica *r, struct replica_info *info)
 {
     const struct admission *a = &r->admission;
@@ -401,7 +420,11 @@ void admission_describe(const struct replica *r, struct replica_info *info)
     const struct candidate *other = contender ? contender : candidate_of(r, r->primary);
     info->contender = contender ? contender->node : 0;
     info->is_usurped = admission_is_usurped(r);
+    info->is_replaced =
+        contender && (info->is_foreign || info->rival) && is_own_journal_replaced_by(r, contender);
+    info->old_member = voters_are_steady_half(r, v) ? find_old_member(r) : 0;
     info->own = r->own;
+    info->other_node = (other ? other : &a->last_met)->node;
     info->other = (other ? other : &a->last_met)->hello.summary;
     if (other)
         info->cluster_history = other->hello.history;

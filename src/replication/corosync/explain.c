@@ -136,7 +136,7 @@ static char *advise_beside_working_pacemaker(const struct corosync_replication *
 static bool would_fencing_help(const struct corosync_replication *c,
                                const struct replica_info *info)
 {
-    return info->awaits_fencing && !c->leader.lacks_quorum;
+    return info->awaits_fencing && !info->old_member && !c->leader.lacks_quorum;
 }
 
 static bool awaits_confirmation(const struct corosync_replication *c,
@@ -152,12 +152,12 @@ static struct absence explain_awaited_fencing(const struct corosync_replication 
     if (awaits_confirmation(c, info)) {
         const char *name = configured_node_name(c, c->membership.fenced_unproven);
         return (struct absence){
-            text_format("this node waits for %s, which was fenced, but had rejoined during that "
-                        "fencing and so may be running",
-                        name),
             text_format(
-                "if it is switched off, 'stonith_admin --confirm %s' lets this node continue",
-                shell_escaped(name))};
+                "Pacemaker has fenced %s, but it may still run, so programs get no events: a "
+                "fence device only cuts nodes off, or that node rejoined during the fencing",
+                name),
+            text_format("switch %s off, and only then run 'stonith_admin --confirm %s'", name,
+                        shell_escaped(name))};
     }
     list_missing_voters(c, info, &names);
     for (size_t i = 0; i < c->membership.configured_count; i++) {
@@ -244,6 +244,14 @@ static struct absence find_own_absence(const struct corosync_replication *c)
                                             "configured nodes must be present at the first start",
                                             names),
                                 strdup(CHECK_OTHER_NODES)};
+    if (info.old_member && !c->leader.lacks_quorum)
+        return (struct absence){
+            text_format("this node waits for %s, because %s runs ClusPort 1.3.0 or older, with "
+                        "which half of the nodes cannot continue",
+                        names, configured_node_name(c, info.old_member)),
+            text_format("start one of the missing nodes, and upgrade %s afterwards; for nodes that "
+                        "are permanently lost, see 'man clusport'",
+                        configured_node_name(c, info.old_member))};
     if (would_fencing_help(c, &info))
         return explain_awaited_fencing(c, &info);
     if (c->leader.is_engine_able && !c->leader.lacks_quorum && may_have_majority_elsewhere(c))

@@ -51,10 +51,24 @@ bool has_journal_conflict(const struct corosync_replication *c, const struct rep
            (info->contender && (info->elder || !has_majority_here(c, info)));
 }
 
-#define BOTH_CHOICES                                                                               \
-    "compare them, and run one command on this node: 'clusport recover --join --yes' sets this "   \
-    "journal aside and takes the other, or 'clusport recover --keep --yes' makes this one the "    \
-    "cluster's, which the other nodes must then join"
+#define JOIN_CHOICE "'clusport recover --join --yes' sets this journal aside and takes the other"
+#define KEEP_CHOICE                                                                                \
+    "'clusport recover --keep --yes' makes this journal the cluster's, which the other nodes "     \
+    "must then join"
+#define CHOOSE(first, second)                                                                      \
+    "compare them, and run one command on this node: " first ", or " second
+
+/* Within one history the nodes part only by a rollback, and the node that waits has what the others
+ * have lost. A journal of another history is more often a leftover. */
+static const char *advise_on_journals(const struct corosync_replication *c,
+                                      const struct replica_info *info)
+{
+    if (info->is_replaced)
+        return "on this node, " JOIN_CHOICE;
+    if (c->membership.participation == NODE_OUT_AHEAD || info->cluster_history == info->history)
+        return CHOOSE(KEEP_CHOICE, JOIN_CHOICE);
+    return CHOOSE(JOIN_CHOICE, KEEP_CHOICE);
+}
 
 struct absence explain_other_journal(const struct corosync_replication *c,
                                      const struct replica_info *info)
@@ -66,19 +80,27 @@ struct absence explain_other_journal(const struct corosync_replication *c,
                         "older",
                         configured_node_name(c, info->primary)),
             strdup("keep this node's journal, and stop or upgrade clusportd there")};
-    if (c->membership.participation == NODE_OUT_AHEAD)
-        buffer_printf(&text, "this node's journal has changes that the cluster's lacks ");
+    const char *other =
+        info->other_node ? configured_node_name(c, info->other_node) : "the other nodes";
+    buffer_printf(&text, "the journals of %s (this node) and %s have diverged, and ",
+                  configured_node_name(c, c->membership.own_id), other);
+    if (info->is_replaced)
+        buffer_printf(&text, "a recovery or restore has chosen that of %s, in another history ",
+                      other);
+    else if (c->membership.participation == NODE_OUT_AHEAD)
+        buffer_printf(&text, "this one has changes that the other lacks ");
     else if (info->is_foreign)
-        buffer_printf(&text, "this node's journal belongs to another history, not the cluster's ");
+        buffer_printf(&text, "%s leads with another history ", other);
+    else if (membership_has_node(c, info->contender))
+        buffer_printf(&text, "neither has a leader ");
     else
-        buffer_printf(&text, "this node's journal differs from that of %s, %s ",
-                      configured_node_name(c, info->contender),
-                      membership_has_node(c, info->contender) ? "and neither has a leader"
-                                                              : "which is absent now");
+        buffer_printf(&text, "%s is absent now ", other);
     put_both_journals(info, &text);
+    if (!info->is_replaced)
+        buffer_printf(&text, "; a later date does not mean a more complete journal");
     buffer_append(&text, "", 1);
     return (struct absence){buffer_failed(&text) ? NULL : strdup((const char *)text.data),
-                            strdup(BOTH_CHOICES)};
+                            strdup(advise_on_journals(c, info))};
 }
 
 /* ---- the administrator decides ---- */
@@ -172,7 +194,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     if (info.is_foreign) {
         buffer_printf(text,
                       "the cluster has another history, and a leader; 'clusport recover --join' "
-                      "takes part in it, and 'clusport recover --keep' replaces it");
+                      "takes part in it%s",
+                      info.is_replaced ? "" : ", and 'clusport recover --keep' replaces it");
         return ERR_INVALID_STATE;
     }
     if (info.elder || (info.ahead && !has_majority_here(c, &info))) {

@@ -22,6 +22,7 @@ class NewcomerTest(ClusterTest):
         others = [other for other in self.nodes if other is not node]
         for other in others:
             other.await_away("another history")
+            self.assertNotIn("--keep", other.away())
         self.expect_joins(others, value)
 
     def expect_joins(self, nodes, value):
@@ -226,6 +227,8 @@ class TwoNodes(NewcomerTest):
         first.start()
         until(lambda: first.set_value("past"))
         second.start()
+        second.await_away("the journals of node2 (this node) and node1 have diverged")
+        self.assertRegex(second.away(), "a later date does not mean a more complete.*--keep.*--join")
         self.expect_keeps(second, "precious 19")
 
     def test_leftover_has_only_the_keys_of_a_notifier(self):

@@ -63,6 +63,7 @@ static void set_nodes(const char *nodes)
 {
     c = (struct corosync_replication){.host.ended = on_ended,
                                       .replica = (struct replica *)&info,
+                                      .membership.own_id = 1,
                                       .leader.leadership = LEADER_MISSING};
     info = (struct replica_info){.promised = 9, .format = 1};
     end = NOT_ENDED;
@@ -127,7 +128,8 @@ static void test_why_there_is_no_leader(void **state)
         [NODE_OUT_UNTIL_RETRY] = "the disk of this node",
         [NODE_REJOINS] = "the disk of this node",
         [NODE_OUT_OUTDATED] = "the other nodes have a newer version",
-        [NODE_OUT_AHEAD] = "this node's journal has changes that the cluster's lacks"};
+        [NODE_OUT_AHEAD] = "the journals of a (this node) and the other nodes have diverged, and "
+                           "this one has changes"};
     (void)state;
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         set_nodes(cases[i][0]);
@@ -146,7 +148,9 @@ static void test_why_there_is_no_leader(void **state)
     info.elder = 7;
     assert_reason("this node takes the journal of a node that is no longer configured when");
     info.is_foreign = true;
-    assert_reason("this node's journal belongs to another history");
+    info.other_node = 2;
+    assert_reason(
+        "the journals of a (this node) and b have diverged, and b leads with another history");
     c.replica = NULL;
     assert_reason("Corosync is not running");
     set_nodes("vvv");
@@ -166,7 +170,9 @@ static void test_half_awaits_fencings(void **state)
     assert_reason("this node waits for c and d to come back or to be fenced; if they are switched "
                   "off, 'stonith_admin --confirm c && stonith_admin --confirm d' tells");
     c.membership.fenced_unproven = 3;
-    assert_reason("this node waits for c, which was fenced");
+    assert_reason("Pacemaker has fenced c, but it may still run");
+    info.old_member = 2;
+    assert_reason("this node waits for c and d, because b runs ClusPort 1.3.0 or older");
     c.leader.lacks_quorum = true;
     assert_reason("this node waits for c and d, because a majority");
 }
@@ -312,8 +318,8 @@ static void test_keeping_a_journal(void **state)
     info.contender = 3;
     assert_reason("the nodes are electing");
     assert_recovery(DO_IT | KEEP, ERR_INVALID_STATE, NOT_ENDED, "the nodes have not agreed");
-    info.elder = 3;
-    assert_reason("this node's journal differs from that of c, and neither has a leader");
+    info.elder = info.other_node = 3;
+    assert_reason("the journals of a (this node) and c have diverged, and neither has a leader");
     assert_recovery(DO_IT | KEEP | JOIN, ERR_INVALID_PARAMETER, NOT_ENDED, "a node either");
     assert_recovery(KEEP, ERR_SUCCESS, NOT_ENDED, keeps);
     c.jobs.job.kind = JOB_WRITE;

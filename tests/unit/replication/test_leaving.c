@@ -159,7 +159,7 @@ static void a_node_with_a_damaged_or_longer_journal_stays_out(void **state)
         assert_true(!n->group && n->joins == 1 + is_damaged);
         assert_int_equal(n->fatal_error, is_damaged ? -EUCLEAN : 0);
         if (!is_damaged)
-            assert_contains(n->away, "has changes that the cluster's lacks");
+            assert_contains(n->away, "has changes that the other lacks");
         node_stop(n);
     }
 }

@@ -367,7 +367,7 @@ static void a_recovered_history_replaces_the_old_one(void **state)
     node_move(n, 0);
     AWAIT(!leader->leads && n->leads && node_describes(n, "other history") &&
           leader->r->methods->leader(leader->r) == n->id);
-    assert_away(leader, "belongs to another history");
+    assert_away(leader, "a recovery or restore has chosen");
     assert_recover(leader, 0, ERR_INVALID_STATE, "recover --join");
     assert_recover(leader, RECOVER_JOIN, ERR_SUCCESS, "sets its journal aside");
     assert_int_equal(leader->empty_starts, 0);
