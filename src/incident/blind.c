@@ -6,6 +6,7 @@
 
 /* [SUSPENDED_NS, recorded_until_ns], while a new leader waits for a Pacemaker that is starting */
 #define NOTE_START "pacemaker starts"
+#define LONG_ELECTION_MS 40000
 
 void blind_add(struct incidents *t, struct blind_period p)
 {
@@ -24,6 +25,14 @@ static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_n
     return MIN(MAX(t->last_change_ns, noticed_ns - tracker_notice_ms(t) * NS_PER_MS), noticed_ns);
 }
 
+static void list_gap(struct incidents *t, enum blind_reason reason, int64_t began_ns,
+                     const char *text)
+{
+    ledger_append(t, NOTE_GAPS,
+                  json_pack("[I, I, s, s]", (json_int_t)began_ns, (json_int_t)model_time(t->model),
+                            text, blind_reason_name(reason)));
+}
+
 void blind_add_gap(struct incidents *t, enum blind_reason reason, int64_t began_ns,
                    const char *text)
 {
@@ -35,9 +44,7 @@ void blind_add_gap(struct incidents *t, enum blind_reason reason, int64_t began_
     t->term.gap_ms = now_ms - from_ms;
     t->term.blind_since_ms = from_ms;
     blind_add(t, (struct blind_period){reason, from_ms, now_ms, from_ms + starts_ms});
-    ledger_append(t, NOTE_GAPS,
-                  json_pack("[I, I, s, s]", (json_int_t)began_ns, (json_int_t)model_time(t->model),
-                            text, blind_reason_name(reason)));
+    list_gap(t, reason, began_ns, text);
 }
 
 /* Returns whether a group has changed its state or node while no tracker ran. */
@@ -98,6 +105,9 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     } else if (reason == BLIND_NO_MAJORITY) {
         t->term.blind_since_ms = from_ms;
         blind_add(t, (struct blind_period){BLIND_ELECTION, from_ms, now_ms, from_ms});
+        /* Programs got no events meanwhile. The incidents keep their bounds, from the engine's memory. */
+        if (now_ms - from_ms >= LONG_ELECTION_MS)
+            list_gap(t, BLIND_ELECTION, began_ns, "ClusPort had no leader");
     }
 }
 

@@ -108,6 +108,8 @@ class Presence:
         found = [Blindness(widen((step["began"], step["undone"]), HEARTBEAT), {"pause"}, step["nodes"]) for step in self.named("pause")]
         found += [Blindness(widen(span, HEARTBEAT), {"pause"}, self.nodes) for span in self.record["stalls"] if span[1] - span[0] > 1]
         away = [(node, span) for node in self.nodes for span in self.times_away(node, while_leaving=False)]
+        if len(self.nodes) == 2:  # the survivor leads only after the fencing, and a long wait for that is listed
+            found += [Blindness(widen(span, IDLE_HEARTBEAT, TAKEOVER), {"no-leader"}, self.nodes) for _, span in away]
         killed = [(node, (step["began"], step["undone"] + 1)) for step in self.kills(True) for node in step["nodes"]]
         spans = [span for _, span in killed] + [(step["began"], self.recovery(step, node)) for step in self.kills(False) for node in step["nodes"]]
         for (one, first), (other, second) in itertools.permutations(away + killed, 2):
