@@ -16,6 +16,7 @@
 struct joiner {
     const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
+    struct pacing *pacing;
     guint wait; /* source that waits for cibadmin or for the end of the pause, or 0 */
     unsigned pause_ms;
 };
@@ -41,9 +42,11 @@ static void pause_joiner(struct joiner *j, const char *failure)
 
 static void on_cibadmin_exit(GPid pid, gint status, gpointer joiner)
 {
+    struct joiner *j = joiner;
     g_spawn_close_pid(pid);
-    pause_joiner(joiner,
-                 status == 0 ? NULL : "cibadmin failed, or the configuration changed meanwhile");
+    if (status == 0)
+        pacing_note_write(j->pacing);
+    pause_joiner(j, status == 0 ? NULL : "cibadmin failed, or the configuration changed meanwhile");
 }
 
 /* Returns a file in memory with the patch, or -errno. An argument would show the passwords in it. */
@@ -84,15 +87,16 @@ void joiner_advance(struct joiner *j)
     if (j->wait || !j->snapshot->tree || !cluster_snapshot_may_write(j->snapshot))
         return;
     const struct cib_resource *member = joining_find_ready(j->snapshot);
-    if (member)
+    if (member && !pacing_must_wait(j->pacing))
         move_into_group(j, member);
 }
 
 struct joiner *joiner_create(const struct cluster_snapshot *snapshot,
-                             struct cib_connection *connection)
+                             struct cib_connection *connection, struct pacing *pacing)
 {
     struct joiner *j = g_new(struct joiner, 1);
-    *j = (struct joiner){.snapshot = snapshot, .connection = connection, .pause_ms = MIN_PAUSE_MS};
+    *j = (struct joiner){
+        .snapshot = snapshot, .connection = connection, .pacing = pacing, .pause_ms = MIN_PAUSE_MS};
     return j;
 }
 

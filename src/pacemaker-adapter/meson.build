@@ -104,6 +104,7 @@ if has_adapter
     'loss.c',
     'main.c',
     'output.c',
+    'pacing.c',
     'preview.c',
     'recovery.c',
     'request.c',

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "pacemaker-adapter/cib/apply.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
+#include "pacemaker-adapter/pacing.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
@@ -261,6 +262,26 @@ static void announce_step(struct adapter_request *r)
     json_set_text(r->intent, "step", step);
     r->wait = WAIT_STORED;
     report_intent(r);
+}
+
+/* Only the first write waits, so nothing stays half done. The urgent commands complete an earlier
+ * request, or steer what Pacemaker is about to do. */
+static bool must_keep_pause(const struct adapter_request *r)
+{
+    static const char *const urgent[] = {"cancel",      "drop-move", "hold",
+                                         "start-order", "unpark",    NULL};
+    return !r->progress.has_changed && !r->inherited &&
+           !g_strv_contains(urgent, json_field_text(r->in, "command")) &&
+           pacing_must_wait_since(r->runner->pacing,
+                                  r->paused_ms ? r->paused_ms : adapter_now_ms());
+}
+
+static void keep_pause(struct adapter_request *r)
+{
+    if (!r->paused_ms)
+        r->paused_ms = adapter_now_ms();
+    pass_writing_on(r);
+    r->wait = WAIT_PACING;
 }
 
 static void prepare_write(struct adapter_request *r)
@@ -666,6 +687,8 @@ static void advance_request(struct adapter_request *r)
         check_eviction(r);
     else if (r->plan.move && !r->plan.has_forecast && json_object_get(r->in, "group"))
         foresee_move(r);
+    else if (has_write && must_keep_pause(r))
+        keep_pause(r);
     else if (has_write)
         prepare_write(r);
     else if (r->plan.move)
@@ -726,6 +749,15 @@ void adapter_request_start(struct adapter_request *r)
         plan_and_advance(r);
 }
 
+/* The checks of the first step may have other results by now. */
+void adapter_request_start_again(struct adapter_request *r)
+{
+    r->plan.stage = r->progress.stage;
+    g_clear_pointer(&r->cleaned, json_decref);
+    pass_writing_on(r);
+    adapter_request_start(r);
+}
+
 static gboolean on_turn(gpointer context)
 {
     struct adapter_request *r = context;
@@ -752,17 +784,15 @@ void adapter_request_attach(struct adapter_request *r, int64_t number)
         report_intent(r);
     } else if (intent_is_late(r->intent)) {
         answer_request(r, ERR_RPC_S_CALL_FAILED, "the cluster has had no leader for too long");
-    } else { /* the checks of the first step may have other results by now */
-        r->plan.stage = r->progress.stage;
-        g_clear_pointer(&r->cleaned, json_decref);
-        pass_writing_on(r);
-        adapter_request_start(r);
+    } else {
+        adapter_request_start_again(r);
     }
 }
 
 void adapter_request_state_changed(struct adapter_request *r)
 {
-    if (r->wait == WAIT_NONE || r->wait == WAIT_TURN || r->wait == WAIT_WRITER)
+    if (r->wait == WAIT_NONE || r->wait == WAIT_TURN || r->wait == WAIT_PACING ||
+        r->wait == WAIT_WRITER)
         return;
     if (!r->runner->snapshot->tree) {
         interrupt_request(r);

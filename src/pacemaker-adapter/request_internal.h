@@ -12,6 +12,7 @@
 enum request_wait {
     WAIT_NONE,
     WAIT_TURN,     /* an earlier request switches the same objects */
+    WAIT_PACING,   /* Pacemaker needs a pause between writes */
     WAIT_WRITER,   /* another request is writing */
     WAIT_STORED,   /* the service is storing the intent */
     WAIT_RECOVERY, /* Pacemaker is about to respond to a failure */
@@ -42,6 +43,7 @@ struct adapter_request {
     json_t *inherited; /* a step of another adapter that may still happen, or NULL */
     enum request_wait wait;
     guint timer;
+    int64_t paused_ms;             /* beginning of its first WAIT_PACING, or 0 */
     struct scheduler_job *inquiry; /* finds out whether Pacemaker still has work ahead, or NULL */
     bool has_work;                 /* the answer of the last inquiry */
     json_t *cleaned;               /* cleanups whose effect is awaited, or NULL */
@@ -54,6 +56,7 @@ struct request_runner {
     const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
     struct report_output *output;
+    struct pacing *pacing;
     struct upkeep *upkeep;
     struct joiner *joiner;
     struct preview_runner *previews;
@@ -72,7 +75,8 @@ void request_report_answer(const struct request_runner *runner, int64_t number, 
 /* Each of these may free the request. PRE: the snapshot is current. */
 void adapter_request_start(struct adapter_request *r); /* from the beginning, or from `inherited` */
 void adapter_request_attach(struct adapter_request *r, int64_t number);
-void adapter_request_proceed(struct adapter_request *r); /* the service has stored the intent */
+void adapter_request_proceed(struct adapter_request *r);     /* the service has stored the intent */
+void adapter_request_start_again(struct adapter_request *r); /* PRE: it has changed nothing */
 void adapter_request_state_changed(struct adapter_request *r);
 void adapter_request_free(struct adapter_request *r);
 

@@ -132,6 +132,25 @@ static void drop_abandoned_moves(struct request_runner *runner)
     }
 }
 
+/* ---- pauses ---- */
+
+/* Returns the oldest request whose pause is over, or NULL. */
+static struct adapter_request *find_rested_request(const struct request_runner *runner)
+{
+    struct adapter_request *oldest = NULL;
+    for (struct adapter_request *r = runner->newest; r; r = r->next)
+        if (r->wait == WAIT_PACING && !pacing_must_wait_since(runner->pacing, r->paused_ms))
+            oldest = r;
+    return oldest;
+}
+
+static void on_pacing_resumed(void *context)
+{
+    struct request_runner *runner = context;
+    cib_connection_update(runner->connection);
+    request_runner_state_changed(runner);
+}
+
 /* ---- from the other parts ---- */
 
 void request_runner_handle(struct request_runner *runner, const char *line)
@@ -159,10 +178,13 @@ void request_runner_handle(struct request_runner *runner, const char *line)
 
 void request_runner_state_changed(struct request_runner *runner)
 {
+    pacing_note_state(runner->pacing);
     for (struct adapter_request *r = runner->newest, *next; r; r = next) {
         next = r->next;
         adapter_request_state_changed(r);
     }
+    for (struct adapter_request *r; (r = find_rested_request(runner));)
+        adapter_request_start_again(r);
     if (!runner->snapshot->tree)
         return;
     upkeep_constraints(runner->upkeep);
@@ -177,12 +199,14 @@ struct request_runner *request_runner_create(const struct cluster_snapshot *snap
                                              struct report_output *output)
 {
     struct request_runner *runner = g_new(struct request_runner, 1);
+    struct pacing *pacing = pacing_create(snapshot, on_pacing_resumed, runner);
     *runner =
         (struct request_runner){.snapshot = snapshot,
                                 .connection = connection,
                                 .output = output,
-                                .upkeep = upkeep_create(snapshot, connection),
-                                .joiner = joiner_create(snapshot, connection),
+                                .pacing = pacing,
+                                .upkeep = upkeep_create(snapshot, connection, pacing),
+                                .joiner = joiner_create(snapshot, connection, pacing),
                                 .previews = preview_runner_create(snapshot, connection, output),
                                 .answers = json_must(json_object())};
     return runner;
@@ -195,6 +219,7 @@ void request_runner_destroy(struct request_runner *runner)
     preview_runner_destroy(runner->previews);
     joiner_destroy(runner->joiner);
     upkeep_destroy(runner->upkeep);
+    pacing_destroy(runner->pacing);
     json_decref(runner->answers);
     g_free(runner);
 }

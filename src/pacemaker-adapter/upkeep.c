@@ -15,6 +15,7 @@
 struct upkeep {
     const struct cluster_snapshot *snapshot;
     struct cib_connection *connection;
+    struct pacing *pacing;
     GHashTable *ended_moves; /* ids of the constraints to remove */
     char *removal_path;      /* XPath of the constraint that is being removed, or NULL */
     char *closing_epoch;     /* epoch of the write for closed nodes that is under way, or NULL */
@@ -47,19 +48,21 @@ static void clear_leftovers(struct upkeep *u)
     struct cib_edit e;
     if (u->removal_path)
         return;
+    /* The end of a move is the last step of a request, and its constraint can hinder a recovery. */
     const xmlNode *n = find_ended_move(u);
-    if (!n && cluster_snapshot_may_write(u->snapshot))
+    const bool may_tidy = cluster_snapshot_may_write(u->snapshot) && !pacing_must_wait(u->pacing);
+    if (!n && may_tidy)
         n = pause_leftover(u->snapshot);
-    if (!n && cluster_snapshot_may_write(u->snapshot))
+    if (!n && may_tidy)
         n = joining_find_leftover(u->snapshot);
-    if (!n && cluster_snapshot_may_write(u->snapshot))
+    if (!n && may_tidy)
         n = new_group_find_leftover(u->snapshot);
-    if (!n && cluster_snapshot_may_write(u->snapshot))
+    if (!n && may_tidy)
         n = parking_find_leftover(u->snapshot);
     cib_edit_begin(&e, u->snapshot->tree);
     if (n)
         cib_edit_remove(&e, n);
-    if (cluster_snapshot_may_write(u->snapshot))
+    if (may_tidy)
         first_start_remove_leftovers(u->snapshot, &e);
     if (!e.code && e.remove.size > 0)
         u->removal_path = strndup((const char *)e.remove.data, e.remove.size);
@@ -84,7 +87,7 @@ static void on_nodes_closed(int code, void *upkeep)
 }
 
 /* Keeps the constraints of closed nodes up to date. The adapters of all nodes do this, so a write is void if the configuration
- * has changed since it was planned. */
+ * has changed since it was planned. It keeps no pause, in which Pacemaker would put groups there. */
 static void close_nodes(struct upkeep *u)
 {
     const struct cluster_snapshot *snapshot = u->snapshot;
@@ -123,11 +126,12 @@ void upkeep_constraints(struct upkeep *u)
 }
 
 struct upkeep *upkeep_create(const struct cluster_snapshot *snapshot,
-                             struct cib_connection *connection)
+                             struct cib_connection *connection, struct pacing *pacing)
 {
     struct upkeep *u = g_new0(struct upkeep, 1);
     *u = (struct upkeep){.snapshot = snapshot,
                          .connection = connection,
+                         .pacing = pacing,
                          .ended_moves =
                              g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
     return u;

@@ -3,12 +3,13 @@
 #define PACEMAKER_ADAPTER_UPKEEP_H
 
 #include "pacemaker-adapter/cib_connection.h"
+#include "pacemaker-adapter/pacing.h"
 
 /* Makes the writes that no request waits for: they keep ClusPort's own constraints in step with the cluster. */
 struct upkeep;
 
 struct upkeep *upkeep_create(const struct cluster_snapshot *snapshot,
-                             struct cib_connection *connection);
+                             struct cib_connection *connection, struct pacing *pacing);
 void upkeep_destroy(struct upkeep *u); /* PRE: the connection has ended all writes */
 
 /* Notes that the move with this constraint has ended. The next upkeep_constraints() removes the constraint. */

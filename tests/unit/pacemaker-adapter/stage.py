@@ -26,7 +26,7 @@ ERRORS = {int(number): name for name, number in re.findall(
 USUAL_COMMON = {"PendingTimeout": "20000", "IsAlivePollInterval": "0", "RestartAction": "2", "RestartThreshold": "4294967295",
                 "RestartPeriod": "4294967295"}
 
-# Stands for crm_resource, pcs, crmadmin and crm_simulate. A forecast is the input with the next prepared <status>.
+# Stands for crm_resource, pcs, cibadmin, crmadmin and crm_simulate. A forecast is the input with the next prepared <status>.
 TOOL = r"""#!/bin/sh
 PATH=/usr/bin:/bin
 cd "${0%/*}"
@@ -107,7 +107,7 @@ class Stage:
         self.steps = []  # stored steps for which the adapter has no `proceed` yet
         self.is_journal_slow = False
         self.late_write = None
-        for tool in map(pathlib.Path, ("crm_resource", "pcs", "crmadmin", "crm_simulate")):
+        for tool in map(pathlib.Path, ("crm_resource", "pcs", "cibadmin", "crmadmin", "crm_simulate")):
             tool.write_text(TOOL)
             tool.chmod(0o755)
         self.do_tools_exit(0)

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_PACING_H
+#define PACEMAKER_ADAPTER_PACING_H
+
+#include "pacemaker-adapter/adapter.h"
+#include "pacemaker-adapter/snapshot.h"
+
+/* Pacemaker discards the scheduler's result if the configuration has changed meanwhile, so an
+ * unbroken series of writes stops all recovery. This part says when to pause (README.md). */
+struct pacing;
+
+/* resume() is called from the main loop when the time of a pause is over. */
+struct pacing *pacing_create(const struct cluster_snapshot *snapshot, void (*resume)(void *context),
+                             void *context);
+void pacing_destroy(struct pacing *p);
+
+/* Call it with each new state, and when Pacemaker has become unavailable. */
+void pacing_note_state(struct pacing *p);
+/* Counts a write that a tool has made for the adapter, and that has the tool's name in the CIB. */
+void pacing_note_write(struct pacing *p);
+/* Returns whether a write should wait. Ask again at the next state, and in resume(). */
+bool pacing_must_wait(struct pacing *p);
+/* The same for a write that has been waiting since then. Other writes can prolong a pause, and a
+ * queue can meet several, but this wait is limited. */
+bool pacing_must_wait_since(struct pacing *p, int64_t since_ms);
+
+#endif
