@@ -97,6 +97,11 @@ class Owners(Nodes):
         self.inside("node1", "mount", "-o", "ro,noload", device, "/run/files")
         self.assertIn("MOUNTED TWICE", self.clusport("node1", "check", codes=(3,)))
         self.assertIn("MOUNTED TWICE", self.attempt("node1", "status").stdout)
+        for line in "group move web --node node1", "resource restart files":
+            self.assertIn(reason, self.refused("node2", *line.split()))
+        for line in ("group move web --node node2", "resource maintenance files on",
+                     "resource maintenance files off"):
+            self.clusport("node2", *line.split())  # none of these mounts anything
         self.inside("node1", "umount", "/run/files")
 
     def test_mount_by_hand_during_maintenance(self):
@@ -162,9 +167,6 @@ class Owners(Nodes):
         self.inside("node2", "mount", device, "/run/fs")
         online, there = ("group", "online", "gfs", "--wait"), ("--node", "node2")
         self.assertIn("outside the cluster", self.refused("node1", "resource", "online", "fs"))
-        # A failure of the application could come first, and take the group to node1.
-        self.assertIn("outside the cluster", self.refused("node1", *online, *there))
-        self.clusport("node1", "resource", "depend", "fs-app", "fs")
         self.clusport("node1", *online, *there, "--safe")
         self.assertEqual(self.hosts("/run/fs"), ["node2"])
 
@@ -173,23 +175,14 @@ class Owners(Nodes):
         self.clusport("node2", *online)
         self.assertEqual(self.hosts("/run/fs"), ["node2"])
 
-    def test_start_outside_the_group_comes_first(self):
-        device = self.stopped_filesystem("tied")
-        # This makes Pacemaker move "early" to node2 for balance, once that is no longer tied.
-        self.inside("node1", "crm_resource", "--resource", "fencing", "--ban", "--node", "node1")
-        self.addCleanup(self.inside, "node1", "crm_resource", "--resource", "fencing", "--clear")
-        self.dummy("early")
-        self.configure("constraints", '<rsc_order id="first" first="early" then="tied"/>')
-        self.configure("constraints",
-                       '<rsc_colocation id="with" rsc="early" with-rsc="tied" score="INFINITY"/>')
-        self.settle()
-        self.inside("node1", "mount", device, "/run/tied")
-        self.assertIn("outside the cluster", self.refused("node1", "resource", "online", "tied"))
-        self.inside("node1", "cibadmin", "--delete-all", "--force", "--xpath",
-                    "//constraints/*[@id='first' or @id='with']")
-        self.settle()
-        self.clusport("node1", "resource", "online", "tied", "--wait")
-        self.assertEqual(self.hosts("/run/tied"), ["node1"])
+    def test_start_after_its_provider_keeps_the_mount(self):
+        device = self.stopped_filesystem("late")
+        self.clusport("node1", "resource", "depend", "late", "late-app")
+        self.inside("node1", "mount", device, "/run/late")
+        online = "group", "online", "glate", "--wait"
+        self.assertIn("outside the cluster", self.refused("node1", *online, "--node", "node2"))
+        self.clusport("node2", *online, "--node", "node1")
+        self.assertEqual(self.hosts("/run/late"), ["node1"])
 
     def test_start_after_failures_finds_the_mount(self):
         device = self.stopped_filesystem("bad")

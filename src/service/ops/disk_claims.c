@@ -73,8 +73,9 @@ static int add_disk_claim(const struct model *m, const struct resource *r,
                              .is_shareable = is_cluster_file_system(fstype, options)};
     c->name = is_of_directory ? text_format(DISK_MOUNTED_AT "%s", disk_parameter(&d, "directory"))
                               : strdup(device);
+    c->device = strdup(device);
     c->directory = strdup(disk_parameter(&d, "directory"));
-    return c->name && c->directory ? list_claim_nodes(m, c) : -ENOMEM;
+    return c->name && c->device && c->directory ? list_claim_nodes(m, c) : -ENOMEM;
 }
 
 int disk_claims_add_device(const struct model *m, const struct resource *r,
@@ -102,6 +103,7 @@ void disk_claims_fini(struct disk_claims *all)
 {
     DISK_CLAIM_FOREACH (c, all) {
         free(c->name);
+        free(c->device);
         free(c->directory);
         list_fini(&c->nodes);
     }
@@ -157,6 +159,8 @@ static void ask_node_about_claims(struct survey *s, const struct disk_claims *al
     DISK_CLAIM_FOREACH (c, all) {
         if (list_contains(&c->nodes, n))
             survey_note_result(s, json_object_set_new(names, c->name, json_array()));
+        if (q->code == LIST_MOUNTS) /* a mount by hand needs no possible owner */
+            survey_note_result(s, json_object_set_new(names, c->device, json_array()));
     }
     if (json_object_size(names) == 0 && q->code == IDENTIFY_DISKS)
         return;
@@ -200,28 +204,21 @@ const json_t *disk_claim_identities(const struct survey *s, const struct disk_cl
     return json_array_size(identities) > 0 ? identities : NULL;
 }
 
-static bool has_disk_identity(const json_t *identities, const char *wanted)
+static bool have_common_identity(const json_t *a, const json_t *b)
 {
-    for (size_t i = 0; wanted && i < json_array_size(identities); i++) {
-        const char *each = json_string_value(json_array_get(identities, i));
-        if (each && is_same_file_system(wanted, each))
-            return true;
+    for (size_t i = 0; i < json_array_size(a); i++) {
+        const char *here = json_string_value(json_array_get(a, i));
+        for (size_t k = 0; here && k < json_array_size(b); k++) {
+            const char *there = json_string_value(json_array_get(b, k));
+            if (there && is_same_file_system(here, there))
+                return true;
+        }
     }
     return false;
 }
 
-static bool have_common_identity(const json_t *a, const json_t *b)
-{
-    for (size_t i = 0; i < json_array_size(a); i++)
-        if (has_disk_identity(b, json_string_value(json_array_get(a, i))))
-            return true;
-    return false;
-}
-
-/* Returns what the claim would mount on a node, or NULL if that is unknown. A node that is down,
- * or where a volume is not active yet, is expected to see what all others see. */
-static const json_t *expect_claim_identities(const struct survey *s, const struct disk_claim *c,
-                                             const struct node *n)
+const json_t *disk_claim_expect_identities(const struct survey *s, const struct disk_claim *c,
+                                           const struct node *n)
 {
     const json_t *expected = disk_claim_identities(s, c, n);
     if (expected)
@@ -234,12 +231,6 @@ static const json_t *expect_claim_identities(const struct survey *s, const struc
             return NULL; /* each node has its own disk of that name */
     }
     return expected;
-}
-
-bool disk_claim_would_mount(const struct survey *s, const struct disk_claim *c,
-                            const struct node *n, const char *identity)
-{
-    return has_disk_identity(expect_claim_identities(s, c, n), identity);
 }
 
 static bool is_claim_identified(const struct survey *s, const struct disk_claim *c)
@@ -286,11 +277,11 @@ bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
     if (!is_claim_identified(s, a) || !is_claim_identified(s, b))
         return have_same_device_name(a, b);
     for (size_t i = 0; i < a->nodes.count; i++) {
-        const json_t *here = expect_claim_identities(s, a, a->nodes.items[i]);
+        const json_t *here = disk_claim_expect_identities(s, a, a->nodes.items[i]);
         for (size_t k = 0; here && k < b->nodes.count; k++) {
             const struct node *other = b->nodes.items[k];
             if (other != a->nodes.items[i] &&
-                have_common_identity(here, expect_claim_identities(s, b, other)))
+                have_common_identity(here, disk_claim_expect_identities(s, b, other)))
                 return true;
         }
     }

@@ -16,13 +16,14 @@ struct disk_claim {
     const struct resource *resource;
     const struct group *group; /* the group that decides on its node */
     char *name;                /* a name for IDENTIFY_DISKS */
-    char *directory;
+    char *device, *directory;
     struct pointer_list nodes; /* where the resource could mount it */
     bool is_of_directory;
     bool writes;
     bool is_shareable; /* the file system is made for several nodes */
     bool is_planned;   /* the resource gets this device only with the request */
     bool is_requested; /* a request is about to put the claim into effect, or to widen it */
+    bool may_mount;    /* the claim is requested, or a request may restart or move its resource */
 };
 
 struct disk_claims {
@@ -52,9 +53,10 @@ void disk_claims_identify(struct survey *s, const struct disk_claims *all);
 /* Returns the array of identities that a node has given for the claim, or NULL. */
 const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
                                     const struct node *n);
-/* Returns whether the claim is expected to mount this file system on the node. */
-bool disk_claim_would_mount(const struct survey *s, const struct disk_claim *c,
-                            const struct node *n, const char *identity);
+/* Returns what the claim would mount on a node, or NULL if that is unknown. A node that is down,
+ * or where a volume is not active yet, is expected to see what all others see. */
+const json_t *disk_claim_expect_identities(const struct survey *s, const struct disk_claim *c,
+                                           const struct node *n);
 /* Returns whether no node has identified the claim, and one was too slow or too busy for that. */
 bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c);
 /* Returns whether they could clash, and are for one file system. */

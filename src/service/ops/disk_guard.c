@@ -7,8 +7,10 @@
 #include "base/text.h"
 #include "model/colocation.h"
 #include "model/disk.h"
+#include "model/json_text.h"
 #include "model/starts.h"
-#include "service/ops/disk_adoption.h"
+#include "service/node/disk.h"
+#include "service/ops/disk_mounts.h"
 
 /* ---- the disks that a command concerns ---- */
 
@@ -27,6 +29,26 @@ static int list_edited_resources(const struct model *m, const struct model_comma
     if (changes_group)
         return dependency_closure(r, BOTH, ret);
     return resource_holds_disk(r) ? list_append(ret, (void *)r) : 0;
+}
+
+/* Lists the resources that a restart or a move may stop and start again. */
+static int list_interrupted_resources(const struct model *m, const struct model_command *in,
+                                      struct pointer_list *ret)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    if (in->kind == COMMAND_RESTART_RESOURCE && model_resource(m, in->object_id))
+        return dependency_closure(model_resource(m, in->object_id), DEPENDENTS, ret);
+    const bool has_destination = in->kind == COMMAND_ONLINE_GROUP && in->parent_id;
+    if (in->kind != COMMAND_MOVE_GROUP && !has_destination)
+        return 0;
+    const struct group *root = colocation_find_root(m, model_group(m, in->object_id));
+    for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
+        const struct resource *r = e->value;
+        if (resource_is_mount(r) && resource_holds_disk(r) &&
+            colocation_find_root(m, r->group) == root && list_append(ret, e->value) < 0)
+            return -ENOMEM;
+    }
+    return 0;
 }
 
 static bool has_mount_resource(const struct pointer_list *resources)
@@ -60,6 +82,7 @@ static int claim_changed_device(const struct model *m, const struct model_comman
     struct disk_claim *added = &all->items[old_count];
     added->is_planned = true;
     added->is_requested = true;
+    added->may_mount = true;
     for (size_t i = 0; i < old_count; i++)
         if (does_claim_cover(&all->items[i], added))
             added->is_requested = list_contains(&starts->resources, r);
@@ -86,10 +109,12 @@ static int apply_to_claims(const struct model *m, const struct model_command *in
                            struct disk_claims *all)
 {
     _cleanup_(starts_fini) struct starts starts = {0};
-    _cleanup_(list_fini) struct pointer_list edited = {0};
-    if (command_list_starts(m, in, &starts) < 0 || list_edited_resources(m, in, &edited) < 0)
+    _cleanup_(list_fini) struct pointer_list edited = {0}, interrupted = {0};
+    if (command_list_starts(m, in, &starts) < 0 || list_edited_resources(m, in, &edited) < 0 ||
+        list_interrupted_resources(m, in, &interrupted) < 0)
         return -ENOMEM;
-    if (!has_mount_resource(&starts.resources) && !has_mount_resource(&edited))
+    if (!has_mount_resource(&starts.resources) && !has_mount_resource(&edited) &&
+        !has_mount_resource(&interrupted))
         return 0;
     if (all->count == 0 && disk_claims_list(m, all) < 0)
         return -ENOMEM;
@@ -100,6 +125,7 @@ static int apply_to_claims(const struct model *m, const struct model_command *in
             return -ENOMEM;
         if (list_contains(&starts.resources, c->resource) && !c->is_of_directory)
             c->is_requested |= c->resource->o.state != RESOURCE_ONLINE || command_lifts_hold(in);
+        c->may_mount |= c->is_requested || list_contains(&interrupted, c->resource);
     }
     return 0;
 }
@@ -113,17 +139,162 @@ static int list_claims_after(const struct model *m, const struct model_command *
     return e;
 }
 
-/* ---- the verdict ---- */
+/* ---- mounts by hand ---- */
+
+/* A resource must not start on this node, because of a mount by hand. */
+struct barred_start {
+    struct barred_start *next;
+    const char *resource_id, *node_name, *refusal;
+};
 
 struct disk_guard {
     struct request *request;
-    struct disk_adoption *adoptions; /* in the call's arena */
+    struct barred_start *barred; /* a list in the call's arena */
     struct engine_preview preview;
     disk_guard_passed *passed;
     void *context;
     size_t count;
     struct model_command commands[];
 };
+
+static bool has_fail_count_on(const struct resource *r, const struct node *n)
+{
+    const size_t length = strlen(n->o.name);
+    for (const char *at = r->fail_counts; at; at = strchr(at, ' ')) {
+        at += *at == ' ';
+        if (strncmp(at, n->o.name, length) == 0 && at[length] == '=')
+            return true;
+    }
+    return false;
+}
+
+/* Such a cleanup goes from node to node, and the first clean node mounts the disk. A request for a
+ * start keeps a failed resource stopped until all nodes are clean. */
+static bool is_cleanup_with_node_down(const struct disk_guard *g)
+{
+    const struct map *nodes = model_objects(request_model(g->request), OBJECT_NODE);
+    for (const struct map_entry *i = map_first(nodes); i; i = map_next(nodes, i))
+        if (((const struct object *)i->value)->state == NODE_DOWN)
+            return g->commands->kind == COMMAND_CLEAN_UP_RESOURCE;
+    return false;
+}
+
+/* Returns whether a probe finds the mount before any start, which a preview cannot foresee. The
+ * stock agent takes a mount at its directory for its own. */
+static bool is_adopted_by_probe(const struct disk_guard *g, const struct disk_claim *c,
+                                const struct node_mount *m)
+{
+    const struct resource *r = c->resource;
+    const char *rest = m->directory ? path_within(m->directory, c->directory) : NULL;
+    if (resource_is_physical_disk(r) || !rest || strcmp(rest, ".") != 0 ||
+        !node_mount_is_of_claim(m, c))
+        return false;
+    if (pipeline_awaits_probe(g->request->service->pipeline, r->o.id))
+        return true;
+    if (r->o.state != RESOURCE_FAILED || !has_fail_count_on(r, m->node))
+        return false;
+    return g->commands->kind == COMMAND_CLEAN_UP_RESOURCE
+               ? !is_cleanup_with_node_down(g)
+               : command_find_started_group(request_model(g->request), g->commands) != NULL;
+}
+
+/* A device that is too busy to show its identity is taken for a shared one. */
+static bool does_mount_bar_node(const struct survey *s, const struct disk_claim *c,
+                                const struct node_mount *m, const struct node *n)
+{
+    if (c->is_shareable || m->is_shareable || (!c->writes && !m->writes))
+        return false;
+    if (n->o.state == NODE_DOWN || (n == m->node && !resource_is_physical_disk(c->resource)))
+        return false;
+    if (m->is_hung && !*m->identity)
+        return node_mount_is_of_claim(m, c);
+    const json_t *identities = disk_claim_expect_identities(s, c, n);
+    for (size_t i = 0; i < json_array_size(identities); i++)
+        if (node_mount_is_of_disk(m, c, json_string_value(json_array_get(identities, i))))
+            return true;
+    return false;
+}
+
+/* Returns whether a start is refused without a preview. A stopped Physical Disk has no node left. The
+ * preview would miss a resource that was unmounted in maintenance, and is recovered on its node. */
+static bool is_refused_at_once(const struct disk_guard *g, const struct disk_claim *c,
+                               const struct node_mounts *mounts, const struct node *n)
+{
+    const struct resource *r = c->resource;
+    const bool is_online = r->o.state == RESOURCE_ONLINE;
+    if (command_lifts_hold(g->commands))
+        return is_online && resource_node(r) == n && !node_mounts_find_own(mounts, r);
+    return is_cleanup_with_node_down(g) ||
+           (resource_is_physical_disk(r) && c->is_requested && !is_online);
+}
+
+static uint32_t bar_starts_of_claim(const struct survey *s, const struct disk_claim *c,
+                                    const struct node_mounts *mounts, const struct node_mount *m)
+{
+    struct disk_guard *g = s->context;
+    struct request *r = g->request;
+    _cleanup_free_ char *refusal =
+        text_format("'%s' cannot use its disk: %s has mounted it outside the cluster, %s, and "
+                    "mounting it on two nodes would corrupt it; unmount it there",
+                    c->resource->o.name, m->node->o.name, m->place);
+    for (size_t i = 0; i < c->nodes.count; i++) {
+        const struct node *n = c->nodes.items[i];
+        if (!does_mount_bar_node(s, c, m, n) || is_adopted_by_probe(g, c, m))
+            continue;
+        struct barred_start *b = refusal ? request_alloc(r, sizeof(*b)) : NULL;
+        if (!b)
+            return ERR_NOT_ENOUGH_MEMORY;
+        if (n != m->node && is_refused_at_once(g, c, mounts, n)) {
+            request_explain(r, "%s", refusal);
+            return ERR_SHARING_VIOLATION;
+        }
+        *b = (struct barred_start){.next = g->barred,
+                                   .resource_id = request_text(r, c->resource->o.id),
+                                   .node_name = request_text(r, n->o.name),
+                                   .refusal = request_text(r, refusal)};
+        g->barred = b;
+        if (!b->resource_id || !b->node_name || !b->refusal)
+            return ERR_NOT_ENOUGH_MEMORY;
+    }
+    return ERR_SUCCESS;
+}
+
+static uint32_t judge_mounts_by_hand(const struct survey *s, const struct disk_claims *all)
+{
+    _cleanup_(node_mounts_fini) struct node_mounts mounts = {0};
+    uint32_t code = node_mounts_list(s, all, &mounts) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
+    DISK_CLAIM_FOREACH (c, all) {
+        NODE_MOUNT_FOREACH (m, &mounts) {
+            if (!code && c->may_mount && !c->is_of_directory && m->is_by_hand)
+                code = bar_starts_of_claim(s, c, &mounts, m);
+        }
+    }
+    return code;
+}
+
+static uint32_t judge_previewed_starts(const struct disk_guard *g, const char *preview)
+{
+    json_auto_t *parsed = NULL;
+    const json_t *action;
+    size_t i;
+    if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    json_array_foreach (json_object_get(parsed, "actions"), i, action) {
+        const char *name = json_string_value(json_object_get(action, "resource"));
+        const char *to = json_string_value(json_object_get(action, "to"));
+        const struct resource *r =
+            name && to ? model_resource(request_model(g->request), name) : NULL;
+        for (const struct barred_start *b = g->barred; r && b; b = b->next) {
+            if (strcmp(r->o.id, b->resource_id) == 0 && text_equal(to, b->node_name)) {
+                request_explain(g->request, "%s", b->refusal);
+                return ERR_SHARING_VIOLATION;
+            }
+        }
+    }
+    return ERR_SUCCESS;
+}
+
+/* ---- two owners, and the verdict ---- */
 
 static bool could_have_rival(const struct disk_claims *all, const struct disk_claim *requested)
 {
@@ -137,74 +308,10 @@ static bool could_have_rival(const struct disk_claims *all, const struct disk_cl
 static bool could_request_clash(const struct disk_claims *all)
 {
     DISK_CLAIM_FOREACH (c, all) {
-        if (c->is_requested && (!c->is_shareable || could_have_rival(all, c)))
+        if (c->may_mount && (!c->is_shareable || could_have_rival(all, c)))
             return true;
     }
     return false;
-}
-
-/* Pacemaker chooses the node, and tries the next after a failure. So each possible owner counts. A
- * device that is too busy to show its identity is taken for a shared one. */
-static bool could_mount_elsewhere(const struct survey *s, const struct disk_claim *c,
-                                  const struct node_mount *m)
-{
-    const bool is_unidentified = m->is_hung && !*m->identity && node_mount_is_of_claim(m, c);
-    if (c->is_shareable || m->is_shareable)
-        return false;
-    if (!c->writes && !m->writes)
-        return false;
-    for (size_t i = 0; i < c->nodes.count; i++) {
-        const struct node *n = c->nodes.items[i];
-        if (n == m->node || n->o.state == NODE_DOWN)
-            continue;
-        if (is_unidentified || disk_claim_would_mount(s, c, n, m->identity))
-            return true;
-    }
-    return false;
-}
-
-/* Refuses the request, unless the claim may adopt the mount. For a start, a preview decides later. */
-static uint32_t judge_rival_mount(struct disk_guard *g, const struct disk_claim *c,
-                                  const struct node_mount *m)
-{
-    struct request *r = g->request;
-    const bool can_adopt = disk_claim_can_adopt(c, m);
-    if (can_adopt && command_probes_first(r, g->commands, c->resource, m->node))
-        return ERR_SUCCESS;
-    _cleanup_free_ char *refusal =
-        text_format("'%s' cannot use its disk: %s has mounted it outside the cluster, %s, and "
-                    "mounting it on two nodes would corrupt it; unmount it there",
-                    c->resource->o.name, m->node->o.name, m->place);
-    if (!refusal)
-        return ERR_NOT_ENOUGH_MEMORY;
-    if (!can_adopt || !command_find_started_group(request_model(r), g->commands)) {
-        request_explain(r, "%s", refusal);
-        return ERR_SHARING_VIOLATION;
-    }
-    struct disk_adoption *a = request_alloc(r, sizeof(*a));
-    if (!a)
-        return ERR_NOT_ENOUGH_MEMORY;
-    *a = (struct disk_adoption){.next = g->adoptions,
-                                .resource_id = request_text(r, c->resource->o.id),
-                                .node_name = request_text(r, m->node->o.name),
-                                .refusal = request_text(r, refusal)};
-    g->adoptions = a;
-    return a->resource_id && a->node_name && a->refusal ? ERR_SUCCESS : ERR_NOT_ENOUGH_MEMORY;
-}
-
-static uint32_t judge_mounts_by_hand(const struct survey *s, const struct disk_claims *all)
-{
-    _cleanup_(node_mounts_fini) struct node_mounts mounts = {0};
-    uint32_t code = ERR_SUCCESS;
-    if (node_mounts_list(s, all, &mounts) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    NODE_MOUNT_FOREACH (m, &mounts) {
-        DISK_CLAIM_FOREACH (c, all) {
-            if (!code && m->is_by_hand && c->is_requested && could_mount_elsewhere(s, c, m))
-                code = judge_rival_mount(s->context, c, m);
-        }
-    }
-    return code;
 }
 
 /* Appends the ids of the claim's rivals that are offline, and refuses the request for any other. */
@@ -268,7 +375,7 @@ static void on_guard_previewed(struct engine_preview *preview, uint32_t code, co
     if (!g->request->service->rpc)
         code = ERR_CLUSTER_NODE_SHUTTING_DOWN;
     else if (!code)
-        code = disk_adoptions_judge(g->request, g->adoptions, text);
+        code = judge_previewed_starts(g, text);
     else if (text && *text)
         request_explain(g->request, "%s", text);
     end_disk_guard(g, code);
@@ -280,7 +387,7 @@ static void on_guard_surveyed(struct survey *s)
     uint32_t code = survey_error(s);
     if (!code)
         code = judge_guarded_commands(s, g);
-    if (code || !g->adoptions) {
+    if (code || !g->barred) {
         end_disk_guard(g, code);
         return;
     }

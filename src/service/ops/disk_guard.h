@@ -4,8 +4,8 @@
 
 #include "service/request.h"
 
-/* Refuses requests that would give a file system a second owner on another node. A mount by hand
- * is an owner too. */
+/* Refuses requests that would give a file system a second owner on another node, or would mount it
+ * on another node than the one that has it mounted by hand. */
 
 typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
                                void *context);

@@ -12,6 +12,31 @@ bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim 
     return json_object_get(m->names, c->name) && list_contains(&c->nodes, m->node);
 }
 
+bool node_mount_is_of_disk(const struct node_mount *m, const struct disk_claim *c,
+                           const char *identity)
+{
+    if (!identity || !is_same_file_system(identity, m->identity))
+        return false;
+    /* Images on different file systems can have one inode, so that proves nothing. */
+    const bool has_storage_id = strchr(identity, ' ') && !strstr(identity, " inode:");
+    return json_object_get(m->names, c->device) ||
+           (has_storage_id && strcasecmp(identity, m->identity) == 0);
+}
+
+const struct node_mount *node_mounts_find_own(const struct node_mounts *all,
+                                              const struct resource *r)
+{
+    DISK_CLAIM_FOREACH (c, all->claims) {
+        if (c->resource != r || !c->is_of_directory || r->o.state != RESOURCE_ONLINE)
+            continue;
+        NODE_MOUNT_FOREACH (m, all) {
+            if (node_mount_is_of_claim(m, c))
+                return m;
+        }
+    }
+    return NULL;
+}
+
 /* A node is asked only for the directories of its active resources. One may have stopped since. */
 static bool was_at_active_directory(const struct node_mount *m)
 {
@@ -45,8 +70,7 @@ static bool is_mounted_by_hand(const struct node_mount *m, const struct disk_cla
     return has_failed_resource || !was_at_active_directory(m);
 }
 
-static int node_mounts_append(struct node_mounts *all, const struct node *n, const json_t *answer,
-                              const struct disk_claims *claims)
+static int node_mounts_append(struct node_mounts *all, const struct node *n, const json_t *answer)
 {
     struct node_mount m = {.node = n,
                            .identity = json_string_value(json_object_get(answer, "identity")),
@@ -60,7 +84,7 @@ static int node_mounts_append(struct node_mounts *all, const struct node *n, con
                            .is_noted = json_is_true(json_object_get(answer, "is_noted"))};
     if (!m.identity || !m.place)
         return 0;
-    m.is_by_hand = is_mounted_by_hand(&m, claims);
+    m.is_by_hand = is_mounted_by_hand(&m, all->claims);
     struct node_mount *items = reallocarray(all->items, all->count + 1, sizeof(*items));
     if (!items)
         return -ENOMEM;
@@ -74,10 +98,11 @@ int node_mounts_list(const struct survey *s, const struct disk_claims *claims,
 {
     const char *name;
     const json_t *answer;
+    ret->claims = claims;
     json_object_foreach (s->mounts, name, answer) {
         const struct node *n = model_node(survey_model(s), name);
         for (size_t i = 0; n && i < json_array_size(answer); i++)
-            if (node_mounts_append(ret, n, json_array_get(answer, i), claims) < 0)
+            if (node_mounts_append(ret, n, json_array_get(answer, i)) < 0)
                 return -ENOMEM;
     }
     return 0;

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/text.h"
 #include "model/disk.h"
-#include "service/node/disk.h"
 #include "service/ops/disk_mounts.h"
 
 static bool is_held_pair(const struct disk_claim *a, const struct disk_claim *b)
@@ -63,6 +62,7 @@ static void survey_report_owners(struct survey *s, const struct disk_claims *all
 
 /* Returns a mount by hand on another node that clashes with this mount, or NULL. */
 static const struct node_mount *find_second_mount(const struct node_mounts *mounts,
+                                                  const struct disk_claim *c,
                                                   const struct node_mount *first)
 {
     NODE_MOUNT_FOREACH (m, mounts) {
@@ -70,7 +70,7 @@ static const struct node_mount *find_second_mount(const struct node_mounts *moun
             continue;
         if (m->is_shareable && first->is_shareable)
             continue;
-        if ((m->writes || first->writes) && is_same_file_system(m->identity, first->identity))
+        if ((m->writes || first->writes) && node_mount_is_of_disk(m, c, first->identity))
             return m;
     }
     return NULL;
@@ -83,7 +83,7 @@ static bool survey_report_second_mount(struct survey *s, const struct disk_claim
     const char *name = c->resource->o.name;
     NODE_MOUNT_FOREACH (m, mounts) {
         const struct node_mount *second =
-            node_mount_is_of_claim(m, c) ? find_second_mount(mounts, m) : NULL;
+            node_mount_is_of_claim(m, c) ? find_second_mount(mounts, c, m) : NULL;
         if (!second)
             continue;
         _cleanup_free_ char *text =
@@ -97,22 +97,6 @@ static bool survey_report_second_mount(struct survey *s, const struct disk_claim
     return false;
 }
 
-/* Returns the mount of a resource that is online, or NULL. */
-static const struct node_mount *find_mount_of_resource(const struct resource *r,
-                                                       const struct disk_claims *all,
-                                                       const struct node_mounts *mounts)
-{
-    DISK_CLAIM_FOREACH (c, all) {
-        if (c->resource != r || !c->is_of_directory || r->o.state != RESOURCE_ONLINE)
-            continue;
-        NODE_MOUNT_FOREACH (m, mounts) {
-            if (node_mount_is_of_claim(m, c))
-                return m;
-        }
-    }
-    return NULL;
-}
-
 /* Releases up to 1.2 mounted such a disk read-only, and it keeps running after an upgrade. */
 static void survey_note_protected_disks(struct survey *s, const struct disk_claims *all,
                                         const struct node_mounts *mounts)
@@ -124,7 +108,7 @@ static void survey_note_protected_disks(struct survey *s, const struct disk_clai
         const struct resource *r = c->resource;
         if (c->is_of_directory || !c->writes || !resource_is_physical_disk(r))
             continue;
-        const struct node_mount *m = find_mount_of_resource(r, all, mounts);
+        const struct node_mount *m = node_mounts_find_own(mounts, r);
         if (!m || !m->needs_ro)
             continue;
         _cleanup_free_ char *text =

@@ -90,12 +90,14 @@ class Owners(ClusterTest):
         self.addCleanup(subprocess.run, ["umount", folder], check=True)
         return folder
 
-    def start(self, *resources):
+    def start(self, *resources, to="node1"):
+        """Each preview says that all resources go to the node `to`."""
+        actions = [{"action": "start", "resource": r["name"], "to": to} for r in resources]
         for node in self.nodes:
             node.prefix = ["unshare", "--mount", "sh", "-c",
                            f'mount --bind {node.folder}/dev "$0" && exec "$@"', self.own]
             node.variables.update(TEST_STATE=", " + json.dumps(with_groups(*resources))[1:-1],
-                                  TEST_GRANTS="1")
+                                  TEST_GRANTS="1", TEST_ACTIONS=json.dumps(actions)[1:-1])
             node.types = f"{SOURCE}/agents/types"
         self.start_all()
         self.granted(f"wait --for exists resource {resources[-1]['name']}")
@@ -169,16 +171,55 @@ class Owners(ClusterTest):
         self.mount(gfs)
         folder = self.mount(filled)
         copy = self.attach(shutil.copy(self.image, f"{self.folder}/copy"))
-        self.start(disk("a", self.attach(self.image)), disk("b", filled), disk("free", free),
+        self.start(disk("a", self.name("link", *[filled] * 3)), disk("b", filled),
+                   disk("free", free),
                    disk("ro", read, options="ro"), disk("rw", read), disk("copy", copy),
                    disk("gfs", gfs, fstype="gfs2"))
         self.refused("resource online a", "group online Gb --dry-run",
                      reason=f"has mounted it outside the cluster, at {folder},")
         self.refused("resource online rw", reason="outside the cluster")
-        self.expect_check(3, [f"the file system of b is MOUNTED TWICE, on node1 at {folder} "
-                              f"and on node2 at {folder}"])
+        self.expect_check(3, [f"the file system of {name} is MOUNTED TWICE, on node1 at {folder} "
+                              f"and on node2 at {folder}" for name in "ab"])
         self.nodes[2].kill()
         self.granted(*(f"resource online {name}" for name in ("free", "ro", "gfs", "copy")))
+
+    def test_mount_by_hand_bars_only_starts_on_other_nodes(self):
+        """Only on node3 the names stand for the mounted devices."""
+        def on_node3(name):
+            device = self.create()
+            self.mount(device)
+            return self.name(name, *[self.attach(self.image)] * 2, device)
+        physical = {"agent": "ocf:clusport:physical-disk"}
+        self.start(disk("fs", on_node3("fs")), disk("run", on_node3("run"), "1"),
+                   {**disk("pd", on_node3("pd"), owners="3"), **physical},
+                   {**disk("pd1", on_node3("pd1"), "1"), **physical}, to="node3")
+        self.granted("group online Gfs", "group move Grun --node node3")
+        self.refused("group online Gpd", "group move Gpd1 --node node3",
+                     reason="node3 has mounted it outside the cluster")
+
+    def test_move_and_restart_are_starts(self):
+        shared = self.create()
+        self.mount(shared)
+        self.start(disk("a", self.name("far", *[self.attach(self.image)] * 2, shared), "1",
+                        owners="12"),
+                   {**disk("app", "none", "1", "Ga"), "depends": [guid("a")]}, to="node2")
+        self.refused("group move Ga --node node2", "group move Ga", "group online Ga --node node2",
+                     "resource set a options=noatime", reason="node3 has mounted it outside")
+        self.assertEqual(list(map(self.restart, ("a", "app"))), [SHARING_VIOLATION, 0])
+        self.granted("group online Ga", "group offline Ga", "node pause node1 --drain")
+
+    def test_snapshot_is_another_disk(self):
+        """A second device for the image has the same identity, like a snapshot without a WWID."""
+        device = self.create()
+        self.mount(device)
+        snapshot_of = self.attach(self.image)
+        self.start(disk("a", self.name("primary", device), "1", "G"),
+                   disk("b", snapshot_of, of="G"), disk("tag", f"UUID={self.uuid}", of="G"))
+        self.granted("resource online b")
+        self.refused("resource online tag", reason="outside the cluster")
+        until(self.check, "the check")
+        self.assertEqual([text.split(" is ")[0] for text in self.check()[1]],
+                         ["the file system of tag"])
 
     def test_mount_that_no_table_shows(self):
         if os.readlink("/proc/self/ns/pid") != "pid:[4026531836]":
