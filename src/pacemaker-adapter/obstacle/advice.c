@@ -91,6 +91,46 @@ static struct obstacle_advice advise_meta(const struct obstacle_search *s, const
                         shell_escaped(find_owner_of_meta(s, name)), name, value)};
 }
 
+static bool is_node_absent(const struct cib_node *n)
+{
+    return !n->online || n->stopping;
+}
+
+static bool has_resource_of_group(const struct cib_node *n, const struct cib_group *g)
+{
+    for (const struct cib_resource *r = n->in->resources;
+         r < n->in->resources + n->in->resource_count; r++)
+        for (size_t i = 0; i < r->node_count; i++)
+            if (r->nodes[i] == n && (!g || r->in == g))
+                return true;
+    return false;
+}
+
+/* Without fencing, Pacemaker does not show what an absent node has left running. */
+const struct cib_node *obstacle_find_absent_host(const struct cluster_state *s,
+                                                 const struct cib_group *g)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        const bool is_suspect = n->kind == CIB_NODE_MEMBER && (!g || !s->fencing);
+        if (is_node_absent(n) && !n->internal && (is_suspect || has_resource_of_group(n, g)))
+            return n;
+    }
+    return NULL;
+}
+
+/* Replaces the command by a sentence if `absent` is not NULL. */
+static struct obstacle_advice defer_advice(struct obstacle_advice advice,
+                                           const struct cib_node *absent)
+{
+    if (!absent || !advice.text)
+        return advice;
+    _cleanup_free_ char *text = advice.text;
+    free(advice.command);
+    return (struct obstacle_advice){
+        .is_predicate = advice.is_predicate,
+        .text = text_format("%s; end that only while Pacemaker runs on %s", text, absent->name)};
+}
+
 /* Without the name of a set, crm_attribute deletes nothing if several sets have the option. */
 static struct obstacle_advice advise_cluster_maintenance(const struct obstacle_search *s)
 {
@@ -113,12 +153,14 @@ struct obstacle_advice obstacle_advise_node(const struct cluster_state *state, c
     const struct obstacle_search s = obstacle_search_for(state, cib, NULL);
     const bool is_transient = obstacle_option(&s, cib_first(n->state, "transient_attributes"),
                                               "instance_attributes", "maintenance");
-    if (cib_true(cib_node_attribute(n, "maintenance"), false))
-        return (struct obstacle_advice){
+    if (cib_true(cib_node_attribute(n, "maintenance"), false)) {
+        const struct obstacle_advice advice = {
             .text = text_format("%s is in maintenance", n->name),
             .command =
                 text_format("crm_attribute --node %s --name maintenance %s--delete",
                             shell_escaped(n->name), is_transient ? "--lifetime reboot " : "")};
+        return defer_advice(advice, is_node_absent(n) ? n : NULL);
+    }
     /* A remote node is in maintenance while its connection is unmanaged. */
     for (size_t i = 0; i < state->resource_count; i++) {
         const struct cib_resource *r = &state->resources[i];
@@ -138,15 +180,11 @@ struct obstacle_advice obstacle_advise_node(const struct cluster_state *state, c
     return (struct obstacle_advice){0};
 }
 
-struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *state,
-                                                 const xmlNode *cib, const struct cib_resource *r)
+static struct obstacle_advice advise_unmanaged_resource(const struct cluster_state *state,
+                                                        const xmlNode *cib,
+                                                        const struct cib_resource *r)
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, r);
-    if (state->maintenance)
-        return advise_cluster_maintenance(&s);
-    for (size_t i = 0; i < r->node_count; i++)
-        if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
-            return obstacle_advise_node(state, cib, r->nodes[i]);
     if (r->orphan) {
         const char *option = obstacle_cluster_option(state, "stop-removed-resources")
                                  ? "stop-removed-resources"
@@ -168,6 +206,19 @@ struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *sta
     if (cib_true(obstacle_meta(&s, obstacle_element_of(&s, r), "maintenance"), false))
         return advise_meta(&s, "in maintenance", "maintenance", "false");
     return advise_meta(&s, "unmanaged", "is-managed", "true");
+}
+
+struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *state,
+                                                 const xmlNode *cib, const struct cib_resource *r)
+{
+    const struct obstacle_search s = obstacle_search_for(state, cib, r);
+    if (state->maintenance)
+        return defer_advice(advise_cluster_maintenance(&s), obstacle_find_absent_host(state, NULL));
+    for (size_t i = 0; i < r->node_count; i++)
+        if (r->nodes[i]->maintenance && !r->nodes[i]->internal)
+            return obstacle_advise_node(state, cib, r->nodes[i]);
+    return defer_advice(advise_unmanaged_resource(state, cib, r),
+                        obstacle_find_absent_host(state, r->in));
 }
 
 char *obstacle_explain_unmanaged(const struct cluster_state *state, const xmlNode *cib,

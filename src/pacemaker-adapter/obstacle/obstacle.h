@@ -75,6 +75,10 @@ struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *s, 
 /* Does the same for a node in maintenance. */
 struct obstacle_advice obstacle_advise_node(const struct cluster_state *s, const xmlNode *cib,
                                             const struct cib_node *n);
+/* Returns a node on which Pacemaker does not run or is stopping, and which may still run a resource of the group, or of any group
+ * if that is NULL. Once Pacemaker manages that resource again, it fences the node, or without fencing starts a second copy. */
+const struct cib_node *obstacle_find_absent_host(const struct cluster_state *s,
+                                                 const struct cib_group *g);
 
 /* Returns whether a move or a ban has left the constraint with this id behind. Advice may delete only such a constraint: any other
  * is part of the cluster's design, and may protect data. */

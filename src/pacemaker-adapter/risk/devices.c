@@ -117,7 +117,9 @@ static bool can_use_device(const struct device_search *s, const struct obstacle_
                 ? g_strdup_printf("clusport group online %s",
                                   shell_escaped_name(obstacle_element_name(r->in->xml)))
                 : g_strdup_printf("clusport resource online %s", shell_escaped_name(name));
-        reason_add(s->reasons, (struct risk_reason){.kind = "fencing", .remedy = remedy},
+        /* The start of an unmanaged resource is refused. */
+        reason_add(s->reasons,
+                   (struct risk_reason){.kind = "fencing", .remedy = r->managed ? remedy : NULL},
                    "the fence device %s is disabled", name);
         return false;
     }

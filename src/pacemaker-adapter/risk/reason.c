@@ -39,12 +39,12 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
 
 /* ---- commands ---- */
 
-/* Returns NULL for a replica. A stopped instance of a clone has no name that `clusport` is sure to know, and a connection has none
- * at all. */
+/* Returns NULL for a replica, and for a node that a cleanup cannot reach. A stopped instance of a clone has no name that `clusport`
+ * is sure to know, and a connection has none at all. */
 static char *command_to_clean_up(const struct risk_view *view, const struct cib_resource *r,
                                  const struct cib_node *n)
 {
-    if (obstacle_is_replica(view->state, view->cib, r))
+    if (!n->online || obstacle_is_replica(view->state, view->cib, r))
         return NULL;
     if (r->is_instance || r->part != CIB_PART_RESOURCE)
         return g_strdup_printf("crm_resource --cleanup --resource %s --node %s",
@@ -119,7 +119,7 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
         reason_add(reasons, reason, "%s failed %s", name, f.count == 1 ? "once" : "twice");
     else
         reason_add(reasons, reason, "%s failed %d times", name, (int)f.count);
-    if (!remedy)
+    if (obstacle_is_replica(view->state, view->cib, r))
         add_replica_caution(reasons, r, n);
 }
 
@@ -176,8 +176,11 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                    *user ? "" : "the constraint ", *user ? user : id);
 }
 
+/* Returns NULL for a node that is down, which the service does not resume. */
 static char *command_to_end_pause(const struct cib_node *n)
 {
+    if (!n->online)
+        return NULL;
     if (n->standby &&
         cib_option_xml(cib_first(n->state, "transient_attributes"), PARAMETERS, "standby"))
         return g_strdup_printf("crm_attribute --node %s --name standby --lifetime reboot --delete",
@@ -196,7 +199,7 @@ static void add_standby_by_failure(json_t *reasons, const struct risk_view *view
     g_autofree char *remedy = command_to_clean_up(view, &failed, n);
     reason_add(reasons, (struct risk_reason){.kind = "standby", .node = n, .remedy = remedy},
                "the node is in standby, because %s failed", n->failed_resource);
-    if (!remedy)
+    if (obstacle_is_replica(view->state, view->cib, &failed))
         add_replica_caution(reasons, &failed, n);
 }
 
@@ -302,7 +305,8 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
     g_autofree char *remedy = NULL;
     if (view->state->maintenance) {
         reason.kind = "maintenance";
-        reason.remedy = "clusport cluster maintenance off";
+        if (!obstacle_find_absent_host(view->state, NULL))
+            reason.remedy = "clusport cluster maintenance off";
         reason_add(reasons, reason, "the cluster is in maintenance mode");
     } else if (r->blocked && r->failed && r->owner) {
         reason.kind = "failures";
@@ -310,7 +314,7 @@ void reason_add_unmanaged(json_t *reasons, const struct risk_view *view,
         remedy = command_to_clean_up(view, r, r->owner);
         reason.remedy = remedy;
         reason_add(reasons, reason, "%s has been blocked since it failed", name);
-        if (!remedy)
+        if (obstacle_is_replica(view->state, view->cib, r))
             add_replica_caution(reasons, r, r->owner);
     } else if (r->blocked) { /* is-managed would not end this */
         reason_add(reasons, reason, "Pacemaker has blocked %s", name);

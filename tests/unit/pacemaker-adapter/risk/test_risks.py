@@ -129,6 +129,18 @@ class Risks(unittest.TestCase):
         group = forecast(APP + "permanent(1 maintenance=true) $fencing")["app"]
         self.assertEqual((group["would_run_on"], group["reasons"][0]["kind"]), (None, "maintenance"))
 
+    def test_no_remedy_fences_or_needs_an_absent_node(self):
+        """Each CIB has its remedy while node2 is up."""
+        for sketch, command in (
+                ("resources(app) app@2(runs) permanent(2 maintenance=true)", "--name maintenance"),
+                ("resources(primitive(app is-managed=false)) app@2(runs)", "is-managed"),
+                (APP + "options(maintenance-mode=true)", "maintenance off"),
+                (APP + ONLY_2 + "constraints(location(clusapi-paused-2 app node2))", "node resume"),
+                (APP + ONLY_2 + "app@2(probe=5)", "cleanup")):
+            with self.subTest(sketch):
+                self.assertIn(command, str(reasons(forecast(sketch + " $fencing")["app"])))
+                self.assertNotIn(command, str(reasons(forecast(sketch + " $fencing node(2 off)")["app"])))
+
     def test_maintenance_hides_no_other_obstacle(self):
         held = "node2 | node2 is in maintenance | crm_attribute --node node2 --name maintenance --delete"
         no3, closed = "node3 | app was banned by the constraint no3", "permanent(2 maintenance=true) "
@@ -210,6 +222,7 @@ class Risks(unittest.TestCase):
             (FENCED + device(pcmk_host_list="node2", pcmk_host_check="none"), "node2"),
             (FENCED + device(pcmk_host_list="node2") + "$fencing", "node2"),
             (FENCED + device(pcmk_host_list="node2") + "rsc_defaults(meta_attributes(d requires=quorum))", "node2"),
+            (FENCED + device(meta="target-role=Stopped is-managed=false"), None, broken, "the fence device power is disabled"),
             (FENCED + device(meta="target-role=Stopped"), None, broken, "the fence device power is disabled | clusport resource online power"),
             (FENCED + device() + "transient(2,3 fail-count-power#start_0=INFINITY)", None, broken,
              *(f"node{n} | power failed to start | clusport resource cleanup power" for n in (2, 3))),
