@@ -195,6 +195,9 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
                               const struct diagnosis *d)
 {
     const struct view_record *i = d->incident;
+    /* The cluster takes no request now, and the reason for that has its own advice. */
+    if (v->staleness != STALE_NO && v->staleness != STALE_COROSYNC_WAITS)
+        return;
     if (d->group->is_blocked && d->is_stuck) {
         advise_starting_nodes(v, p, d->group);
         add_forecast_reasons(v, p, d->group, &p->why);

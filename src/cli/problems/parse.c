@@ -345,6 +345,22 @@ static enum staleness parse_staleness(const json_t *status)
     return STALE_NO_QUORUM;
 }
 
+/* At the end of the maintenance, Pacemaker fences an absent node that has left resources running. */
+static void add_maintenance_condition(struct cluster_view *v)
+{
+    struct condition c =
+        condition_of("maintenance", "maintenance mode: Pacemaker starts, stops and checks nothing");
+    bool is_safe = v->staleness == STALE_NO;
+    VECTOR_FOREACH (n, v->nodes) {
+        if (n->state == STATE_DOWN || n->state == STATE_JOINING)
+            is_safe = false;
+    }
+    c.remedy =
+        is_safe ? "clusport cluster maintenance off"
+                : "End the maintenance only while Pacemaker runs on all nodes that have resources.";
+    VECTOR_APPEND(v->conditions, c);
+}
+
 void view_parse(struct cluster_view *v, const struct problem_facts *f)
 {
     const json_t *wait = json_object_get(f->status, "corosync_wait");
@@ -378,10 +394,8 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
     parse_view_groups(v, f);
 
     parse_view_conditions(v, json_object_get(journals, "conditions"));
-    if (v->is_in_maintenance) {
-        const char *text = "maintenance mode: Pacemaker starts, stops and checks nothing";
-        VECTOR_APPEND(v->conditions, condition_of("maintenance", text));
-    }
+    if (v->is_in_maintenance)
+        add_maintenance_condition(v);
     if (v->staleness == STALE_NO) {
         parse_view_conditions(v, json_object_get(f->forecast, "warnings"));
         parse_view_conditions(v, json_object_get(f->forecast, "conditions"));

@@ -143,6 +143,17 @@ static void add_outage_to_problem(struct problem *p, const struct view_record *o
         problem_add_incident(p, *id);
 }
 
+static bool has_online_resource(const struct cluster_view *v, const struct view_node *n)
+{
+    VECTOR_FOREACH (g, v->groups) {
+        VECTOR_FOREACH (r, g->members) {
+            if (r->state == STATE_ONLINE && is_same_string(r->node, n->name))
+                return true;
+        }
+    }
+    return false;
+}
+
 static void raise_down_node(struct problem_list *list, const struct view_node *n)
 {
     struct problem *p;
@@ -151,9 +162,15 @@ static void raise_down_node(struct problem_list *list, const struct view_node *n
         p->is_node_lost = true;
         p->fencing = n->fencing;
     } else {
-        const enum weight weight = n->outage ? WEIGHT_PASSING : WEIGHT_WEAKNESS;
+        /* Pacemaker has died, and no other node is left to notice that. */
+        const bool is_unwatched =
+            n->outage && !n->outage->is_planned && has_online_resource(list->view, n);
+        const enum weight weight = n->outage && !is_unwatched ? WEIGHT_PASSING : WEIGHT_WEAKNESS;
         const char *words = n->state == STATE_JOINING ? "is joining" : "is down";
         p = raise_node_problem(list, n, weight, "node-down", words);
+        if (is_unwatched)
+            problem_add_line(p, &p->advice,
+                             "Start Pacemaker there: nothing monitors its resources.");
     }
     if (n->outage)
         add_outage_to_problem(p, n->outage);

@@ -166,6 +166,38 @@ static void test_maintenance_ends_no_outage(_unused_ void **state)
         "group:a critical/critical! a");
 }
 
+static void assert_advice_lacks(const char *sketch, const char *command)
+{
+    json_auto_t *problems = derive_sketch(sketch);
+    assert_int_equal(json_array_size(problems), 2);
+    JSON_FOREACH (p, problems)
+        assert_null(strstr(json_text_field(p, "advice"), command));
+}
+
+#define NO_QUORUM "'stale':true,'journals':{},"
+
+static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **state)
+{
+#define CLEANUP "'groups':[" STUCK("db", "{'kind':'failures','remedy':'cleanup db'}") "]"
+    expect_field(NODES("Up", "Up") "'maintenance':true", "advice",
+                 "clusport cluster maintenance off");
+    assert_advice_lacks(NODES("Up", "Down") "'maintenance':true", "maintenance off");
+    assert_advice_lacks(NODES("Up", "Joining") "'maintenance':true", "maintenance off");
+    assert_advice_lacks(NO_QUORUM "'maintenance':true", "maintenance off");
+    expect_field(CLEANUP, "advice",
+                 "Repair the cause of the failure before the cleanup.\ncleanup db");
+    assert_advice_lacks(NO_QUORUM CLEANUP, "cleanup db");
+}
+
+static void test_a_lone_node_without_pacemaker_is_a_warning(_unused_ void **state)
+{
+#define LONE "'nodes':[{'name':'n1','state':'Down'}],'outages':[{'node':'n1'}]"
+    expect_problems(
+        LONE ",'groups':[{'name':'a'}],'resources':[{'group':'a','owner':'n1','state':'Online'}]",
+        "node:n1 warning/warning");
+    expect_problems(LONE, "node:n1 info/warning");
+}
+
 #define BY_HAND CAUSE("a", "a", "'cause':'resource-failed','planned':true")
 #define UNMANAGED "'groups':[{'name':'a','health':'whole','down':'x','stopped_by_design':true}]"
 
@@ -424,6 +456,8 @@ int main(void)
         cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_a_stopped_device_is_named),
         cmocka_unit_test(test_maintenance_ends_no_outage),
+        cmocka_unit_test(test_a_lone_node_without_pacemaker_is_a_warning),
+        cmocka_unit_test(test_advice_omits_what_would_fence_or_be_refused),
         cmocka_unit_test(test_a_stop_by_hand_is_a_warning),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
