@@ -296,18 +296,28 @@ static char *advise_on_replica(const struct group *g)
                   "sure that a primary really runs, or that this instance has all data.");
 }
 
+/* Returns the advice of the cause, or NULL once the state of the node that the group has left has outdated it. A cleanup does not
+ * reach a node that is down. */
+static const char *find_current_advice(const struct model *m, const struct incident *i)
+{
+    const struct node *left = i->from ? model_node(m, i->from) : NULL;
+    if (i->cause == CAUSE_STANDBY)
+        return left && left->o.state == NODE_PAUSED ? i->advice : NULL;
+    return i->cause == CAUSE_RESOURCE_FAILED && left && left->o.state == NODE_DOWN ? NULL
+                                                                                   : i->advice;
+}
+
 /* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty; or NULL if out of memory. */
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
 {
-    const struct node *left = i->from ? model_node(m, i->from) : NULL;
     const bool is_given_up = r->o.state == RESOURCE_FAILED && !r->restarts;
     const bool is_circling = goes_round_in_circles(m, i, r);
     if (is_pacemaker_recovering(m, r->group) && !is_circling)
         return strdup("");
     if (is_given_up && (r->is_promotable || (r->is_instance && i->promoted_from)))
         return advise_on_replica(r->group);
-    if (i->advice && (i->cause != CAUSE_STANDBY || (left && left->o.state == NODE_PAUSED)))
+    if (find_current_advice(m, i))
         return strdup(i->advice);
     if (r->o.detail && strstr(r->o.detail, "clusport resource "))
         return strdup(""); /* the engine has already named a command */
@@ -328,7 +338,8 @@ static int advise_on_open(const struct model *m, struct incident *i)
     const struct group *g = model_group(m, i->object_id);
     const struct resource *r = g ? find_awaited_resource(g) : NULL;
     if (!r) {
-        i->remedy = strdup(i->advice && g && !is_pacemaker_recovering(m, g) ? i->advice : "");
+        i->remedy = strdup(
+            find_current_advice(m, i) && g && !is_pacemaker_recovering(m, g) ? i->advice : "");
         return i->remedy ? 0 : -ENOMEM;
     }
     const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"

@@ -102,6 +102,14 @@ static const char *name_for_remedy(const struct object *o)
     return *o->name == '-' || strpbrk(o->name, "[(") ? o->id : o->name;
 }
 
+/* Pacemaker's tools decide the members of a group that they have made, and their order. */
+static bool can_add_dependency(const struct resource *user, const struct resource *disk)
+{
+    const struct property *kind = property_find(&user->group->o.private_, "Pacemaker.kind");
+    return !property_find(&disk->group->o.private_, "Pacemaker.kind") &&
+           (!kind || text_equal(kind->data, "primitive"));
+}
+
 static char *format_dependency_remedy(const struct resource *user, const struct resource *disk)
 {
     const char *name = shell_escaped(name_for_remedy(&user->o));
@@ -121,7 +129,8 @@ static int note_missing_dependency(const struct path_notes *n, const struct reso
         return -ENOMEM;
     if (list_contains(&before_user, disk))
         return 0;
-    const bool has_remedy = n->with_remedies && !list_contains(&before_disk, user);
+    const bool has_remedy =
+        n->with_remedies && !list_contains(&before_disk, user) && can_add_dependency(user, disk);
     _cleanup_free_ char *remedy = format_dependency_remedy(user, disk);
     _cleanup_free_ char *text =
         text_format("%s has its %s on the disk %s, but does not depend on it", user->o.name,

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """Resources that have their files on a disk, in `check` and previews. test_disk_paths.py BUILD"""
 
+import json
 import os
 import shutil
 
@@ -54,6 +55,22 @@ class SingleMachine(CliTest):
 
 
 class Pacemaker(PacemakerTest):
+    def test_a_group_of_pcs_gets_no_remedy(self):
+        kinds = {"own": "clusport", "lone": "primitive", "pcs": "group"}
+        self.start(groups=[group(name, kind=kind, settings={} if name == "own" else {"kind": kind})
+                           for name, kind in kinds.items()],
+                   resources=[resource(f"disk-{name}", name, agent="ocf:clusport:physical-disk",
+                                       parameters={"directory": f"/srv/{name}"})
+                              for name in ("own", "pcs")] +
+                             [resource(name, of, parameters={"fake": f"/srv/{disk}"})
+                              for name, of, disk in (("free", "lone", "own"), ("bound", "pcs", "own"),
+                                                     ("guest", "own", "pcs"))])
+        self.forecast()
+        notes = json.loads(run("check", "--format", "json").stdout)["notes"]
+        self.assertEqual({note["text"].split()[0]: bool(note["remedy"]) for note in notes
+                          if note["kind"] == "disk-dependency"},
+                         {"free": True, "bound": False, "guest": False})
+
     def test_only_what_stays_on_the_node_loses_the_disk(self):
         user = {"parameters": {"fake": "/srv/www"}}
         self.start(groups=[group("db"), group("web"), group("away", owner="2")],

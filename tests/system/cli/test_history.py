@@ -228,6 +228,15 @@ class Pacemaker(PacemakerTest):
                   error="no answer", ago_ms=0, duration_ms=0)
         self.assertEqual(self.problem()["fencing"], "failed")
 
+    def test_no_cleanup_is_advised_on_a_node_that_is_down(self):
+        self.start(groups=[group("web", owner="2")], resources=[resource("page", "web", node="2")])
+        self.causes[guid("web")] = {"cause": "resource-failed", "summary": "page failed", "advice": "Clean up on node2."}
+        self.report_web("Offline", "2")
+        until(lambda: self.history("--filter", "incident.began"))
+        self.assertEqual(self.json("why", "web")["incident"]["remedy"], "Clean up on node2.")
+        self.report(nodes=[{**NODES[1], "state": "Down"}])
+        until(lambda: self.json("why", "web")["incident"]["remedy"] == "")
+
     def test_the_advice_to_resume_ends_with_the_standby(self):
         advice = "node1 takes no groups until 'clusport node resume node1'."
         self.start(groups=[group("web")], resources=[resource("page", "web")])
