@@ -83,10 +83,6 @@ void list_missing_voters(const struct corosync_replication *c, const struct repl
     list_chosen_nodes(c, info, is_voter_missing, out);
 }
 
-#define CHECK_OTHER_NODES                                                                          \
-    "the cluster may be working without this node, so check the network and 'clusport status' "    \
-    "there; for nodes that are permanently lost, see 'man clusport'"
-
 /* Returns whether the absent nodes may be a working cluster. Half of the nodes suffice, because
  * they can continue after a fencing. */
 bool may_have_majority_elsewhere(const struct corosync_replication *c)
@@ -94,11 +90,32 @@ bool may_have_majority_elsewhere(const struct corosync_replication *c)
     return 2 * c->membership.member_count <= c->membership.configured_count;
 }
 
-/* Returns `recovery`, unless a recovery might split a working cluster: this node cannot tell lost nodes from a cut network. */
-static const char *advise_on_missing_nodes(const struct corosync_replication *c,
-                                           const char *recovery)
+static bool is_voter_node_absent(const struct corosync_replication *c,
+                                 const struct replica_info *info, uint32_t node)
 {
-    return may_have_majority_elsewhere(c) ? CHECK_OTHER_NODES : recovery;
+    return is_voter_missing(c, info, node) && !membership_has_node(c, node);
+}
+
+/* This node cannot tell stopped nodes from a cut network. A start is harmless in both cases. */
+static char *advise_starting_absent_nodes(const struct corosync_replication *c,
+                                          const struct replica_info *info)
+{
+    _cleanup_(buffer_fini) struct buffer names = {0};
+    list_chosen_nodes(c, info, is_voter_node_absent, &names);
+    if (buffer_failed(&names))
+        return NULL;
+    return text_format("start the cluster on %s; if it runs there already, it may be working "
+                       "without this node, so check the network and 'clusport status' there; for "
+                       "nodes that are permanently lost, see 'man clusport'",
+                       *names.data ? (const char *)names.data : "the other nodes");
+}
+
+/* Returns a copy of `recovery`, unless a recovery might split a working cluster. */
+static char *advise_on_missing_nodes(const struct corosync_replication *c,
+                                     const struct replica_info *info, const char *recovery)
+{
+    return may_have_majority_elsewhere(c) ? advise_starting_absent_nodes(c, info)
+                                          : strdup(recovery);
 }
 
 static struct absence explain_stall(enum stall stall, const char *leader)
@@ -228,8 +245,8 @@ static struct absence find_own_absence(const struct corosync_replication *c)
     if (info.misses_journal)
         return (struct absence){
             text_format("this node waits for %s, because the cluster's journal is there", names),
-            strdup(advise_on_missing_nodes(
-                c, "start clusportd there, or 'clusport recover' starts without it"))};
+            advise_on_missing_nodes(
+                c, &info, "start clusportd there, or 'clusport recover' starts without it")};
     if (*stopped.data)
         return (struct absence){
             text_format("this node waits for %s, because a majority of the %s must run clusportd",
@@ -243,7 +260,7 @@ static struct absence find_own_absence(const struct corosync_replication *c)
         return (struct absence){text_format("this node waits for %s, because a majority of the "
                                             "configured nodes must be present at the first start",
                                             names),
-                                strdup(CHECK_OTHER_NODES)};
+                                advise_starting_absent_nodes(c, &info)};
     if (info.old_member && !c->leader.lacks_quorum)
         return (struct absence){
             text_format("this node waits for %s, because %s runs ClusPort 1.3.0 or older, with "
@@ -265,8 +282,8 @@ static struct absence find_own_absence(const struct corosync_replication *c)
         text_format("this node waits for %s, because a majority of the nodes that have the "
                     "cluster's journal must be present",
                     names),
-        strdup(advise_on_missing_nodes(
-            c, "if they are permanently lost, 'clusport recover' continues without them"))};
+        advise_on_missing_nodes(
+            c, &info, "if they are permanently lost, 'clusport recover' continues without them")};
 }
 
 static void absence_fini(struct absence *a)

@@ -261,14 +261,35 @@ static int add_service_conditions(const struct service *s, json_t *status)
     return 0;
 }
 
+/* Appends "start the cluster on node2 and node3; ", or nothing if no node is absent. */
+static void advise_starting_nodes(const json_t *nodes, struct buffer *out)
+{
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *n = json_array_get(nodes, i);
+        if (text_equal(json_string_value(json_object_get(n, "state")), "absent"))
+            buffer_printf(out, "%s%s", out->size > 0 ? " and " : "start the cluster on ",
+                          json_string_value(json_object_get(n, "name")));
+    }
+    if (out->size > 0)
+        buffer_printf(out, "; ");
+}
+
 /* The replication has the parts of its own reasons. A single machine is never away. */
 static int add_lack_of_quorum(const struct pipeline *p, json_t *status)
 {
     if (!pipeline_lacks_only_quorum(p) || json_string_length(json_object_get(status, "away")) == 0)
         return 0;
-    json_auto_t *parts =
-        json_pack("{s:s, s:s}", "away_cause", NO_QUORUM_CAUSE, "away_remedy", NO_QUORUM_REMEDY);
-    return json_object_update_missing(status, parts);
+    if (json_object_get(status, "away_cause"))
+        return 0;
+    _cleanup_(buffer_fini) struct buffer remedy = {0};
+    advise_starting_nodes(json_object_get(status, "nodes"), &remedy);
+    if (buffer_append(&remedy, NO_QUORUM_REMEDY, sizeof(NO_QUORUM_REMEDY)) < 0 ||
+        buffer_failed(&remedy))
+        return -1;
+    const char *text = (const char *)remedy.data;
+    json_auto_t *parts = json_pack("{s:s+, s:s, s:s}", "away", NO_QUORUM_CAUSE "; ", text,
+                                   "away_cause", NO_QUORUM_CAUSE, "away_remedy", text);
+    return json_object_update(status, parts);
 }
 
 /* Lists the service's `own` warning, which may be NULL, and the cluster's, if all are known. */
