@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The whole cluster has been in maintenance mode for an hour"
-          description: "Nothing is started, stopped or checked. `clusport cluster maintenance off` ends it."
+          description: "Nothing is started, stopped or checked. `clusport status` says how to end it, once all nodes are up."
       - alert: ClusterNodeDown
         # This allows for a reboot. ClusterNodeLost does not wait.
         expr: clusport_node_state{state="Down"} == 1

@@ -235,6 +235,7 @@ class OneHistory(History):
         self.put("node1", 3)
         watcher.read_until(3)
         self.wait_until_away("node1", "corosync-quorumtool -e")  # Pacemaker waits too
+        self.wait_until_away("node1", "start the cluster on node2 and node3; if they are permanently lost")
 
         lab("fencing", "works", check=True)
         for node in "node2", "node3":

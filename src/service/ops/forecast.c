@@ -117,6 +117,19 @@ static int add_conditions_and_health(const struct request *r, json_t *forecast)
     return forecast_add_health(request_model(r), false, forecast);
 }
 
+/* Clears the remedies at any depth. That allocates nothing, because it only replaces values. */
+static void withhold_forecast_remedies(json_t *value)
+{
+    const char *key;
+    json_t *inner;
+    if (json_object_get(value, "remedy"))
+        json_object_set_new(value, "remedy", json_null());
+    for (size_t i = 0; i < json_array_size(value); i++)
+        withhold_forecast_remedies(json_array_get(value, i));
+    json_object_foreach (value, key, inner)
+        withhold_forecast_remedies(inner);
+}
+
 /* Returns NULL if out of memory. */
 static json_t *build_forecast(const struct request *r, const char *doubt)
 {
@@ -149,6 +162,12 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         return NULL;
     if (a->max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
         return NULL;
+    /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
+    if (!pipeline_knows_states(p) && !pipeline_corosync_wait(p) &&
+        !r->service->options->is_replayed) {
+        withhold_forecast_remedies(json_object_get(forecast, "groups"));
+        withhold_forecast_remedies(json_object_get(forecast, "notes"));
+    }
     return json_incref(forecast);
 }
 

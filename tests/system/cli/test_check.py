@@ -300,6 +300,15 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("\ninfo: the failover forecast is unknown: no scheduler\n", self.done("status"))
         self.assertEqual(self.metrics(), ["clusport_forecast_current 0"])
 
+    def test_no_remedy_is_offered_without_quorum(self):
+        self.forecast(groups=FATES)
+        self.assertIn("clusport resource cleanup app", outcome("check")[1])
+        self.send(report="quorum", quorate=False)
+        until(lambda: self.json("status")["stale"])
+        text = outcome("check", "--timeout", "10ms")[1]
+        self.assertIn("app failed twice", text)
+        self.assertNotIn("clusport resource cleanup", text)
+
     def test_a_terminal_shows_progress(self):
         self.forecast(state="outdated", detail="node 3 of 16")
         screen, terminal = os.openpty()

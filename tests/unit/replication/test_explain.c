@@ -135,7 +135,14 @@ static void test_why_there_is_no_leader(void **state)
         set_nodes(cases[i][0]);
         assert_reason(cases[i][1]);
     }
+    set_nodes("VFvv");
+    assert_reason(
+        "this node waits for b's former journal, c and d, because a majority of the nodes "
+        "that have the cluster's journal must be present; start the cluster on c and d; if");
     set_nodes("Vvv");
+    assert_reason("this node waits for b and c, because a majority of the nodes that have the "
+                  "cluster's journal must be present; start the cluster on b and c; if it runs "
+                  "there already");
     c.membership.ring[c.membership.ring_count++] = 3;
     assert_reason("this node waits for b and c, because a majority of the nodes that have the "
                   "cluster's journal must run clusportd; start clusportd on c,");
