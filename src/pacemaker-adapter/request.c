@@ -28,11 +28,10 @@
 #ifndef MOVE_IDLE_MS    /* the tests are less patient */
 #define MOVE_IDLE_MS 10000
 #endif
-#define STAGE_NOT_STOPPED 2 /* a restart takes its stop back, and then fails */
-#define NOT_STOPPED "Pacemaker does not stop it; a resource that must stop first may be unmanaged"
 
 static void advance_request(struct adapter_request *r);
 static gboolean on_turn(gpointer context);
+static void plan_and_advance(struct adapter_request *r);
 static void postpone_inquiry(struct adapter_request *r);
 
 /* ---- the end of a request ---- */
@@ -122,16 +121,55 @@ static void interrupt_request(struct adapter_request *r)
     adapter_request_free(r);
 }
 
+static void cancel_inquiry(struct adapter_request *r)
+{
+    scheduler_cancel(TAKE_PTR(r->inquiry));
+    g_clear_handle_id(&r->timer, g_source_remove);
+}
+
+/* Answers with an error. A request that has made an interim stop ends that first, and keeps the
+ * error in its own fields meanwhile, where the next leader finds it. */
+static void fail_request(struct adapter_request *r, uint32_t code, const char *reason)
+{
+    if (!json_object_get(r->in, "roles")) {
+        answer_request(r, code, reason);
+        return;
+    }
+    g_autofree char *text = g_utf8_make_valid(reason ? reason : "", -1);
+    if (!json_object_get(r->in, "failure"))
+        json_set_value(r->in, "failure",
+                       json_pack("{s:I, s:s}", "code", (json_int_t)code, "reason", text));
+    cancel_inquiry(r);
+    g_clear_pointer(&r->cleaned, json_decref);
+    g_clear_pointer(&r->inherited, json_decref);
+    r->wait = WAIT_NONE;
+    plan_and_advance(r);
+}
+
+static void answer_with_failure(struct adapter_request *r)
+{
+    const json_t *failure = json_object_get(r->in, "failure");
+    const struct cib_edit *e = &r->plan.edit;
+    const char *first = json_field_text(failure, "reason");
+    g_autofree char *reason =
+        e->code ? g_strdup_printf("%s; the target-role stays 'stopped': %s", first, e->reason)
+                : g_strdup(first);
+    answer_request(r, (uint32_t)json_integer_value(json_object_get(failure, "code")), reason);
+}
+
 /* Answers with the plan's error. A refusal says that nothing has changed, so it is not the answer once something may have. */
 static void refuse_request(struct adapter_request *r)
 {
     const struct cib_edit *e = &r->plan.edit;
-    if (e->code == ERR_CANCELLED || !(r->progress.has_changed || r->inherited))
-        answer_request(r, e->code, e->reason);
-    else if (e->code == ERR_CLUSTER_NODE_NOT_READY && r->runner->stores_intents)
+    const bool may_have_changed = r->progress.has_changed || r->inherited;
+    if (e->code == ERR_CLUSTER_NODE_NOT_READY && may_have_changed && r->runner->stores_intents)
         interrupt_request(r);
+    else if (json_object_get(r->in, "failure"))
+        answer_with_failure(r);
+    else if (!may_have_changed)
+        answer_request(r, e->code, e->reason);
     else
-        answer_request(r, ERR_RPC_S_CALL_FAILED, e->reason);
+        fail_request(r, e->code == ERR_CANCELLED ? e->code : ERR_RPC_S_CALL_FAILED, e->reason);
 }
 
 /* ---- plans ---- */
@@ -173,10 +211,10 @@ static void abandon_inherited_request(struct adapter_request *r)
     clear_plan(r);
     const struct cib_object *o =
         plan_named(&r->plan, json_array_get(json_object_get(r->in, "objects"), 0));
-    const char *stopped =
-        o && o->resource && !o->resource->wanted && strcmp(command, "offline") != 0
-            ? o->resource->name
-            : NULL;
+    const bool stays_stopped = o && o->resource && !o->resource->wanted &&
+                               strcmp(command, "offline") != 0 &&
+                               !plan_will_enable(&r->plan, o->resource);
+    const char *stopped = stays_stopped ? o->resource->name : NULL;
     g_autofree char *reason =
         stopped
             ? g_strdup_printf("it was interrupted, and %s stays stopped because the configuration "
@@ -186,7 +224,7 @@ static void abandon_inherited_request(struct adapter_request *r)
                        "shows the result");
     log_warning("request_not_continued command=%s reason=%s", log_quote(command),
                 log_quote(reason));
-    answer_request(r, ERR_RPC_S_CALL_FAILED, reason);
+    fail_request(r, ERR_RPC_S_CALL_FAILED, reason);
 }
 
 static void continue_inherited_step(struct adapter_request *r)
@@ -300,6 +338,8 @@ static void prepare_write(struct adapter_request *r)
         refuse_request(r);
     } else {
         r->planned_on = cib_version_of(runner->snapshot->tree);
+        if (r->plan.roles)
+            json_set_value(r->in, "roles", json_incref(r->plan.roles));
         announce_step(r);
     }
 }
@@ -450,45 +490,21 @@ static void finish_request(struct adapter_request *r)
 }
 
 /* Begins the next stage when none of the request's resources runs. */
-static void cancel_inquiry(struct adapter_request *r)
-{
-    scheduler_cancel(TAKE_PTR(r->inquiry));
-    g_clear_handle_id(&r->timer, g_source_remove);
-}
-
-static void continue_after_stop(struct adapter_request *r, unsigned stage)
-{
-    cancel_inquiry(r);
-    r->wait = WAIT_NONE;
-    r->plan.stage = stage;
-    plan_and_advance(r);
-}
-
-/* Ends a request whose stop Pacemaker does not make. A restart first takes that stop back, or it
- * would surprise the administrator later. That is refused while a resource is unmanaged. */
-static void give_up_stop(struct adapter_request *r)
-{
-    RESOURCES_FOREACH (one, r->runner->snapshot) {
-        if (!one->managed && plan_lists_resource(&r->plan, "objects", one))
-            return;
-    }
-    if (strcmp(json_field_text(r->in, "command"), "restart") == 0)
-        continue_after_stop(r, STAGE_NOT_STOPPED);
-    else
-        answer_request(r, ERR_CAN_NOT_COMPLETE, NOT_STOPPED);
-}
-
 static void check_stop(struct adapter_request *r)
 {
     struct plan now = {.snapshot = r->runner->snapshot, .in = r->in};
     cib_edit_begin(&now.edit, r->runner->snapshot->tree);
     r->wait = WAIT_STOP;
-    if (plan_has_stopped(&now))
-        continue_after_stop(r, 1);
-    else if (now.edit.code)
-        answer_request(r, now.edit.code, now.edit.reason);
-    else if (!r->timer || scheduler_is_unsettled(r->runner->snapshot->state))
+    if (plan_has_stopped(&now)) {
+        cancel_inquiry(r);
+        r->wait = WAIT_NONE;
+        r->plan.stage = 1;
+        plan_and_advance(r);
+    } else if (now.edit.code) {
+        fail_request(r, now.edit.code, now.edit.reason);
+    } else if (!r->timer || scheduler_is_unsettled(r->runner->snapshot->state)) {
         postpone_inquiry(r);
+    }
     cib_edit_fini(&now.edit);
 }
 
@@ -564,7 +580,9 @@ static void give_up_waiting(struct adapter_request *r)
 {
     struct request_runner *runner = r->runner;
     if (r->wait == WAIT_STOP) {
-        give_up_stop(r);
+        fail_request(
+            r, ERR_CAN_NOT_COMPLETE,
+            "Pacemaker does not stop it; a resource that must stop first may be unmanaged");
         return;
     }
     check_move(r, true); /* the answer frees r */
@@ -697,8 +715,8 @@ static void advance_request(struct adapter_request *r)
         check_stop(r);
     else if (r->plan.is_part)
         plan_and_advance(r);
-    else if (r->plan.stage == STAGE_NOT_STOPPED)
-        answer_request(r, ERR_CAN_NOT_COMPLETE, NOT_STOPPED);
+    else if (json_object_get(r->in, "failure"))
+        answer_with_failure(r);
     else
         finish_request(r);
 }

@@ -69,6 +69,10 @@ void plan_request(struct plan *p)
     const char *name = plan_text(p, "command");
     if (!plan_has_quorum(p))
         return;
+    if (json_object_get(p->in, "failure")) {
+        plan_end_interim_stop(p);
+        return;
+    }
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (strcmp(commands[i].name, name) == 0) {
             commands[i].plan(p);

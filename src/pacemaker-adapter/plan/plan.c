@@ -239,6 +239,7 @@ void plan_fini(struct plan *p)
 {
     cib_edit_fini(&p->edit);
     json_decref(p->tools);
+    json_decref(p->roles);
     if (p->warning)
         g_string_free(p->warning, TRUE);
     json_decref(p->spared);

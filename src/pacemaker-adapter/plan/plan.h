@@ -34,6 +34,8 @@ struct plan {
     bool is_part;           /* the request is planned again after this change */
     bool is_half_written;   /* the edit's update is written, and its removal follows */
     int64_t removal_digest; /* digest of the elements to remove, as the update has left them */
+    /* XML id → the role, or null, that replaces its interim stop if the request fails. May be NULL. */
+    json_t *roles;
 };
 
 void plan_fini(struct plan *p);

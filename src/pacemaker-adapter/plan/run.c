@@ -49,6 +49,20 @@ const char *plan_special_role(const xmlNode *n)
     return is_role(role, "Started") ? NULL : role;
 }
 
+/* Notes the role that a failed request gives back. A group that was to be destroyed stays stopped,
+ * because some of its members may be gone. */
+static void remember_role(struct plan *p, const xmlNode *n, const char *given)
+{
+    const char *found = cib_option_xml(n, META, "target-role");
+    if (g_strcmp0(found, given) == 0)
+        found = NULL;
+    if (is_role(found, "Stopped") || strcmp(plan_text(p, "command"), "destroy") == 0)
+        found = "Stopped";
+    if (!p->roles)
+        p->roles = json_must(json_object());
+    json_set_value(p->roles, cib_attribute(n, "id"), json_pack("s?", found));
+}
+
 /* Omits "Started", which is Pacemaker's default. If it were written, it would override the role of the group, and tools that
  * stop the group would not stop this resource. A special role is put aside during a stop, or the next start would promote. */
 static void set_role(struct plan *p, const xmlNode *n, const char *role)
@@ -57,6 +71,8 @@ static void set_role(struct plan *p, const xmlNode *n, const char *role)
     const char *special = plan_special_role(n);
     const bool is_start = strcmp(role, "Started") == 0;
     xmlNode *changed = cib_edit_existing(&p->edit, n);
+    if (strcmp(role, INTERIM_STOP) == 0)
+        remember_role(p, n, given);
     if (is_start && special && g_strcmp0(special, given) != 0)
         role = special;
     else if (is_start && !is_role(given, "Stopped"))
@@ -391,6 +407,39 @@ bool plan_keeps_interim_stop(struct plan *p)
                             is_role(role, "Stopped") ? "disabled" : "enabled");
     }
     return !p->edit.code;
+}
+
+/* Returns the role that replaces the request's interim stop, or NULL if the element has none. */
+static const json_t *find_role_to_restore(const struct plan *p, const xmlNode *n)
+{
+    if (g_strcmp0(cib_option_xml(n, META, "target-role"), INTERIM_STOP) != 0)
+        return NULL;
+    return json_object_get(json_object_get(p->in, "roles"), cib_attribute(n, "id"));
+}
+
+void plan_end_interim_stop(struct plan *p)
+{
+    const char *id;
+    const json_t *found;
+    json_object_foreach (json_object_get(p->in, "roles"), id, found) {
+        const xmlNode *n = cib_resource_xml(&p->edit, id);
+        if (!n || !find_role_to_restore(p, n))
+            continue;
+        xmlNode *changed = cib_edit_existing(&p->edit, n);
+        cib_edit_option(&p->edit, changed, META, "target-role", json_string_value(found));
+        if (!is_role(json_string_value(found), "Stopped"))
+            cib_edit_option(&p->edit, changed, META, META_ROLE, NULL);
+    }
+}
+
+bool plan_will_enable(const struct plan *p, const struct cib_resource *r)
+{
+    for (const xmlNode *n = r->xml; n && !cib_is(n, "resources"); n = n->parent) {
+        const json_t *restored = find_role_to_restore(p, n);
+        if (restored ? is_role(json_string_value(restored), "Stopped") : has_role_stopped(n))
+            return false;
+    }
+    return true;
 }
 
 void plan_restart(struct plan *p)

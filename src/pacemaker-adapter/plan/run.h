@@ -16,6 +16,10 @@ void plan_take_offline(struct plan *p);
 void plan_interim_stop(struct plan *p);
 /* Returns whether they still have the role from that stage. Otherwise it sets the error. */
 bool plan_keeps_interim_stop(struct plan *p);
+/* Writes the request's field "roles" after a failure, except where another tool has changed the role. */
+void plan_end_interim_stop(struct plan *p);
+/* Returns whether the resource should run after that. */
+bool plan_will_enable(const struct plan *p, const struct cib_resource *r);
 void plan_restart(struct plan *p);
 /* Returns whether none of the request's resources runs. It sets the error if one of them cannot stop. */
 bool plan_has_stopped(struct plan *p);
