@@ -138,15 +138,16 @@ static int64_t find_least_timeout(const struct plan *p, const xmlNode *primitive
 {
     const char *at_least =
         json_field_text(json_object_get(json_object_get(p->in, "timeouts"), name), "at_least");
-    if (!*at_least)
+    const xmlNode *present = strcmp(at_least, "present") == 0 ? old : NULL;
+    /* A long default, such as the 600 s of crmsh, would leave a hang unnoticed. */
+    if (!*at_least || (!present && strcmp(name, "monitor") == 0))
         return 0;
     struct cib_subject about = cib_edit_subject(primitive);
     about.operation = name;
     about.interval_ms = cib_duration_ms(cib_attribute(old, "interval"));
     if (strcmp(name, "monitor") == 0 && requested_monitor_interval(p))
         about.interval_ms = json_integer_value(requested_monitor_interval(p));
-    return properties_read_timeout_ms(p->edit.configuration,
-                                      strcmp(at_least, "present") == 0 ? old : NULL, &about);
+    return properties_read_timeout_ms(p->edit.configuration, present, &about);
 }
 
 /* Returns whether the monitor can get a time limit, and warns otherwise. A refusal would break
