@@ -321,8 +321,11 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
     const char *anchor = outermost ? NULL : cib_meta(c, p, "clusapi-group");
     const struct instance *anchored = anchor ? cib_get(&c->instances, NULL, anchor) : NULL;
     const bool is_loose_copy = p->is_copy && !cib_has_group_colocation(c, p);
-    if (anchored && anchored->part == CIB_PART_ANCHOR && !is_loose_copy)
+    const bool has_anchor = anchored && anchored->part == CIB_PART_ANCHOR && !anchored->orphan;
+    if (has_anchor && !is_loose_copy)
         group = anchor;
+    /* An anchor that was only renamed still holds its members together. */
+    const bool is_stray = anchor && !has_anchor && !p->is_copy && !cib_has_group_colocation(c, p);
     const char *joins = outermost ? NULL : find_group_to_join(c, p);
     if (joins)
         group = joins;
@@ -334,6 +337,7 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         .id = cib_copy(&s->memory, i->id),
         .name = cib_copy(&s->memory, name),
         .group = cib_copy(&s->memory, group),
+        .deleted_anchor = is_stray ? cib_copy(&s->memory, anchor) : NULL,
         .type =
             cib_format(&s->memory, "%s%s%s:%s", p->class_ ? p->class_ : "", p->provider ? ":" : "",
                        p->provider ? p->provider : "", p->agent ? p->agent : ""),
@@ -363,7 +367,8 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
         .template_ = p->template_,
         .state = s,
     };
-    if (!name || !to->id || !to->name || !to->group || !to->type || !to->nodes)
+    if (!name || !to->id || !to->name || !to->group || !to->type || !to->nodes ||
+        (is_stray && !to->deleted_anchor))
         return -ENOMEM;
     for (const struct cib_place *at = i->places; at; at = at->next)
         to->nodes[to->node_count++] = &s->nodes[at->machine->index];

@@ -83,6 +83,7 @@ struct cib_resource {
     const char *group;    /* id of the anchor or outermost parent, otherwise `id` */
     struct cib_group *in; /* the group with the id `group`; NULL if users see none */
     const char *type;     /* "ocf:heartbeat:IPaddr2" */
+    const char *deleted_anchor; /* id of its group's anchor if that was deleted, else NULL */
     enum cib_part part;
     enum cib_condition condition;
     enum cib_role role;

@@ -123,18 +123,8 @@ static xmlNode *create_primitive(struct plan *p, xmlNode *parent, const char *ag
     return n;
 }
 
-void plan_create_group(struct plan *p)
-{
-    xmlNode *section = cib_edit_section(&p->edit, "resources");
-    xmlNode *n = create_primitive(p, section, "ocf:clusport:group");
-    cib_edit_option(&p->edit, n, META, "clusapi-type", "group");
-    cib_edit_option(&p->edit, n, META, "resource-stickiness", STICKINESS);
-    plan_mark_new_group(p, n);
-    plan_put_meta(p, n);
-}
-
-/* Ties a member to the anchor of the request's group. If the member leaves another group, its constraints are reused. */
-static void join_group(struct plan *p, xmlNode *member, const char *anchor)
+/* Ties a member to an anchor. If the member leaves another group, its constraints are reused. */
+static void tie_to_anchor(struct plan *p, xmlNode *member, const char *anchor)
 {
     const char *id = cib_attribute(member, "id"), *old = NULL;
     const xmlNode *with = cib_first(plan_constraints(p), NULL), *after = NULL;
@@ -147,7 +137,6 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     if (old)
         after = next_order(cib_first(plan_constraints(p), NULL), old, id);
     cib_edit_option(&p->edit, member, META, "clusapi-group", anchor);
-    plan_keep_on(p, plan_object(p, "group", OBJECT_GROUP)->group->owner, id);
     plan_hold_member(p, member,
                      cib_option_xml(cib_resource_xml(&p->edit, anchor), META, META_HELD) != NULL);
     xmlNode *section = cib_edit_section(&p->edit, "constraints");
@@ -159,6 +148,35 @@ static void join_group(struct plan *p, xmlNode *member, const char *anchor)
     n = after ? cib_edit_existing(&p->edit, after)
               : cib_edit_new(&p->edit, section, "rsc_order", "clusapi-after-%s", id);
     set_order(p, n, anchor, id);
+}
+
+/* Makes a resource a member of the request's group. */
+static void join_group(struct plan *p, xmlNode *member, const char *anchor)
+{
+    if (p->edit.code)
+        return;
+    plan_keep_on(p, plan_object(p, "group", OBJECT_GROUP)->group->owner,
+                 cib_attribute(member, "id"));
+    tie_to_anchor(p, member, anchor);
+}
+
+/* The members of a deleted anchor still name its id, so they belong to a new one that has it. */
+void plan_create_group(struct plan *p)
+{
+    xmlNode *section = cib_edit_section(&p->edit, "resources");
+    xmlNode *n = create_primitive(p, section, "ocf:clusport:group");
+    cib_edit_option(&p->edit, n, META, "clusapi-type", "group");
+    cib_edit_option(&p->edit, n, META, "resource-stickiness", STICKINESS);
+    bool is_empty = true;
+    RESOURCES_FOREACH (r, p->snapshot) {
+        if (!r->xml || !r->deleted_anchor || !cib_has(n, "id", r->deleted_anchor))
+            continue;
+        tie_to_anchor(p, cib_edit_existing(&p->edit, r->xml), r->deleted_anchor);
+        is_empty = false;
+    }
+    if (is_empty)
+        plan_mark_new_group(p, n);
+    plan_put_meta(p, n);
 }
 
 /* Only a group with an anchor can stay in place. Pacemaker moves other resources that fail too often, even if they are not

@@ -259,7 +259,10 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
         report_show(b, "groups", o, json_incref(e->last));
         return;
     }
+    /* A resource may have the name of its deleted group, which must stay free for a new one. */
     const char *name = report_identity(b, g->xml, "clusapi-name");
+    if (name && g_strcmp0(name, cib_plain_meta(g->xml, "clusapi-group")) == 0)
+        name = NULL;
     name = name ? name : g->id;
     json_set_text(j, "name", name);
     json_set_text(j, "detail", "");

@@ -450,6 +450,30 @@ static void add_overlooked_failures(const struct assessment *a)
     }
 }
 
+static void add_deleted_anchors(const struct assessment *a)
+{
+    RESOURCES_FOREACH (r, a->q->snapshot) {
+        const char *id = r->deleted_anchor;
+        if (!id)
+            continue;
+        g_autofree char *remedy = g_strdup_printf(
+            "'clusport group create %s' reunites its resources, which restarts them. If you no "
+            "longer need them, take them offline and delete them.",
+            shell_escaped_name(id));
+        g_autoptr(GString) names = g_string_new(NULL);
+        RESOURCES_FOREACH (member, a->q->snapshot) {
+            if (g_strcmp0(member->deleted_anchor, id) == 0)
+                g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "",
+                                       obstacle_resource_name(member));
+        }
+        reason_add(a->warnings,
+                   (struct risk_reason){.kind = "group-deleted", .subject = id, .remedy = remedy},
+                   "the anchor of group %s was deleted, so nothing keeps its resources on one "
+                   "node: %s",
+                   id, names->str);
+    }
+}
+
 static void add_cluster_warnings(const struct assessment *a)
 {
     if (!a->view.state->fencing)
@@ -538,6 +562,7 @@ json_t *risk_assess(const struct risk_question *q)
             g_ptr_array_add(losses, &s->nodes[i]);
     add_cluster_warnings(&a);
     add_overlooked_failures(&a);
+    add_deleted_anchors(&a);
     old_data_add_warnings(q->memory, q->snapshot, warnings);
 
     xmlDoc *base = simulated_cib_create(view.cib, s);

@@ -95,6 +95,18 @@ class Risks(unittest.TestCase):
         warnings = assess(PROMOTED + f"app@2(start=0,ago=60 monitor=0,ago=59 monitor=7,ago=400,call-id=11 {STATEFUL})")["warnings"]
         self.assertEqual([each["node"] for each in warnings if each["kind"] == "failures"], ["node2"])
 
+    def test_deleted_anchor(self):
+        def warnings(sketch):
+            return [each for each in assess(sketch)["warnings"] if each["kind"] == "group-deleted"]
+        members = "member(web disk) member(web site)"
+        warning, = warnings(f"resources({members}) web@1(runs stop=0 agent=ocf:clusport:group)")
+        self.assertTrue(warning["text"].endswith("on one node: disk, site"), warning)
+        self.assertIn("'clusport group create web'", warning["remedy"])
+        for sound in (f"resources(anchor(web) {members}) constraints(ties(web disk site))",
+                      f"resources(anchor(renamed) {members}) constraints(ties(renamed disk site))",
+                      f"resources(group(native {members}))"):
+            self.assertEqual(warnings(sound), [])
+
     def test_each_obstacle_of_a_node_is_named(self):
         self.check([
             (APP + ONLY_2, "node2"),
