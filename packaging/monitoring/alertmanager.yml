@@ -10,17 +10,18 @@ route:
     - matchers: [severity = critical]
       receiver: pager
 
+# A notification also has the alerts that have just resolved, so its words come from a firing one if there is one.
 receivers:
   - name: pager
     pagerduty_configs:
       - routing_key: KEY
         severity: critical
-        description: '{{ .GroupLabels.cluster }}: {{ (index .Alerts 0).Annotations.summary }}'
+        description: '{{ .GroupLabels.cluster }}: {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'
   - name: chat
     slack_configs:
       - api_url: https://chat.example.org/hooks/KEY
         send_resolved: true
-        title: '[{{ .Status }}] {{ .GroupLabels.cluster }}: {{ (index .Alerts 0).Annotations.summary }}'
+        title: '[{{ .Status }}] {{ .GroupLabels.cluster }}: {{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'
         text: |-
           {{ range .Alerts }}{{ if .Labels.symptom }}{{ .Status }}: {{ .Annotations.summary }}
-          {{ end }}{{ end }}{{ (index .Alerts 0).Annotations.description }}
+          {{ end }}{{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.description }}

@@ -49,11 +49,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} is down"
       - alert: ClusterResourceFailed
+        # Other instances may still serve. ClusterGroupDown pages if the group does not.
         # A failed resource has not recovered merely because its service has gone away.
         expr: |
           clusport_resource_state{state="Failed"} == 1
           or last_over_time(clusport_resource_state{state="Failed"}[1d]) == 1 and on (instance) (clusport_up == 0 or clusport_stale == 1)
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "Resource {{ $labels.resource }} of group {{ $labels.group }} failed"
           description: "`clusport status` says why."

@@ -22,7 +22,7 @@ tests:
       - eval_time: 3m
         alertname: ClusterResourceFailed
         exp_alerts:
-          - exp_labels: {severity: critical, instance: a, resource: disk, group: web, state: Failed}
+          - exp_labels: {severity: warning, instance: a, resource: disk, group: web, state: Failed}
             exp_annotations:
               summary: "Resource disk of group web failed"
               description: "`clusport status` says why."

@@ -233,6 +233,15 @@ class Alerts(Notified):
         subprocess.run(["amtool", "config", "routes", "test", f"--config.file={SOURCE}/packaging/monitoring/alertmanager.yml",
                         "--verify.receivers=pager", "severity=critical"], check=True, stdout=subprocess.DEVNULL)
 
+    def test_the_sample_quotes_a_firing_alert(self):
+        templates = re.findall(r"^ +(?:title|description): '(.*)'$", read(f"{SOURCE}/packaging/monitoring/alertmanager.yml"), re.M)
+        for status, expected in ("firing", "second"), ("resolved", "first"):
+            alerts = [{"status": "resolved", "annotations": {"summary": "first"}}, {"status": status, "annotations": {"summary": "second"}}]
+            data = write(f"{self.folder}/alerts.json", json.dumps({"alerts": alerts}))
+            titles = subprocess.check_output(["amtool", "template", "render", f"--template.glob={self.folder}/*.tmpl", f"--template.data={data}",
+                                              "--template.text=" + "\n".join(templates)], text=True)
+            self.assertEqual([title.split()[-1] for title in titles.splitlines()], [expected] * 2)
+
 
 class Silence(Notified):
     def test_the_command(self):
