@@ -62,6 +62,16 @@ static const char *find_failure_step(const struct incident *i, const struct reso
     return NULL;
 }
 
+/* Returns whether the text, which may be NULL, says in either engine's words that the resource has failed to start. */
+static bool describes_failed_start(const char *text, const struct resource *r)
+{
+    static const char mirrored[] = ": start ", embedded[] = " did not start";
+    const size_t length = strlen(r->o.name);
+    return text && strncmp(text, r->o.name, length) == 0 &&
+           (strncmp(text + length, mirrored, strlen(mirrored)) == 0 ||
+            strncmp(text + length, embedded, strlen(embedded)) == 0);
+}
+
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
@@ -70,6 +80,14 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
     const char *first = i->resource_id ? find_failure_step(i, r) : NULL;
     _cleanup_free_ char *last =
         !first && r && r->failure ? tracker_require(t, steps_describe_failure(r)) : NULL;
+    if (r)
+        i->failure_ns = r->failure_time_ns;
+    /* A failed start has the agent's reason, and may have barred its node. A later crash says less. */
+    if (last && i->is_repeated && describes_failed_start(i->summary, r) &&
+        !describes_failed_start(last, r)) {
+        i->lacked_memory = false;
+        return;
+    }
     const char *text = first ? first : last ? last : q ? q->summary : f->summary;
     /* The agent finds only that the process is gone. */
     const char *memory = (first || last) && i->lacked_memory ? PROCESS_END_NO_MEMORY_TEXT : "";
@@ -82,8 +100,6 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
     tracker_set_string(t, &i->advice, f->advice);
     hide_group_secrets(t, i, i->summary);
     hide_group_secrets(t, i, i->advice);
-    if (r)
-        i->failure_ns = r->failure_time_ns;
 }
 
 /* Returns whether an instance that makes the clone serve has been online since before the incident. */
