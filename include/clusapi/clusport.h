@@ -299,7 +299,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  *                   After 1.2 they check disks too: "disk-owners", "mounted-twice" and
  *                   "disks-unchecked". The answer then also has "notes", in the form of reasons.
  *                   With 0 their last findings are in "conditions", if there are any. Every 20
- *                   seconds one such call asks the nodes again, and waits up to 0.3 seconds
+ *                   seconds one such call asks the nodes again, and waits up to 0.3 seconds.
+ *                   After 1.4 a node that failures have barred is a note of the kind "barred",
+ *                   and with 0 one of the "conditions"
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);

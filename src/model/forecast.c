@@ -143,6 +143,27 @@ void forecast_record_outdated(struct model *m, const char *leader, const char *d
         record_forecast_state(m, leader, "outdated", detail);
 }
 
+static bool is_barred_note(const json_t *note)
+{
+    return strcmp(forecast_text(note, "kind"), "barred") == 0;
+}
+
+/* A note about a barred node quotes an agent, which may repeat its password. */
+static void hide_secrets_in_notes(struct model *m, const json_t *notes)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    json_t *note;
+    size_t i;
+    json_array_foreach (notes, i, note) {
+        if (!is_barred_note(note))
+            continue;
+        _cleanup_free_ char *text = strdup(forecast_text(note, "text"));
+        for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
+            hide_secrets(e->value, text);
+        check_result(m, json_object_set_new(note, "text", json_string(text)));
+    }
+}
+
 void forecast_record_report(struct model *m, const char *leader, const json_t *report)
 {
     json_t *groups = json_object_get(report, "groups"), *memory = json_object_get(report, "memory");
@@ -152,6 +173,7 @@ void forecast_record_report(struct model *m, const char *leader, const json_t *r
         model_record_json_note(m, NOTE_MEMORY, memory);
     if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
         return;
+    hide_secrets_in_notes(m, json_object_get(report, "notes"));
     json_auto_t *note = json_pack(
         "{s:O, s:O*, s:O*, s:O*, s:O*, s:O*}", "groups", groups, "warnings",
         json_object_get(report, "warnings"), "stopped_by_design",
@@ -304,6 +326,21 @@ int forecast_add_notes(const struct model *m, json_t *answer)
     if (r < 0 || !json_is_array(notes))
         return r;
     return json_array_extend(json_object_get(answer, "notes"), notes) < 0 ? -ENOMEM : 0;
+}
+
+int forecast_add_conditions(const struct model *m, json_t *answer)
+{
+    json_auto_t *stored = NULL, *conditions = json_array();
+    json_t *note;
+    size_t i;
+    const int r = model_parse_note(m, NOTE_GROUPS, &stored);
+    json_array_foreach (json_object_get(stored, "notes"), i, note) {
+        if (is_barred_note(note) && json_array_append(conditions, note) < 0)
+            return -ENOMEM;
+    }
+    if (json_array_size(conditions) == 0)
+        return r;
+    return json_object_set(answer, "conditions", conditions) < 0 ? -ENOMEM : 0;
 }
 
 /* ---- health ---- */

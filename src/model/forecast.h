@@ -29,6 +29,8 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
 /* Appends the notes of the adapter to the "notes" of an answer. Returns 0 or -ENOMEM. */
 int forecast_add_notes(const struct model *m, json_t *answer);
+/* Adds those that a status lists too as the answer's "conditions". Returns 0 or -ENOMEM. */
+int forecast_add_conditions(const struct model *m, json_t *answer);
 /* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown. Returns 0 or -ENOMEM. */
 int forecast_add_health(const struct model *m, bool knows_states, json_t *answer);
 /* Returns 1 or 0 by the last forecast, or -ENOMEM. */

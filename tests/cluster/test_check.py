@@ -171,6 +171,15 @@ class ThreeNodes(Losses):
         self.create_all(f'<group id="web">{dummy("web.ip")}{dummy("web.app", migration_threshold=2)}</group>' + dummy("db"),
                    at("db", "node3", "10"), on_node1=("web", "db"))
         self.fail_on("node2", "web.app", 2)
+
+        def barred(command, field):
+            answer = json.loads(self.attempt("node1", command, "--format", "json").stdout)
+            return [each for each in answer.get(field, []) if each["kind"] == "barred"]
+        problem, = until(lambda: barred("status", "problems"), "the barred node")
+        self.assertEqual((problem["key"], problem["severity"]), ("group:web", "warning"))
+        self.assertIn("clusport resource cleanup web.app", problem["advice"])
+        until(lambda: barred("check", "notes"), "the note")
+        self.assertEqual(barred("check", "warnings"), [])
         self.inside("node1", "crm_resource", "--ban", "--resource", "web", "--node", "node3")
         web = self.compare({"web": {"failures", "constraint"}, "db": "node3"}, cured=["web"])["web"]
         self.assertEqual([(reason["node"], reason["text"], bool(reason["time"])) for reason in web["reasons"]],

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-#include "cli/problems/list.h"
+#include "cli/problems/roots.h"
 
 /* This file puts each condition under the problem of its root. */
 
@@ -82,6 +82,7 @@ struct problem *raise_condition(struct problem_list *list, struct condition c)
     const struct condition_rule rule = find_condition_rule(c.kind);
     struct problem *p = problem_raise(list, root_of_condition(&c), WEIGHT_NOTE);
     c.text = text_with_node(list->view, c.node, c.text);
+    const bool has_cleanup = is_same_string(c.kind, "barred") && *c.remedy;
     if (!*c.remedy)
         c.remedy = rule.remedy;
 
@@ -92,6 +93,8 @@ struct problem *raise_condition(struct problem_list *list, struct condition c)
 
     p->weights |= rule.weight;
     problem_add_line(p, &p->why, c.text);
+    if (has_cleanup)
+        problem_add_line(p, &p->advice, REPAIR_BEFORE_CLEANUP);
     problem_add_line(p, &p->advice, c.remedy);
     if (!*p->since)
         p->since = c.since;
@@ -114,12 +117,34 @@ static bool is_covered_by_down_node(const struct cluster_view *v, const struct c
     return rule.root_type == ROOT_NODE || rule.weight == WEIGHT_NOTE;
 }
 
+/* A resource that is shown as failed on the barred node says the same, and so does a risk of its
+ * group that has this reason. */
+static bool is_covered_by_group(const struct cluster_view *v, const struct condition *c)
+{
+    VECTOR_FOREACH (g, v->groups) {
+        if (!is_same_string(c->kind, "barred") || !is_same_string(g->name, c->group))
+            continue;
+        VECTOR_FOREACH (r, g->members) {
+            if (r->state == STATE_FAILED && is_same_string(r->node, c->node))
+                return true;
+        }
+        if (!g->is_at_risk || g->is_blocked || !is_same_string(trace_forecast(v, g).name, g->name))
+            return false;
+        VECTOR_FOREACH (reason, g->reasons) {
+            if (reason->kind == OBSTACLE_FAILURES && is_same_string(reason->node, c->node))
+                return true;
+        }
+    }
+    return false;
+}
+
 void raise_conditions(struct problem_list *list, bool are_roots)
 {
     VECTOR_FOREACH (c, list->view->conditions) {
         const bool is_root =
             root_of_condition(c).type == ROOT_CLUSTER || is_same_string(c->kind, "health");
-        if (is_root == are_roots && !is_covered_by_down_node(list->view, c))
+        if (is_root == are_roots && !is_covered_by_down_node(list->view, c) &&
+            !is_covered_by_group(list->view, c))
             raise_condition(list, *c);
     }
 }

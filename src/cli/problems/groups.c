@@ -45,7 +45,7 @@ static void add_forecast_reasons(const struct cluster_view *v, struct problem *p
             is_cure |= is_same_string(p->root.name, g->name);
         /* A cleanup alone would send the group back to where it cannot run. */
         if (is_cure && reason->kind == OBSTACLE_FAILURES && *reason->remedy)
-            problem_add_line(p, &p->advice, "Repair the cause of the failure before the cleanup.");
+            problem_add_line(p, &p->advice, REPAIR_BEFORE_CLEANUP);
         if (is_cure)
             problem_add_line(p, &p->advice, reason->remedy);
     }
@@ -118,12 +118,13 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
     return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
 }
 
-/* The failure that has begun the outage may have been mended since. */
+/* The failure that has begun the outage may have been mended since, and so may a later one. */
 static bool has_later_failure(const struct diagnosis *d)
 {
     return (d->is_down || d->failed) && d->incident && d->origin && d->root.type == ROOT_GROUP &&
            is_same_string(d->root.name, d->group->name) && *d->incident->last_failure &&
-           !strstr(d->origin->summary, d->incident->last_failure);
+           !strstr(d->origin->summary, d->incident->last_failure) &&
+           !is_failure_over(d->incident->last_failure, d->group);
 }
 
 static const char *name_trouble_cause(const struct cluster_view *v, const struct diagnosis *d,

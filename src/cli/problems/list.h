@@ -48,6 +48,7 @@ struct rated_condition {
 };
 
 #define MAX_LINES 4
+#define REPAIR_BEFORE_CLEANUP "Repair the cause of the failure before the cleanup."
 
 struct problem_lines {
     const char *items[MAX_LINES];

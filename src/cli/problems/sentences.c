@@ -62,6 +62,19 @@ char *state_in_advice(const char *advice)
     return or_exit(strndup(advice, length));
 }
 
+/* The failure is "RESOURCE: TEXT" or "RESOURCE TEXT". One name may begin with another. */
+bool is_failure_over(const char *failure, const struct view_group *g)
+{
+    const struct view_resource *named = NULL;
+    VECTOR_FOREACH (r, g->members) {
+        const size_t length = strlen(r->name);
+        if (strncmp(failure, r->name, length) == 0 && strchr(": ", failure[length]) &&
+            (!named || length > strlen(named->name)))
+            named = r;
+    }
+    return named && named->state == STATE_ONLINE && !named->has_crashed;
+}
+
 /* ---- warnings ---- */
 
 static const char *text_before(const struct cluster_view *v, const char *text, const char *mark)

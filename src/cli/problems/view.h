@@ -194,6 +194,8 @@ enum view_fencing fencing_from_note(const struct view_node *node);
 void read_loss_from_note(struct view_resource *r);
 /* Returns what the advice of the group's open incident says to do, which may be "". */
 const char *action_in_advice(const char *advice, const struct view_group *g);
+/* Returns whether the failure of an incident names a resource that is online again. */
+bool is_failure_over(const char *failure, const struct view_group *g);
 /* Reads "CAUSE; REMEDY", which says why this node cannot continue. */
 void view_set_away(struct cluster_view *v, const char *away);
 /* Adds a reported condition, after completing one that has no subject. */

@@ -9,6 +9,7 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/risk/agents.h"
+#include "pacemaker-adapter/risk/barred.h"
 #include "pacemaker-adapter/risk/devices.h"
 #include "pacemaker-adapter/risk/explain.h"
 #include "pacemaker-adapter/risk/groups.h"
@@ -527,6 +528,7 @@ static json_t *build_cluster_notes(const struct assessment *a)
             "%s may leave a fenced node running, so after a failover programs get no events "
             "until that node returns, or you confirm that it is off; a third node avoids this",
             agent);
+    barred_add_notes(&a->view, notes);
     return json_array_size(notes) > 0 ? json_incref(notes) : NULL;
 }
 

@@ -3,6 +3,7 @@ risk_sources = files(
   '../obstacle/survey.c',
   'agents.c',
   'assess.c',
+  'barred.c',
   'devices.c',
   'explain.c',
   'forecast_report.c',

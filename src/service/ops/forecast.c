@@ -162,11 +162,14 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         return NULL;
     if (a->max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
         return NULL;
+    if (a->max_wait == 0 && forecast_add_conditions(request_model(r), forecast) < 0)
+        return NULL;
     /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
     if (!pipeline_knows_states(p) && !pipeline_corosync_wait(p) &&
         !r->service->options->is_replayed) {
         withhold_forecast_remedies(json_object_get(forecast, "groups"));
         withhold_forecast_remedies(json_object_get(forecast, "notes"));
+        withhold_forecast_remedies(json_object_get(forecast, "conditions"));
     }
     return json_incref(forecast);
 }

@@ -85,7 +85,9 @@ int survey_cache_add(const struct service *s, json_t *forecast)
 {
     if (json_array_size(s->survey_cache.conditions) == 0)
         return 0;
-    return json_object_set(forecast, "conditions", s->survey_cache.conditions);
+    json_t *known = json_object_get(forecast, "conditions");
+    return known ? json_array_extend(known, s->survey_cache.conditions)
+                 : json_object_set(forecast, "conditions", s->survey_cache.conditions);
 }
 
 bool survey_cache_is_old(const struct service *s)

@@ -362,6 +362,39 @@ static void test_an_older_failure_is_no_cause(_unused_ void **state)
     expect_problems(BESIDE_FAILURE(SWITCH) STUCK("db", "") "]", "group:db critical/critical! db");
 }
 
+#define LATER_FAILURE(state)                                                                       \
+    CAUSE("db", "db",                                                                              \
+          "'cause':'resource-failed','summary':'r: start failed','last_failure':'r 2: gone'")      \
+    "'resources':[{'name':'r','group':'db','state':'Failed'},{'name':'r "                          \
+    "2','group':'db','state':'" state "'}],"                                                       \
+    "'groups':[{'name':'db','health':'degraded'}]"
+
+static void test_a_later_failure_that_is_over_is_no_cause(_unused_ void **state)
+{
+    expect_field(LATER_FAILURE("Failed"), "cause", "r 2: gone");
+    expect_field(LATER_FAILURE("Online"), "cause", "r: start failed");
+}
+
+#define BARRED(remedy)                                                                             \
+    NODES("Up", "Up")                                                                              \
+    "'conditions':[{'kind':'barred','subject':'r','node':'n1','group':'db','text':'r is "          \
+    "barred','remedy':" remedy "}],"
+#define WHOLE_DB "'groups':[{'name':'db','health':'whole'}]"
+
+static void test_a_barred_node_is_told_once(_unused_ void **state)
+{
+    expect_problems(BARRED("'clean'") WHOLE_DB, "group:db warning/warning (risk) -> Repair the "
+                                                "cause of the failure before the cleanup.\nclean");
+    expect_field(
+        BARRED("null") WHOLE_DB, "advice",
+        "Repair the cause. That node may have old data, and must not be promoted with it.");
+    expect_field(BARRED("null") AT_RISK(REASON("constraint", "n2")), "why",
+                 "n2: \nn1: r is barred");
+    expect_field(BARRED("null") AT_RISK(REASON("failures", "n1")), "why", "n1: ");
+    expect_field(BARRED("null") FAILED("db") "'groups':[{'name':'db','health':'degraded'}]", "why",
+                 "");
+}
+
 #define WITHOUT_N2(member, reason)                                                                 \
     NODES("Down", "Up")                                                                            \
     "'resources':[{'name':'" member "','group':'a','state':'Failed'}],"                            \
@@ -471,6 +504,8 @@ int main(void)
         cmocka_unit_test(test_an_overlooked_failure_is_urgent_once),
         cmocka_unit_test(test_fields_prevail_over_phrases),
         cmocka_unit_test(test_an_older_failure_is_no_cause),
+        cmocka_unit_test(test_a_later_failure_that_is_over_is_no_cause),
+        cmocka_unit_test(test_a_barred_node_is_told_once),
         cmocka_unit_test(test_a_missing_node_comes_first),
         cmocka_unit_test(test_unknown_is_not_well),
         cmocka_unit_test(test_each_health_attribute_is_a_condition),

@@ -312,6 +312,10 @@ static void report_forecast(const char *leader)
                reported_text(g, "would_run_on"),
                json_is_true(json_object_get(g, "at_risk")) ? ", at risk" : "",
                json_is_true(json_object_get(g, "single_node")) ? ", single node" : "");
+    if (forecast_add_conditions(the.options.model, f) < 0)
+        abort();
+    json_array_foreach (json_object_get(f, "conditions"), i, g)
+        report("%s: %s", reported_text(g, "kind"), reported_text(g, "text"));
 }
 
 /* Plays a step that has a name and then members of JSON. */

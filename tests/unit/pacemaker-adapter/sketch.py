@@ -159,7 +159,7 @@ def set_pairs(parent, pairs):
 def history_entry(resource, number, text):
     """Reads OPERATION=RESULT[,NAME=VALUE]...: the result "p" is pending, and the names are attributes, `ago` or `expected`."""
     (task, result), *more = (pair.split("=") for pair in text.split(","))
-    more = {name: value.replace("_", " ") for name, value in more}
+    more = {name: value if name == "id" else value.replace("_", " ") for name, value in more}
     expected, transition = more.pop("expected", 7 if task == "probe" else 0), more.pop("transition", number)
     attributes = {"id": f"{resource}_{number}", "operation": "monitor" if task == "probe" else task,
                   "interval": 10000 if task == "monitor" else 0, "call-id": -1 if result == "p" else 10 + number,

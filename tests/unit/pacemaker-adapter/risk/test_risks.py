@@ -107,6 +107,28 @@ class Risks(unittest.TestCase):
                       f"resources(group(native {members}))"):
             self.assertEqual(warnings(sound), [])
 
+    def test_barred_nodes_are_notes(self):
+        record = "id=app_last_failure_0"
+        missing, cleanup = f"app@2(probe=5,{record}) ", " | clusport resource cleanup app"
+        barred = "node2 | app failed, and is barred from this node: "
+        stopped = f"app@2(start=1,{record} stop=0%s) transient(2 fail-count-app#start_0=INFINITY) "
+        crashes = "resources(primitive(app migration-threshold=3)) app@1(runs) transient(2 fail-count-app#monitor_10000=%d) app@2(probe=7) "
+        for sketch, *expected in [
+            (APP + missing, barred + "monitor on node2 failed: not installed (exit code 5)" + cleanup),
+            (APP + stopped % "", barred + "start on node2 failed: error (exit code 1)" + cleanup),
+            (crashes % 3, "node2 | app failed 3 times, and is barred from this node" + cleanup),
+            (crashes % 2,),
+            (APP + missing + "constraints(location(no2 app node2))",),
+            (APP + missing + "resources(db) db@1(runs) constraints(location(no2 db node2) "
+             "rsc_colocation(c rsc=app with-rsc=db score=INFINITY))",),
+            ("resources(primitive(app target-role=Stopped)) " + missing,),
+            ("resources(clone(all app)) app@1,3(runs) " + missing,
+             barred + "monitor on node2 failed: not installed (exit code 5) | crm_resource --cleanup --resource app --node node2"),
+            (PROMOTED + stopped % f" {STATEFUL}", barred + "start on node2 failed: error (exit code 1)"),
+        ]:
+            with self.subTest(sketch):
+                self.assertEqual(reasons({"reasons": assess(sketch).get("notes", [])}), expected)
+
     def test_each_obstacle_of_a_node_is_named(self):
         self.check([
             (APP + ONLY_2, "node2"),
