@@ -72,6 +72,7 @@ if has_adapter
     'preview/rehearsal.c',
     'properties.c',
     'report/config.c',
+    'report/explanations.c',
     'report/fail_counts.c',
     'report/history.c',
     'report/instance.c',

@@ -59,15 +59,26 @@ struct reported_object {
     bool is_unheard;      /* the node was down, and has not yet reported what runs there */
     bool recovers;        /* the resource has failed, and `given_up_at` has not come */
     bool has_waited;      /* in the last report its recovery waited for another operation */
-    bool is_missing; /* the resource is not as it is wanted, perhaps because of another object */
+    bool is_missing;   /* the resource is not as it is wanted, perhaps because of another object */
+    char *explanation; /* why the resource does not run, or ""; NULL if it needs none */
+    bool is_explained; /* that is from the current round (explanations.c) */
     /* Until this time the resource counts as about to start: INT64_MAX while it waits for a provider, 0 if it does not. */
     int64_t starts_by;
     bool is_failing_over;       /* the resource's node was lost, and `last` no longer names it */
     int64_t failure_timeout_ms; /* time after which the resource's failures expire, or 0 */
 };
 
+struct explanations {
+    int64_t round_at;             /* beginning of the next round; 0 if none is needed */
+    int64_t round_by;             /* changes do not put it off beyond this time */
+    int64_t updates, valid_until; /* those of the last reported CIB and its state */
+    size_t left;                  /* this report may still give so many */
+    bool is_incomplete;           /* the current round needs another report of all objects */
+};
+
 struct reported_objects {
     GHashTable *by_id;
+    struct explanations explanations;
     struct cluster_timing timing;
     bool is_whole;              /* the next report names everything */
     int64_t epoch, admin_epoch; /* version of the configuration */
@@ -155,6 +166,17 @@ void report_choose_ids(const struct report_builder *b);
 const char *report_identity(const struct report_builder *b, const xmlNode *xml, const char *name);
 void report_put_settings(struct report_builder *b, json_t *o, const xmlNode *xml, const char *id);
 void report_put_other(json_t *o, const char *setting, const char *value, const char *known);
+
+/* ---- explanations.c ---- */
+
+/* These begin and end a report. The second returns when the next one is needed, or INT64_MAX. */
+void report_plan_explanations(struct report_builder *b);
+int64_t report_explanations_due(const struct report_builder *b);
+/* Returns whether the caller is to explain the resource now. Otherwise its `explanation` is the one to report. */
+bool report_may_explain(struct report_builder *b, struct reported_object *e);
+/* Takes a malloc'ed text, or NULL if no reason is known. */
+void report_keep_explanation(struct reported_object *e, char *text);
+void report_forget_explanation(struct reported_object *e);
 
 /* ---- fail_counts.c ---- */
 

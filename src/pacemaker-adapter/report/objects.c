@@ -25,6 +25,7 @@ static void reported_object_free(void *entry)
     json_decref(e->last);
     json_decref(e->monitor_failure);
     g_free(e->failure);
+    g_free(e->explanation);
     g_free(e->last_node);
     g_free(e->id);
     g_free(e);

@@ -403,6 +403,7 @@ static void report_all_objects(struct report_builder *b)
         ((struct reported_object *)entry)->is_there = false;
     for (size_t n = 0; n < s->resource_count; n++)
         b->has_start = b->has_start || report_is_starting(&s->resources[n]);
+    b->all->explanations.is_incomplete = false;
     report_choose_ids(b);
     report_cluster(b);
     report_follow_remote_nodes(b);
@@ -420,11 +421,11 @@ static void report_all_objects(struct report_builder *b)
     b->all->until = b->until;
 }
 
-static bool was_missing(const struct report_builder *b, const struct cib_resource *r)
+static bool is_to_explain(const struct report_builder *b, const struct cib_resource *r)
 {
     const struct reported_object *e =
         g_hash_table_lookup(b->all->by_id, b->all->resource_ids[r - b->state->resources]);
-    return e && e->is_missing;
+    return e && e->is_missing && !e->is_explained;
 }
 
 static void report_touched_objects(struct report_builder *b)
@@ -437,7 +438,7 @@ static void report_touched_objects(struct report_builder *b)
     report_networks(b);
     for (size_t n = 0; n < s->resource_count; n++) {
         const struct cib_resource *r = &s->resources[n];
-        if (r->part == CIB_PART_RESOURCE && (r->in->touched || was_missing(b, r)))
+        if (r->part == CIB_PART_RESOURCE && (r->in->touched || is_to_explain(b, r)))
             report_resource(b, r);
     }
     for (size_t n = 0; n < s->group_count; n++)
@@ -500,6 +501,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
                                .has_lost_failure = g_new0(bool, s->group_count + 1),
                                .has_given_up = g_new0(bool, s->group_count + 1)};
     compare_configuration(&b);
+    report_plan_explanations(&b);
     if (s->is_update && !all->is_whole && !all->has_failover && !all->rebuilt_by &&
         !all->is_probing)
         report_touched_objects(&b);
@@ -531,7 +533,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     g_free(b.has_waiting);
     g_free(b.has_lost_failure);
     g_free(b.has_given_up);
-    *ret_until = all->until;
+    *ret_until = MIN(all->until, report_explanations_due(&b));
     if (has_changed)
         return b.report;
     json_decref(b.report);

@@ -442,31 +442,39 @@ static bool waits_for_start(struct report_builder *b, struct reported_object *e,
     return true;
 }
 
-/* Returns why a wanted resource does not run or an unwanted one does, or "". The service itself says which provider it waits for. */
-static char *explain_absence(struct report_builder *b, struct reported_object *e,
-                             const struct cib_resource *r, const struct cib_resource *obstacle)
+static bool are_providers_online(const struct cib_resource *r)
 {
-    if (obstacle) {
-        e->is_missing = true;
-        return g_strdup_printf("%s should stop first, but is %s", obstacle_resource_name(obstacle),
-                               obstacle->blocked ? "blocked" : "unmanaged");
-    }
-    e->is_missing =
-        r->role == CIB_STOPPED && r->condition != CIB_PENDING && r->wanted && r->managed && r->xml;
-    if (e->is_missing && has_parking_ban(b, r))
-        return g_strdup_printf("it starts once its properties are complete; 'clusport resource "
-                               "online %s' says what is missing",
-                               shell_escaped_name(obstacle_resource_name(r)));
     bool has_providers = true;
     for (size_t i = 0; i < r->provider_count && has_providers; i++) {
         has_providers = r->providers[i]->condition == CIB_ONLINE;
         for (; i + 1 < r->provider_count && r->is_alternative[i + 1]; i++)
             has_providers = has_providers || r->providers[i + 1]->condition == CIB_ONLINE;
     }
-    char *text = e->is_missing && has_providers && r->on_fail != ON_FAIL_STOP
-                     ? obstacle_explain(b->state, b->cib, r)
-                     : NULL;
-    return text ? text : g_strdup("");
+    return has_providers;
+}
+
+/* Returns why a wanted resource does not run or an unwanted one does, or "". The service itself says which provider it waits for. */
+static char *explain_absence(struct report_builder *b, struct reported_object *e,
+                             const struct cib_resource *r, const struct cib_resource *obstacle)
+{
+    e->is_missing = obstacle || (r->role == CIB_STOPPED && r->condition != CIB_PENDING &&
+                                 r->wanted && r->managed && r->xml);
+    const bool is_parked = !obstacle && e->is_missing && has_parking_ban(b, r);
+    if (e->is_missing && !obstacle && !is_parked && are_providers_online(r) &&
+        r->on_fail != ON_FAIL_STOP) {
+        if (report_may_explain(b, e))
+            report_keep_explanation(e, obstacle_explain(b->state, b->cib, r));
+        return g_strdup(e->explanation);
+    }
+    report_forget_explanation(e);
+    if (obstacle)
+        return g_strdup_printf("%s should stop first, but is %s", obstacle_resource_name(obstacle),
+                               obstacle->blocked ? "blocked" : "unmanaged");
+    if (is_parked)
+        return g_strdup_printf("it starts once its properties are complete; 'clusport resource "
+                               "online %s' says what is missing",
+                               shell_escaped_name(obstacle_resource_name(r)));
+    return g_strdup("");
 }
 
 /* Returns the resource that may keep Pacemaker from stopping this one, or NULL. */
@@ -672,13 +680,14 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
         b->has_held[group] = b->has_unknown[group] = true;
         show_cleaned_stop(b, j, group);
     } else {
-        _cleanup_free_ char *reason =
-            obstacle_explain_instance(b->state, b->cib, &b->state->groups[group], id, node);
+        if (report_may_explain(b, e))
+            report_keep_explanation(
+                e, obstacle_explain_instance(b->state, b->cib, &b->state->groups[group], id, node));
         /* Other instances may be held, but not the group's state if its primary is gone. */
         b->is_failing_over[group] |= json_is_true(json_object_get(j, "promoted"));
         json_set_text(j, "state", "Offline");
         json_set_text(j, "node", "");
-        json_set_text(j, "detail", reason);
+        json_set_text(j, "detail", e->explanation);
         json_set_value(j, "promoted", json_false());
     }
     report_show(b, "resources", (struct cib_object){.kind = OBJECT_RESOURCE},

@@ -70,9 +70,10 @@ struct cluster_state *sample_cib_read(const struct sample_cib *sample)
     struct cluster_state *s = NULL;
     const size_t count = sample->nodes[1].r ? 2 : sample->nodes[0].r ? 1 : 0;
     buffer_printf(&cib,
-                  "<cib crm_feature_set='%s' have-quorum='%d' admin_epoch='0' epoch='1'>"
-                  "<configuration><crm_config><cluster_property_set id='c'>",
-                  sample->features ? sample->features : "3.16.2", !sample->lacks_quorum);
+                  "<cib crm_feature_set='%s' have-quorum='%d' admin_epoch='0' epoch='1' "
+                  "num_updates='%d'><configuration><crm_config><cluster_property_set id='c'>",
+                  sample->features ? sample->features : "3.16.2", !sample->lacks_quorum,
+                  sample->updates);
     add_pairs(&cib, sample->options);
     buffer_printf(&cib, "</cluster_property_set></crm_config><nodes>");
     for (size_t i = 1; i <= count; i++)

@@ -20,6 +20,7 @@
 struct sample_cib {
     const char *features; /* crm_feature_set; by default that of Pacemaker 2.1.5 */
     bool lacks_quorum;
+    int updates;            /* num_updates */
     const char *options;    /* options of the cluster: "NAME=VALUE NAME=VALUE" */
     const char *attributes; /* transient attributes of each node, in the same form */
     const char *resources;  /* XML; by default RESOURCE_R */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/buffer.h"
 #include "history.h"
 #include "pacemaker-adapter/report/report.h"
 #include "support/test.h"
@@ -424,6 +425,64 @@ static void fail_counts_are_current(void **state)
     }
 }
 
+enum { MANY = 300 };
+
+static int count_details(const struct fixture *f, const char *detail)
+{
+    int count = 0;
+    for (int i = 0; i < MANY; i++) {
+        char key[32];
+        snprintf(key, sizeof(key), "resources/r%d", i);
+        EXPECT(f, key, "state", "Offline");
+        count += strcmp(told(f, key, "detail"), detail) == 0;
+    }
+    return count;
+}
+
+/* Shows the CIB again for as long as the reports ask for that at once. */
+static void finish_round(struct fixture *f, const char *node1, const char *node2)
+{
+    for (int i = 0; f->until <= f->now_ms; i++) {
+        assert_true(i < MANY);
+        show(f, node1, node2);
+    }
+}
+
+static void many_explanations_follow_the_states(void **state)
+{
+    static const char paused[] = "node1 and node2 are paused",
+                      down[] = "node2 is down; node1 is paused";
+    struct fixture *f = *state;
+    _cleanup_(buffer_fini) struct buffer resources = {0};
+    for (int i = 0; i < MANY; i++)
+        buffer_printf(&resources, "<primitive id='r%d' class='ocf' provider='p' type='t'/>", i);
+    buffer_printf(&resources, "%c", 0);
+    f->cib = (struct sample_cib){.options = "stonith-enabled=false",
+                                 .attributes = "standby=on",
+                                 .resources = (const char *)resources.data};
+    show(f, "", "");
+    assert_in_range(count_details(f, paused), 1, MANY / 10);
+    finish_round(f, "", "");
+    assert_int_equal(count_details(f, paused), MANY);
+    assert_int_equal(f->until, INT64_MAX);
+
+    f->cib.updates++;
+    show(f, "", OFF);
+    EXPECT(f, "nodes/node2", "state", "Down");
+    assert_int_equal(count_details(f, paused), MANY);
+    assert_int_equal(f->until, f->now_ms + 1000);
+    for (int i = 0; f->until > f->now_ms; i++) { /* further changes put it off, but not for ever */
+        assert_int_equal(count_details(f, paused), MANY);
+        assert_true(i < 60);
+        f->now_ms += 500;
+        f->cib.updates++;
+        show(f, "", OFF);
+    }
+    finish_round(f, "", OFF);
+    assert_int_equal(count_details(f, down), MANY);
+    assert_int_equal(f->until, INT64_MAX);
+}
+
 int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -438,6 +497,7 @@ int main(void)
         CASE(a_dependent_is_pending_while_its_provider_starts),
         CASE(a_failover_lasts_while_pacemaker_starts_resources),
         CASE(fail_counts_are_current),
+        CASE(many_explanations_follow_the_states),
         CASE(parameters_are_those_of_the_node),
         CASE(parameters_are_inherited_and_referenced),
         CASE(a_fenced_node_names_the_failure_until_it_is_back),
