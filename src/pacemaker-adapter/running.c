@@ -36,6 +36,7 @@ struct running {
     /* During an update this maps names and configured ids to the struct cib_resource that runs here. */
     GHashTable *here;
     bool is_outdated;
+    bool is_patched; /* the CIB has changed, which may concern only other nodes */
     int64_t last_stay;
     guint idle;
 };
@@ -293,8 +294,21 @@ void running_reread(struct running *r)
 void running_touch(struct running *r, const xmlNode *patch)
 {
     CIB_FOREACH (change, patch, "change") {
-        r->is_outdated = r->is_outdated || !cib_change_is_inert(change, r->snapshot->tree);
+        r->is_patched = r->is_patched || !cib_change_is_inert(change, r->snapshot->tree);
     }
+}
+
+/* Returns whether the last change of the state may concern a resource that runs here, or did. */
+static bool is_touched_here(const struct running *r)
+{
+    if (!r->snapshot->state->is_update)
+        return true;
+    RESOURCES_FOREACH (each, r->snapshot) {
+        if ((!each->in || each->in->touched) &&
+            (runs_here(r->snapshot, each) || g_hash_table_contains(r->entries, each->id)))
+            return true;
+    }
+    return false;
 }
 
 void running_update(struct running *r)
@@ -303,8 +317,9 @@ void running_update(struct running *r)
     void *entry;
     if (!r->snapshot->state || !r->snapshot->external.local)
         return;
-    if (r->is_outdated)
+    if (r->is_outdated || (r->is_patched && is_touched_here(r)))
         report_local_resources(r);
+    r->is_patched = false;
     g_hash_table_iter_init(&i, r->entries);
     while (g_hash_table_iter_next(&i, NULL, &entry)) {
         struct running_entry *e = entry;
