@@ -250,6 +250,7 @@ int main(int argc, char *argv[])
     }
     /* Each change needs some megabytes for a moment. Getting them from the kernel again would take half of its time. */
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
+    mallopt(M_MXFAST, 0); /* these bins only put off the work for a freed XML tree, and add to it */
     crm_log_init("clusport-pacemaker", 3, FALSE, FALSE, 0, NULL, TRUE); /* errors go to syslog */
     struct adapter a = {.loop = g_main_loop_new(NULL, FALSE), .input = g_string_new(NULL)};
     create_parts(&a, protocol);

@@ -59,7 +59,8 @@ static GStrv make_scheduler_environment(void)
     GStrv environment = g_get_environ();
     for (size_t i = 0; i < ARRAY_SIZE(harmful); i++)
         environment = g_environ_unsetenv(environment, harmful[i]);
-    return environment;
+    /* It frees large XML trees, and needs a sixth less time without malloc's fast bins. */
+    return g_environ_setenv(environment, "GLIBC_TUNABLES", "glibc.malloc.mxfast=0", FALSE);
 }
 
 static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler_options options)
