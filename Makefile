@@ -105,6 +105,7 @@ bench-cluster: build-tests ## how soon a program knows what Pacemaker says, and 
 	@tools/setup bench
 	@bench/pacemaker.py $(BUILD)
 	@bench/forecast.py $(BUILD)
+	@bench/scale.py $(BUILD)
 	@bench/cost.py $(BUILD)
 
 bench-agents: setup build-tests ## how soon a crash of the installed common applications is noticed (root)

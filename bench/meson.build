@@ -17,6 +17,7 @@ test('bench-smoke', bench, args: ['--smoke', '--folder', '/tmp'], depends: [clus
 if has_adapter
   executable('pacemaker', 'pacemaker.c',
     dependencies: [clusapi_dep, dependency('pacemaker-cib'), dependency('glib-2.0'), xml_dep, threads_dep])
+  executable('cib_results', 'cib_results.c', dependencies: [dependency('pacemaker-cib'), dependency('glib-2.0'), xml_dep])
 endif
 
 ssl_dep = dependency('openssl', required: false)
