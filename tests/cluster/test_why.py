@@ -75,7 +75,7 @@ class Causes(Nodes):
         self.assertRegex(incident["summary"], pattern)
         if cause != "dependency":
             is_asked_for = cause in ("request", "standby", "configuration", "rebalance") or (cause == "time" and "expired" not in pattern)
-            self.assertEqual(incident["planned"], is_asked_for)
+            self.assertEqual(incident["planned"], is_asked_for or "now preferred" in pattern)
         return incident
 
     def ended(self, name, node="node1"):
@@ -93,7 +93,7 @@ class Short(Causes):
         self.tool("attrd_updater -N node2 -n pingd -U 0")
         self.expect("web", "attribute", "pingd of node2 .* from 100 to 0")
         self.tool("attrd_updater -N node2 -n pingd -U 100")
-        self.expect("web", "attribute", "pingd of node2 .* from 0 to 100")
+        self.expect("web", "attribute", "pingd of node2 .* 0 to 100, so node2 is now preferred")
         self.tool("crm_resource -r web --ban -N node2")
         self.expect("web", "configuration", "banned from node2 .*crm_resource.*cli-ban-web-on-node2")
         self.tool("crm_resource -r web --clear")

@@ -19,7 +19,8 @@ struct finding {
     json_t *answer;
     GHashTable *groups;    /* set of the groups that it concerns directly */
     struct outage *outage; /* the outage from which the answer comes, or NULL */
-    bool forces_stop;      /* its groups must stop or leave, whatever else the scheduler weighs */
+    const char *node; /* the name of the node if it is only about an attribute of that, or NULL */
+    bool forces_stop; /* its groups must stop or leave, whatever else the scheduler weighs */
 };
 
 struct comparison {

@@ -147,7 +147,11 @@ static void add_attribute_edit(struct comparison *c, const struct cib_node *n, c
                                      from ? from : "unset", to ? to : "unset");
     }
     cause_answer_set_author(answer, c->author);
-    add_attribute_readers(c, n, name, finding_add(c, answer)->groups);
+    struct finding *f = finding_add(c, answer);
+    add_attribute_readers(c, n, name, f->groups);
+    /* A promotion score is about a replica. */
+    if (cause_answer_is(answer, CAUSE_ATTRIBUTE) && !g_str_has_prefix(name, "master-"))
+        f->node = n->name;
 }
 
 /* ---- options ---- */

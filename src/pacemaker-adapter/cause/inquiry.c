@@ -600,6 +600,27 @@ static const struct comparison *find_change_behind_cleanup(const struct recollec
     return found ? compare_entry(past, cache, found) : NULL;
 }
 
+/* If attributes have drawn resources to their node, and driven none away, nothing has failed: the
+ * node is healthy again, and the move is as planned as that after a cleanup. */
+static struct inquiry_result excuse_return(const struct comparison *c, const struct replay *v,
+                                           struct inquiry_result result)
+{
+    const char *target = NULL;
+    for (guint i = 0; v && v->transition && i < c->findings->len; i++) {
+        const struct finding *f = c->findings->pdata[i];
+        if (!f->node || g_hash_table_contains(v->transition->left, f->node))
+            return result;
+        if (!target && g_hash_table_contains(v->transition->entered, f->node))
+            target = f->node;
+    }
+    if (target) {
+        json_set_value(result.answer, "planned", json_true());
+        cause_answer_set(result.answer, "summary", "%s, so %s is now preferred",
+                         json_field_text(result.answer, "summary"), target);
+    }
+    return result;
+}
+
 static struct inquiry_result explain_turning_point(const struct recollection *past,
                                                    struct inquiry_cache *cache,
                                                    const struct disturbance *d,
@@ -620,16 +641,17 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
     c = c ? c : compare_moments(past, cache, found.before, found.after);
     if (!c)
         return give_up_inquiry("the deciding change was not seen");
+    const struct replay *v = replay_find(cache->replays, found.after);
     if (find_direct_finding(c, d->group))
-        return conclude_directly(c, d->group);
-    answer = explain_by_dependency(c, replay_find(cache->replays, found.after), d, has_stop);
+        return excuse_return(c, v, conclude_directly(c, d->group));
+    answer = explain_by_dependency(c, v, d, has_stop);
     if (answer)
-        return (struct inquiry_result){.answer = answer};
+        return excuse_return(c, v, (struct inquiry_result){.answer = answer});
     /* If operations went on while time passed, a finding may be a coincidence. */
     const bool is_sole_difference =
         found.before.position == found.after.position || found.before.time == found.after.time;
     if (is_sole_difference && has_stop && find_direct_finding(c, NULL))
-        return conclude_directly(c, NULL);
+        return excuse_return(c, v, conclude_directly(c, NULL));
     return give_up_inquiry("no change explains it");
 }
 

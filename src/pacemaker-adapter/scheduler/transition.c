@@ -138,6 +138,12 @@ static void read_decision(struct transition *t, const xmlNode *n)
     const char *node = keep_attribute(t, n, "node", " ");
     if (task && node && g_str_has_prefix(task, "Fence") && strcmp(task, "Fence (on)") != 0)
         g_hash_table_insert(t->fenced, (void *)node, (void *)keep_attribute(t, n, "reason", ""));
+    if (cib_attribute(n, "source") && cib_attribute(n, "dest")) {
+        g_hash_table_add(t->left, (void *)keep_attribute(t, n, "source", " "));
+        g_hash_table_add(t->entered, (void *)keep_attribute(t, n, "dest", " "));
+    } else if (node && cib_has(n, "action", "stop")) {
+        g_hash_table_add(t->left, (void *)node);
+    }
     for (size_t i = 0; resource && i < ARRAY_SIZE(words); i++) {
         if (!cib_has(n, "action", words[i].word))
             continue;
@@ -164,6 +170,8 @@ struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary)
         t->stopping = g_hash_table_new(g_str_hash, g_str_equal);
         t->stopping_on = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
         t->starting = g_hash_table_new(g_str_hash, g_str_equal);
+        t->left = g_hash_table_new(g_str_hash, g_str_equal);
+        t->entered = g_hash_table_new(g_str_hash, g_str_equal);
         t->fenced = g_hash_table_new(g_str_hash, g_str_equal);
         t->strings = g_string_chunk_new(4096);
         read_graph(t, xmlDocGetRootElement(graph));
@@ -185,6 +193,8 @@ void transition_destroy(struct transition *t)
     g_hash_table_unref(t->stopping);
     g_hash_table_unref(t->stopping_on);
     g_hash_table_unref(t->starting);
+    g_hash_table_unref(t->left);
+    g_hash_table_unref(t->entered);
     g_hash_table_unref(t->fenced);
     g_string_chunk_free(t->strings);
     g_free(t);

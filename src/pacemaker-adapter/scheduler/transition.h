@@ -38,7 +38,9 @@ struct transition {
      * resources without the number of an instance. A demotion counts as a stop, and a promotion as a start. */
     GHashTable *stopping, *starting;
     GHashTable *stopping_on; /* has "ID@NODE" for each of `stopping`, with the node's name */
-    GHashTable *fenced;      /* name of a node → reason, which may be NULL */
+    GHashTable *left;    /* names of the nodes on which a resource stops, and does not restart */
+    GHashTable *entered; /* names of the nodes to which a resource moves */
+    GHashTable *fenced;  /* name of a node → reason, which may be NULL */
     GStringChunk *strings;
 };
 
