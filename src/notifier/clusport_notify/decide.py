@@ -106,6 +106,13 @@ class Told(NamedTuple):
                     {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.entries.items()},
                     {key: each._replace(changed_at=each.changed_at + by_s) for key, each in self.series.items()}, self.is_silenced)
 
+    def restart_waits(self, at: float) -> "Told":
+        """What a shutdown has stopped gets all of QUIET to start, however long that lasted."""
+        waiting = {key: each._replace(changed_at=max(each.changed_at, at))
+                   for key, each in self.entries.items()
+                   if each.told is None and each.item.wait_s is None}
+        return self._replace(entries={**self.entries, **waiting})
+
     def schedule(self, quiet_s: int) -> Dict[str, float]:
         """Returns when the news of each item is due."""
         recovering = {topic for each in self.entries.values() for topic in each.topics()

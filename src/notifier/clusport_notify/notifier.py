@@ -106,7 +106,8 @@ class Notifier:
             if lookout.awaited or not was_clear:
                 self.learn_own_node(sight.status)
             check = Check(self.now(), sight.status, None, settings.reports_risks, frozenset(lookout.stopped), frozenset(lookout.awaited),
-                          sight.now - lookout.started_at < settings.quiet_s, self.own_node)
+                          sight.now - lookout.started_at < settings.quiet_s, self.own_node,
+                          lookout.started_at + self.clock_offset)
             alarms = {} if self.feed else lookout.select_for_sender()
             try:
                 is_sender = self.sender.check(check, context, last_event, alarms)

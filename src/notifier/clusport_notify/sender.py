@@ -12,6 +12,7 @@ from .decide import Entry, Told, decide
 from .item import Json
 from .library import CallFailed, Library
 from .log import complain_once
+from .lookout import STOP_S
 from .outbox import Message, Outbox
 from .stored import Stored, decode, encode
 from .survey import Check, Survey, item_of_record
@@ -124,7 +125,10 @@ class Sender:
         self.records = self.read_history()
         check = check._replace(history=self.records)
         items = Survey(check, self.told.cursor, self.told.items()).find_items()
-        told = self.told._replace(cursor=check.advance(self.told.cursor))
+        # A node that takes over later than this has joined a cluster that went on without it.
+        is_cold_start = check.now - check.started_at < STOP_S
+        told = self.told.restart_waits(check.started_at) if is_cold_start else self.told
+        told = told._replace(cursor=check.advance(told.cursor))
         return decide(told, items, check.now, context)
 
     def is_idle(self, check: Check, context: Context) -> bool:

@@ -26,6 +26,7 @@ class Check(NamedTuple):
     awaited: FrozenSet[str] = frozenset()  # nodes that have not been up since a boot or an orderly stop of this node
     is_starting: bool = False  # the cluster came back from that less than QUIET ago
     own_node: str = ""
+    started_at: float = 0  # when it came back, as a time of day
 
     def excuses(self, outage: Json) -> bool:
         """Returns whether the node may only be late for a start, for which Pacemaker fences it."""

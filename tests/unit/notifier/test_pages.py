@@ -2,9 +2,15 @@
 # SPDX-License-Identifier: MIT
 """Which alerts clusport-notify begins and resolves at the pager."""
 
+from unittest import mock
+
 from harness import main
 from scripted_cluster import Cluster
 from surroundings import QUIET, condition
+
+from clusport_notify.sender import Sender
+from clusport_notify.survey import Check
+from clusport_notify.wording import Context
 
 
 class Pages(Cluster):
@@ -112,6 +118,45 @@ class Pages(Cluster):
             self.flap(length_s)
             self.begin("web")
             self.assert_alerts(self.PAGE, within=32)
+
+
+class ColdStarts(Cluster):
+    def boot_after_shutdown(self):
+        incident = self.begin("web", planned=True, cause="standby")
+        self.assert_silent(9)
+        self.now += 2 * QUIET
+        self.context = {"is_starting": True, "started_at": self.now}
+        return incident
+
+    def test_the_time_without_power_does_not_count(self):
+        incident = self.boot_after_shutdown()
+        self.assert_silent(QUIET - 9)
+        self.end(incident)
+        self.assert_silent()
+        self.assert_alerts()
+
+    def test_a_group_that_does_not_come_up_pages(self):
+        self.boot_after_shutdown()
+        self.assert_alerts("+critical group:web", within=QUIET + 9)
+
+    def test_a_failed_start_pages_at_once(self):
+        incident = self.boot_after_shutdown()
+        self.assert_alerts()
+        self.end(incident)
+        self.begin("web", supersedes=incident["id"])
+        self.assert_alerts("+critical group:web")
+
+    def test_a_node_that_takes_over_long_after_its_boot_delays_nothing(self):
+        self.boot_after_shutdown()
+        status = {"nodes": list(self.nodes.values()), "groups": list(self.groups.values()),
+                  "problems": list(self.problems.values()), "resources": []}
+        with mock.patch("clusport_notify.sender.Library"):
+            sender = Sender("clusport", "webhook", mock.Mock(), None)
+        sender.told, sender.read_history = self.told, lambda: self.history
+        for after_s, expected in (9, []), (90, ["critical"]):
+            check = Check(self.now + after_s, status, **self.context)
+            _, messages = sender.consider(check, Context("prod", QUIET, False, []))
+            self.assertEqual([each.severity for each in messages], expected)
 
 
 class Symptoms(Cluster):
