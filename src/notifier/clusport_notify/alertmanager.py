@@ -14,7 +14,7 @@ from typing import Dict, List, Optional, Set
 from . import node_state
 from .alarms import BLINDNESS, Alarm
 from .attempt import Attempt, Result
-from .item import Json
+from .item import LOSS, Json
 from .library import CallFailed, Library
 from .log import complain_once
 from .symptoms import is_condition
@@ -40,6 +40,28 @@ def has_long_ended(alert: Json) -> bool:
 
 def select_firing(alerts: Alerts) -> Alerts:
     return {name: each for name, each in alerts.items() if "endsAt" not in each}
+
+
+def is_blindness(name: str, alert: Json) -> bool:
+    return name == SIGHT or BLINDNESS in alert.get("covers", [])
+
+
+def list_host_names(node: str) -> Set[str]:
+    """Only a node knows its host name, but that usually has the same form as ours."""
+    _, dot, domain = os.uname().nodename.partition(".")
+    return {node, node.partition(".")[0] + dot + domain}
+
+
+def end_blindness(node: str, status: Json) -> Alerts:
+    """Returns ends for the pages that a node may have sent before it was fenced. They are dated
+    back so that they are not repeated, because the node may boot and page again."""
+    others = [each["name"] for each in status["nodes"] if each["name"] != node]
+    labels = {"alertname": "ClusPort", "cluster": status["cluster"], "severity": "critical"}
+    past = timestamp(-KEEP_END_S - 1)
+    end = {"annotations": {"summary": f"{node} was fenced"}, "startsAt": past, "endsAt": past}
+    return {f"critical {key} of {host}": {**end, "labels": {**labels, "node": host, "problem": key}}
+            for host in list_host_names(node)
+            for key in ["sight", *(f"{LOSS}{other}@{host}" for other in others)]}
 
 
 def name_alert(alarm: Alarm) -> str:
@@ -120,8 +142,11 @@ def encode(alerts: List[Json]) -> bytes:
 
 
 class Feed:
-    def __init__(self, library: Library) -> None:
+    def __init__(self, library: Library, has_booted: bool = False) -> None:
         self.library, self.cluster, self.is_sender = library, "", False
+        # Another node may have ended the page from before the boot. A repetition would page anew.
+        self.repeats_blindness = not has_booted
+        self.fenced: Set[int] = set()  # the outages for whose nodes the pages were ended
         self.own: Alerts = node_state.load(NAME)
         self.shared: Alerts = {}
         self.serial = 0  # it counts the changes of `shared`, so that no restore undoes any
@@ -144,9 +169,9 @@ class Feed:
         old, labels = self.own, {"cluster": self.cluster, "node": os.uname().nodename}
         self.own = follow_alarms(self.without_old_ends(old), alarms, labels)
         for name, alert in select_firing(old).items():
-            is_blindness = name == SIGHT or BLINDNESS in alert.get("covers", [])
-            if is_blindness and "endsAt" in self.own[name] and not is_clear:
+            if is_blindness(name, alert) and "endsAt" in self.own[name] and not is_clear:
                 self.own[name] = alert  # a crash has come before the lookout's state was saved
+        self.repeats_blindness |= any(each.may_fire and each.outage == BLINDNESS for each in alarms)
         if outline(self.own) != outline(old):
             node_state.save(NAME, self.own)
 
@@ -185,9 +210,17 @@ class Feed:
         if shared is not None:
             self.update_shared(shared, is_silenced)
 
+    def end_pages_of(self, fenced: List[Json], status: Json) -> None:
+        """`fenced` has the outages of the nodes that are fenced, and so cannot end their pages."""
+        for outage in fenced:
+            if outage["id"] not in self.fenced:
+                self.fenced.add(outage["id"])
+                self.shared.update(end_blindness(outage["node"], status))
+
     def due(self, recipients: List[str]) -> List[Attempt]:
         """The sender posts even an empty list: its heartbeat says that alerts would arrive."""
-        alerts = list(self.own.values())
+        alerts = [each for name, each in self.own.items()
+                  if self.repeats_blindness or "endsAt" in each or not is_blindness(name, each)]
         if self.is_sender:
             alerts += self.shared.values()
         self.accepted = {name: [each for each in self.accepted.get(name, []) if each in alerts]

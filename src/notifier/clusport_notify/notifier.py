@@ -19,7 +19,7 @@ from .lookout import Lookout, Sight
 from .outbox import HANDOVER_S, Outbox
 from .sender import Sender
 from .settings import BadSettings, Settings, read_settings, select_proxies
-from .survey import Check
+from .survey import Check, find_fenced
 
 PULSE_S = 3  # time between two questions whether the service answers
 BUSY_S = 1
@@ -40,10 +40,11 @@ class Notifier:
         self.settings_stamp = 0.0
         self.outbox = Outbox()
         self.events, self.courier = commands.Events(clusport, self.wake), Courier(program, self.wake)
-        self.lookout = Lookout(os.uname().nodename, machine.seconds_since_boot() < settings.quiet_s)
+        has_booted = machine.seconds_since_boot() < settings.quiet_s
+        self.lookout = Lookout(os.uname().nodename, has_booted)
         self.own_node = str(node_state.load("node").get("name", self.lookout.host))
         self.sender = Sender(clusport, channel, self.outbox, hook_position)
-        self.feed = alertmanager.Feed(self.sender.library) if channel == "alertmanager" else None
+        self.feed = alertmanager.Feed(self.sender.library, has_booted) if channel == "alertmanager" else None
         self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()
         self.lookout.told, self.outbox.letters = self.kept.told, list(self.kept.letters)
         self.is_clear = self.is_silenced = False
@@ -122,6 +123,8 @@ class Notifier:
             shared = find_alarms(self.sender.told, self.now(), context) if is_sender else None
             own = find_alarms(lookout.told, self.now(), context)
             self.feed.update(sight.status, shared, own, self.is_clear, self.is_silenced)
+            if sight.status and is_sender and not self.is_silenced:
+                self.feed.end_pages_of(find_fenced(sight.status, self.sender.records), sight.status)
         self.check_ended = time.monotonic()
         self.check_at = self.check_ended + self.choose_pause(is_sender)
 

@@ -44,6 +44,15 @@ class Check(NamedTuple):
         return cursor.advance(self.history, self.now, excused)
 
 
+def find_fenced(status: Json, history: Optional[Json]) -> List[Json]:
+    """Returns the outages of the nodes that are down and fenced. `was_fenced` alone is not enough,
+    because it also counts an attempt that has failed."""
+    safe = {each["name"] for each in status["nodes"] if each["state"] == "Down"}
+    safe -= {each["name"] for each in status["problems"] if "fencing" in each}
+    return [each for each in (history or {}).get("outages", [])
+            if each["node"] in safe and each["was_fenced"] and not each["ended"]]
+
+
 def describe_record(record: Json) -> str:
     return str(record["cause"] != "unknown" and record["summary"] or "the cause is unknown")
 

@@ -163,6 +163,22 @@ class Alerts(Notified):
         self.manager.start()
         self.assertEqual(self.manager.await_notifications(4)[3:], ["resolved warning node:node2"])
 
+    def test_a_fencing_ends_the_page_of_the_node_that_was_cut_off(self):
+        def fence(error):
+            self.send(report="fenced", id="f" + error, node="node3", action="off", error=error,
+                      succeeded=not error, ago_ms=0, duration_ms=10)
+        labels = {"alertname": "ClusPort", "cluster": "prod", "node": "node3", "problem": "sight",
+                  "severity": "critical"}
+        deliver("alertmanager", self.manager.url, [], [], "", "", [{"labels": labels}])
+        self.causes["3"] = {**self.causes["2"], "summary": "node3 was lost", "node": "node3"}
+        self.report(nodes=[{**NODES[2], "state": "Down", "fencing": "failed"}])
+        fence("No route to host")
+        self.assertEqual(self.manager.await_notifications(2),
+                         ["firing critical sight", "firing critical node:node3"])
+        fence("")
+        self.report(nodes=[{**NODES[2], "state": "Down", "fencing": "none"}])
+        until(lambda: "resolved critical sight" in self.manager.notifications())
+
     def test_three_outages_page_three_times_also_beside_a_warning(self):
         def about(key):
             return [each.removesuffix(f" {key}") for each in self.manager.notifications()

@@ -109,6 +109,35 @@ class Node(unittest.TestCase):
         self.assertEqual(self.post(is_sender=False), ["node:a@b critical"])
         self.assertEqual(self.post(), ["node:a@b critical ended"])
 
+    def test_the_pages_of_a_fenced_node_are_ended_once(self):
+        alarms = [Alarm(Problem(key, "critical", "", "")) for key in ("sight", "node:a@b")]
+        status = {"cluster": "prod", "nodes": [{"name": "a"}, {"name": "b"}]}
+        self.enterContext(mock.patch("os.uname", return_value=mock.Mock(nodename="b")))
+        self.feed.update(status, None, alarms, False, False)
+        pages, self.feed.own = [each["labels"] for each in self.feed.own.values()], {}
+        self.post()
+        self.feed.end_pages_of([{"id": 1, "node": "b"}], status)
+        self.assertEqual([each["labels"] for each in self.feed.shared.values()], pages)
+        self.assertEqual(self.post(after_s=1), ["node:a@b critical ended", "sight critical ended"])
+        self.feed.end_pages_of([{"id": 1, "node": "b"}], status)
+        self.assertEqual(self.post(after_s=1), [])
+
+    def test_a_host_name_may_differ_by_its_domain(self):
+        for own, node, host in ("a.example", "b", "b.example"), ("a", "b.example", "b"):
+            with mock.patch("os.uname", return_value=mock.Mock(nodename=own)):
+                ends = alertmanager.end_blindness(node, {"cluster": "prod", "nodes": []})
+            self.assertCountEqual([each["labels"]["node"] for each in ends.values()], [node, host])
+
+    def test_a_boot_repeats_a_page_only_when_it_is_due_again(self):
+        alarm = Alarm(Problem("sight", "critical", "", ""), outage=BLINDNESS)
+        self.feed.update(None, None, [alarm], False, False)
+        self.feed = alertmanager.Feed(self.registry, has_booted=True)
+        self.assertEqual(self.post(is_sender=False), [])
+        self.feed.update(None, None, [alarm], False, False)
+        self.assertEqual(self.post(is_sender=False), ["sight critical"])
+        self.feed = alertmanager.Feed(self.registry, has_booted=True)
+        self.assertEqual(self.post(), ["sight critical ended"])
+
     def test_the_copy_of_a_silence_expires(self):
         status = {"silence": {"until": "1970-02-01T00:00:00.000Z"}}
         for day, seen, is_on in (30, status, True), (30, None, True), (31, None, False), (1, None, False), (30, {"stale": True}, False):
