@@ -242,8 +242,8 @@ static uint32_t object_set_properties(struct model *m, const struct model_comman
                : ERR_SUCCESS;
 }
 
-static bool has_property_value(const struct object *o, enum property_scope scope,
-                               const struct property *p)
+static bool object_has_property_value(const struct object *o, enum property_scope scope,
+                                      const struct property *p)
 {
     if (scope == PROPERTIES_COMMON) {
         const struct property_schema *s = schema_find(o->type, p->name);
@@ -266,7 +266,7 @@ bool model_has_properties(const struct model *m, const struct model_command *in)
     _cleanup_(property_table_fini) struct property_table values = {0};
     bool has_all = o && decode_checked(m, o, scope, in->data, in->size, &values) == ERR_SUCCESS;
     for (size_t i = 0; i < values.count && has_all; i++)
-        has_all = has_property_value(o, scope, &values.items[i]);
+        has_all = object_has_property_value(o, scope, &values.items[i]);
     return has_all;
 }
 

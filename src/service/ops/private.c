@@ -262,7 +262,7 @@ static int add_service_conditions(const struct service *s, json_t *status)
 }
 
 /* Appends "start the cluster on node2 and node3; ", or nothing if no node is absent. */
-static void advise_starting_nodes(const json_t *nodes, struct buffer *out)
+static void advise_on_missing_quorum(const json_t *nodes, struct buffer *out)
 {
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *n = json_array_get(nodes, i);
@@ -282,7 +282,7 @@ static int add_lack_of_quorum(const struct pipeline *p, json_t *status)
     if (json_object_get(status, "away_cause"))
         return 0;
     _cleanup_(buffer_fini) struct buffer remedy = {0};
-    advise_starting_nodes(json_object_get(status, "nodes"), &remedy);
+    advise_on_missing_quorum(json_object_get(status, "nodes"), &remedy);
     if (buffer_append(&remedy, NO_QUORUM_REMEDY, sizeof(NO_QUORUM_REMEDY)) < 0 ||
         buffer_failed(&remedy))
         return -1;
