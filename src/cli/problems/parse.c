@@ -352,7 +352,7 @@ static void add_maintenance_condition(struct cluster_view *v)
         condition_of("maintenance", "maintenance mode: Pacemaker starts, stops and checks nothing");
     bool is_safe = v->staleness == STALE_NO;
     VECTOR_FOREACH (n, v->nodes) {
-        if (n->state == STATE_DOWN || n->state == STATE_JOINING)
+        if (n->state == STATE_DOWN || n->state == STATE_JOINING || note_has_shutdown(n->note))
             is_safe = false;
     }
     c.remedy =

@@ -12,6 +12,11 @@ bool note_has_failed_fencing(const char *note)
     return strstr(note, "fencing failed");
 }
 
+bool note_has_shutdown(const char *note)
+{
+    return strstr(note, "shutting down");
+}
+
 /* The note may be older than the outage, so a failure counts only if the outage has an attempt. */
 enum view_fencing fencing_from_note(const struct view_node *node)
 {

@@ -190,6 +190,7 @@ enum view_state view_node_state(const struct cluster_view *v, const char *node);
 /* ---- sentences.c ---- */
 
 enum view_fencing fencing_from_note(const struct view_node *node);
+bool note_has_shutdown(const char *note);
 /* Tells a resource whose process is gone from a degraded one: both have the same status bit. */
 void read_loss_from_note(struct view_resource *r);
 /* Returns what the advice of the group's open incident says to do, which may be "". */
