@@ -80,6 +80,12 @@ static bool has_service_name(const struct resource *r)
     return text_equal(r->resource_type->o.name, "Generic Service");
 }
 
+/* Somebody may run such a resource by hand, so no remedy may stop it. */
+static bool is_left_to_administrator(const struct resource *r)
+{
+    return r->in_maintenance || r->management == MANAGEMENT_OFF;
+}
+
 static void note_hidden_crash(const struct unit_report *u)
 {
     const struct resource *r = u->resource;
@@ -123,7 +129,7 @@ static bool note_stray_unit(const struct unit_report *u, const json_t *unit)
     _cleanup_free_ char *text =
         text_format("%s is Offline, but %s is %s", r->o.name, name, unit_text(unit, "ActiveState"));
     _cleanup_free_ char *remedy = text_format("systemctl stop %s", shell_escaped(name));
-    add_unit_note(u, NOTE_KIND_UNIT_ACTIVE, text, remedy);
+    add_unit_note(u, NOTE_KIND_UNIT_ACTIVE, text, is_left_to_administrator(r) ? NULL : remedy);
     return true;
 }
 
@@ -164,8 +170,9 @@ static void note_enabled_alias(const struct unit_report *u, const char *id)
     if (buffer_append(&remedy, "", 1) < 0)
         u->survey->lacks_memory = true;
     else
-        add_unit_note(u, "unit-enabled", text,
-                      has_service_name(r) ? (const char *)remedy.data : NULL);
+        add_unit_note(
+            u, "unit-enabled", text,
+            has_service_name(r) && !is_left_to_administrator(r) ? (const char *)remedy.data : NULL);
 }
 
 /* A trigger is stopped only where the resource does not run: its stop would take a unit that
@@ -181,7 +188,8 @@ static void note_starting_unit(const struct unit_report *u, const json_t *unit)
     _cleanup_free_ char *remedy = text_format("systemctl %s %s", verb, shell_escaped(name));
     _cleanup_free_ char *text = text_format("%s is %s, so systemd can start %s without the cluster",
                                             name, is_enabled ? "enabled" : "active", resource);
-    add_unit_note(u, is_enabled ? "unit-enabled" : "unit-trigger", text, remedy);
+    add_unit_note(u, is_enabled ? "unit-enabled" : "unit-trigger", text,
+                  must_stop && is_left_to_administrator(u->resource) ? NULL : remedy);
 }
 
 /* The remedies work in this order: a trigger would start a stopped unit again. */

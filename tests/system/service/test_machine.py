@@ -291,6 +291,10 @@ class Life(CliTest):
             self.assertEqual(machine.systemctl("enable", "kv-server").returncode, 0)
             self.do("resource set keys ServiceName=kv", f"group {verb} kv --wait")
             self.assertEqual([kind for kind, _, _ in self.unit_notes("kv")], ["unit-enabled"])
+            if verb == "online":
+                self.do("resource maintenance keys on")
+                self.assertEqual([remedy for _, _, remedy in self.unit_notes("kv")], [None], "it would restart the resource")
+                self.do("resource maintenance keys off")
             self.follow_remedies("kv")
             self.assertEqual(machine.systemctl("is-active", "kv-server").stdout.strip(), state)
             self.do("group online kv --wait", "group offline kv --wait")
