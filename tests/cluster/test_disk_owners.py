@@ -184,6 +184,32 @@ class Owners(Nodes):
         self.clusport("node2", *online, "--node", "node1")
         self.assertEqual(self.hosts("/run/late"), ["node1"])
 
+    def test_start_that_a_disk_waits_for(self):
+        device = self.stopped_filesystem("after")
+        self.dummy("first")
+        self.clusport("node1", "group", "offline", "first", "--wait")
+        self.inside("node1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
+                    '<rsc_order id="first-then-disk" first="first" then="after"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text", '<rsc_order id="first-then-disk"/>')
+        self.clusport("node1", "group", "online", "gafter", "--node", "node1")
+        self.settle()
+        self.inside("node2", "sh", "-c", f"mkdir -p /run/hand && mount {device} /run/hand")
+        self.assertIn("outside the cluster", self.refused("node1", "group", "online", "first"))
+        self.dummy("unrelated")
+        self.clusport("node1", "resource", "offline", "unrelated", "--wait")
+        self.clusport("node1", "resource", "online", "unrelated", "--wait")
+        self.inside("node2", "umount", "/run/hand")
+        self.clusport("node1", "group", "online", "first", "--wait")
+        self.wait(self.nodes, "state=online", "resource", "after")
+
+    def test_mount_in_another_namespace_is_not_adopted(self):
+        device = self.stopped_filesystem("boxed")
+        self.inside("node1", "setsid", "-f", "unshare", "--mount", "sh", "-c",
+                    f"exec >/dev/null 2>&1; mount {device} /run/boxed && echo $$ >/run/boxed.pid && exec sleep infinity")
+        self.addCleanup(self.inside, "node1", "sh", "-c", "kill $(cat /run/boxed.pid)")
+        until(lambda: self.inside("node1", "sh", "-c", "cat /run/boxed.pid 2>/dev/null || :"), "the mount")
+        self.assertIn("outside the cluster", self.refused("node1", "group", "online", "gboxed", "--node", "node1"))
+
     def test_start_after_failures_finds_the_mount(self):
         device = self.stopped_filesystem("bad")
         for line in "group online gbad", "resource cleanup bad":

@@ -31,21 +31,28 @@ static int list_edited_resources(const struct model *m, const struct model_comma
     return resource_holds_disk(r) ? list_append(ret, (void *)r) : 0;
 }
 
-/* Lists the resources that a restart or a move may stop and start again. */
+/* Lists the resources that a restart or a move may stop and start again. After a start, any
+ * resource that is waiting may follow, because of a constraint that only Pacemaker knows. */
 static int list_interrupted_resources(const struct model *m, const struct model_command *in,
                                       struct pointer_list *ret)
 {
     const struct map *all = model_objects(m, OBJECT_RESOURCE);
     if (in->kind == COMMAND_RESTART_RESOURCE && model_resource(m, in->object_id))
         return dependency_closure(model_resource(m, in->object_id), DEPENDENTS, ret);
-    const bool has_destination = in->kind == COMMAND_ONLINE_GROUP && in->parent_id;
-    if (in->kind != COMMAND_MOVE_GROUP && !has_destination)
+    const bool starts = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
+    const bool moves =
+        in->kind == COMMAND_MOVE_GROUP || (in->kind == COMMAND_ONLINE_GROUP && in->parent_id);
+    if (!starts && !moves)
         return 0;
-    const struct group *root = colocation_find_root(m, model_group(m, in->object_id));
+    const struct group *root =
+        moves ? colocation_find_root(m, model_group(m, in->object_id)) : NULL;
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         const struct resource *r = e->value;
-        if (resource_is_mount(r) && resource_holds_disk(r) &&
-            colocation_find_root(m, r->group) == root && list_append(ret, e->value) < 0)
+        if (!resource_is_mount(r) || !resource_holds_disk(r))
+            continue;
+        const bool may_follow = starts && r->o.state == RESOURCE_OFFLINE;
+        const bool is_moved = moves && colocation_find_root(m, r->group) == root;
+        if ((may_follow || is_moved) && list_append(ret, e->value) < 0)
             return -ENOMEM;
     }
     return 0;
@@ -204,7 +211,9 @@ static bool does_mount_bar_node(const struct survey *s, const struct disk_claim 
 {
     if (c->is_shareable || m->is_shareable || (!c->writes && !m->writes))
         return false;
-    if (n->o.state == NODE_DOWN || (n == m->node && !resource_is_physical_disk(c->resource)))
+    /* The stock agent cannot reach another namespace, so its next stop would leave that mount. */
+    const bool can_adopt = !resource_is_physical_disk(c->resource) && m->directory;
+    if (n->o.state == NODE_DOWN || (n == m->node && can_adopt))
         return false;
     if (m->is_hung && !*m->identity)
         return node_mount_is_of_claim(m, c);
