@@ -477,9 +477,39 @@ static void end_moves(const struct adapter_request *r, const char *reason)
     }
 }
 
+/* Ends the group's earlier moves that wait for their first write. No plan can know of them, because
+ * they have no constraint yet. Returns whether there were any. */
+static bool end_waiting_moves(const struct adapter_request *r, const char *reason)
+{
+    const json_t *group = json_object_get(r->in, "group");
+    bool has_ended = false;
+    for (struct adapter_request *earlier = r->next, *next; earlier; earlier = next) {
+        next = earlier->next;
+        if ((earlier->wait == WAIT_PACING || earlier->wait == WAIT_WRITER) && earlier->plan.move &&
+            !earlier->progress.has_changed && !earlier->inherited &&
+            json_equal(group, json_object_get(earlier->in, "group"))) {
+            answer_request(earlier, ERR_CANCELLED, reason);
+            has_ended = true;
+        }
+    }
+    return has_ended;
+}
+
+static char *describe_overtaking(const struct adapter_request *r)
+{
+    const struct cib_object *to =
+        cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
+    return g_strdup_printf("overtaken by a later request to move it to %s",
+                           to && to->node ? to->node->name : "another node");
+}
+
 static void finish_request(struct adapter_request *r)
 {
     const char *command = json_field_text(r->in, "command");
+    if (strcmp(command, "move") == 0 && !r->progress.has_changed) { /* it is there already */
+        g_autofree char *reason = describe_overtaking(r);
+        end_waiting_moves(r, reason);
+    }
     if (strcmp(command, "cancel") == 0)
         end_moves(r, "the move was cancelled");
     bool is_start = strcmp(command, "online") == 0 || strcmp(command, "restart") == 0;
@@ -652,10 +682,7 @@ static void await_arrival(struct adapter_request *r)
 {
     r->wait = WAIT_ARRIVAL;
     postpone_inquiry(r);
-    const struct cib_object *to =
-        cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
-    g_autofree char *reason = g_strdup_printf("overtaken by a later request to move it to %s",
-                                              to && to->node ? to->node->name : "another node");
+    g_autofree char *reason = describe_overtaking(r);
     end_moves(r, reason);
 }
 
@@ -757,6 +784,9 @@ static bool follows_other_switch(const struct adapter_request *r)
 void adapter_request_start(struct adapter_request *r)
 {
     r->wait = WAIT_NONE;
+    if (strcmp(json_field_text(r->in, "command"), "cancel") == 0 &&
+        end_waiting_moves(r, "the move was cancelled"))
+        json_set_value(r->in, "has_cancelled", json_true());
     if (!r->runner->snapshot->tree)
         interrupt_request(r);
     else if (r->inherited)

@@ -411,7 +411,7 @@ void plan_cancel(struct plan *p)
         if (is_move_of_group(n, o->group->id))
             cib_edit_remove(&p->edit, n);
     }
-    if (p->edit.remove.size == 0)
+    if (p->edit.remove.size == 0 && !json_object_get(p->in, "has_cancelled"))
         cib_edit_refuse(&p->edit, ERR_INVALID_STATE, "the group is not moving");
 }
 
