@@ -310,6 +310,8 @@ class TwoNodes(History):
         self.wait_until_away("node1", "Pacemaker has fenced node2, but it may still run")
         problem = json.loads(self.clusport("node1", "status", "--format", "json"))["problems"][0]
         self.assertEqual([each["kind"] for each in problem["conditions"]], ["fenced-peer"])
+        self.assertEqual(problem["why"].count("may still run"), 1, problem)
+        self.assertEqual(problem["advice"].count("stonith_admin"), 1, problem)
         self.inside("node1", "sh", "-c", re.search("'(stonith_admin [^']*)'", problem["advice"])[1])
         self.until(lambda: not self.journal_status("node1")["away"])
         self.put("node1", 2)

@@ -371,16 +371,10 @@ char *corosync_needs(const struct replication *r, uint32_t node)
 }
 
 /* Appends the field "conditions" for a survivor whose peer was fenced without a proof. */
-static int put_fenced_peer(const struct corosync_replication *c, const char *reason,
-                           struct buffer *json)
+static void put_fenced_peer(const struct corosync_replication *c, const struct absence *absence,
+                            struct buffer *json)
 {
     const char *name = configured_node_name(c, c->membership.fenced_unproven);
-    _cleanup_free_ char *remedy =
-        text_format("Start the cluster on %s. Or make sure that it is switched off, and only then "
-                    "run 'stonith_admin --confirm %s'.",
-                    name, shell_escaped(name));
-    if (!remedy)
-        return -ENOMEM;
     json_key(json, "conditions");
     json_begin(json, '[');
     json_begin(json, '{');
@@ -389,12 +383,11 @@ static int put_fenced_peer(const struct corosync_replication *c, const char *rea
     json_key(json, "subject");
     json_put_text(json, name);
     json_key(json, "text");
-    json_put_text(json, reason);
+    json_put_text(json, absence->cause);
     json_key(json, "remedy");
-    json_put_text(json, remedy);
+    json_put_text(json, absence->remedy);
     json_end(json, '}');
     json_end(json, ']');
-    return 0;
 }
 
 int corosync_describe(const struct replication *r, const char *trouble, struct buffer *json)
@@ -418,8 +411,8 @@ int corosync_describe(const struct replication *r, const char *trouble, struct b
         json_key(json, "away_remedy");
         json_put_text(json, absence.remedy);
     }
-    if (reason && awaits_confirmation(c, &info) && put_fenced_peer(c, reason, json) < 0)
-        return -ENOMEM;
+    if (reason && awaits_confirmation(c, &info))
+        put_fenced_peer(c, &absence, json);
     json_key(json, "format");
     json_put_number(json, info.format);
     if (c->waiting.timing.token_ms > 0)
