@@ -49,6 +49,8 @@ def read_object(cluster, kind, name):
         for code in GET_READ_ONLY, GET_COMMON, GET_PRIVATE:
             values.update({f"{code:x} {key}": value for key, value
                            in read_properties(kind, handle, code).items() if key not in SILENT})
+        if network := values.get(f"{GET_READ_ONLY:x} Network"):
+            values[f"{GET_READ_ONLY:x} Network"] = read_id(cluster, "Network", network)
         if group:
             expression = text_buffer()
             call("GetClusterResourceDependencyExpression", handle, *expression)
