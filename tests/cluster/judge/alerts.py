@@ -148,6 +148,7 @@ def causes_name_the_right_node(case):
         struck = lost | {node for each in truth.events() if "quorum-lost" not in each.causes and touches(before, [each.span]) for node in each.nodes}
         struck |= {node for node in truth.nodes if touches(before, times_of(faults_of(case.record), node))}
         for cause in {claim.cause for claim in message.claims}:
+            cause = re.sub(r" failed[^:]*, and is barred from this node[^:]*", "", cause)  # leaves "db: start on node1 failed"
             wrong = set(re.findall(r"node\d", cause)[:1]) - struck
             wrong |= set(re.findall(r"(node\d) (?:was lost|is lost|was fenced|lost)", cause)) - lost
             wrong |= {each[2] for each in re.findall(r"(\w+)(?:@\w+)?: (\w+) on (node\d) failed", cause) if not has_failed(truth, *each)}
