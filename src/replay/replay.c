@@ -152,6 +152,12 @@ static struct file_step prepare_step(const struct replay_run *r, const struct in
                            count_membership_rounds(r->result.last, i)};
 }
 
+/* A minority writes a file as soon as it misses the others, unless it was down itself meanwhile. */
+static int64_t find_start_of_minority(const struct file_step *s, const struct input *i)
+{
+    return have_members_history(i) ? MAX(s->since_ms, step_find_earliest_loss(s)) : s->since_ms;
+}
+
 /* The results that a minority has are older than the loss of quorum. */
 static void play_step(struct replay_run *r, const struct input *i, const xmlNode *cib)
 {
@@ -164,7 +170,7 @@ static void play_step(struct replay_run *r, const struct input *i, const xmlNode
         (shows_whole_cluster(r, i) && !step_play_causes(&s)))
         begin_gap(r, FILES_MISSING, s.since_ms, false);
     else if (!shows_whole_cluster(r, i))
-        begin_gap(r, NO_QUORUM, MAX(s.since_ms, step_find_earliest_loss(&s)), false);
+        begin_gap(r, NO_QUORUM, find_start_of_minority(&s, i), false);
     g_array_unref(s.results.all);
 }
 
