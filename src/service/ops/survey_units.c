@@ -80,7 +80,7 @@ static bool has_service_name(const struct resource *r)
     return text_equal(r->resource_type->o.name, "Generic Service");
 }
 
-/* Somebody may run such a resource by hand, so no remedy may stop it. */
+/* The administrator may run such a resource by hand, so no remedy may stop it. */
 static bool is_left_to_administrator(const struct resource *r)
 {
     return r->in_maintenance || r->management == MANAGEMENT_OFF;
