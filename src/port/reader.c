@@ -90,7 +90,7 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
         if (r->state == FETCH_FAILED)
             return SOURCE_ERROR;
         if (r->state == FETCH_HELD) {
-            /* In a cluster the journal's tables can be a little behind the feed, and an empty chunk must not
+            /* An older service may answer from tables that are behind its feed, and an empty chunk must not
              * cause another fetch at once. */
             bool had_nothing = r->at == 0;
             port_reader_drop_chunk(r);

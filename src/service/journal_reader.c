@@ -120,6 +120,34 @@ static void run_journal_query(struct worker_job *w)
         job->result = job->query(job, job->reader->journal);
 }
 
+int journal_reader_copy_feed(const struct pipeline *p, uint64_t from, uint32_t max_bytes,
+                             struct buffer *records)
+{
+    struct feed_cursor cursor;
+    size_t earlier = 0;
+    buffer_clear(records);
+    if (feed_seek(pipeline_feed(p), from, &cursor) < 0)
+        return 0;
+    const enum feed_result found = feed_read(pipeline_feed(p), &cursor, NULL, max_bytes, records);
+    if (found != FEED_RECORD) {
+        buffer_clear(records);
+        return found == FEED_NO_MEMORY ? -ENOMEM : 0;
+    }
+    while (change_peek_revision(records->data + earlier) < from)
+        earlier += change_size(records->data + earlier);
+    buffer_drop(records, earlier);
+    return model_hide_in_changes(pipeline_model(p), records);
+}
+
+/* In a cluster the journal's tables get a change a little later than the feed. A port that got no
+ * changes would wait for the next one, so these come from the feed. */
+static int complete_chunk(const struct pipeline *p, struct journal_reader_job *job)
+{
+    if (job->records.size == 0 && job->first_kept <= job->from)
+        return journal_reader_copy_feed(p, job->from, job->max_bytes, &job->records);
+    return model_hide_in_changes(pipeline_model(p), &job->records);
+}
+
 static void finish_journal_read(struct worker_job *w)
 {
     struct journal_reader_job *job = container_of(w, struct journal_reader_job, job);
@@ -128,8 +156,8 @@ static void finish_journal_read(struct worker_job *w)
         job->next > 0 && job->next <= feed_head_revision(pipeline_feed(r->pipeline));
     if (--r->job_count == 0 && is_behind && job->max_bytes <= MAX_AHEAD)
         start_read_ahead(r, job);
-    if (job->result == 0 && !job->query)
-        job->result = model_hide_in_changes(pipeline_model(r->pipeline), &job->records);
+    if (job->result == 0 && w->run == run_journal_read)
+        job->result = complete_chunk(r->pipeline, job);
     job->done(job);
 }
 

@@ -34,6 +34,10 @@ struct journal_reader_job {
 int journal_reader_create(sd_event *loop, const char *journal_path, const struct pipeline *p,
                           struct journal_reader **ret);
 void journal_reader_read(struct journal_reader *r, struct journal_reader_job *job);
+/* Replaces `records` by the changes from `from` on that the feed has, without secrets. They are empty if it lacks the first one.
+ * Returns 0 or -errno. */
+int journal_reader_copy_feed(const struct pipeline *p, uint64_t from, uint32_t max_bytes,
+                             struct buffer *records);
 /* Runs journal_find_time(). The caller sets `time_ns` and `done`. */
 void journal_reader_find_time(struct journal_reader *r, struct journal_reader_job *job);
 /* The caller sets `query` and `done`. */

@@ -141,7 +141,7 @@ class Cluster:
         self.network.close()
         if keep:  # It takes a copy, because the disks go with this process.
             shutil.copytree(self.folder, f"{self.folder}-kept", symlinks=True,
-                            ignore=shutil.ignore_patterns("filler", "network", "clusport.sock"))
+                            ignore=shutil.ignore_patterns("filler", "network", "clusport.sock", "forwarded"))
             print(f"The nodes' logs and journals are in {self.folder}-kept", file=sys.stderr)
         if self.has_disks:
             subprocess.run(["umount", "--lazy", *(node.folder for node in self.nodes)], check=True)

@@ -138,22 +138,12 @@ static void feed_copy_fini(struct feed_copy *copy)
 static void feed_copy_update(struct feed_copy *copy, const struct pipeline *p, uint64_t from,
                              uint32_t max_bytes)
 {
-    struct buffer *records = &copy->records;
-    struct feed_cursor cursor;
-    size_t earlier = 0;
     if (copy->from == from && copy->max_bytes == max_bytes)
         return;
     copy->from = from;
     copy->max_bytes = max_bytes;
-    buffer_clear(records);
-    if (feed_seek(pipeline_feed(p), from, &cursor) < 0 ||
-        feed_read(pipeline_feed(p), &cursor, NULL, max_bytes, records) != FEED_RECORD)
-        return;
-    while (change_peek_revision(records->data + earlier) < from)
-        earlier += change_size(records->data + earlier);
-    buffer_drop(records, earlier);
-    if (model_hide_in_changes(pipeline_model(p), records) < 0)
-        buffer_clear(records);
+    if (journal_reader_copy_feed(p, from, max_bytes, &copy->records) < 0)
+        buffer_clear(&copy->records);
 }
 
 static void on_followed_changes_read(struct journal_reader_job *job)
