@@ -513,6 +513,16 @@ int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
     return failure ? failure->at_ms - last->at_ms : 0;
 }
 
+/* Pacemaker patches only trees that have its data at each element. Version 2 adds that to all that libxml2 parses. */
+static xmlNode *make_patchable(xmlNode *parsed)
+{
+    if (!parsed || (parsed->_private && parsed->doc->_private))
+        return parsed;
+    xmlNode *cib = copy_xml(parsed);
+    xmlFreeDoc(parsed->doc);
+    return cib;
+}
+
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)
 {
     if (!timeline_get(t, position))
@@ -520,11 +530,7 @@ xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position)
     uint64_t from = position;
     while (!timeline_get(t, from)->is_whole)
         from--;
-    xmlNode *parsed = parse_remembered(timeline_get(t, from)->text);
-    if (!parsed)
-        return NULL;
-    xmlNode *cib = copy_xml(parsed); /* Pacemaker patches only trees of its own */
-    xmlFreeDoc(parsed->doc);
+    xmlNode *cib = make_patchable(parse_remembered(timeline_get(t, from)->text));
     while (cib && from++ < position)
         if (!apply_remembered_patch(cib, timeline_get(t, from)->text))
             timeline_free_cib(TAKE_PTR(cib));
