@@ -48,7 +48,7 @@ struct cause_watch {
     struct scheduler_job *job; /* NULL unless the scheduler runs */
     struct moment simulated;   /* the moment for which it runs */
     int64_t deadline_ms;       /* that of the question for which it runs; 0 for a fencing */
-    guint idle, cache_timer;
+    guint idle, replay_idle, cache_timer;
 };
 
 static int64_t estimate_silence_ms(const struct cause_watch *w, bool had_link)
@@ -78,17 +78,15 @@ static void on_replay_simulated(struct scheduler_result *result, void *watch)
     continue_soon(w);
 }
 
-/* Does nothing while the scheduler runs: the caller asks again afterwards. */
-static void request_replay(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
+static gboolean on_replay_due(void *watch)
 {
-    if (w->job)
-        return;
-    const int64_t limit_ms = deadline_ms ? deadline_ms - adapter_now_ms() : ANSWER_MS;
-    xmlNode *cib = timeline_rebuild(w->past.timeline, moment.position);
-    const struct scheduler_options options = {
-        .time = (time_t)moment.time, .limit_ms = (unsigned)MAX(limit_ms, 1), .explains = true};
-    w->simulated = moment;
-    w->deadline_ms = deadline_ms;
+    struct cause_watch *w = watch;
+    const int64_t limit_ms = w->deadline_ms ? w->deadline_ms - adapter_now_ms() : ANSWER_MS;
+    xmlNode *cib = timeline_rebuild(w->past.timeline, w->simulated.position);
+    const struct scheduler_options options = {.time = (time_t)w->simulated.time,
+                                              .limit_ms = (unsigned)MAX(limit_ms, 1),
+                                              .explains = true};
+    w->replay_idle = 0;
     struct scheduler_result result = {0};
     if (cib && w->around.schedule)
         result.transition = w->around.schedule(w->around.context, cib, options);
@@ -97,6 +95,18 @@ static void request_replay(struct cause_watch *w, struct moment moment, int64_t 
     timeline_free_cib(cib);
     if (!w->job)
         on_replay_simulated(&result, w);
+    return G_SOURCE_REMOVE;
+}
+
+/* Does nothing while the scheduler runs: the caller asks again afterwards. The caller may just have rebuilt two CIBs, so reports
+ * get their turn before the third. */
+static void request_replay(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
+{
+    if (w->job || w->replay_idle)
+        return;
+    w->simulated = moment;
+    w->deadline_ms = deadline_ms;
+    w->replay_idle = g_idle_add_full(G_PRIORITY_LOW, on_replay_due, w, NULL);
 }
 
 static void clear_inquiry_cache(struct cause_watch *w)
@@ -534,6 +544,7 @@ void cause_watch_destroy(struct cause_watch *w)
 {
     scheduler_cancel(w->job);
     g_clear_handle_id(&w->idle, g_source_remove);
+    g_clear_handle_id(&w->replay_idle, g_source_remove);
     g_clear_handle_id(&w->cache_timer, g_source_remove);
     g_list_free_full(w->questions.head, free_question);
     g_list_free_full(w->fencings.head, free_past_fencing);
