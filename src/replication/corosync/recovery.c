@@ -63,8 +63,9 @@ bool has_journal_conflict(const struct corosync_replication *c, const struct rep
 static const char *advise_on_journals(const struct corosync_replication *c,
                                       const struct replica_info *info)
 {
+    /* Whoever has recovered the other node may never have seen this journal. */
     if (info->is_replaced)
-        return "on this node, " JOIN_CHOICE;
+        return "on this node, " JOIN_CHOICE ", and changes that only this node has are lost";
     if (c->membership.participation == NODE_OUT_AHEAD || info->cluster_history == info->history)
         return CHOOSE(KEEP_CHOICE, JOIN_CHOICE);
     return CHOOSE(JOIN_CHOICE, KEEP_CHOICE);
@@ -161,12 +162,13 @@ static uint32_t choose_journal(struct corosync_replication *c, const struct repl
     if (has_journal_conflict(c, info))
         return flags & RECOVER_JOIN ? join_other_journal(c, info, flags, text)
                                     : keep_own_journal(c, info, flags, text);
-    buffer_printf(text, "%s",
-                  c->leader.leadership == LEADER_MISSING
-                      ? "the nodes have not agreed on a history yet; ask again when "
-                        "'clusport status' offers this choice"
-                      : "this node's journal has the same history as the cluster's; there is "
-                        "nothing to do");
+    buffer_printf(
+        text, "%s",
+        c->leader.leadership == LEADER_MISSING
+            ? "the nodes have not agreed on a history yet; ask again when "
+              "'clusport status' offers this choice"
+            : "this node leads or follows the leader, so there is nothing to do here; "
+              "a node that 'clusport status' lists with \"other history\" offers this choice");
     return ERR_INVALID_STATE;
 }
 
@@ -193,9 +195,8 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
     }
     if (info.is_foreign) {
         buffer_printf(text,
-                      "the cluster has another history, and a leader; 'clusport recover --join' "
-                      "takes part in it%s",
-                      info.is_replaced ? "" : ", and 'clusport recover --keep' replaces it");
+                      "%s leads with another history; 'clusport status' shows both journals; %s",
+                      configured_node_name(c, info.primary), advise_on_journals(c, &info));
         return ERR_INVALID_STATE;
     }
     if (info.elder || (info.ahead && !has_majority_here(c, &info))) {

@@ -302,7 +302,15 @@ static void test_recovery(void **state)
     info.elder = 2;
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED, "b has a better journal");
     info.is_foreign = true;
-    assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED, "the cluster has another history");
+    info.primary = 2;
+    assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED,
+                    "b leads with another history; 'clusport status' shows both journals; compare "
+                    "them, and run one command on this node: 'clusport recover --keep");
+    info.is_replaced = true;
+    assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED,
+                    "b leads with another history; 'clusport status' shows both journals; on this "
+                    "node, 'clusport recover --join --yes' sets this journal aside and takes the "
+                    "other, and changes that only this node has are lost");
     c.jobs.job.kind = JOB_WRITE;
     assert_recovery(DO_IT, ERR_INVALID_STATE, NOT_ENDED,
                     "Corosync is not running, or the disk is busy");
@@ -337,6 +345,13 @@ static void test_keeping_a_journal(void **state)
     c.membership.participation = NODE_OUT_AHEAD;
     assert_recovery(DO_IT | KEEP, ERR_SUCCESS, END_AND_START, keeps);
     assert_int_equal(histories, 1);
+
+    set_nodes("VVM");
+    c.membership.participation = NODE_TAKES_PART;
+    c.leader.leadership = LEADER_KNOWN;
+    assert_recovery(
+        DO_IT | KEEP, ERR_INVALID_STATE, NOT_ENDED,
+        "this node leads or follows the leader, so there is nothing to do here; a node");
 }
 
 static void test_restore(void **state)
