@@ -116,6 +116,8 @@ static void on_group_message(void *context, uint32_t node, const void *data, siz
         replica_get_info(c->replica, &after);
         if (info.epoch && !after.epoch) /* a recovered history replaces this one */
             leader_end_epoch(c);
+        if (after.contender != info.contender || after.is_foreign != info.is_foreign)
+            report_missing_leader(c); /* the log and refusals may still speak of an election */
         if (after.must_rejoin)
             channel_rejoin(c->channel);
         break;

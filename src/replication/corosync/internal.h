@@ -266,7 +266,8 @@ void leave_group_on_error(struct corosync_replication *c, int result); /* if res
 int leader_init(struct corosync_replication *c);
 void leader_found(struct corosync_replication *c);     /* the primary has sent MESSAGE_LEADS */
 void leader_end_epoch(struct corosync_replication *c); /* forgets the leader and all copies */
-void leader_miss(struct corosync_replication *c);      /* changes to LEADER_MISSING */
+void report_missing_leader(const struct corosync_replication *c);
+void leader_miss(struct corosync_replication *c); /* changes to LEADER_MISSING */
 void leader_take_lead(struct corosync_replication *c);
 void leader_set_able(struct corosync_replication *c, bool is_able);
 void leader_set_quorum(struct replication *r, bool has_quorum);

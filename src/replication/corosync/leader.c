@@ -14,7 +14,7 @@
 /* ---- the leader, as this node knows it ---- */
 
 /* The service gives this reason to the requests that it refuses. */
-static void report_missing_leader(const struct corosync_replication *c)
+void report_missing_leader(const struct corosync_replication *c)
 {
     if (c->leader.leadership != LEADER_MISSING)
         return;

@@ -203,6 +203,16 @@ class ThreeNodes(NewcomerTest):
         for number in range(5):
             until(lambda: others[0].set_value(f"after {number}"))
         third.start()
+        third.await_away("have diverged")
+        # The log also tells it to a node that has been waiting already.
+        for node in self.nodes:
+            node.stop()
+        third.start()
+        third.await_away("this node waits for")
+        known = third.read_log().count("have diverged")
+        for node in others:
+            node.start()
+        until(lambda: third.read_log().count("have diverged") > known)
         self.expect_joins([third], "after 4")
         for node in others:
             self.assertNotIn("replication_interrupted", node.read_log())
