@@ -26,7 +26,7 @@ void log_output_write(const char *line, size_t size);
 
 /* Quotes a value, as in `log_info("started name=%s", log_quote(name))`. The text is valid until the end of the block. NULL
  * gives "". */
-#define LOG_QUOTE_SIZE 512
+#define LOG_QUOTE_SIZE 1024
 const char *log_quote_into(char out[LOG_QUOTE_SIZE], const char *value);
 #define log_quote(value) log_quote_into((char[LOG_QUOTE_SIZE]){0}, (value))
 
