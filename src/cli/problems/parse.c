@@ -153,6 +153,7 @@ static void parse_view_nodes(struct cluster_view *v, const json_t *status)
             .outage = view_find_outage(v, name),
             .lacks_service = json_has_text(journal, "state", "absent") ||
                              json_has_text(journal, "state", "other history"),
+            .has_diverged = json_has_text(journal, "state", "other history"),
         };
         n.fencing = parse_due_fencing(&n);
         if (n.state != STATE_UP && n.state != STATE_PAUSED)

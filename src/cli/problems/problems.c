@@ -187,7 +187,9 @@ static void examine_node(struct problem_list *list, const struct view_node *n)
     /* A service whose disk fails leaves the others, and cannot tell them why. */
     if (n->lacks_service && list->view->staleness == STALE_NO) {
         struct condition c = condition_of(
-            "journal-absent", "clusportd is not running there, or cannot use its journal");
+            "journal-absent", n->has_diverged
+                                  ? "its journal and the leader's have diverged"
+                                  : "clusportd is not running there, or cannot use its journal");
         c.node = n->name;
         raise_condition(list, c);
     }

@@ -114,6 +114,7 @@ struct view_node {
     enum view_fencing fencing;        /* what it still needs */
     const struct view_record *outage; /* or NULL */
     bool lacks_service;               /* its clusportd keeps no copy of the journal */
+    bool has_diverged;                /* that is because its own journal has another history */
 };
 
 struct view_interface {

@@ -102,7 +102,9 @@ class ThreeNodes(NewcomerTest):
         return third
 
     def test_survivor_of_a_reinstallation_keeps_its_journal(self):
-        self.expect_keeps(self.reinstall_majority(), "precious")
+        survivor = self.reinstall_majority()
+        until(lambda: "node3: its journal and the leader's have diverged" in self.nodes[0].run("status").stdout)
+        self.expect_keeps(survivor, "precious")
 
     def test_node_joins_while_the_members_change(self):
         first, second, third = self.nodes
