@@ -97,8 +97,42 @@ static bool do_all_survive(const struct assessment *a, const struct cluster_stat
     return true;
 }
 
-/* One transition does not do everything: Pacemaker starts resources on a guest only when that is back, for example. In a large
- * cluster the next one after a loss is computed only while something is missing. */
+/* Returns whether stickiness can only strengthen the places that the scheduler has chosen. A colocation that is optional or
+ * negative passes it on to other nodes, and capacity is handed out in an order that depends on where resources run. */
+static bool is_placement_stable(const struct risk_view *view)
+{
+    const char *strategy = obstacle_cluster_option(view->state, "placement-strategy");
+    const xmlNode *constraints = cib_first(cib_first(view->cib, "configuration"), "constraints");
+    CIB_FOREACH (c, constraints, "rsc_colocation") {
+        if (cib_number(cib_attribute(c, "score"), 0) < CIB_INFINITY || cib_first(c, "resource_set"))
+            return false;
+    }
+    return !strategy || strcmp(strategy, "default") == 0;
+}
+
+/* Returns whether the transition only starts resources that are no instances, and the next one would leave them there. It might
+ * not if it has waited for a connection, or if the fencing frees a missing resource. */
+static bool is_plain_recovery(const struct assessment *a, const struct transition *t)
+{
+    for (guint i = 0; i < t->actions->len; i++) {
+        const struct transition_action *each =
+            &g_array_index(t->actions, struct transition_action, i);
+        if (each->resource &&
+            (each->kind != ACTION_START || each->instance || strchr(each->resource, ':')))
+            return false;
+    }
+    for (size_t i = 0; i < a->view.state->node_count; i++)
+        if (a->view.state->nodes[i].kind != CIB_NODE_MEMBER)
+            return false;
+    GROUPS_FOREACH (g, a) {
+        if (g->missing->len > 0)
+            return false;
+    }
+    return is_placement_stable(&a->view);
+}
+
+/* One transition does not do everything: Pacemaker starts resources on a guest only when that is back, for example. After a plain
+ * recovery, and after any loss in a large cluster, the next one is computed only while something is missing. */
 static bool follow_transitions(const struct assessment *a, struct risk_view *view,
                                const struct cib_node *lost)
 {
@@ -110,11 +144,12 @@ static bool follow_transitions(const struct assessment *a, struct risk_view *vie
             return false;
         cib_state_destroy((struct cluster_state *)TAKE_PTR(view->state));
         const bool goes_on = simulated_cib_apply(view->cib->doc, t, now);
+        const bool may_suffice = lost && (risk_is_costly(a->view.state) || is_plain_recovery(a, t));
         transition_destroy(t);
         if (cib_state_create(view->cib, now, &after) < 0)
             return false;
         view->state = after;
-        if (!goes_on || (lost && risk_is_costly(after) && do_all_survive(a, after, lost)))
+        if (!goes_on || (may_suffice && do_all_survive(a, after, lost)))
             break;
     }
     return true;

@@ -6,6 +6,7 @@ tests/cluster/test_check.py compares forecasts with what real nodes do. These ar
 
 import json
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -14,6 +15,7 @@ import xml.etree.ElementTree as ET
 from unittest import mock
 
 import harness
+from files import write_script
 
 sys.path.insert(0, os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 from notation import parse_step  # noqa: E402
@@ -90,6 +92,18 @@ class Risks(unittest.TestCase):
             with self.subTest(sketch):
                 group = forecast(sketch, **options)[name]
                 self.assertEqual((group["would_run_on"], reasons(group)), (node, expected))
+
+    def test_only_a_plain_recovery_needs_no_second_run(self):
+        def count_runs(sketch):
+            with tempfile.TemporaryDirectory() as folder:
+                write_script(f"{folder}/crm_simulate", f'echo >>{folder}/runs; exec {shutil.which("crm_simulate")} "$@"')
+                with mock.patch.dict(os.environ, PATH=f"{folder}:{os.environ['PATH']}"):
+                    self.assertEqual(forecast(sketch)["app"]["would_run_on"], "node2")
+                return os.path.getsize(f"{folder}/runs")
+        tied = APP + ONLY_2 + "resources(ip) ip@1(runs) constraints(location(home app node1 score=100) rsc_colocation(c rsc=ip with-rsc=app score=%s)) "
+        self.assertEqual(count_runs(tied % "INFINITY"), 3)
+        self.assertEqual(count_runs(tied % "100"), 4)
+        self.assertEqual(count_runs(tied % "INFINITY" + "options(placement-strategy=utilization)"), 4)
 
     def test_overlooked_failure_of_a_standby(self):
         warnings = assess(PROMOTED + f"app@2(start=0,ago=60 monitor=0,ago=59 monitor=7,ago=400,call-id=11 {STATEFUL})")["warnings"]
