@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/risk_watch.h"
 
+#include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/forecast_report.h"
@@ -108,6 +109,16 @@ static void note_change(struct risk_watch *w)
         cancel_job(w);
 }
 
+/* In a large cluster the first operation of a move comes later than QUIET_MS after its constraint. */
+static bool is_at_rest(const struct cluster_snapshot *s)
+{
+    CIB_FOREACH (c, cib_first(cib_first(s->tree, "configuration"), "constraints"), "rsc_location") {
+        if (cib_id_has_prefix(c, CIB_MOVE))
+            return false;
+    }
+    return forecast_is_at_rest(s->state);
+}
+
 /* ---- the worker ---- */
 
 static bool is_awaited(const struct risk_watch *w)
@@ -161,7 +172,7 @@ static void start_job(struct risk_watch *w, enum risk_task task)
     risk_worker_done *done = task == RISK_ASSESS ? on_risks_assessed : on_votes_read;
     w->job.task = task;
     w->job.changes = w->changes;
-    w->job.is_at_rest = now >= w->changed_ms + QUIET_MS && forecast_is_at_rest(s);
+    w->job.is_at_rest = now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot);
     w->job.must_finish =
         task == RISK_ASSESS && (now >= w->outdated_ms + PATIENCE_MS || risk_is_costly(s));
     move_requests(w->job.requests, w->waiting);
@@ -188,7 +199,7 @@ static gboolean on_risk_timer(void *watch)
     if (w->covered == w->changes)
         start_job(w, w->has_failed || w->is_premature ? RISK_ASSESS : RISK_READ_VOTES);
     else if (now >= w->outdated_ms + PATIENCE_MS ||
-             (now >= w->changed_ms + QUIET_MS && forecast_is_at_rest(w->snapshot->state)))
+             (now >= w->changed_ms + QUIET_MS && is_at_rest(w->snapshot)))
         start_job(w, RISK_ASSESS);
     else
         plan_next_step(w);
@@ -202,8 +213,9 @@ static int64_t find_delay_ms(const struct risk_watch *w)
                   overdue = w->outdated_ms + PATIENCE_MS;
     const struct cluster_state *s = w->snapshot->state;
     if (w->covered != w->changes)
-        return MAX(
-            (now < quiet || !s || forecast_is_at_rest(s) ? MIN(quiet, overdue) : overdue) - now, 0);
+        return MAX((now < quiet || !s || is_at_rest(w->snapshot) ? MIN(quiet, overdue) : overdue) -
+                       now,
+                   0);
     if (w->is_premature)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
