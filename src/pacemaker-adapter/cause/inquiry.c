@@ -516,6 +516,17 @@ static bool is_stop_forced(const struct comparison *c, const struct disturbance 
     return drained && strcmp(drained->name, goal->node) == 0;
 }
 
+/* Returns whether the write is the last input before the stop, and a replay shows that no earlier one has led to it. */
+static bool has_write_decided(const struct comparison *own, const GPtrArray *replays,
+                              const struct search_goal *goal)
+{
+    const struct replay *v = replay_find(replays, own->from);
+    for (uint64_t n = goal->end.position; n > own->to.position; n--)
+        if (timeline_get(own->past->timeline, n)->is_input)
+            return false;
+    return v && v->transition && !replay_has_action(v, goal->resources, goal->kind);
+}
+
 struct inquiry_result inquiry_explain_by_request(const struct recollection *past,
                                                  struct inquiry_cache *cache,
                                                  const struct disturbance *d)
@@ -523,7 +534,8 @@ struct inquiry_result inquiry_explain_by_request(const struct recollection *past
     struct search_goal goal = {d->members, TIMELINE_STOP};
     find_first_operation(past, cache, d, &goal);
     const struct comparison *c = find_own_write(past, cache, d, &goal);
-    if (!c || is_write_contested(c, d, &goal, 0) || !is_stop_forced(c, d, &goal))
+    if (!c || !is_stop_forced(c, d, &goal) ||
+        (is_write_contested(c, d, &goal, 0) && !has_write_decided(c, cache->replays, &goal)))
         return (struct inquiry_result){0};
     return conclude_directly(c, d->group);
 }

@@ -25,7 +25,7 @@ struct inquiry_result {
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
                                       const struct disturbance *d);
 /* Answers without a replay if ClusPort's own request has forced the stop, and nothing else has
- * changed around it. Otherwise the answer is NULL. */
+ * changed around it. After a recent change it needs the replay just before the request. Otherwise the answer is NULL. */
 struct inquiry_result inquiry_explain_by_request(const struct recollection *past,
                                                  struct inquiry_cache *cache,
                                                  const struct disturbance *d);
