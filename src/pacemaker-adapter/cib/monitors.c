@@ -47,8 +47,8 @@ static bool is_change(const xmlNode *operation)
 static bool has_change_under_way(const xmlNode *resource)
 {
     CIB_FOREACH (operation, resource, OPERATION) {
-        if (cib_number(cib_attribute(operation, "op-status"), DONE) == UNDER_WAY &&
-            is_change(operation))
+        if (is_change(operation) &&
+            cib_number(cib_attribute(operation, "op-status"), DONE) == UNDER_WAY)
             return true;
     }
     return false;

@@ -137,10 +137,16 @@ int cib_parse(const char *text, size_t size, xmlDoc **ret)
     return 0;
 }
 
+/* This is the hottest comparison of the adapter, and most names differ in their first letter. */
+static bool is_same_name(const xmlChar *own, const char *name)
+{
+    return own[0] == (xmlChar)name[0] && strcmp((const char *)own, name) == 0;
+}
+
 const char *cib_attribute(const xmlNode *e, const char *name)
 {
     for (const xmlAttr *a = e ? e->properties : NULL; a; a = a->next) {
-        if (strcmp((const char *)a->name, name) == 0)
+        if (is_same_name(a->name, name))
             return a->children && a->children->content ? (const char *)a->children->content : "";
     }
     return NULL;
