@@ -137,13 +137,17 @@ static void report_ended(struct running_entry *e)
     g_clear_pointer(&e->loss, loss_destroy);
 }
 
+static bool is_sound_here(void *running, const char *name)
+{
+    const struct cib_resource *configured = find_local_resource(running, name);
+    return configured && configured->condition != CIB_FAILED;
+}
+
 static void on_resource_found(void *running, const struct running_resource *found)
 {
     struct running *r = running;
     const struct cib_resource *configured = find_local_resource(r, found->id);
     struct running_entry *e = g_hash_table_lookup(r->entries, found->id);
-    if (!configured || configured->condition == CIB_FAILED)
-        return;
     if (!e) {
         e = g_new0(struct running_entry, 1);
         *e = (struct running_entry){.running = r, .name = g_strdup(found->id)};
@@ -191,7 +195,8 @@ static void report_local_resources(struct running *r)
     g_hash_table_iter_init(&i, r->entries);
     while (g_hash_table_iter_next(&i, NULL, &entry))
         ((struct running_entry *)entry)->is_seen = false;
-    monitors_find(r->snapshot->tree, r->snapshot->external.local, on_resource_found, r);
+    monitors_find(r->snapshot->tree, r->snapshot->external.local, is_sound_here, on_resource_found,
+                  r);
     g_hash_table_foreach_remove(r->entries, report_if_ended, NULL);
 }
 

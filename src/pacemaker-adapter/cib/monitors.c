@@ -66,7 +66,7 @@ static const xmlNode *monitor_of(const xmlNode *resource, int64_t after_call)
     return best;
 }
 
-static void examine_history(const xmlNode *resource,
+static void examine_history(const xmlNode *resource, const char *id,
                             void (*found)(void *context, const struct running_resource *r),
                             void *context)
 {
@@ -78,8 +78,7 @@ static void examine_history(const xmlNode *resource,
             cib_has(operation, "operation", "migrate_from"))
             start = operation;
     }
-    const char *id = cib_attribute(resource, "id");
-    if (!id || has_change_under_way(resource) || cib_has(last_change, "operation", "stop") ||
+    if (has_change_under_way(resource) || cib_has(last_change, "operation", "stop") ||
         cib_has(last_change, "operation", "migrate_to"))
         return;
     const xmlNode *monitor = monitor_of(resource, call_of(last_change));
@@ -98,13 +97,18 @@ static void examine_history(const xmlNode *resource,
 }
 
 void monitors_find(const xmlNode *cib, const char *node,
+                   bool (*is_wanted)(void *context, const char *id),
                    void (*found)(void *context, const struct running_resource *r), void *context)
 {
     CIB_FOREACH (state, cib_first(cib, "status"), "node_state") {
         if (!cib_has(state, "id", node))
             continue;
-        CIB_FOREACH (resource, cib_first(cib_first(state, "lrm"), "lrm_resources"), "lrm_resource")
-            examine_history(resource, found, context);
+        CIB_FOREACH (resource, cib_first(cib_first(state, "lrm"), "lrm_resources"),
+                     "lrm_resource") {
+            const char *id = cib_attribute(resource, "id");
+            if (id && is_wanted(context, id))
+                examine_history(resource, id, found, context);
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 #ifndef PACEMAKER_ADAPTER_CIB_MONITORS_H
 #define PACEMAKER_ADAPTER_CIB_MONITORS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include <libxml/tree.h>
@@ -19,8 +20,10 @@ struct running_resource {
     const char *start_key; /* the start's transition key, or "" */
 };
 
-/* Calls found() for each such resource. `node` is the id of the <node_state>. */
+/* Calls found() for each such resource. `node` is the id of the <node_state>. Each node has a history of every
+ * resource, so only those are read that is_wanted() accepts. */
 void monitors_find(const xmlNode *cib, const char *node,
+                   bool (*is_wanted)(void *context, const char *id),
                    void (*found)(void *context, const struct running_resource *r), void *context);
 
 /* Returns the timeout of the resource's monitor with this interval. */

@@ -12,6 +12,11 @@
 
 #define STARTED OP("monitor", 0, 1, 7, 0) OP("start", 0, 5, 0, 0)
 
+static bool wants_all(_unused_ void *context, _unused_ const char *id)
+{
+    return true;
+}
+
 static void note(void *text, const struct running_resource *r)
 {
     char *to = text;
@@ -33,7 +38,7 @@ static void expect(const char *history, const char *expected)
                  "</node_state></status></cib>",
                  STARTED OP("monitor", 10, 6, 0, 0), history);
     assert_int_equal(cib_parse(text, (size_t)size, &document), 0);
-    monitors_find(xmlDocGetRootElement(document), "1", note, found);
+    monitors_find(xmlDocGetRootElement(document), "1", wants_all, note, found);
     assert_string_equal(found, expected);
     xmlFreeDoc(document);
 }
