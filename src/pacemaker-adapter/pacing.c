@@ -23,7 +23,7 @@ struct group_tally {
 struct group_progress {
     struct group_tally tally;
     unsigned expected; /* so many have been online together, and are still wanted */
-    int64_t changed_ms;
+    int64_t due_ms;    /* Pacemaker's next step for it should show one quiet time after this */
 };
 
 struct pacing {
@@ -40,7 +40,7 @@ struct pacing {
     int64_t began_ms;    /* first write since the last quiet time */
     int64_t written_ms;  /* last write */
     bool has_acted;      /* the status has changed since then */
-    int64_t recovery_ms; /* a recovery needs a pause until one quiet time after this; or 0 */
+    int64_t recovery_ms; /* latest due_ms of the groups that wait for their recovery; or 0 */
 };
 
 /* Returns how long Pacemaker needs from a write to its first actions. */
@@ -83,8 +83,8 @@ static struct group_tally *tally_groups(const struct cluster_snapshot *snapshot)
     return all;
 }
 
-/* A group waits for its recovery if less of it runs than before, whatever the cause. A write
- * during an operation costs one more run of the scheduler, so only a quick one is worth the wait. */
+/* A group waits for its recovery if less of it runs than before, whatever the cause. The first
+ * step gets more time, because the controller may have a backlog, and then sleeps for a second. */
 static void note_groups(struct pacing *p)
 {
     const struct cluster_state *s = p->snapshot->state;
@@ -97,14 +97,15 @@ static void note_groups(struct pacing *p)
         const struct group_progress *old =
             before ? g_hash_table_lookup(before, s->groups[i].id) : NULL;
         struct group_progress *g = g_new(struct group_progress, 1);
-        *g = (struct group_progress){
-            .tally = *t,
-            .expected = CLAMP(old ? old->expected : 0, t->online, t->wanted),
-            .changed_ms = old && memcmp(&old->tally, t, sizeof(*t)) == 0 ? old->changed_ms
-                                                                         : adapter_now_ms()};
+        *g = old ? *old : (struct group_progress){0};
+        const bool awaits_first_step = g->tally.online >= g->expected && !t->operations;
+        if (memcmp(&g->tally, t, sizeof(*t)) != 0)
+            g->due_ms = adapter_now_ms() + (awaits_first_step ? RECOVERY_MS : 0);
+        g->tally = *t;
+        g->expected = CLAMP(g->expected, t->online, t->wanted);
         g_hash_table_insert(p->groups, g_strdup(s->groups[i].id), g);
         if (t->online < g->expected)
-            p->recovery_ms = MAX(p->recovery_ms, g->changed_ms + (t->operations ? 0 : RECOVERY_MS));
+            p->recovery_ms = MAX(p->recovery_ms, g->due_ms);
     }
 }
 
@@ -125,17 +126,18 @@ void pacing_note_state(struct pacing *p)
     note_groups(p);
 }
 
+/* The CIB does not show whether Pacemaker will go on with a recovery, so an overdue step ends the
+ * pause. In case the scheduler was only slow, the next writes pause too. */
 static int64_t find_end_of_pause_ms(const struct pacing *p)
 {
     if (p->writes < FREE_WRITES)
         return 0;
     const int64_t quiet_ms = quiet_time_ms(p);
-    int64_t end_ms = 0;
+    if (p->recovery_ms && p->written_ms < p->recovery_ms + RECOVERY_MS)
+        return CLAMP(p->recovery_ms, p->written_ms, p->written_ms + RECOVERY_MS) + quiet_ms;
     if (p->written_ms - p->began_ms >= WRITING_PER_QUIET * quiet_ms)
-        end_ms = p->written_ms + quiet_ms;
-    if (p->recovery_ms)
-        end_ms = MAX(end_ms, MIN(p->written_ms + RECOVERY_MS, p->recovery_ms) + quiet_ms);
-    return end_ms;
+        return p->written_ms + quiet_ms;
+    return 0;
 }
 
 static gboolean on_pause_over(gpointer pacing)
