@@ -9,21 +9,14 @@ DESTDIR ?=
 # Python must leave no files of root's in the source folder.
 export PYTHONDONTWRITEBYTECODE := 1
 # Programs that run without meson find their helpers by this.
-bench-agents bench-crowd bench-recovery promises: \
-	export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
-SUITES = check-costly check-release check-deb check-rpm check-page check-wine check-musl \
-	check-processors check-debian-11 check-debian-13 check-cluster check-cluster-13 \
-	check-machines check-kernel check-servers
+bench promises: export PYTHONPATH := $(CURDIR)/tests/support:$(CURDIR)/python
 .PHONY: help setup build build-tests demo demo-report demo-cluster check check-all check-asan \
-	check-tsan check-clang check-selinux long-run bench bench-agents bench-cluster bench-crowd \
-	bench-recovery lint format install uninstall abi promises deb rpm clean \
-	release-check release-table $(SUITES)
+	check-tsan check-clang check-selinux check-suite check-cluster long-run bench lint format \
+	install uninstall abi promises deb rpm clean release-check release-table
 
 BUILD_SETTINGS = CC='$(CC)' PREFIX='$(PREFIX)' MESON_OPTIONS='$(MESON_OPTIONS)'
 BUILD_COMMAND = $(BUILD_SETTINGS) tools/build $(BUILD)
 CHECK_COMMAND = $(BUILD_SETTINGS) tools/check $(BUILD)
-# These measures are scripts in bench/; the others are part of one program.
-BENCH_SCRIPTS = alerts disks growth incidents lab logs readers replay
 
 # ---- The usual targets ----
 
@@ -67,12 +60,8 @@ uninstall:       ## remove what `make install` has installed in PREFIX; the clus
 deb:             ## Debian packages into ./build-deb
 	@tools/deb build-deb
 
-bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery durable" for some only
-ifneq ($(filter-out $(BENCH_SCRIPTS),$(or $(BENCH),all)),)
-	@tools/setup bench
-	@$(BUILD)/bench/bench --folder $(BUILD) --json $(BUILD)/bench.json $(filter-out $(BENCH_SCRIPTS),$(BENCH))
-endif
-	@for measure in $(filter $(BENCH_SCRIPTS),$(or $(BENCH),$(BENCH_SCRIPTS))); do bench/$$measure.py $(BUILD) || exit; done
+bench: build-tests ## how fast it is, beside Redis, NATS, D-Bus and etcd; BENCH="delivery cluster" chooses (bench/README.md)
+	@bench/run $(BUILD) $(BENCH)
 
 clean:           ## remove what was built
 	rm -rf build build-*
@@ -101,24 +90,6 @@ check-clang: setup ## all tests, built by clang
 long-run: setup build-tests ## the tests that take long: about 14 hours; PARTS="fuzz" for some only (tools/long-run --help)
 	@tools/long-run $(BUILD) $(PARTS)
 
-bench-cluster: build-tests ## how soon a program knows what Pacemaker says, and what ClusPort costs a node (root)
-	@tools/setup bench
-	@bench/pacemaker.py $(BUILD)
-	@bench/forecast.py $(BUILD)
-	@bench/scale.py $(BUILD)
-	@bench/cost.py $(BUILD)
-
-bench-agents: setup build-tests ## how soon a crash of the installed common applications is noticed (root)
-	@bench/stock_agents.py $(BUILD)
-
-bench-recovery: build-tests ## how soon their crashes are reported and repaired on Pacemaker, on three nodes of this machine (root)
-	@tools/setup bench
-	@bench/pacemaker_agents.py $(BUILD)
-
-bench-crowd: build-tests ## how soon 10,000 programs on other machines have an event, beside etcd and NATS (root)
-	@tools/setup bench
-	@bench/crowd.py $(BUILD)
-
 abi: setup build-tests ## accept a change of the library's interface that programs notice
 	@tests/compat/headers/check-abi $(BUILD)/src/lib/libclusapi.so tests/compat/headers/libclusapi.abi include/clusapi --update
 	@tests/compat/headers/check-abi $(BUILD)/src/resutils/libresutils.so tests/compat/headers/libresutils.abi include/clusapi --update
@@ -140,23 +111,8 @@ release-check: setup ## says whether to release, after the core of the checks; F
 release-table:   ## what has passed, failed, expired or not run, and on which commit (root)
 	@set -f; tests/release/verdict --table --only $(ONLY) $(if $(filter-out 0,$(FULL)),--full)
 
-# ---- Its suites; ONLY="WORD WORD" selects checks by their names ----
+check-suite:     ## one of its suites, without a verdict: SUITE=deb; ONLY="WORD WORD" selects checks by name (CONTRIBUTING.md)
+	@set -f; $(BUILD_SETTINGS) tools/check-suite $(BUILD) '$(SUITE)' $(ONLY)
 
-check-costly:    ## the tests of `make check-all` for which CI has no time (root)
-check-release:   ## programs, commands and stored data of released versions with today's (root)
-check-deb:       ## installs, upgrades and purges the Debian packages, also on a bare Debian (root)
-check-rpm:       ## builds the RPM packages on Debian; installs, uses, upgrades and removes them (root)
-check-servers:   ## Debian's common servers and podman, on a fresh Debian that boots with systemd (root)
-check-page:      ## the page of `clusport serve` in a browser
-check-wine:      ## Windows programs, run by Wine
-check-musl:      ## the library and the command line with musl, as on Alpine
-check-processors: ## builds for arm64 and ppc64le, and runs the demo and unit tests in an emulator
-check-debian-11: ## builds and tests with libraries as old as those of RHEL 9 and SLE 15 (root)
-check-debian-13: ## the tests that depend on the distribution, on a bare Debian 13 (root)
-check-cluster:   ## with Pacemaker: its configurations beside crm_mon, and real nodes on this machine (root)
-check-cluster-13: ## the same with Pacemaker 3, on a bare Debian 13 (root)
-check-machines:  ## disks, and faults of DRBD, PostgreSQL and SBD, on virtual machines (root)
-check-kernel:    ## the quick tests in a virtual machine, on Debian's kernel (root)
-
-$(SUITES): check-%:
-	@set -f; $(BUILD_SETTINGS) tools/check-suite $(BUILD) $* $(ONLY)
+check-cluster:   ## the suite "cluster": faults on real Pacemaker nodes on this machine (root)
+	@$(MAKE) --no-print-directory check-suite SUITE=cluster

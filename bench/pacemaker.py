@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """How soon a program knows what Pacemaker says, beside an alert agent and crm_mon: pacemaker.py BUILD. Root; `make
-bench-cluster` runs it."""
+bench BENCH=cluster` runs it."""
 
 import os
 import shutil

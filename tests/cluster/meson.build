@@ -1,6 +1,6 @@
 subdir('tape')
 
-# Real Pacemaker nodes. `make check-cluster` has the long tests too. tools/check knows these by their
+# Real Pacemaker nodes. `make check-suite SUITE=cluster` has the long tests too. tools/check knows these by their
 # names, and runs only a few at once. The longest start first.
 if has_adapter and has_corosync
   cases = {'cluster': 'Cluster', 'requests': 'Requests', 'harmless': 'Short', 'once': 'Faults',
@@ -23,7 +23,7 @@ if has_adapter and has_corosync
       depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump],
       suite: 'plain', timeout: 900, priority: 1)
   endforeach
-  # `make check-cluster` has the other scenarios.
+  # `make check-suite SUITE=cluster` has the other scenarios.
   judged = {'planned': ['Scenarios.test_stop_times_out_in_standby', 'Scenarios.test_controller_is_killed'],
     'failed': ['Scenarios.test_primary_is_lost_beside_broken_replica', 'Seeds'],
     'cloud': ['SlowScenarios.test_node_is_lost_in_cloud']}

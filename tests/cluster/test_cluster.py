@@ -301,7 +301,7 @@ class Cluster(Site):
 
 
 class LongCluster(Site):
-    """These run in `make check-cluster`."""
+    """These run in `make check-suite SUITE=cluster`."""
 
     def test_proof_that_a_node_is_off(self):
         adapter = Adapter(self, "node1")

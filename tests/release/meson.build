@@ -33,7 +33,7 @@ endforeach
 recorded = 'tests/support/history/run "$BUILD/tests/support/history/librecorder.so"'
 cluster = {
   'month': 'tests/cluster/test_month.py "$BUILD"',
-  'configurations': 'tools/check-cluster "$BUILD"',
+  'configurations': 'tools/compare-with-pacemaker "$BUILD"',
   'engines': 'CLUSPORT_ROUNDS=10 tests/cluster/test_engines.py "$BUILD"',
   'installers': 'CLUSPORT_ROUNDS=10 tests/cluster/test_installers.py "$BUILD"',
   'engines.short': 'tests/cluster/test_engines.py "$BUILD"',

@@ -7,7 +7,7 @@
 #include "pacemaker-adapter/cib/state.h"
 #include "support/test.h"
 
-/* The CIBs in tests/fuzz/seeds/cib, which crm_mon reads the same way. `make check-cluster` compares more. */
+/* The CIBs in tests/fuzz/seeds/cib, which crm_mon reads the same way. `make check-suite SUITE=cluster` compares more. */
 
 static const struct {
     const char *cib, *name, *state;
