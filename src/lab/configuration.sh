@@ -11,7 +11,7 @@ write_configuration() { # count
     local i id quorum="two_node: $(($1 == 2))"
     local option totem='' state='' options=(stonith-action=off)
     case $timing in
-    fast) totem='token: 1000' options=(dc-deadtime=2s "${options[@]}") ;; # by default nodes wait 20 seconds for an existing DC
+    fast) totem="token: ${CLUSPORT_LAB_TOKEN:-1000}" options=(dc-deadtime=2s "${options[@]}") ;; # by default nodes wait 20 seconds for an existing DC
     cloud) totem=$'token: 30000\n    consensus: 36000' options=(stonith-timeout=900s) ;;
     esac
     # Newer packages leave this mount point of the nodes to systemd, and only root can create it.

@@ -28,8 +28,10 @@ UNTHROTTLED = {"load-threshold": "10000%", "node-action-limit": "10"}  # the loa
 
 
 def lab(*arguments, name=NAME, build=BUILD, **options):
+    """Unless the test names a timing, a lab gets Corosync's default token: a busy machine can stall for a second."""
+    token = {} if "--timing" in arguments else {"CLUSPORT_LAB_TOKEN": "3000"}
     return subprocess.run([os.path.join(SOURCE, "tools/lab"), "--name", name, *arguments], text=True, timeout=180,
-                          stdin=subprocess.DEVNULL, env={**os.environ, "BUILD": build}, **options)
+                          stdin=subprocess.DEVNULL, env={**os.environ, **token, "BUILD": build}, **options)
 
 
 def primitive(name, agent, monitors=('interval="1h"',), meta=None, **parameters):

@@ -9,7 +9,7 @@ from nodes import CLUSPORT, Nodes, main
 
 
 class ThreeNodes(Nodes):
-    lab_options = ("--untidy",)
+    lab_options = "--untidy", "--timing", "fast"
 
     def roles(self):
         """Returns the leader and another node, when all nodes vote."""

@@ -36,7 +36,7 @@ class Lab:
         return folder
 
     def run(self, *arguments, version=None):
-        environment = {**os.environ, "BUILD": self.link_build(version)} if version else os.environ
+        environment = {**os.environ, "CLUSPORT_LAB_TOKEN": "3000", **({"BUILD": self.link_build(version)} if version else {})}
         result = subprocess.run([f"{self.today.source}/tools/lab", "--name", self.name, *arguments], stdin=subprocess.DEVNULL,
                                 capture_output=True, text=True, check=False, timeout=300, env=environment)
         if result.returncode != 0:
