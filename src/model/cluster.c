@@ -52,7 +52,7 @@ uint32_t handle_form_cluster(struct model *m, const struct model_command *in)
     object_touch(m, &c->o);
     emit(m, CHANGE_CLUSTER_RENAME, &c->o, value_none(), value_text(c->o.name), REASON_NONE);
     create_registry_root(m);
-    c->is_mirror = in->number == 1;
+    c->is_mirror = in->number == FORM_AS_MIRROR;
     if (c->is_mirror)
         return ERR_SUCCESS;
     _cleanup_free_ char *core_id = derive_core_group_id(m, in->new_id);

@@ -75,7 +75,7 @@ uint32_t handle_note_losses(struct model *m, const struct model_command *in)
     CHECKED(m);
     for (const struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         struct resource *r = e->value;
-        r->is_loss_old = r->loss ? r->is_loss_old : in->number != 0;
+        r->is_loss_old = r->loss ? r->is_loss_old : in->number == LOSSES_MAY_BE_OLD;
         model_record_loss(m, r, choose_loss(r, n, &losses));
     }
     return ERR_SUCCESS;

@@ -28,6 +28,17 @@ enum command_kind {
 
 const char *command_name(enum command_kind kind);
 
+/* Values of a command's `number`, each for one kind; 0 is that kind's usual form. Nodes send each other the numbers. */
+enum {
+    FORM_AS_MIRROR = 1,       /* FORM_CLUSTER */
+    DESTROY_WITHOUT_STOP = 1, /* DESTROY_GROUP */
+    DELETE_BY_FORCE = 1,      /* DELETE_RESOURCE */
+    CREATE_EXCLUSIVELY = 1,   /* CREATE_KEY */
+    END_AND_FORGET = 1,       /* END_READER */
+    LOSSES_MAY_BE_OLD = 1,    /* NOTE_LOSSES */
+};
+enum maintenance_mode { MAINTENANCE_MODE_OFF = 0, MAINTENANCE_MODE_ON = 1 };
+
 /* All kinds of commands have this struct; commands.def names the fields that each kind uses. The texts are
  * borrowed, and NULL means "". */
 struct model_command {
@@ -40,8 +51,8 @@ struct model_command {
     const char *name;
     const char *type_name;
     const char *detail; /* reason for an object's state, for people */
-    uint32_t number;
-    uint64_t revision; /* a position in the history */
+    uint32_t number;    /* a state, a type, flags, or one of the values above */
+    uint64_t revision;  /* a position in the history */
     const void *data;
     size_t size;
     const char *request_id; /* the same on each leader; NULL on a single node. It is not encoded */

@@ -97,7 +97,7 @@ uint32_t handle_end_reader(struct model *m, const struct model_command *in)
 {
     struct cluster *c = m->cluster;
     const char *name = text_or_empty(in->name);
-    const bool is_forgotten = in->number == 1;
+    const bool is_forgotten = in->number == END_AND_FORGET;
     size_t kept = 0;
     if (is_forgotten && !*name)
         return ERR_INVALID_PARAMETER;

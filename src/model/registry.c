@@ -252,7 +252,7 @@ uint32_t handle_create_key(struct model *m, const struct model_command *in)
     uint32_t code = registry_check_create(m, path, &cost);
     if (code)
         return code;
-    if (in->number == 1 && model_key_exists(m, path))
+    if (in->number == CREATE_EXCLUSIVELY && model_key_exists(m, path))
         return ERR_ALREADY_EXISTS;
     if (!registry_has_room(m, cost))
         return ERR_NOT_ENOUGH_QUOTA;

@@ -63,7 +63,7 @@ bool command_lifts_hold(const struct model_command *in)
     if (in->kind == COMMAND_SET_MAINTENANCE)
         return reader_u32(&info) == 0 && !info.failed;
     return in->kind == COMMAND_RESUME_NODE ||
-           (in->kind == COMMAND_SET_MAINTENANCE_MODE && in->number == 0);
+           (in->kind == COMMAND_SET_MAINTENANCE_MODE && in->number == MAINTENANCE_MODE_OFF);
 }
 
 /* In maintenance a resource may have stopped unseen, so its state does not count. */

@@ -97,7 +97,7 @@ static void record_replayed_state(struct recording *r, const json_t *report)
                     &(struct model_command){.kind = COMMAND_FORM_CLUSTER,
                                             .new_id = json_field_text(report, "cluster_id"),
                                             .name = json_field_text(report, "cluster"),
-                                            .number = 1});
+                                            .number = FORM_AS_MIRROR});
         incidents_resume(r->tracker, INT64_MAX, 0);
     } else if (r->gap_text) {
         incidents_resume_after_gap(r->tracker, r->gap_began_ms * NS_PER_MS, r->gap_text);

@@ -65,7 +65,7 @@ int pipeline_make_provisional_model(struct pipeline *p)
     const struct model_command in = {.kind = COMMAND_FORM_CLUSTER,
                                      .new_id = "00000000-0000-0000-0000-000000000000",
                                      .name = p->options.engine.cluster_name,
-                                     .number = 1};
+                                     .number = FORM_AS_MIRROR};
     const struct change_actor actor = {.node = p->options.engine.node_name};
     struct model_output out = {0};
     model_begin(p->model, 0, &actor, &out);

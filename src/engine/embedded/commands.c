@@ -211,7 +211,7 @@ static uint32_t delete_managed_resource(struct failover *f, const struct model_c
         return ERR_RESOURCE_NOT_FOUND;
     struct managed_resource *m = managed_of(f, r);
     /* A failed resource that may still run can only be deleted by force. */
-    bool is_forced = in->number == 1;
+    bool is_forced = in->number == DELETE_BY_FORCE;
     if (!is_forced && managed_state(m) == RESOURCE_FAILED && m->needs_stop)
         return ERR_INVALID_STATE;
     uint32_t code = model_apply(f->model, in);
@@ -240,8 +240,8 @@ static uint32_t delete_group_resources(struct failover *f, const struct model_co
     return code;
 }
 
-/* Returns ERROR_IO_PENDING while the group goes offline. The engine then repeats the command with number 1. That
- * deletes the group, unless a resource was brought online meanwhile or could not be stopped. */
+/* Returns ERROR_IO_PENDING while the group goes offline. The engine then repeats the command with
+ * DESTROY_WITHOUT_STOP. That deletes the group, unless a resource was brought online meanwhile or could not be stopped. */
 static uint32_t handle_destroy_group(struct failover *f, const struct model_command *in)
 {
     const struct group *g = model_group(f->model, in->object_id);
@@ -253,7 +253,7 @@ static uint32_t handle_destroy_group(struct failover *f, const struct model_comm
     for (size_t i = 0; i < g->resources.count; i++)
         if (text_equal(((struct object *)g->resources.items[i])->id, cluster->quorum_resource_id))
             return ERR_QUORUM_RESOURCE;
-    if (in->number == 0)
+    if (in->number != DESTROY_WITHOUT_STOP)
         handle_offline_group(f, in);
     if (has_pending_resource(g))
         return ERR_IO_PENDING;

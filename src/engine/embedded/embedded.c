@@ -178,7 +178,7 @@ static void continue_destructions(struct embedded *m)
         uint32_t code = embedded_apply(m, &(struct model_command){.kind = COMMAND_DESTROY_GROUP,
                                                                   .actor = d->actor,
                                                                   .object_id = d->group_id,
-                                                                  .number = 1});
+                                                                  .number = DESTROY_WITHOUT_STOP});
         if (code == ERR_IO_PENDING) {
             at = &d->next;
             continue;

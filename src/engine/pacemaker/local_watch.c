@@ -117,7 +117,7 @@ static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_wat
                         &(struct model_command){.kind = COMMAND_NOTE_LOSSES,
                                                 .actor = engine_actor(o, REASON_ENGINE),
                                                 .object_id = o->node_name,
-                                                .number = may_be_old,
+                                                .number = may_be_old ? LOSSES_MAY_BE_OLD : 0,
                                                 .data = list.data,
                                                 .size = list.size});
     return 0;

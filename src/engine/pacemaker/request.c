@@ -543,7 +543,8 @@ uint32_t request_encode(struct model *m, uint64_t number, const struct model_com
         return put_one(line, number, "cleanup", "object", in->object_id);
     case COMMAND_SET_MAINTENANCE_MODE:
         return put_line(line, number,
-                        json_pack("{s:s, s:b}", "command", "maintenance", "on", in->number != 0));
+                        json_pack("{s:s, s:b}", "command", "maintenance", "on",
+                                  in->number != MAINTENANCE_MODE_OFF));
     case COMMAND_ADD_POSSIBLE_OWNER: /* model_check() has checked it */
         return put_pair(line, number, "allow", in->object_id, "node", in->parent_id);
     case COMMAND_REMOVE_POSSIBLE_OWNER:

@@ -348,6 +348,6 @@ PRIVATE_OPERATION(CleanUpResource)
 PRIVATE_OPERATION(SetMaintenanceMode)
 {
     command->kind = COMMAND_SET_MAINTENANCE_MODE;
-    command->number = a->is_on != 0;
+    command->number = a->is_on ? MAINTENANCE_MODE_ON : MAINTENANCE_MODE_OFF;
     return ERR_SUCCESS;
 }

@@ -284,8 +284,9 @@ static uint32_t expand_maintenance(struct previewed_change *c, enum command_kind
 {
     static const uint8_t modes[2][4] = {{0}, {1}};
     struct model_command *command = add_previewed_command(c, kind);
-    command->number = c->asked->kind == OF_MAINTENANCE_ON;
-    command->data = modes[command->number];
+    const bool is_on = c->asked->kind == OF_MAINTENANCE_ON;
+    command->number = is_on ? MAINTENANCE_MODE_ON : MAINTENANCE_MODE_OFF;
+    command->data = modes[is_on];
     command->size = sizeof(modes[0]);
     return ERR_SUCCESS;
 }

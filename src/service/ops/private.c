@@ -556,6 +556,6 @@ PRIVATE_OPERATION(ForceDeleteResource)
         return ERR_RESOURCE_NOT_FOUND;
     command->kind = COMMAND_DELETE_RESOURCE;
     command->object_id = a->resource_id;
-    command->number = 1;
+    command->number = DELETE_BY_FORCE;
     return ERR_SUCCESS;
 }

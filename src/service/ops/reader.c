@@ -80,6 +80,6 @@ PRIVATE_OPERATION(EndReader)
     command->kind = COMMAND_END_READER;
     command->name = a->name;
     command->object_id = holder_of_client(r);
-    command->number = a->is_forgotten != 0;
+    command->number = a->is_forgotten ? END_AND_FORGET : 0;
     return *a->name ? ERR_SUCCESS : ERR_INVALID_PARAMETER;
 }

@@ -103,7 +103,7 @@ OPERATION(CreateKey)
     }
     command->kind = COMMAND_CREATE_KEY;
     command->object_id = path;
-    command->number = 1;
+    command->number = CREATE_EXCLUSIVELY;
     r->finish = finish_creating_key;
     return ERR_SUCCESS;
 }
