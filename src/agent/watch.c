@@ -18,6 +18,8 @@
 #include "base/process_end.h"
 #include "base/text.h"
 
+#define BRIEF_SIZE 64
+
 /* A mistaken watch must not load the machine. The first requests for a resource go out at once, then one in each
  * interval, until there has been none for a while. A resource that was found stopped or failed begins with a new
  * count. */
@@ -123,11 +125,15 @@ static const char *name_of_part(const struct support *s, enum support_part part,
                                 : s->address.name;
 }
 
+static int find_end_of_part(const struct support *s, enum support_part part)
+{
+    return part == PART_PROCESS ? watched_process_last_end(s->process) : PROCESS_END_UNKNOWN;
+}
+
 static const char *describe_part_loss(const struct support *s, enum support_part part,
                                       char what[PATH_MAX])
 {
-    const int end =
-        part == PART_PROCESS ? watched_process_last_end(s->process) : PROCESS_END_UNKNOWN;
+    const int end = find_end_of_part(s, part);
     char pid[16], how[PROCESS_END_TEXT_SIZE];
 
     if (end == PROCESS_END_UNKNOWN)
@@ -139,13 +145,27 @@ static const char *describe_part_loss(const struct support *s, enum support_part
     return what;
 }
 
+/* Returns the `brief` of struct watch_loss. */
+static const char *describe_loss_briefly(const struct support *s, enum support_part part,
+                                         char brief[BRIEF_SIZE])
+{
+    const int end = find_end_of_part(s, part);
+    char pid[16];
+
+    if (end == PROCESS_END_UNKNOWN)
+        return NULL;
+    snprintf(brief, BRIEF_SIZE, "process %s is gone%s", name_of_part(s, PART_PROCESS, pid),
+             end & PROCESS_END_NO_MEMORY ? PROCESS_END_NO_MEMORY_TEXT : "");
+    return brief;
+}
+
 /* Reports the first part that is lost. Only the end of a process or unit shows whether it was intended. */
 static int on_observation(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct support *s = userdata;
     const struct watch_options *o = &s->watch->options;
     enum support_part part = 0;
-    char what[PATH_MAX];
+    char what[PATH_MAX], brief[BRIEF_SIZE];
 
     (void)source;
     (void)usec;
@@ -159,7 +179,10 @@ static int on_observation(sd_event_source *source, uint64_t usec, void *userdata
     const bool may_be_kill = part == PART_PROCESS && !is_orderly &&
                              process_end_may_be_kill(watched_process_last_end(s->process));
     o->observe(o->context, s->resource_id,
-               &(struct watch_loss){describe_part_loss(s, part, what), is_orderly, may_be_kill});
+               &(struct watch_loss){.what = describe_part_loss(s, part, what),
+                                    .brief = describe_loss_briefly(s, part, brief),
+                                    .is_orderly = is_orderly,
+                                    .may_be_kill = may_be_kill});
     return 0;
 }
 

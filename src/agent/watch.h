@@ -32,6 +32,8 @@ enum watched_change {
 
 struct watch_loss {
     const char *what; /* for people: "process 4711 is gone (killed by SIGSEGV)" */
+    /* The same without the exit status or signal, which an agent may name too. This is NULL if `what` has neither. */
+    const char *brief;
     bool is_orderly;  /* WATCHED_STOPPED */
     bool may_be_kill; /* a process has died, by SIGKILL or in an unknown way */
 };

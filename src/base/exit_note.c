@@ -2,7 +2,6 @@
 #include "base/exit_note.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,4 +26,10 @@ const char *exit_note_format(const char *reason, int exit_code, char buffer[EXIT
     snprintf(buffer, EXIT_NOTE_SIZE, " (%sexit code %d)", names_other_exit ? "agent's " : "",
              exit_code);
     return buffer;
+}
+
+bool exit_note_names_end(const char *reason)
+{
+    return strstr(reason, " ended with exit code ") || strstr(reason, "ended by signal ") ||
+           strncmp(reason, "exit code ", strlen("exit code ")) == 0;
 }

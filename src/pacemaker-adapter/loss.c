@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/loss.h"
 
-#include <string.h>
-
+#include "base/exit_note.h"
 #include "base/log.h"
-#include "base/process_end.h"
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/recovery.h"
 
@@ -30,7 +28,7 @@ enum loss_phase {
 
 struct loss {
     enum loss_phase phase;
-    char *what;
+    char *what, *brief;
     bool wants_recovery;
     int64_t since_ms;
     struct recovery_step *step; /* the step that runs while CHECKING or FAILING */
@@ -58,16 +56,10 @@ static bool has_loss_lasted(struct loss *l, int64_t ms)
 
 /* Returns the loss with the agent's reason. If both say how a process has exited, only the agent's
  * words stay, which can include its last output. */
-static char *add_reason_to_loss(const char *what, const char *reason)
+static char *add_reason_to_loss(const struct loss *l, const char *reason)
 {
-    const char *how = g_str_has_prefix(what, "process ") ? strstr(what, " (") : NULL;
-    const bool is_repeated = strstr(reason, " ended with exit code ") ||
-                             g_str_has_prefix(reason, "exit code ") ||
-                             strstr(reason, "ended by signal ");
-    if (!how || !is_repeated)
-        return g_strdup_printf("%s (%s)", what, reason);
-    const char *memory = strstr(how, "lack of memory") ? PROCESS_END_NO_MEMORY_TEXT : "";
-    return g_strdup_printf("%.*s%s (%s)", (int)(how - what), what, memory, reason);
+    const bool is_repeated = l->brief && exit_note_names_end(reason);
+    return g_strdup_printf("%s (%s)", is_repeated ? l->brief : l->what, reason);
 }
 
 static void on_loss_step_ended(void *loss, enum recovery_outcome outcome, const char *reason)
@@ -81,7 +73,7 @@ static void on_loss_step_ended(void *loss, enum recovery_outcome outcome, const 
                                           : LOSS_REPORTED;
     /* Pacemaker takes no reason with a failure, so the service keeps the agent's. */
     if (was_check && outcome != RECOVERY_RUNS && *reason) {
-        g_autofree char *what = add_reason_to_loss(l->what, reason);
+        g_autofree char *what = add_reason_to_loss(l, reason);
         l->events.report(l->events.context, what);
     }
     l->events.wake(l->events.context);
@@ -124,10 +116,12 @@ bool loss_advance(struct loss *l, const struct loss_facts *f)
     return l->phase != LOSS_REFUTED;
 }
 
-struct loss *loss_create(const char *what, bool wants_recovery, const struct loss_events *events)
+struct loss *loss_create(const char *what, const char *brief, bool wants_recovery,
+                         const struct loss_events *events)
 {
     struct loss *l = g_new0(struct loss, 1);
     l->what = g_strdup(what);
+    l->brief = g_strdup(brief);
     l->wants_recovery = wants_recovery;
     l->since_ms = adapter_now_ms();
     l->events = *events;
@@ -141,5 +135,6 @@ void loss_destroy(struct loss *l)
     recovery_cancel(l->step);
     g_clear_handle_id(&l->timer, g_source_remove);
     g_free(l->what);
+    g_free(l->brief);
     g_free(l);
 }

@@ -27,7 +27,9 @@ struct loss_events {
     void *context;
 };
 
-struct loss *loss_create(const char *what, bool wants_recovery, const struct loss_events *events);
+/* `what` and `brief`, which may be NULL, are those of struct watch_loss. */
+struct loss *loss_create(const char *what, const char *brief, bool wants_recovery,
+                         const struct loss_events *events);
 void loss_destroy(struct loss *l); /* accepts NULL */
 
 /* Takes the next step, if there is one. Returns false when the agent has found the resource running since the loss. */

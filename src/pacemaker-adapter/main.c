@@ -70,6 +70,7 @@ static bool handle_plain_command(struct adapter *a, const json_t *in)
         fencing_proofs_mark(a->proofs, node, json_integer_value(json_object_get(in, "mark")));
     else if (command && instance && what && strcmp(command, "lost") == 0)
         running_lost(a->running, instance, json_integer_value(json_object_get(in, "stay")), what,
+                     json_string_value(json_object_get(in, "brief")),
                      json_is_true(json_object_get(in, "recover")));
     else if (command && instance && strcmp(command, "back") == 0)
         running_back(a->running, instance);

@@ -232,14 +232,14 @@ static void on_loss_report(void *entry, const char *what)
 }
 
 void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,
-                  bool wants_recovery)
+                  const char *brief, bool wants_recovery)
 {
     struct running_entry *e = g_hash_table_lookup(r->entries, instance);
     if (!e || !e->is_reported || e->stay != stay)
         return;
     loss_destroy(e->loss);
-    e->loss =
-        loss_create(what, wants_recovery, &(struct loss_events){on_loss_wake, on_loss_report, e});
+    e->loss = loss_create(what, brief, wants_recovery,
+                          &(struct loss_events){on_loss_wake, on_loss_report, e});
     schedule_running_update(r);
 }
 

@@ -20,7 +20,7 @@ void running_touch(struct running *r, const xmlNode *patch);
 void running_update(struct running *r);
 /* These handle the service's commands `lost` and `back`. */
 void running_lost(struct running *r, const char *instance, int64_t stay, const char *what,
-                  bool wants_recovery);
+                  const char *brief, bool wants_recovery);
 void running_back(struct running *r, const char *instance);
 
 #endif

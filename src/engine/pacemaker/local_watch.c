@@ -152,9 +152,10 @@ static void on_watched_loss(void *local_watch, const char *instance, const struc
         if (r->may_be_kill && process_end_lacks_memory())
             causes_tell_kill(w->options, instance, loss->what);
         w->has_old_loss |= clock_now_ms(CLOCK_MONOTONIC) - r->added_ms < FIRST_LOOK_MS;
-        w->send(w->context, json_pack("{s:s, s:s, s:I, s:s, s:b}", "command", "lost", "instance",
-                                      instance, "stay", r->stay, "what", loss->what, "recover",
-                                      !loss->is_orderly && is_recovery_wanted(w, r)));
+        w->send(w->context,
+                json_pack("{s:s, s:s, s:I, s:s, s:s*, s:b}", "command", "lost", "instance",
+                          instance, "stay", r->stay, "what", loss->what, "brief", loss->brief,
+                          "recover", !loss->is_orderly && is_recovery_wanted(w, r)));
     } else if (r->is_lost) {
         withdraw_loss(w, r);
         w->send(w->context, json_pack("{s:s, s:s}", "command", "back", "instance", instance));

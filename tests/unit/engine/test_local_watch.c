@@ -99,9 +99,10 @@ static void expect_outcome(const struct engine_fixture *f, const char *outcome)
 
 static void expect_lost_as(struct engine_fixture *f, const char *how, bool recovers)
 {
+    _cleanup_free_ char *brief = text_format("'brief':'process %d is gone',", program);
     _cleanup_free_ char *expected = text_format(
-        "{'command':'lost','instance':'r','stay':4,'what':'process %d is gone%s','recover':%s}",
-        program, how, recovers ? "true" : "false");
+        "{'command':'lost','instance':'r','stay':4,'what':'process %d is gone%s',%s'recover':%s}",
+        program, how, *how ? brief : "", recovers ? "true" : "false");
     await_command(f);
     expect_command(expected);
 }

@@ -309,9 +309,9 @@ class Stage:
         self.request_number += 1
         self.do_tell(command, request=self.request_number, **fields)
 
-    def do_gone(self, instance, recover=True, what="it-is-gone"):
+    def do_gone(self, instance, recover=True, what="it-is-gone", **more):
         self.do_tell("lost", instance=instance, stay=self.stays.get(instance, 0), what=what,
-                     recover=recover)
+                     recover=recover, **more)
 
     # ---- leaders ----
 
