@@ -319,8 +319,8 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
         return advise_on_replica(r->group);
     if (find_current_advice(m, i))
         return strdup(i->advice);
-    if (r->o.detail && strstr(r->o.detail, "clusport resource "))
-        return strdup(""); /* the engine has already named a command */
+    if (r->has_remedy)
+        return strdup("");
     if (is_given_up)
         return text_format("When the reason is gone, 'clusport resource %s %s' lets it try again.",
                            model_cluster(m)->is_mirror ? "cleanup" : "online",

@@ -333,6 +333,8 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
     if (result == 0)
         result = row_get_optional_flag(j, "restarts", &r->restarts);
     if (result == 0)
+        result = row_get_optional_flag(j, "has_remedy", &r->has_remedy);
+    if (result == 0)
         result = row_get_optional_flag(j, "maintenance", &r->in_maintenance);
     if (result == 0)
         result = row_get_optional_u32(j, "management", &r->management);

@@ -176,6 +176,8 @@ void model_record_failover(struct model *m, const struct group *g);
 void model_forget_failovers(struct model *m, const struct group *g);
 /* Records whether a failed resource will restart automatically. */
 void model_record_restarting(struct model *m, const struct resource *r, bool restarts);
+/* Call this after model_record_state(), because a new state has no remedy. */
+void model_record_remedy(struct model *m, const struct resource *r, bool has_remedy);
 /* Records that the agent has just checked the resource. */
 void model_record_checked(struct model *m, const struct resource *r);
 /* Keeps the last line of the agent that starts or stops the resource, until its next state. This makes no

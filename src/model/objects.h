@@ -209,6 +209,7 @@ struct resource {
     bool is_unprobed;    /* the state is the last known one, until Pacemaker has probed it */
     bool degraded;       /* online, but with a problem */
     bool restarts;       /* failed, and will restart automatically */
+    bool has_remedy;     /* failed, and its detail names the command that lets it start */
     bool in_maintenance; /* online, and not checked while an administrator works on it */
     uint32_t management; /* an enum management */
     /* The time of the agent's last check, or 0 if there was none since the service started. This is not stored,

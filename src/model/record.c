@@ -40,8 +40,10 @@ void model_record_state(struct model *m, const struct resource *r, enum resource
 {
     struct object *o = &((struct resource *)r)->o;
     uint32_t old_state = o->state;
-    if (state != old_state)
+    if (state != old_state) {
         model_record_progress(r, NULL);
+        model_record_remedy(m, r, false);
+    }
     if (state != old_state && state == RESOURCE_FAILED)
         model_record_obstacle(r, NULL);
     if (state != RESOURCE_ONLINE) {
@@ -251,6 +253,14 @@ void model_record_restarting(struct model *m, const struct resource *r, bool res
     if (r->restarts == restarts)
         return;
     ((struct resource *)r)->restarts = restarts;
+    object_touch(m, &((struct resource *)r)->o);
+}
+
+void model_record_remedy(struct model *m, const struct resource *r, bool has_remedy)
+{
+    if (r->has_remedy == has_remedy)
+        return;
+    ((struct resource *)r)->has_remedy = has_remedy;
     object_touch(m, &((struct resource *)r)->o);
 }
 

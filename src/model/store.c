@@ -163,6 +163,8 @@ static void row_put_resource(struct buffer *b, const struct resource *r)
         row_put_flag(b, "degraded", true);
     if (r->restarts)
         row_put_flag(b, "restarts", true);
+    if (r->has_remedy)
+        row_put_flag(b, "has_remedy", true);
     if (r->management != MANAGEMENT_UNKNOWN)
         row_put_number(b, "management", r->management);
     if (r->in_maintenance)

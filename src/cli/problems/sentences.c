@@ -12,6 +12,7 @@ bool note_has_failed_fencing(const char *note)
     return strstr(note, "fencing failed");
 }
 
+/* No release has a field for this in the status. */
 bool note_has_shutdown(const char *note)
 {
     return strstr(note, "shutting down");

@@ -67,7 +67,7 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
     INVARIANT(m->operation == 0);
     if (kind == OPERATION_START)
         model_record_may_run(f->model, m->r, true);
-    m->must_check_again = false;
+    m->must_check_again = m->lacks_property = false;
     m->operation_kind = kind;
     m->operation = new_action_id(f, m);
     struct action *a = add_action(f, ACTION_OPERATION, m->operation);

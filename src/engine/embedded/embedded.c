@@ -359,6 +359,7 @@ static uint32_t check_start_operation(const struct embedded *m, const struct age
         return ERR_SUCCESS;
     const char *missing = missing_property(r->resource_type, &start->properties);
     if (missing) {
+        failover_note_missing_property(m->failover, start->id);
         *ret_reason =
             text_format("%s is not set; to set it: clusport resource set %s %s=VALUE", missing,
                         shell_name(start->resource_name, ""), shell_escaped(missing));

@@ -96,8 +96,10 @@ static void managed_set_state(struct failover *f, struct managed_resource *m,
     }
     bool is_failed = state == RESOURCE_FAILED;
     model_record_restarting(f->model, m->r, is_failed && managed_restarts_automatically(f, m));
-    _cleanup_free_ char *detail = is_failed ? managed_explain_failure(f, m) : NULL;
-    model_record_state(f->model, m->r, state, detail, reason);
+    if (is_failed)
+        managed_describe_failure(f, m);
+    else
+        model_record_state(f->model, m->r, state, NULL, reason);
 }
 
 static bool is_operating(const struct managed_resource *m, enum operation_kind kind)
@@ -555,6 +557,13 @@ static struct managed_resource *find_polled_resource(const struct failover *f,
     return m;
 }
 
+void failover_note_missing_property(struct failover *f, uint64_t operation)
+{
+    struct managed_resource *m = map_get_number(f->waiting, operation);
+    if (m)
+        m->lacks_property = true;
+}
+
 void failover_note_loss(struct failover *f, const char *resource_id, const char *what)
 {
     const struct managed_resource *m = find_polled_resource(f, resource_id);
@@ -663,7 +672,8 @@ void failover_reprobe(struct failover *f, const struct node *n, bool has_booted)
                                             !m->r->in_maintenance);
             if (s == RESOURCE_FAILED && !is_probed) {
                 m->needs_stop = m->r->may_run;
-                m->reason = REASON_FAILURE; /* it failed before the service ended */
+                m->lacks_property = m->r->has_remedy; /* the other remedy needs a planned start */
+                m->reason = REASON_FAILURE;           /* it failed before the service ended */
             }
             model_record_verified(f->model, m->r, !is_probed);
             if (is_probed)

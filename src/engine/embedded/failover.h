@@ -44,6 +44,8 @@ uint32_t failover_preview(const struct failover *f, const struct model_command *
  * that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,
                              const char *detail);
+/* Says that a start is about to fail with a reason that names the command to set a missing property. */
+void failover_note_missing_property(struct failover *f, uint64_t operation);
 /* Returns how long a failure that a check has just found may have lasted; 0 for other failures. */
 uint64_t failover_take_unnoticed_ms(struct failover *f, const struct resource *r);
 void failover_timer(struct failover *f, uint64_t timer);

@@ -38,6 +38,7 @@ struct managed_resource {
         unnoticed_ms; /* a check found the failure at `failed_ms`, which may be this much older */
     bool is_counted;  /* this failure counts as a restart of the current RestartPeriod */
     bool has_prerequisite_back; /* what it lacked at this failure is back, so it restarts at once */
+    bool lacks_property;        /* a missing property has prevented its last operation, a start */
     bool waits_to_start;        /* it is OnlinePending, and providers are not online yet */
     bool waits_to_stop;         /* it is to be stopped, and dependents or an operation still run */
     bool
@@ -130,8 +131,7 @@ bool managed_restarts_automatically(const struct failover *f, const struct manag
 void managed_plan_restart(struct failover *f, struct managed_resource *m);
 /* Notes that the resource has become Online. Its backoff is reset once it has stayed so for a RestartPeriod. */
 void managed_begin_time_online(struct failover *f, struct managed_resource *m);
-/* Returns a malloc'ed sentence for people that says why the resource failed and what happens next, or NULL. */
-char *managed_explain_failure(struct failover *f, const struct managed_resource *m);
+/* Records the state Failed, with a sentence for people that says why the resource failed and what happens next. */
 void managed_describe_failure(struct failover *f, const struct managed_resource *m);
 
 /* failover.c */

@@ -62,18 +62,20 @@ bool managed_restarts_automatically(const struct failover *f, const struct manag
     return restart_delay(f, m) != NEVER && has_restart_left(f, m);
 }
 
-char *managed_explain_failure(struct failover *f, const struct managed_resource *m)
+void managed_describe_failure(struct failover *f, const struct managed_resource *m)
 {
     const char *failure = m->r->failure ? m->r->failure : "it failed";
     uint32_t delay_ms = restart_delay(f, m);
     char at[32];
-    char *text;
+    _cleanup_free_ char *text = NULL;
+    const bool may_still_run = m->needs_stop && !m->waits_to_stop && m->operation == 0;
+    const bool is_held_back = !may_still_run && delay_ms != NEVER && !has_restart_left(f, m);
     text_time(m->failed_ns + delay_ms * NS_PER_MS, at);
-    if (m->needs_stop && !m->waits_to_stop && m->operation == 0)
+    if (may_still_run)
         text = text_format("%s; it may still run: take it offline to stop it", failure);
     else if (delay_ms == NEVER)
         text = text_format("%s; it will not restart automatically", failure);
-    else if (has_restart_left(f, m))
+    else if (!is_held_back)
         text = text_format("%s; next start at %s", failure, at);
     else if (restart_uses_backoff(&m->r->o))
         text = text_format("%s; next start at %s, after %" PRIu32 " restarts; to start it now: "
@@ -86,13 +88,8 @@ char *managed_explain_failure(struct failover *f, const struct managed_resource 
                         failure, at, shell_name(m->r->o.name, ""));
     if (!text)
         model_fail(f->model);
-    return text;
-}
-
-void managed_describe_failure(struct failover *f, const struct managed_resource *m)
-{
-    _cleanup_free_ char *detail = managed_explain_failure(f, m);
-    model_record_state(f->model, m->r, RESOURCE_FAILED, detail, m->reason);
+    model_record_state(f->model, m->r, RESOURCE_FAILED, text, m->reason);
+    model_record_remedy(f->model, m->r, is_held_back || m->lacks_property);
 }
 
 void managed_plan_restart(struct failover *f, struct managed_resource *m)

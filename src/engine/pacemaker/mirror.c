@@ -472,6 +472,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));
     model_record_state(c->m, r, state, detail ? detail : reported_text(o, "detail"),
                        has_failed || state == RESOURCE_FAILED ? REASON_FAILURE : c->reason);
+    model_record_remedy(c->m, r, json_is_true(json_object_get(o, "has_remedy")));
     model_record_maintenance(c->m, r, json_is_true(json_object_get(o, "maintenance")));
     if (is_promoted)
         model_record_role(c->m, r, true, c->reason);

@@ -453,13 +453,20 @@ static bool are_providers_online(const struct cib_resource *r)
     return has_providers;
 }
 
+/* Returns whether a missing resource waits for its properties. explain_absence() sets `is_missing`. */
+static bool awaits_properties(struct report_builder *b, const struct reported_object *e,
+                              const struct cib_resource *r, const struct cib_resource *obstacle)
+{
+    return !obstacle && e->is_missing && has_parking_ban(b, r);
+}
+
 /* Returns why a wanted resource does not run or an unwanted one does, or "". The service itself says which provider it waits for. */
 static char *explain_absence(struct report_builder *b, struct reported_object *e,
                              const struct cib_resource *r, const struct cib_resource *obstacle)
 {
     e->is_missing = obstacle || (r->role == CIB_STOPPED && r->condition != CIB_PENDING &&
                                  r->wanted && r->managed && r->xml);
-    const bool is_parked = !obstacle && e->is_missing && has_parking_ban(b, r);
+    const bool is_parked = awaits_properties(b, e, r, obstacle);
     if (e->is_missing && !obstacle && !is_parked && are_providers_online(r) &&
         r->on_fail != ON_FAIL_STOP) {
         if (report_may_explain(b, e))
@@ -613,6 +620,8 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     json_set_value(j, "simulated", json_boolean(failure_is_simulated(r)));
     json_set_value(j, "promotable", json_boolean(r->awaits_promotion));
     json_set_value(j, "unmanaged", json_boolean(!r->managed && !r->blocked));
+    if (is_down && held == HELD_NOT && awaits_properties(b, e, r, obstacle))
+        json_set_value(j, "has_remedy", json_true());
     json_set_value(j, "unprobed", json_false());
     if (held == HELD_UNPROBED)
         show_unprobed(j, e->last);

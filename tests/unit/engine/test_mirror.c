@@ -456,10 +456,11 @@ static void details_of_resources_follow_the_reports(void **state)
     assert_string_equal(property_find(&other->o.private_, "Odd")->data, "0:1");
     assert_string_equal(property_find(&other->o.private_, "Text")->data, "2x");
     show_alone(f, "renamed", "Failed",
-               "'restarts':true,'failure':'bad','failure_time':5,'common':{'Description':'d'}");
+               "'restarts':true,'has_remedy':true,'failure':'bad','failure_time':5,"
+               "'common':{'Description':'d'}");
     assert_true(has_logged(f, "group.state own Online>Failed failure"));
     assert_string_equal(other->o.name, "renamed");
-    assert_true(other->restarts);
+    assert_true(other->restarts && other->has_remedy);
     assert_string_equal(node_of_state_change(f), "2");
     assert_string_equal(resource_node(other)->o.id, "1");
     assert_int_equal(other->o.private_.count, 0);

@@ -82,10 +82,11 @@ static const char *or_dash(const char *text)
 
 static void describe_resource(const struct resource *r, struct buffer *out)
 {
-    buffer_printf(out, " %s %u %d%d%d%d%d%d%d %s %" PRId64 " %u %" PRIu64, id_of(r->node), r->flags,
-                  r->is_instance, r->is_promoted, r->want_online, r->degraded, r->restarts,
-                  r->in_maintenance, r->may_run, or_dash(r->failure), r->failure_time_ns,
-                  r->restart_count, r->restart_count ? r->restart_period_ms : 0);
+    buffer_printf(out, " %s %u %d%d%d%d%d%d%d%d %s %" PRId64 " %u %" PRIu64, id_of(r->node),
+                  r->flags, r->is_instance, r->is_promoted, r->want_online, r->degraded,
+                  r->restarts, r->has_remedy, r->in_maintenance, r->may_run, or_dash(r->failure),
+                  r->failure_time_ns, r->restart_count,
+                  r->restart_count ? r->restart_period_ms : 0);
     describe_list("providers", &r->providers, out);
     describe_list("alternatives", &r->alternatives, out);
     describe_table(&r->started_with, out);

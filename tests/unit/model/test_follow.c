@@ -174,6 +174,7 @@ static void some_report(struct fixture *f)
         const uint32_t restarts = pick(3);
         model_record_state(f->m, r, state, PICK("", "why"), REASON_FAILURE);
         model_record_restarting(f->m, r, pick(2));
+        model_record_remedy(f->m, r, restarts == 0);
         model_record_degraded(f->m, r, pick(2));
         model_record_node(f->m, r, pick(2) ? model_node(f->m, NODE_ID) : NULL);
         model_record_wanted(f->m, &r->o, pick(2));
