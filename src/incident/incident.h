@@ -3,6 +3,7 @@
 #define INCIDENT_INCIDENT_H
 
 #include "base/cluster_timing.h"
+#include "base/incident_cause.h"
 #include "incident/node_record.h"
 #include "model/model.h"
 
@@ -18,21 +19,6 @@ struct incidents;
 struct incident_clock {
     int64_t now_ms;
     char name[80]; /* differs for clocks that cannot be compared */
-};
-
-enum incident_cause {
-    CAUSE_UNKNOWN,
-    CAUSE_REQUEST,
-    CAUSE_RESOURCE_FAILED,
-    CAUSE_NODE_LOST,
-    CAUSE_FENCED,
-    CAUSE_STANDBY,
-    CAUSE_QUORUM_LOST,
-    CAUSE_CONFIGURATION,
-    CAUSE_ATTRIBUTE,
-    CAUSE_TIME,
-    CAUSE_DEPENDENCY,
-    CAUSE_REBALANCE,
 };
 
 enum step_kind {
@@ -65,8 +51,7 @@ enum blind_reason {
     BLIND_BETWEEN_FILES,
 };
 
-/* These return the first value of their enum for an unknown name. */
-enum incident_cause incident_cause_of_name(const char *name);
+/* Returns STEP_WAIT for an unknown name. */
 enum step_kind step_kind_of_name(const char *name);
 
 /* In the following facts a string that does not apply is NULL or "". Durations are between 0 and LONGEST_AGO_MS. */

@@ -9,10 +9,6 @@
 #include "base/text.h"
 #include "model/json_text.h"
 
-static const char *const cause_names[] = {
-    "unknown",     "request",       "resource-failed", "node-lost", "fenced",     "standby",
-    "quorum-lost", "configuration", "attribute",       "time",      "dependency", "rebalance",
-    NULL};
 static const char *const outcome_names[] = {"ongoing",   "moved",      "restarted",
                                             "recovered", "promoted",   "offline",
                                             "deleted",   "superseded", NULL};
@@ -63,7 +59,7 @@ static const struct record_field public_fields[] = {
     {FIELD("downtime_ms", NUMBER, downtime_ms), .event = IN_ENDED},
     {FIELD("max_downtime_ms", NUMBER, max_downtime_ms), .event = IN_ENDED},
     {FIELD("planned", FLAG, is_planned), .event = IN_BOTH_EVENTS},
-    {FIELD("cause", NAME, cause), .event = IN_BOTH_EVENTS, .names = cause_names},
+    {FIELD("cause", NAME, cause), .event = IN_BOTH_EVENTS, .names = incident_cause_names},
     {FIELD("summary", STRING, summary), .event = IN_BOTH_EVENTS},
     {FIELD("outcome", NAME, outcome), .event = IN_ENDED, .names = outcome_names},
     {FIELD("from", STRING, from), .event = IN_BOTH_EVENTS},
@@ -167,11 +163,6 @@ static unsigned index_of_name(const char *const *names, const char *name)
         if (strcmp(names[i], name) == 0)
             return i;
     return 0;
-}
-
-enum incident_cause incident_cause_of_name(const char *name)
-{
-    return index_of_name(cause_names, name);
 }
 
 enum step_kind step_kind_of_name(const char *name)

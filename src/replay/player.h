@@ -37,7 +37,7 @@ struct replayed_gap {
     const char *text;
     bool keeps_objects; /* the cluster has gone on, so an instance that is gone has stopped */
     /* This is why groups have stopped in the gap, unless the summary is NULL. */
-    enum cause_kind cause;
+    enum incident_cause cause;
     const char *summary;
 };
 

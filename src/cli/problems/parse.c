@@ -18,13 +18,6 @@ static const char *const health_words[] = {
     [HEALTH_OFFLINE] = "offline",
 };
 
-static const char *const cause_words[] = {
-    [CAUSE_UNKNOWN] = "unknown",     [CAUSE_RESOURCE_FAILED] = "resource-failed",
-    [CAUSE_NODE_LOST] = "node-lost", [CAUSE_FENCED] = "fenced",
-    [CAUSE_STANDBY] = "standby",     [CAUSE_DEPENDENCY] = "dependency",
-    [CAUSE_TIME] = "time",           [CAUSE_REBALANCE] = "rebalance",
-};
-
 static const char *const obstacle_words[] = {
     [OBSTACLE_DOWN] = "down",
     [OBSTACLE_STANDBY] = "standby",
@@ -78,7 +71,7 @@ static struct view_record parse_view_record(const json_t *row)
     return (struct view_record){
         .id = json_number_field(row, "id"),
         .cause_id = json_number_field(row, "cause_id"),
-        .cause = PARSE_ENUM(row, "cause", cause_words),
+        .cause = incident_cause_of_name(json_text_field(row, "cause"), CAUSE_COUNT),
         .group = json_text_field(row, "group"),
         .node = json_text_field(row, "node"),
         .from = json_text_field(row, "from"),

@@ -8,7 +8,7 @@
 struct diagnosis {
     const struct view_group *group;
     const struct view_record *incident, *origin; /* those of the group, if they explain it */
-    enum view_cause cause;                       /* that of `origin`, or CAUSE_UNKNOWN */
+    enum incident_cause cause;                   /* that of `origin`, or CAUSE_UNKNOWN */
     const struct view_resource *failed;          /* it has failed, and not just lost its node */
     const char *down_node;                       /* it is down, and had one of the resources */
     bool is_fence_device, is_down, is_degraded;

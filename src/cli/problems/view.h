@@ -5,12 +5,14 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "base/incident_cause.h"
 #include "base/macro.h"
 #include "cli/problems/problems.h"
 #include "cli/text.h"
 
 /* The view is what this node knows of the cluster. Its strings are borrowed from the JSON, and are
- * "" if they are missing, never NULL. A word that we do not know is the first value of its enum. */
+ * "" if they are missing, never NULL. A word that we do not know is the first value of its enum,
+ * unless it is a cause. */
 
 #define VECTOR(type)                                                                               \
     struct {                                                                                       \
@@ -47,18 +49,6 @@ enum view_state {
 };
 
 enum view_health { HEALTH_UNKNOWN, HEALTH_WHOLE, HEALTH_DEGRADED, HEALTH_DOWN, HEALTH_OFFLINE };
-
-enum view_cause {
-    CAUSE_OTHER,
-    CAUSE_UNKNOWN,
-    CAUSE_RESOURCE_FAILED,
-    CAUSE_NODE_LOST,
-    CAUSE_FENCED,
-    CAUSE_STANDBY,
-    CAUSE_DEPENDENCY,
-    CAUSE_TIME,
-    CAUSE_REBALANCE,
-};
 
 enum view_obstacle {
     OBSTACLE_OTHER,
@@ -97,7 +87,8 @@ struct condition {
 /* An incident of a group, or an outage of a node. */
 struct view_record {
     int64_t id, cause_id;
-    enum view_cause cause;
+    /* A cause of a later release is CAUSE_COUNT, not CAUSE_UNKNOWN: its summary still explains the record. */
+    enum incident_cause cause;
     const char *group, *node, *from, *began, *summary, *advice;
     const char *down_since;   /* beginning of the superseded incident, if that was all downtime */
     const char *last_failure; /* the latest one during the incident */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/incident_cause.h"
 #include "base/macro.h"
 #include "base/map.h"
 #include "cli/answer.h"
@@ -21,10 +22,6 @@
 #define MAY_CONTINUE_NS (600 * NS_PER_S)
 
 static const char *const planned_labels[] = {"false", "true"};
-/* A cause of a later release counts as the first one. */
-static const char *const causes[] = {"unknown",   "request", "resource-failed", "node-lost",
-                                     "fenced",    "standby", "quorum-lost",     "configuration",
-                                     "attribute", "time",    "dependency",      "rebalance"};
 
 enum downtime_bound { LEAST_DOWNTIME, MOST_DOWNTIME, DOWNTIME_BOUNDS };
 
@@ -43,7 +40,7 @@ struct group_tally {
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the variables below */
 static struct map *tallies; /* by the id of the group; NULL until metrics_incidents_begin() */
-static int64_t cause_counts[ARRAY_SIZE(causes)][2];
+static int64_t cause_counts[CAUSE_COUNT][2];
 
 static bool is_incident_planned(const json_t *incident)
 {
@@ -123,14 +120,6 @@ void metrics_incidents_begin(HCLUSTER cluster)
     json_decref(incidents);
 }
 
-static size_t index_of_cause(const char *cause)
-{
-    for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
-        if (strcmp(causes[i], cause) == 0)
-            return i;
-    return 0;
-}
-
 static void count_incident_facts(struct group_tally *t, const json_t *incident)
 {
     const bool is_planned = is_incident_planned(incident);
@@ -139,7 +128,8 @@ static void count_incident_facts(struct group_tally *t, const json_t *incident)
         t->last_id = id;
         memset(t->last_downtime_ms, 0, sizeof(t->last_downtime_ms));
         t->by_planned[is_planned].incidents++;
-        cause_counts[index_of_cause(json_text_field(incident, "cause"))][is_planned]++;
+        const char *cause = json_text_field(incident, "cause");
+        cause_counts[incident_cause_of_name(cause, CAUSE_UNKNOWN)][is_planned]++;
     }
     for (enum downtime_bound b = 0; b < DOWNTIME_BOUNDS; b++) {
         const int64_t more_ms = uncounted_downtime_ms(t, incident, b);
@@ -243,10 +233,11 @@ static void put_cause_counter(const struct metrics_page *p)
 {
     metrics_put_header(p, "clusport_incidents_total", "counter",
                        "Incidents of all groups, by their cause.");
-    for (size_t i = 0; i < ARRAY_SIZE(causes); i++)
+    for (size_t i = 0; i < CAUSE_COUNT; i++)
         for (size_t planned = 0; planned < 2; planned++)
             metrics_put_sample(p, "clusport_incidents_total", (double)cause_counts[i][planned],
-                               "cause", causes[i], "planned", planned_labels[planned], NULL);
+                               "cause", incident_cause_names[i], "planned", planned_labels[planned],
+                               NULL);
 }
 
 static void put_ongoing_incidents(const struct metrics_page *p, const json_t *rows,

@@ -121,7 +121,7 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
                                .is_estimated = json_is_true(json_object_get(step, "estimated"))};
     }
     const struct cause_fact fact = {
-        .cause = incident_cause_of_name(reported_text(report, "cause")),
+        .cause = incident_cause_of_name(reported_text(report, "cause"), CAUSE_UNKNOWN),
         .is_planned = json_is_true(json_object_get(report, "planned")),
         .is_own = json_is_true(json_object_get(report, "own")),
         .may_restart = json_is_true(json_object_get(report, "may_restart")),

@@ -3,36 +3,21 @@
 
 #include <string.h>
 
-static const char *const cause_names[] = {
-    [CAUSE_UNKNOWN] = "unknown",
-    [CAUSE_REQUEST] = "request",
-    [CAUSE_RESOURCE_FAILED] = "resource-failed",
-    [CAUSE_NODE_LOST] = "node-lost",
-    [CAUSE_FENCED] = "fenced",
-    [CAUSE_STANDBY] = "standby",
-    [CAUSE_QUORUM_LOST] = "quorum-lost",
-    [CAUSE_CONFIGURATION] = "configuration",
-    [CAUSE_ATTRIBUTE] = "attribute",
-    [CAUSE_TIME] = "time",
-    [CAUSE_DEPENDENCY] = "dependency",
-    [CAUSE_REBALANCE] = "rebalance",
-};
-
-json_t *cause_answer_create(enum cause_kind kind, const char *format, ...)
+json_t *cause_answer_create(enum incident_cause kind, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
     g_autofree char *summary = g_strdup_vprintf(format, args);
     va_end(args);
     return json_must(
-        json_pack("{s:s, s:b, s:s}", "cause", cause_names[kind], "planned",
+        json_pack("{s:s, s:b, s:s}", "cause", incident_cause_names[kind], "planned",
                   kind == CAUSE_REQUEST || kind == CAUSE_STANDBY || kind == CAUSE_CONFIGURATION,
                   "summary", summary));
 }
 
-bool cause_answer_is(const json_t *answer, enum cause_kind kind)
+bool cause_answer_is(const json_t *answer, enum incident_cause kind)
 {
-    return strcmp(json_field_text(answer, "cause"), cause_names[kind]) == 0;
+    return strcmp(json_field_text(answer, "cause"), incident_cause_names[kind]) == 0;
 }
 
 void cause_answer_set(json_t *answer, const char *field, const char *format, ...)

@@ -20,7 +20,8 @@ static const char *name_edit(const xmlNode *old, const xmlNode *new)
     return !old ? "added" : !new ? "removed" : "changed";
 }
 
-static enum cause_kind choose_edit_kind(const struct comparison *c, enum cause_kind otherwise)
+static enum incident_cause choose_edit_kind(const struct comparison *c,
+                                            enum incident_cause otherwise)
 {
     return strcmp(json_field_text(c->author, "program"), ADAPTER_NAME) == 0 ? CAUSE_REQUEST
                                                                             : otherwise;
@@ -64,7 +65,7 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     const char *id = attribute_or_empty(new ? new : old, "id");
     const char *node = cib_attribute(new, "node"), *resource = cib_attribute(new, "rsc");
     const int64_t score = cib_number(cib_attribute(new, "score"), 0);
-    const enum cause_kind kind = choose_edit_kind(c, CAUSE_CONFIGURATION);
+    const enum incident_cause kind = choose_edit_kind(c, CAUSE_CONFIGURATION);
     /* A ban that goes to another node also opens the first one. */
     const bool is_ban = score <= -CIB_INFINITY && node && (!old || cib_has(old, "node", node));
     const bool is_forced = is_ban || (node && score >= CIB_INFINITY);

@@ -95,6 +95,14 @@ static void test_a_failover_keeps_its_key(_unused_ void **state)
                     "node:n2 critical/critical! db");
 }
 
+static void test_a_cause_of_a_later_release_is_not_unknown(_unused_ void **state)
+{
+    expect_problems(CAUSE("a", "disk", "'cause':'meteor'") "'groups':[" STUCK("a", "") "]",
+                    "group:disk critical/critical! a");
+    expect_problems(CAUSE("a", "disk", "'cause':'unknown'") "'groups':[" STUCK("a", "") "]",
+                    "group:a critical/critical! a");
+}
+
 static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
 {
     expect_problems(LOST FAILED("db")
@@ -485,6 +493,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_failover_keeps_its_key),
+        cmocka_unit_test(test_a_cause_of_a_later_release_is_not_unknown),
         cmocka_unit_test(test_a_second_fault_is_a_second_problem),
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
         cmocka_unit_test(test_fields_go_before_sentences),
