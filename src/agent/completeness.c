@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/definition.h"
+#include "base/json_read.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"
@@ -17,12 +18,6 @@ struct missing_values {
     bool is_certain; /* the start fails without them, whatever the agent's validation says */
 };
 
-static const char *declared_text(const json_t *declaration, const char *field)
-{
-    const char *text = json_string_value(json_object_get(declaration, field));
-    return text ? text : "";
-}
-
 static bool must_be_given(const json_t *declaration)
 {
     return json_is_true(json_object_get(declaration, "required")) &&
@@ -31,9 +26,9 @@ static bool must_be_given(const json_t *declaration)
 
 static void add_missing_value(struct missing_values *m, const json_t *declaration)
 {
-    const char *description = declared_text(declaration, "description");
+    const char *description = json_text_field(declaration, "description");
     buffer_printf(&m->text, "%s %s=VALUE", m->count == 0 ? "needs" : " and",
-                  declared_text(declaration, "name"));
+                  json_text_field(declaration, "name"));
     if (*description)
         buffer_printf(&m->text, " (%s)", description);
     m->count++;
@@ -53,7 +48,7 @@ static void find_missing_for_type(const json_t *declared, const struct property_
     for (size_t i = 0; i < json_array_size(declared); i++) {
         const json_t *d = json_array_get(declared, i);
         if (must_be_given(d) &&
-            is_unset_property(property_find(properties, declared_text(d, "name"))))
+            is_unset_property(property_find(properties, json_text_field(d, "name"))))
             add_missing_value(m, d);
     }
 }
@@ -78,7 +73,7 @@ static int find_missing_for_agent(const struct agent_options *options, const jso
     const json_t *parameters = json_object_get(metadata, "properties");
     for (size_t i = 0; i < json_array_size(parameters); i++) {
         const json_t *parameter = json_array_get(parameters, i);
-        const char *name = declared_text(parameter, "name");
+        const char *name = json_text_field(parameter, "name");
         const char *value = parameters_find(&resolved->parameters, name);
         if (!must_be_given(parameter) || (value && *value))
             continue;

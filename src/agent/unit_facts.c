@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/json_read.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "base/unit_note.h"
@@ -24,7 +25,7 @@ char *systemd_unit_name(const char *name)
 
 bool unit_is_down(const json_t *unit)
 {
-    const char *state = unit_text(unit, "ActiveState");
+    const char *state = json_text_field(unit, "ActiveState");
     return strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0;
 }
 
@@ -38,7 +39,7 @@ const struct unit_query unit_query_monitor = {
 /* Without RemainAfterExit= a service ends with its last process, even if none is the main one. */
 static bool stays_active_without_process(const json_t *unit)
 {
-    const char *kind = strrchr(unit_text(unit, "name"), '.');
+    const char *kind = strrchr(json_text_field(unit, "name"), '.');
     if (kind && strcmp(kind, ".target") == 0)
         return true;
     return json_is_true(json_object_get(unit, "RemainAfterExit")) &&
@@ -62,7 +63,7 @@ static bool is_running_part(const json_t *unit)
 static bool is_failed_part(const json_t *unit)
 {
     return !unit_is_aside(unit) && !is_running_part(unit) &&
-           strcmp(unit_text(unit, "ActiveState"), "failed") == 0;
+           strcmp(json_text_field(unit, "ActiveState"), "failed") == 0;
 }
 
 const char *units_find_only_part(const json_t *units)
@@ -76,7 +77,7 @@ const char *units_find_only_part(const json_t *units)
             return NULL;
         found = unit;
     }
-    return found && !stays_active_without_process(found) ? unit_text(found, "name") : NULL;
+    return found && !stays_active_without_process(found) ? json_text_field(found, "name") : NULL;
 }
 
 /* Returns the first name after `last`, or NULL. systemd's own order changes with each reload. */
@@ -86,7 +87,7 @@ static const char *find_next_part(const json_t *units, bool (*is_wanted)(const j
     const char *next = NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *unit = json_array_get(units, i);
-        const char *name = unit_text(unit, "name");
+        const char *name = json_text_field(unit, "name");
         if (is_wanted(unit) && strcmp(name, last) > 0 && (!next || strcmp(name, next) < 0))
             next = name;
     }
@@ -115,7 +116,7 @@ char *units_explain_hidden_crash(const json_t *units)
     _cleanup_(buffer_fini) struct buffer text = {0};
 
     buffer_printf(&text, NOTE_UNMONITORED "%s is active without a main process",
-                  unit_text(first, "name"));
+                  json_text_field(first, "name"));
     size_t count = append_unit_parts(&text, units, "running", is_running_part);
     count += append_unit_parts(&text, units, "failed", is_failed_part);
     if (count == 0 && json_array_size(json_object_get(first, "ConsistsOf")) > 0)
@@ -137,7 +138,7 @@ const struct unit_query unit_query_stop = {
 static bool is_stop_due(const json_t *units, size_t at, const json_t *stopped)
 {
     const json_t *unit = json_array_get(units, at);
-    if (unit_is_aside(unit) || json_object_get(stopped, unit_text(unit, "name")))
+    if (unit_is_aside(unit) || json_object_get(stopped, json_text_field(unit, "name")))
         return false;
     return at == 0 || !unit_is_down(unit);
 }
@@ -169,7 +170,7 @@ const char *units_choose_stop(const json_t *units, const json_t *stopped)
         if (!must_stop_later(units, chosen, stopped))
             break;
     }
-    return chosen ? unit_text(chosen, "name") : NULL;
+    return chosen ? json_text_field(chosen, "name") : NULL;
 }
 
 const char *units_find_active_trigger(const json_t *units)
@@ -178,7 +179,7 @@ const char *units_find_active_trigger(const json_t *units)
     for (size_t i = 0; i < json_array_size(names); i++) {
         const json_t *trigger = units_find(units, json_string_value(json_array_get(names, i)));
         if (trigger && !unit_is_down(trigger))
-            return unit_text(trigger, "name");
+            return json_text_field(trigger, "name");
     }
     return NULL;
 }

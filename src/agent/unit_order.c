@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agent/operation.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
@@ -79,9 +80,9 @@ static int on_systemd_reloaded(sd_bus_message *m, void *userdata, sd_bus_error *
 /* Returns whether a file has changed. */
 static bool unit_order_update(const struct unit_order *o, const json_t *unit)
 {
-    const char *name = unit_text(unit, "name"), *obstacle = NULL;
+    const char *name = json_text_field(unit, "name"), *obstacle = NULL;
 
-    if (units_find(o->later.units, unit_text(unit, "Id")))
+    if (units_find(o->later.units, json_text_field(unit, "Id")))
         obstacle = "the unit is ordered after the cluster service";
     else if (json_is_true(json_object_get(unit, "RefuseManualStop")))
         obstacle = "the unit has RefuseManualStop=yes";

@@ -5,18 +5,13 @@
 #include <string.h>
 
 #include "agent/operation.h"
+#include "base/json_read.h"
 #include "base/macro.h"
-
-const char *unit_text(const json_t *unit, const char *property)
-{
-    const char *text = json_string_value(json_object_get(unit, property));
-    return text ? text : "";
-}
 
 const json_t *units_find(const json_t *units, const char *name)
 {
     for (size_t i = 0; name && i < json_array_size(units); i++)
-        if (strcmp(unit_text(json_array_get(units, i), "name"), name) == 0)
+        if (strcmp(json_text_field(json_array_get(units, i), "name"), name) == 0)
             return json_array_get(units, i);
     return NULL;
 }
@@ -95,7 +90,7 @@ static int on_unit_property(sd_bus_message *m, void *userdata, sd_bus_error *unu
  * would make systemd read the unit's files and its control group. */
 static int ask_for_unit_property(struct unit_walk *w, sd_bus *bus)
 {
-    const char *name = unit_text(json_array_get(w->units, w->unit_at), "name");
+    const char *name = json_text_field(json_array_get(w->units, w->unit_at), "name");
     const char *property = w->query->properties[w->property_at];
     const bool is_of_service =
         strcmp(property, "MainPID") == 0 || strcmp(property, "RemainAfterExit") == 0;

@@ -34,7 +34,6 @@ int unit_walk_add(struct unit_walk *w, const char *unit);
 void unit_walk_fini(struct unit_walk *w); /* prevents the call of done() */
 
 const json_t *units_find(const json_t *units, const char *name); /* NULL when absent */
-const char *unit_text(const json_t *unit, const char *property); /* "" when absent */
 /* Returns whether only a side link has led to the unit. */
 bool unit_is_aside(const json_t *unit);
 

@@ -120,12 +120,6 @@ json_t *digits_of_number(uint64_t number, bool is_signed)
     return or_exit(json_string(text));
 }
 
-const char *json_text_field(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text ? text : "";
-}
-
 json_int_t json_number_field(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));

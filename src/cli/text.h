@@ -10,6 +10,8 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "base/json_read.h"
+
 /* Results are malloc'ed, and the program exits when it is out of memory. */
 
 char *text_from_wide(const WCHAR *text);
@@ -28,10 +30,8 @@ char *vformatted_text(const char *format, va_list args) __attribute__((format(pr
  * this function: other users choose them, and a terminal obeys control characters. */
 char *escape_controls(const char *text, const char *keep);
 void *or_exit(void *p);
-json_t *json_wide(const WCHAR *text);                      /* JSON null for NULL */
-json_t *digits_of_number(uint64_t number, bool is_signed); /* JSON text with the digits */
-const char *json_text_field(const json_t *object,
-                            const char *key); /* "" if the object has no such text */
+json_t *json_wide(const WCHAR *text);                                /* JSON null for NULL */
+json_t *digits_of_number(uint64_t number, bool is_signed);           /* JSON text with the digits */
 json_int_t json_number_field(const json_t *object, const char *key); /* 0 if there is none */
 json_t *json_take_text(char *text);                                  /* frees the malloc'ed text */
 /* Returns malloc'ed JSON in which control characters are escaped. */

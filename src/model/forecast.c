@@ -3,6 +3,7 @@
 
 #include <errno.h>
 
+#include "base/json_read.h"
 #include "model/health.h"
 #include "model/internal.h"
 
@@ -12,14 +13,9 @@
 #define NOTE_MEMORY "forecast memory"
 #define NOTE_RISKS "forecast risks" /* an object whose keys are the ids of the groups at risk */
 
-static const char *forecast_text(const json_t *o, const char *name)
-{
-    return text_or_empty(json_string_value(json_object_get(o, name)));
-}
-
 static const struct group *group_of_entry(const struct model *m, const json_t *entry)
 {
-    return (const struct group *)model_object(m, OBJECT_GROUP, forecast_text(entry, "id"));
+    return (const struct group *)model_object(m, OBJECT_GROUP, json_text_field(entry, "id"));
 }
 
 /* The command line sets a private property that no type declares as a string. */
@@ -34,9 +30,9 @@ bool forecast_is_single_node(const struct group *g)
 
 static bool is_entry_at_risk(const struct group *g, const json_t *entry)
 {
-    return g && !*forecast_text(entry, "would_run_on") &&
+    return g && !*json_text_field(entry, "would_run_on") &&
            (!forecast_is_single_node(g) ||
-            strcmp(forecast_text(entry, "outcome"), "old-data") == 0);
+            strcmp(json_text_field(entry, "outcome"), "old-data") == 0);
 }
 
 static int add_stop_by_design(json_t *stored, const char *list, const char *id)
@@ -81,17 +77,18 @@ static int read_stored_forecast(const struct model *m, json_t **ret)
 /* `entry` is NULL if the group no longer runs. */
 static void emit_risk(struct model *m, const struct group *g, const json_t *entry)
 {
-    const char *node = forecast_text(entry, "node"), *next = forecast_text(entry, "would_run_on");
+    const char *node = json_text_field(entry, "node"),
+               *next = json_text_field(entry, "would_run_on");
     const bool is_at_risk = entry && is_entry_at_risk(g, entry);
     _cleanup_(property_table_fini) struct property_table values = {0};
-    const char *outcome = forecast_text(entry, "outcome");
+    const char *outcome = json_text_field(entry, "outcome");
     const bool is_plain = strcmp(outcome, "down") == 0 || strcmp(outcome, "unknown") == 0;
     _cleanup_free_ char *detail =
         !entry       ? strdup("it does not run")
-        : is_plain   ? strdup(forecast_text(entry, "summary"))
+        : is_plain   ? strdup(json_text_field(entry, "summary"))
         : *next      ? text_format("after the loss of %s it would run on %s", node, next)
         : is_at_risk ? text_format("it would not survive the loss of %s: %s", node,
-                                   forecast_text(entry, "summary"))
+                                   json_text_field(entry, "summary"))
                      : strdup("it is deliberately limited to one node");
     struct change c = {.kind = CHANGE_GROUP_AT_RISK, .detail = check_memory(m, detail)};
     check_result(m, property_set_dword(&values, "at_risk", is_at_risk));
@@ -145,7 +142,7 @@ void forecast_record_outdated(struct model *m, const char *leader, const char *d
 
 static bool is_barred_note(const json_t *note)
 {
-    return strcmp(forecast_text(note, "kind"), "barred") == 0;
+    return strcmp(json_text_field(note, "kind"), "barred") == 0;
 }
 
 /* A note about a barred node quotes an agent, which may repeat its password. */
@@ -157,7 +154,7 @@ static void hide_secrets_in_notes(struct model *m, const json_t *notes)
     json_array_foreach (notes, i, note) {
         if (!is_barred_note(note))
             continue;
-        _cleanup_free_ char *text = strdup(forecast_text(note, "text"));
+        _cleanup_free_ char *text = strdup(json_text_field(note, "text"));
         for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e))
             hide_secrets(e->value, text);
         check_result(m, json_object_set_new(note, "text", json_string(text)));
@@ -167,11 +164,11 @@ static void hide_secrets_in_notes(struct model *m, const json_t *notes)
 void forecast_record_report(struct model *m, const char *leader, const json_t *report)
 {
     json_t *groups = json_object_get(report, "groups"), *memory = json_object_get(report, "memory");
-    record_forecast_state(m, leader, forecast_text(report, "state"),
-                          forecast_text(report, "detail"));
+    record_forecast_state(m, leader, json_text_field(report, "state"),
+                          json_text_field(report, "detail"));
     if (json_is_object(memory))
         model_record_json_note(m, NOTE_MEMORY, memory);
-    if (!json_is_array(groups) || strcmp(forecast_text(report, "state"), "unknown") == 0)
+    if (!json_is_array(groups) || strcmp(json_text_field(report, "state"), "unknown") == 0)
         return;
     hide_secrets_in_notes(m, json_object_get(report, "notes"));
     json_auto_t *note = json_pack(
@@ -196,7 +193,7 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
     const char *primitive;
     const int r = forecast_read_memory(m, &memory);
     json_object_foreach (json_object_get(memory, "replicas"), primitive, replicas) {
-        if (strcmp(forecast_text(replicas, "group"), g->o.id) == 0 &&
+        if (strcmp(json_text_field(replicas, "group"), g->o.id) == 0 &&
             json_object_get(json_object_get(replicas, "behind"), n->o.name))
             return 1;
     }
@@ -240,9 +237,9 @@ static int add_failures_to_reasons(const struct model *m, const json_t *entry)
     json_t *reason;
     size_t i;
     json_array_foreach (json_object_get(entry, "reasons"), i, reason) {
-        if (strcmp(forecast_text(reason, "kind"), "failures") != 0)
+        if (strcmp(json_text_field(reason, "kind"), "failures") != 0)
             continue;
-        const struct resource *r = model_resource(m, forecast_text(reason, "subject"));
+        const struct resource *r = model_resource(m, json_text_field(reason, "subject"));
         if (r && r->failure && r->o.state != RESOURCE_FAILED &&
             json_object_set_new(reason, "failure", json_string(r->failure)) < 0)
             return -ENOMEM;
@@ -296,8 +293,8 @@ json_t *forecast_describe(const struct model *m, const char *leader, const char 
                 *stopped = json_array();
     const bool is_single = !m->cluster->is_mirror;
     int r = model_parse_note(m, NOTE_STATE, &note);
-    const char *state = forecast_text(note, "state"), *detail = forecast_text(note, "detail");
-    if (!doubt && leader && !text_equal(leader, forecast_text(note, "leader")))
+    const char *state = json_text_field(note, "state"), *detail = json_text_field(note, "detail");
+    if (!doubt && leader && !text_equal(leader, json_text_field(note, "leader")))
         doubt = "the leader has not computed a forecast yet, or runs an older release";
     if (is_single) {
         state = "current";
@@ -360,8 +357,8 @@ static json_t *list_stuck_groups(const json_t *stored)
     const json_t *entry;
     size_t i;
     json_array_foreach (json_object_get(stored, "groups"), i, entry) {
-        if (strcmp(forecast_text(entry, "outcome"), "down") == 0 &&
-            json_array_append_new(ids, json_string(forecast_text(entry, "id"))) < 0)
+        if (strcmp(json_text_field(entry, "outcome"), "down") == 0 &&
+            json_array_append_new(ids, json_string(json_text_field(entry, "id"))) < 0)
             return NULL;
     }
     return json_incref(ids);
@@ -389,7 +386,7 @@ static int add_loss_list(const struct model *m, json_t *answer)
 int forecast_add_health(const struct model *m, bool knows_states, json_t *answer)
 {
     const struct map *groups = model_objects(m, OBJECT_GROUP);
-    const bool is_current = strcmp(forecast_text(answer, "state"), "current") == 0;
+    const bool is_current = strcmp(json_text_field(answer, "state"), "current") == 0;
     json_auto_t *stored = NULL;
     if (read_stored_forecast(m, &stored) < 0)
         return -ENOMEM;

@@ -4,17 +4,13 @@
 #include <errno.h>
 
 #include "base/base64.h"
+#include "base/json_read.h"
 #include "base/text.h"
 #include "model/json_text.h"
 
 /* Loads the rows that store.c writes. Objects come in any order and refer to each other, so their JSON waits
  * until all are present. Then load_all() creates them in order of creation. An existing object (follow.c) is
  * updated in place: each function here replaces its old content. */
-
-static const char *row_get_text(const json_t *j, const char *name)
-{
-    return json_string_value(json_object_get(j, name));
-}
 
 static int row_get_number(const json_t *j, const char *name, uint64_t max, uint64_t *ret)
 {
@@ -45,7 +41,7 @@ static int row_get_flag(const json_t *j, const char *name, bool *ret)
 
 static int row_get_copy(const json_t *j, const char *name, char **field)
 {
-    const char *s = row_get_text(j, name);
+    const char *s = json_text_or_null(j, name);
     if (!s)
         return -EBADMSG;
     free(*field);
@@ -112,7 +108,7 @@ int store_append_texts(struct buffer *b, const json_t *list)
 static int row_decode_value(const json_t *j, struct property *p, struct buffer *bytes)
 {
     const json_t *number = json_object_get(j, "number");
-    const char *text = row_get_text(j, "text"), *base64 = row_get_text(j, "base64");
+    const char *text = json_text_or_null(j, "text"), *base64 = json_text_or_null(j, "base64");
     const json_t *texts = json_object_get(j, "texts");
     if (json_is_integer(number)) {
         p->number = (uint64_t)json_integer_value(number);
@@ -142,7 +138,7 @@ static int row_decode_properties(const json_t *list, struct property_table *ret)
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *j = json_array_get(list, i);
         _cleanup_(buffer_fini) struct buffer bytes = {0};
-        struct property p = {.name = (char *)row_get_text(j, "name")};
+        struct property p = {.name = (char *)json_text_or_null(j, "name")};
         uint64_t format = 0;
         int r = p.name ? row_get_number(j, "format", PROPERTY_FILETIME, &format) : -EBADMSG;
         if (r == 0) {
@@ -263,7 +259,7 @@ static int load_group(struct model *m, struct object *o, const json_t *j)
 {
     struct group *g = (struct group *)o;
     struct node *old = g->owner;
-    g->owner = object_find(m, OBJECT_NODE, row_get_text(j, "owner"));
+    g->owner = object_find(m, OBJECT_NODE, json_text_or_null(j, "owner"));
     int r = move_to_list(old ? &old->groups : NULL, g->owner ? &g->owner->groups : NULL, g);
     if (r == 0)
         r = row_get_flag(j, "want_online", &g->want_online);
@@ -285,7 +281,7 @@ static int load_type(struct model *m, struct object *o, const json_t *j)
 {
     (void)m;
     struct resource_type *t = (struct resource_type *)o;
-    const char *definition = row_get_text(j, "definition");
+    const char *definition = json_text_or_null(j, "definition");
     if (!definition)
         return -EBADMSG;
     if (t->definition && strcmp(t->definition, definition) == 0)
@@ -307,9 +303,9 @@ static int load_resource(struct model *m, struct object *o, const json_t *j)
 {
     struct resource *r = (struct resource *)o;
     struct group *old = r->group;
-    r->group = object_find(m, OBJECT_GROUP, row_get_text(j, "group"));
-    r->node = object_find(m, OBJECT_NODE, row_get_text(j, "node"));
-    r->resource_type = object_find(m, OBJECT_RESOURCE_TYPE, row_get_text(j, "resource_type"));
+    r->group = object_find(m, OBJECT_GROUP, json_text_or_null(j, "group"));
+    r->node = object_find(m, OBJECT_NODE, json_text_or_null(j, "node"));
+    r->resource_type = object_find(m, OBJECT_RESOURCE_TYPE, json_text_or_null(j, "resource_type"));
     if (!r->group || !r->resource_type)
         return -EBADMSG;
     /* The other manager of a mirrored cluster has checked the state. */
@@ -365,8 +361,8 @@ static int load_interface(struct model *m, struct object *o, const json_t *j)
 {
     struct netinterface *i = (struct netinterface *)o;
     struct network *old = i->network;
-    i->network = object_find(m, OBJECT_NETWORK, row_get_text(j, "network"));
-    i->node = object_find(m, OBJECT_NODE, row_get_text(j, "node"));
+    i->network = object_find(m, OBJECT_NETWORK, json_text_or_null(j, "network"));
+    i->node = object_find(m, OBJECT_NODE, json_text_or_null(j, "node"));
     if (!i->network)
         return -EBADMSG;
     int r = move_to_list(old ? &old->interfaces : NULL, &i->network->interfaces, i);
@@ -381,7 +377,7 @@ static int load_values(struct registry_key *k, const json_t *list, size_t part)
         return -EBADMSG;
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *j = json_array_get(list, i);
-        const char *name = row_get_text(j, "name"), *base64 = row_get_text(j, "base64");
+        const char *name = json_text_or_null(j, "name"), *base64 = json_text_or_null(j, "base64");
         uint32_t type = 0;
         uint8_t *data;
         size_t size;
@@ -426,7 +422,7 @@ static int load_key(struct model *m, struct object *o, const json_t *j)
     if (r == 0)
         r = load_values(k, json_object_get(j, "values"), 0);
     if (r == 0)
-        r = load_security(k, row_get_text(j, "security"));
+        r = load_security(k, json_text_or_null(j, "security"));
     k->written_ns = (int64_t)written_ns;
     if (r < 0 || k->parent || !*o->id)
         return r;
@@ -437,7 +433,7 @@ static int load_key(struct model *m, struct object *o, const json_t *j)
 /* Loads further values of an existing key. */
 static int load_key_part(struct model *m, const json_t *j)
 {
-    struct registry_key *k = registry_find(m, row_get_text(j, "name"));
+    struct registry_key *k = registry_find(m, json_text_or_null(j, "name"));
     uint64_t part = 0;
     int r = row_get_number(j, "created", INT32_MAX, &part);
     if (r < 0 || !k || part == 0)
@@ -502,8 +498,8 @@ static int prepare_object(struct model *m, enum object_type type, const char *ke
         return r;
     if (loader == ARRAY_SIZE(loaders) || row_get_number(j, "created", INT64_MAX, &created) < 0)
         return -EBADMSG;
-    if (!row_get_text(j, "id") || !row_get_text(j, "name") ||
-        strcmp(row_get_text(j, "id"), key) != 0)
+    if (!json_text_or_null(j, "id") || !json_text_or_null(j, "name") ||
+        strcmp(json_text_or_null(j, "id"), key) != 0)
         return -EBADMSG;
     _cleanup_free_ struct loading *l = malloc(sizeof(*l));
     if (!l || list_append(&m->loading, l) < 0)
@@ -573,8 +569,8 @@ static int load_prepared_object(struct model *m, const struct loading *l)
         return load_key_part(m, l->json);
     struct object *o = l->present;
     if (!o)
-        o = object_new(m, loader->type, loader->size, row_get_text(l->json, "id"),
-                       row_get_text(l->json, "name"));
+        o = object_new(m, loader->type, loader->size, json_text_or_null(l->json, "id"),
+                       json_text_or_null(l->json, "name"));
     if (!o)
         return -ENOMEM;
     int r = row_decode_base(o, l->json);
@@ -638,7 +634,7 @@ static int link_providers(struct model *m, const struct loading *l)
 {
     if (loaders[l->loader].type != OBJECT_RESOURCE)
         return 0;
-    struct resource *r = object_find(m, OBJECT_RESOURCE, row_get_text(l->json, "id"));
+    struct resource *r = object_find(m, OBJECT_RESOURCE, json_text_or_null(l->json, "id"));
     const json_t *list = json_object_get(l->json, "providers");
     const json_t *alternatives = json_object_get(l->json, "alternatives");
     int result = json_is_array(list) ? 0 : -EBADMSG;
@@ -681,7 +677,7 @@ int load_all(struct model *m)
         for (size_t i = 0; i < m->loading.count && r == 0; i++) {
             const struct loading *l = m->loading.items[i];
             r = note_damage(m, steps[step](m, l), loaders[l->loader].type,
-                            row_get_text(l->json, "name"), row_get_text(l->json, "id"));
+                            json_text_or_null(l->json, "name"), json_text_or_null(l->json, "id"));
         }
     if (r == 0 && m->loading.count > 0 && (!m->cluster || !m->root))
         r = -EBADMSG;

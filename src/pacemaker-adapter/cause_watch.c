@@ -283,7 +283,7 @@ static struct disturbance *find_asked_disturbance(const struct cause_watch *w,
                                                   const json_t *command)
 {
     const struct disturbances *all = w->past.disturbances;
-    const char *group = json_field_text(command, "group");
+    const char *group = json_text_field(command, "group");
     const json_int_t report = json_integer_value(json_object_get(command, "state"));
     const json_int_t sound_ago_ms = json_integer_value(json_object_get(command, "sound_ago_ms"));
     const json_int_t began_ago_ms = json_integer_value(json_object_get(command, "began_ago_ms"));
@@ -309,8 +309,8 @@ static struct disturbance *find_asked_disturbance(const struct cause_watch *w,
 void cause_watch_ask(struct cause_watch *w, const json_t *command)
 {
     const json_int_t number = json_integer_value(json_object_get(command, "question"));
-    const struct outage *o = outages_find(w->past.outages, json_field_text(command, "node"));
-    const char *group = json_field_text(command, "group");
+    const struct outage *o = outages_find(w->past.outages, json_text_field(command, "node"));
+    const char *group = json_text_field(command, "group");
     const bool is_about_failure = json_is_true(json_object_get(command, "failure"));
     struct disturbance *d = find_asked_disturbance(w, command);
     if (!d) {
@@ -343,7 +343,7 @@ static bool try_to_report_fencing(struct cause_watch *w, struct past_fencing *f)
             request_replay(w, f->moment, 0);
             return false;
         }
-        const char *node = json_field_text(f->report, "node");
+        const char *node = json_text_field(f->report, "node");
         json_set_text(f->report, "reason",
                       v->transition ? g_hash_table_lookup(v->transition->fenced, node) : NULL);
         f->moment.position = 0;
@@ -478,9 +478,9 @@ static void add_ended_outages(const struct cause_watch *w, json_t *report, int64
     const json_t *node;
     size_t i;
     json_array_foreach (json_object_get(report, "nodes"), i, node) {
-        const char *id = json_field_text(node, "id");
+        const char *id = json_text_field(node, "id");
         const struct outage *o = outages_find(w->past.outages, id);
-        const bool is_joining = strcmp(json_field_text(node, "state"), "Joining") == 0;
+        const bool is_joining = strcmp(json_text_field(node, "state"), "Joining") == 0;
         const struct first_join join = objects_find_first_join(w->snapshot->objects, id);
         if (join.ended_ms && (!o || o->began_ms <= join.ended_ms)) {
             if (join.was_down)

@@ -140,7 +140,7 @@ static void publish_links(const struct corosync_monitor *c, json_t *networks, js
         json_array_foreach (interfaces, k, o) {
             if (!json_equal(json_object_get(o, "network"), json_object_get(network, "id")))
                 continue;
-            own = strcmp(json_field_text(o, "node"), c->external->local) == 0 ? o : own;
+            own = strcmp(json_text_field(o, "node"), c->external->local) == 0 ? o : own;
             others += o != own;
             reached += o != own && !json_object_get(o, "disconnected");
         }
@@ -241,7 +241,7 @@ static void on_link_state_changed(cmap_handle_t map, cmap_track_handle_t track, 
     make_interface_id(id, c->external->cluster, node, link);
     json_t *interfaces = json_must(json_deep_copy(c->external->interfaces));
     for (size_t i = 0; i < json_array_size(interfaces); i++)
-        if (strcmp(json_field_text(json_array_get(interfaces, i), "id"), id) == 0)
+        if (strcmp(json_text_field(json_array_get(interfaces, i), "id"), id) == 0)
             mark_connection(json_array_get(interfaces, i), *(const uint8_t *)now.data != 0);
     publish_links(c, json_must(json_deep_copy(c->external->networks)), interfaces);
 }

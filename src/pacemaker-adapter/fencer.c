@@ -121,7 +121,7 @@ static void note_failed_fencings(const struct fencer *f, const stonith_history_t
     for (const stonith_history_t *h = list; h; h = h->next)
         if (h->state == st_failed && h->target && g_strcmp0(h->action, "on") != 0 &&
             !has_worked_since(list, h))
-            json_set_text(now, h->target, json_field_text(before, h->target));
+            json_set_text(now, h->target, json_text_field(before, h->target));
     if (!json_equal(before, now))
         f->events.changed(f->events.context);
 }

@@ -5,6 +5,8 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "base/json_read.h"
+
 /* Builds and reads JSON objects. Running out of memory ends the program, as in Pacemaker's libraries. */
 
 static inline json_t *json_must(json_t *o)
@@ -24,12 +26,6 @@ static inline void json_set_value(json_t *o, const char *name, json_t *value)
 static inline void json_set_text(json_t *o, const char *name, const char *text)
 {
     json_set_value(o, name, json_string(text ? text : ""));
-}
-
-static inline const char *json_field_text(const json_t *o, const char *name)
-{
-    const char *text = json_string_value(json_object_get(o, name));
-    return text ? text : "";
 }
 
 #endif

@@ -215,7 +215,7 @@ static void request_restarts(json_t *request)
 static void report_restarts(json_t *common, const struct cib_resource *r)
 {
     if (!r->is_critical && r->max_failures == 1 && r->failure_timeout_ms == 0 &&
-        strcmp(json_field_text(common, "RestartAction"), "0") == 0)
+        strcmp(json_text_field(common, "RestartAction"), "0") == 0)
         return;
     report_dword(common, "RestartAction", r->is_critical ? RESTART_THEN_MOVE : RESTART_IN_PLACE);
     report_dword(common, "RestartThreshold",
@@ -277,7 +277,7 @@ static bool is_shown_otherwise(const xmlNode *xml, const char *name)
 
 static void request_type(json_t *request)
 {
-    const char *type = json_field_text(request, "type"), *agent = json_field_text(request, "agent");
+    const char *type = json_text_field(request, "type"), *agent = json_text_field(request, "agent");
     if (*type && strcmp(type, agent) != 0)
         request_meta(request, META_TYPE, type);
     if (strcmp(agent, "systemd:") == 0)
@@ -416,9 +416,9 @@ static json_t *object_in_protocol_1(json_t *object)
     copy_with_prefix(copy, "meta", COMMON_PREFIX, json_object_get(object, "common"));
     copy_with_prefix(copy, "meta", PRIVATE_PREFIX, json_object_get(object, "private"));
     if (json_object_get(object, "type"))
-        json_set_text(meta, META_TYPE, json_field_text(object, "type"));
+        json_set_text(meta, META_TYPE, json_text_field(object, "type"));
     if (json_object_get(object, "held"))
-        json_set_text(meta, META_HELD, json_field_text(object, "held"));
+        json_set_text(meta, META_HELD, json_text_field(object, "held"));
     static const char *const replaced[] = {"common", "private", "type", "held"};
     for (size_t i = 0; i < G_N_ELEMENTS(replaced); i++)
         json_object_del(copy, replaced[i]);

@@ -150,7 +150,7 @@ static void answer_with_failure(struct adapter_request *r)
 {
     const json_t *failure = json_object_get(r->in, "failure");
     const struct cib_edit *e = &r->plan.edit;
-    const char *first = json_field_text(failure, "reason");
+    const char *first = json_text_field(failure, "reason");
     g_autofree char *reason =
         e->code ? g_strdup_printf("%s; the target-role stays 'stopped': %s", first, e->reason)
                 : g_strdup(first);
@@ -207,7 +207,7 @@ static void plan_write_again(struct adapter_request *r)
 
 static void abandon_inherited_request(struct adapter_request *r)
 {
-    const char *command = json_field_text(r->in, "command");
+    const char *command = json_text_field(r->in, "command");
     clear_plan(r);
     const struct cib_object *o =
         plan_named(&r->plan, json_array_get(json_object_get(r->in, "objects"), 0));
@@ -309,7 +309,7 @@ static bool must_keep_pause(const struct adapter_request *r)
     static const char *const urgent[] = {"cancel",      "drop-move", "hold",
                                          "start-order", "unpark",    NULL};
     return !r->progress.has_changed && !r->inherited &&
-           !g_strv_contains(urgent, json_field_text(r->in, "command")) &&
+           !g_strv_contains(urgent, json_text_field(r->in, "command")) &&
            pacing_must_wait_since(r->runner->pacing,
                                   r->paused_ms ? r->paused_ms : adapter_now_ms());
 }
@@ -498,14 +498,14 @@ static bool end_waiting_moves(const struct adapter_request *r, const char *reaso
 static char *describe_overtaking(const struct adapter_request *r)
 {
     const struct cib_object *to =
-        cluster_snapshot_find(r->runner->snapshot, json_field_text(r->in, "node"));
+        cluster_snapshot_find(r->runner->snapshot, json_text_field(r->in, "node"));
     return g_strdup_printf("overtaken by a later request to move it to %s",
                            to && to->node ? to->node->name : "another node");
 }
 
 static void finish_request(struct adapter_request *r)
 {
-    const char *command = json_field_text(r->in, "command");
+    const char *command = json_text_field(r->in, "command");
     if (strcmp(command, "move") == 0 && !r->progress.has_changed) { /* it is there already */
         g_autofree char *reason = describe_overtaking(r);
         end_waiting_moves(r, reason);
@@ -752,7 +752,7 @@ static void advance_request(struct adapter_request *r)
 
 static bool is_switch_request(const struct adapter_request *r)
 {
-    const char *command = json_field_text(r->in, "command");
+    const char *command = json_text_field(r->in, "command");
     return strcmp(command, "online") == 0 || strcmp(command, "offline") == 0 ||
            strcmp(command, "restart") == 0;
 }
@@ -784,7 +784,7 @@ static bool follows_other_switch(const struct adapter_request *r)
 void adapter_request_start(struct adapter_request *r)
 {
     r->wait = WAIT_NONE;
-    if (strcmp(json_field_text(r->in, "command"), "cancel") == 0 &&
+    if (strcmp(json_text_field(r->in, "command"), "cancel") == 0 &&
         end_waiting_moves(r, "the move was cancelled"))
         json_set_value(r->in, "has_cancelled", json_true());
     if (!r->runner->snapshot->tree)

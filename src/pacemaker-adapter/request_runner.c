@@ -56,7 +56,7 @@ void request_runner_step_down(struct request_runner *runner)
 static bool has_made_intent(const struct adapter_request *r, const json_t *intent)
 {
     return r->attachment == REQUEST_DETACHED &&
-           strcmp(r->attempt, json_field_text(intent, "attempt")) == 0;
+           strcmp(r->attempt, json_text_field(intent, "attempt")) == 0;
 }
 
 /* Drops the requests that another leader has finished or continued, and those that had not begun. */
@@ -76,7 +76,7 @@ static void drop_unnamed_requests(struct request_runner *runner, const json_t *o
 
 static void take_request_over(struct request_runner *runner, int64_t number, json_t *intent)
 {
-    const json_t *answer = json_object_get(runner->answers, json_field_text(intent, "attempt"));
+    const json_t *answer = json_object_get(runner->answers, json_text_field(intent, "attempt"));
     struct adapter_request *r = runner->newest;
     while (r && !has_made_intent(r, intent))
         r = r->next;
@@ -112,7 +112,7 @@ static bool is_known_move(const struct request_runner *runner, const char *id)
 {
     for (const struct adapter_request *r = runner->newest; r; r = r->next)
         if (r->inherited || g_strcmp0(r->plan.move, id) == 0 ||
-            strcmp(json_field_text(r->in, "constraint"), id) == 0)
+            strcmp(json_text_field(r->in, "constraint"), id) == 0)
             return true;
     return upkeep_ends_move(runner->upkeep, id);
 }
@@ -158,7 +158,7 @@ void request_runner_handle(struct request_runner *runner, const char *line)
     json_error_t error;
     json_auto_t *in = json_loads(line, JSON_REJECT_DUPLICATES, &error);
     const json_t *number = json_object_get(in, "request");
-    const char *command = json_field_text(in, "command");
+    const char *command = json_text_field(in, "command");
     cib_connection_update(runner->connection);
     if (strcmp(command, "proceed") == 0)
         proceed_with_step(runner, json_object_get(in, "step"));

@@ -96,11 +96,11 @@ static json_t *finish_replay(const struct replay_options *o, const struct inputs
         o->wants_forecast && !parts->lacks_scheduler
             ? outlook_compute(player_snapshot(player), in->corosync_conf, &assumption)
             : json_must(json_pack("{s:s, s:s}", "state", "unknown", "detail",
-                                  parts->lacks_scheduler ? json_field_text(source, "scheduler")
+                                  parts->lacks_scheduler ? json_text_field(source, "scheduler")
                                                          : "it was not computed"));
     json_set_value(source, "assumption", assumption ? json_string(assumption) : json_null());
     json_set_value(source, "has_logs", json_boolean(in->has_logs));
-    recording_finish(parts->recording, player_now_ms(player), json_field_text(source, "dc"),
+    recording_finish(parts->recording, player_now_ms(player), json_text_field(source, "dc"),
                      forecast);
     char *error = recording_store(parts->recording, path);
     return error ? describe_replay_error(error) : json_incref(source);

@@ -120,7 +120,7 @@ json_t *own_logs_quote(const json_t *incident)
     json_t *evidence = evidence_collect(logs, &in, &sequence, incident);
     spool_destroy(logs);
     if (error) {
-        g_autofree char *note = g_strconcat(error, ". ", json_field_text(evidence, "note"), NULL);
+        g_autofree char *note = g_strconcat(error, ". ", json_text_field(evidence, "note"), NULL);
         json_set_text(evidence, "note", g_strchomp(note));
     }
     return evidence;

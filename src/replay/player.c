@@ -94,7 +94,7 @@ static json_t *ask_adapter(struct player *p, json_t *question)
 /* Adds what the files show of times that the adapter's code has not followed. */
 static void complete_answer(struct player *p, const json_t *question, json_t *answer)
 {
-    const char *group = json_field_text(question, "group");
+    const char *group = json_text_field(question, "group");
     if (p->gap_cause && p->now_ms == p->gap_ended_ms && *group &&
         cause_answer_is(answer, CAUSE_UNKNOWN) && json_object_update(answer, p->gap_cause) < 0)
         abort();
@@ -105,10 +105,10 @@ static void complete_answer(struct player *p, const json_t *question, json_t *an
                        json_integer(MAX(p->now_ms - p->first_ms, json_integer_value(json_object_get(
                                                                      answer, "unnoticed_ms")))));
     if (cause_answer_is(answer, CAUSE_REBALANCE) &&
-        json_object_get(p->departed, json_field_text(answer, "node")))
+        json_object_get(p->departed, json_text_field(answer, "node")))
         json_set_value(answer, "planned", json_true());
     p->has_lost_node |= !*group && cause_answer_is(answer, CAUSE_NODE_LOST);
-    json_object_del(p->departed, json_field_text(question, "node"));
+    json_object_del(p->departed, json_text_field(question, "node"));
 }
 
 static void answer_questions(struct player *p)
@@ -166,16 +166,16 @@ static void note_unsettled_groups(struct player *p, const json_t *report)
     p->first_ms = is_first ? p->now_ms : p->first_ms;
     p->unsettled = is_first ? json_must(json_object()) : p->unsettled;
     json_array_foreach (json_object_get(report, "groups"), i, group) {
-        const char *id = json_field_text(group, "id");
-        if (strcmp(json_field_text(group, "state"), "Online") == 0 ||
+        const char *id = json_text_field(group, "id");
+        if (strcmp(json_text_field(group, "state"), "Online") == 0 ||
             !json_is_true(json_object_get(group, "wanted"))) {
             if (json_object_get(p->unsettled, id))
-                json_set_value(p->unsettled_names, json_field_text(p->unsettled, id),
+                json_set_value(p->unsettled_names, json_text_field(p->unsettled, id),
                                json_integer(p->now_ms));
             json_object_del(p->unsettled, id);
         } else if (is_first && !is_fence_device(p, id)) {
-            json_set_text(p->unsettled, id, json_field_text(group, "name"));
-            json_set_value(p->unsettled_names, json_field_text(group, "name"), json_null());
+            json_set_text(p->unsettled, id, json_text_field(group, "name"));
+            json_set_value(p->unsettled_names, json_text_field(group, "name"), json_null());
         }
     }
 }

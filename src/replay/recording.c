@@ -95,8 +95,8 @@ static void record_replayed_state(struct recording *r, const json_t *report)
     if (!model_cluster(r->model)) {
         model_apply(r->model,
                     &(struct model_command){.kind = COMMAND_FORM_CLUSTER,
-                                            .new_id = json_field_text(report, "cluster_id"),
-                                            .name = json_field_text(report, "cluster"),
+                                            .new_id = json_text_field(report, "cluster_id"),
+                                            .name = json_text_field(report, "cluster"),
                                             .number = FORM_AS_MIRROR});
         incidents_resume(r->tracker, INT64_MAX, 0);
     } else if (r->gap_text) {
@@ -109,7 +109,7 @@ static void record_replayed_state(struct recording *r, const json_t *report)
 
 void recording_take(struct recording *r, int64_t now_ms, const json_t *report)
 {
-    const char *kind = json_field_text(report, "report");
+    const char *kind = json_text_field(report, "report");
     const bool is_state = strcmp(kind, "state") == 0;
     if (!r->gap_text)
         meet_deadlines(r, now_ms);

@@ -63,7 +63,7 @@ json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question, bool i
 bool scrutiny_admits(struct scrutiny *s, const json_t *question)
 {
     const int64_t now_ms = adapter_now_ms();
-    g_autofree char *moment = name_moment(now_ms, json_field_text(question, "group"));
+    g_autofree char *moment = name_moment(now_ms, json_text_field(question, "group"));
     const bool is_setback =
         json_object_get(question, "setback") || json_object_get(question, "node");
     if (is_setback)
@@ -75,7 +75,7 @@ bool scrutiny_admits(struct scrutiny *s, const json_t *question)
 /* The tracker asks about each setback of planned work, so an answer that says "planned" hides none. */
 void scrutiny_note_answer(struct scrutiny *s, const json_t *question, json_t *answer)
 {
-    const struct spared spared = {(char *)json_field_text(question, "group"), adapter_now_ms()};
+    const struct spared spared = {(char *)json_text_field(question, "group"), adapter_now_ms()};
     g_autofree char *name = name_question(question);
     if (json_object_get(answer, "unexamined")) {
         json_set_value(answer, "planned", json_true());
@@ -156,7 +156,7 @@ static bool admit_questions(struct scrutiny *s, const char *brief, struct archiv
     for (guint k = 0; k < s->spared->len; k++) {
         const struct spared *q = &g_array_index(s->spared, struct spared, k);
         if (q->at_ms >= p.began_ms && q->at_ms <= p.ended_ms &&
-            strcmp(q->group, json_field_text(incident, "group_id")) == 0)
+            strcmp(q->group, json_text_field(incident, "group_id")) == 0)
             has_spared |= g_hash_table_add(s->admitted, name_moment(q->at_ms, q->group));
     }
     return has_spared;

@@ -24,7 +24,7 @@ static void add_secret_mark(struct secrets *s, const char *agent, const char *pa
 static void add_marks_of_type(struct secrets *s, const json_t *definition)
 {
     _cleanup_(property_table_fini) struct property_table names = {0};
-    const char *agent = json_field_text(definition, "agent");
+    const char *agent = json_text_field(definition, "agent");
     const json_t *p;
     size_t i;
     if (type_format_secrets(definition, &names) < 0)
@@ -32,9 +32,9 @@ static void add_marks_of_type(struct secrets *s, const json_t *definition)
     for (i = 0; i < names.count; i++)
         add_secret_mark(s, agent, names.items[i].name);
     json_array_foreach (json_object_get(definition, "properties"), i, p) {
-        const char *name = json_field_text(p, "name");
+        const char *name = json_text_field(p, "name");
         if (name_is_secret(name) || property_find(&names, name))
-            add_secret_mark(s, agent, json_field_text(p, "parameter"));
+            add_secret_mark(s, agent, json_text_field(p, "parameter"));
     }
 }
 

@@ -162,7 +162,7 @@ static json_t *list_fencing_waits(const struct sequence *sequence, const struct 
 
 static int compare_failure_times(const void *left, const void *right)
 {
-    return strcmp(json_field_text(left, "began"), json_field_text(right, "began"));
+    return strcmp(json_text_field(left, "began"), json_text_field(right, "began"));
 }
 
 /* Lists the failures and fencings before the first file, after the last, and where files are missing. */

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "engine/pacemaker/adapter.h"
+#include "base/json_read.h"
 #include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/mirror.h"
 #include "incident/archive.h"
@@ -28,7 +28,7 @@ static void check_json(const void *text, size_t size)
 
 static void apply_report(struct leader *l, const json_t *report)
 {
-    const char *kind = reported_text(report, "report");
+    const char *kind = json_text_field(report, "report");
     if (strcmp(kind, "state") == 0) {
         causes_prepare_state(l->tracker, report);
         mirror_apply(l->model, report);

@@ -43,7 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         const json_t *quote = json_array_get(quotes, i);
         const json_int_t number = json_integer_value(json_object_get(quote, "line"));
         CHECK(number >= 1 && number <= line.number &&
-              !strstr(json_field_text(quote, "text"), SECRET));
+              !strstr(json_text_field(quote, "text"), SECRET));
     }
     spool_destroy(logs);
     return 0;

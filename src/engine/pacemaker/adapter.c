@@ -12,6 +12,7 @@
 
 #include "base/child.h"
 #include "base/fd_limit.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/silence.h"
 #include "model/json_text.h"
@@ -85,7 +86,7 @@ static void set_adapter_lag(struct adapter_process *a, bool lags)
 static bool take_adapter_heartbeat(struct adapter_process *a, const json_t *line)
 {
     static uint8_t answer[] = "{\"command\":\"heartbeat\"}\n";
-    const bool is_heartbeat = strcmp(reported_text(line, "report"), "heartbeat") == 0;
+    const bool is_heartbeat = strcmp(json_text_field(line, "report"), "heartbeat") == 0;
     if (!a->has_spoken)
         a->has_heartbeat = is_heartbeat;
     a->has_spoken = true;

@@ -12,13 +12,6 @@
 
 struct adapter_process;
 
-/* Returns a text field of a report or of an object in it, or "" if it is absent. */
-static inline const char *reported_text(const json_t *o, const char *name)
-{
-    const char *text = json_string_value(json_object_get(o, name));
-    return text ? text : "";
-}
-
 struct adapter_events {
     void (*line)(void *context, const json_t *line);
     /* The adapter has ended: pending requests will get no answer. */

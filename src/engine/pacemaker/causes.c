@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine/pacemaker/causes.h"
 
+#include "base/json_read.h"
 #include "base/process_end.h"
 #include "base/text.h"
-#include "engine/pacemaker/adapter.h"
 #include "engine/transaction.h"
 
 #define MAX_REPORTED_STEPS 16
@@ -48,11 +48,11 @@ void causes_tell_kill(const struct engine_options *o, const char *owner, const c
 static int64_t find_away_ago_ms(const json_t *report, const json_t *node)
 {
     const json_t *outages = json_object_get(report, "outages"), *o;
-    const char *state = reported_text(node, "state");
+    const char *state = json_text_field(node, "state");
     if (strcmp(state, "Down") == 0 || strcmp(state, "Joining") == 0)
         return 0;
     for (size_t i = 0; (o = json_array_get(outages, i)); i++)
-        if (strcmp(reported_text(o, "node"), reported_text(node, "id")) == 0)
+        if (strcmp(json_text_field(o, "node"), json_text_field(node, "id")) == 0)
             return MAX(reported_duration(o, "ago_ms"), 1);
     return LONGEST_AGO_MS;
 }
@@ -70,7 +70,7 @@ void causes_prepare_state(struct incidents *t, const json_t *report)
                                         .reaction_ms = reported_duration(timing, "reaction_ms")});
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *n = json_array_get(nodes, i);
-        incidents_note_node(t, reported_text(n, "id"), find_away_ago_ms(report, n),
+        incidents_note_node(t, json_text_field(n, "id"), find_away_ago_ms(report, n),
                             json_is_true(json_object_get(n, "stopping")));
     }
 }
@@ -80,7 +80,7 @@ void causes_resume(struct incidents *t, int64_t recorded_until_ns, const json_t 
     const json_t *outages = json_object_get(report, "outages"), *o;
     incidents_resume(t, recorded_until_ns, reported_duration(report, "seen_ms"));
     for (size_t i = 0; (o = json_array_get(outages, i)); i++)
-        incidents_note_outage(t, reported_text(o, "node"), reported_duration(o, "ago_ms"),
+        incidents_note_outage(t, json_text_field(o, "node"), reported_duration(o, "ago_ms"),
                               reported_duration(o, "duration_ms"),
                               json_is_true(json_object_get(o, "has_gap")));
 }
@@ -94,9 +94,9 @@ void causes_apply_state(struct incidents *t, const json_t *report)
         incidents_add_operation(t,
                                 &(struct operation_fact){
                                     .id = reported_number(o, "id"),
-                                    .kind = step_kind_of_name(reported_text(o, "kind")),
-                                    .resource_id = reported_text(o, "resource"),
-                                    .node_id = reported_text(o, "node"),
+                                    .kind = step_kind_of_name(json_text_field(o, "kind")),
+                                    .resource_id = json_text_field(o, "resource"),
+                                    .node_id = json_text_field(o, "node"),
                                     .ago_ms = reported_duration(o, "ago_ms"),
                                     .duration_ms = reported_duration(o, "duration_ms"),
                                     .is_unanswered = json_is_true(json_object_get(o, "unanswered")),
@@ -113,28 +113,28 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
     for (size_t i = 0; i < step_count; i++) {
         const json_t *step = json_array_get(reported_steps, i);
         steps[i] =
-            (struct step_fact){.kind = step_kind_of_name(reported_text(step, "kind")),
-                               .text = reported_text(step, "text"),
-                               .node = reported_text(step, "node"),
+            (struct step_fact){.kind = step_kind_of_name(json_text_field(step, "kind")),
+                               .text = json_text_field(step, "text"),
+                               .node = json_text_field(step, "node"),
                                .ago_ms = reported_duration(step, "ago_ms"),
                                .duration_ms = reported_duration(step, "duration_ms"),
                                .is_estimated = json_is_true(json_object_get(step, "estimated"))};
     }
     const struct cause_fact fact = {
-        .cause = incident_cause_of_name(reported_text(report, "cause"), CAUSE_UNKNOWN),
+        .cause = incident_cause_of_name(json_text_field(report, "cause"), CAUSE_UNKNOWN),
         .is_planned = json_is_true(json_object_get(report, "planned")),
         .is_own = json_is_true(json_object_get(report, "own")),
         .may_restart = json_is_true(json_object_get(report, "may_restart")),
         .has_gap = json_is_true(json_object_get(report, "has_gap")),
         .has_rejoined = json_is_true(json_object_get(report, "has_rejoined")),
-        .summary = reported_text(report, "summary"),
-        .addition = reported_text(report, "addition"),
-        .advice = reported_text(report, "advice"),
-        .by = reported_text(report, "by"),
-        .key = reported_text(report, "key"),
-        .resource_id = reported_text(report, "resource"),
-        .group_id = reported_text(report, "group"),
-        .node_id = reported_text(report, "node"),
+        .summary = json_text_field(report, "summary"),
+        .addition = json_text_field(report, "addition"),
+        .advice = json_text_field(report, "advice"),
+        .by = json_text_field(report, "by"),
+        .key = json_text_field(report, "key"),
+        .resource_id = json_text_field(report, "resource"),
+        .group_id = json_text_field(report, "group"),
+        .node_id = json_text_field(report, "node"),
         .began_ago_ms = reported_duration(report, "began_ago_ms"),
         .ended_ago_ms = reported_duration(report, "ended_ago_ms"),
         .unnoticed_ms = reported_duration(report, "unnoticed_ms"),
@@ -148,14 +148,14 @@ void causes_apply_cause(struct incidents *t, const json_t *report)
 void causes_apply_fencing(struct incidents *t, const json_t *report)
 {
     const struct fencing_fact fact = {
-        .id = reported_text(report, "id"),
-        .node = reported_text(report, "node"),
-        .action = reported_text(report, "action"),
-        .reason = reported_text(report, "reason"),
-        .error = reported_text(report, "error"),
-        .executor = reported_text(report, "executor"),
-        .origin = reported_text(report, "origin"),
-        .client = reported_text(report, "client"),
+        .id = json_text_field(report, "id"),
+        .node = json_text_field(report, "node"),
+        .action = json_text_field(report, "action"),
+        .reason = json_text_field(report, "reason"),
+        .error = json_text_field(report, "error"),
+        .executor = json_text_field(report, "executor"),
+        .origin = json_text_field(report, "origin"),
+        .client = json_text_field(report, "client"),
         .has_succeeded = json_is_true(json_object_get(report, "succeeded")),
         .is_estimated = json_is_true(json_object_get(report, "estimated")),
         .ago_ms = reported_duration(report, "ago_ms"),

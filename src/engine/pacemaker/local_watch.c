@@ -7,12 +7,12 @@
 
 #include "agent/watch.h"
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/map.h"
 #include "base/process_end.h"
 #include "base/text.h"
-#include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/causes.h"
 #include "engine/transaction.h"
 #include "engine/watching.h"
@@ -217,7 +217,7 @@ static void handle_running_report(struct local_watch *w, const char *instance, c
     _cleanup_free_ struct parameter *items = calloc(json_object_size(given) + 1, sizeof(*items));
     struct parameters parameters = {.items = items};
     struct local_resource *r =
-        items && w->watch ? add_local_resource(w, instance, reported_text(report, "resource"))
+        items && w->watch ? add_local_resource(w, instance, json_text_field(report, "resource"))
                           : NULL;
     const char *name;
     if (!r)
@@ -236,7 +236,7 @@ static void handle_running_report(struct local_watch *w, const char *instance, c
     watch_begin(w->watch,
                 &(struct watched_resource){
                     .id = instance,
-                    .agent = reported_text(report, "agent"),
+                    .agent = json_text_field(report, "agent"),
                     .parameters = &parameters,
                     .start_began = json_integer_value(json_object_get(report, "start_began")),
                     .start_ended = json_integer_value(json_object_get(report, "start_ended"))});
@@ -245,7 +245,7 @@ static void handle_running_report(struct local_watch *w, const char *instance, c
 
 static void handle_recovery_report(struct local_resource *r, const json_t *report)
 {
-    const char *obstacle = reported_text(report, "obstacle");
+    const char *obstacle = json_text_field(report, "obstacle");
     r->is_own = json_is_true(json_object_get(report, "own"));
     free(r->obstacle);
     r->obstacle = *obstacle ? strdup(obstacle) : NULL;
@@ -257,7 +257,7 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
     if (!r->is_lost) /* it has come back since the adapter was told */
         return;
     free(r->loss);
-    r->loss = strdup(reported_text(report, "what"));
+    r->loss = strdup(json_text_field(report, "what"));
     /* The report can quote the agent. */
     const struct resource *resource = model_resource(w->options->model, r->id);
     if (resource)
@@ -265,7 +265,7 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
     if (r->loss)
         text_make_utf8(r->loss);
     if (r->may_be_kill)
-        causes_tell_kill(w->options, reported_text(report, "instance"), r->loss ? r->loss : "");
+        causes_tell_kill(w->options, json_text_field(report, "instance"), r->loss ? r->loss : "");
     r->may_be_kill = false;
     if (are_losses_shown(w, r))
         tell_losses_now(w);
@@ -287,8 +287,8 @@ static void handle_ended_report(struct local_watch *w, const char *instance)
 
 bool local_watch_handle(struct local_watch *w, const json_t *report)
 {
-    const char *kind = reported_text(report, "report");
-    const char *instance = reported_text(report, "instance");
+    const char *kind = json_text_field(report, "report");
+    const char *instance = json_text_field(report, "instance");
     struct local_resource *r = map_get(w->resources, instance);
     if (strcmp(kind, "running") == 0)
         handle_running_report(w, instance, report);

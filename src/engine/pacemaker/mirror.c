@@ -7,10 +7,10 @@
 
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/text.h"
-#include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/properties.h"
 #include "model/colocation.h"
 #include "model/disk.h"
@@ -31,15 +31,15 @@ struct mirror {
 static uint32_t reported_state(enum object_type type, const json_t *o)
 {
     static const uint32_t states[] = {0, 1, 2, 3, 4, 128, 129, 130};
-    for (size_t i = 0; *reported_text(o, "state") && i < ARRAY_SIZE(states); i++)
-        if (strcmp(object_state_name(type, states[i]), reported_text(o, "state")) == 0)
+    for (size_t i = 0; *json_text_field(o, "state") && i < ARRAY_SIZE(states); i++)
+        if (strcmp(object_state_name(type, states[i]), json_text_field(o, "state")) == 0)
             return states[i];
     return NO_STATE;
 }
 
 enum change_reason mirror_reason(const json_t *report)
 {
-    const char *name = reported_text(report, "reason");
+    const char *name = json_text_field(report, "reason");
     for (enum change_reason r = REASON_REQUEST; r < REASON_COUNT; r++)
         if (strcmp(change_reason_name(r), name) == 0)
             return r;
@@ -84,7 +84,7 @@ static struct map *index_reported(const struct mirror *c, const char *list)
     size_t i;
     bool failed = !by_id;
     json_array_foreach (json_object_get(c->report, list), i, o)
-        failed = failed || map_put(by_id, reported_text(o, "id"), (void *)o) == -ENOMEM;
+        failed = failed || map_put(by_id, json_text_field(o, "id"), (void *)o) == -ENOMEM;
     if (failed)
         model_fail(c->m);
     return failed ? NULL : TAKE_PTR(by_id);
@@ -101,10 +101,10 @@ static void mirror_cluster(const struct mirror *c)
     if (json_object_get(c->report, "settings"))
         properties_show(c->m, &cluster->o, c->report);
     if (json_object_get(c->report, "detail"))
-        model_record_warning(c->m, reported_text(c->report, "detail"));
+        model_record_warning(c->m, json_text_field(c->report, "detail"));
     json_t *warnings = json_object_get(c->report, "warnings");
     if (json_array_size(warnings) > 0) {
-        json_auto_t *note = json_pack("{s:O}", reported_text(c->report, "detail"), warnings);
+        json_auto_t *note = json_pack("{s:O}", json_text_field(c->report, "detail"), warnings);
         model_record_json_note(c->m, NOTE_WARNINGS, note);
     }
 }
@@ -122,12 +122,12 @@ static void mirror_node(struct mirror *c, const json_t *o)
 {
     mirror_command(
         c, &(struct model_command){.kind = COMMAND_NODE_SEEN,
-                                   .object_id = reported_text(o, "id"),
-                                   .name = reported_text(o, "name"),
+                                   .object_id = json_text_field(o, "id"),
+                                   .name = json_text_field(o, "name"),
                                    .parent_id = json_string_value(json_object_get(o, "drains_to")),
                                    .number = reported_state(OBJECT_NODE, o),
-                                   .detail = reported_text(o, "detail")});
-    const struct node *n = model_node(c->m, reported_text(o, "id"));
+                                   .detail = json_text_field(o, "detail")});
+    const struct node *n = model_node(c->m, json_text_field(o, "id"));
     if (!n)
         return;
     model_record_due_fencing(c->m, n, json_string_value(json_object_get(o, "fencing")));
@@ -137,12 +137,12 @@ static void mirror_node(struct mirror *c, const json_t *o)
 /* A known network keeps its name, because programs can rename it. */
 static void mirror_network(struct mirror *c, const json_t *o)
 {
-    const char *id = reported_text(o, "id"),
+    const char *id = json_text_field(o, "id"),
                *subnet = json_string_value(json_object_get(o, "subnet"));
     _cleanup_free_ char *name =
         model_network(c->m, id)
             ? NULL
-            : choose_free_name(c, NULL, OBJECT_NETWORK, reported_text(o, "name"), id);
+            : choose_free_name(c, NULL, OBJECT_NETWORK, json_text_field(o, "name"), id);
     mirror_command(c, &(struct model_command){.kind = COMMAND_NETWORK_SEEN,
                                               .new_id = id,
                                               .name = name,
@@ -153,15 +153,15 @@ static void mirror_network(struct mirror *c, const json_t *o)
 
 static void mirror_interface(struct mirror *c, const json_t *o)
 {
-    const struct node *n = model_node(c->m, reported_text(o, "node"));
-    const char *address = reported_text(o, "address");
+    const struct node *n = model_node(c->m, json_text_field(o, "node"));
+    const char *address = json_text_field(o, "address");
     mirror_command(c,
                    &(struct model_command){.kind = COMMAND_NETINTERFACE_SEEN,
                                            .actor = {.node = n ? n->o.name : ""},
-                                           .new_id = reported_text(o, "id"),
-                                           .name = reported_text(o, "name"),
-                                           .parent_id = reported_text(o, "network"),
-                                           .type_name = reported_text(o, "device"),
+                                           .new_id = json_text_field(o, "id"),
+                                           .name = json_text_field(o, "name"),
+                                           .parent_id = json_text_field(o, "network"),
+                                           .type_name = json_text_field(o, "device"),
                                            .data = address,
                                            .size = strlen(address),
                                            .number = reported_state(OBJECT_NETWORK_INTERFACE, o)});
@@ -188,16 +188,16 @@ static void mirror_name(const struct mirror *c, const struct object *present, co
 /* Returns the CLUSGROUP_TYPE, or 0 if the group was created without one. */
 static uint32_t type_of_group(const json_t *reported)
 {
-    const char *type = reported_text(json_object_get(reported, "common"), "GroupType");
+    const char *type = json_text_field(json_object_get(reported, "common"), "GroupType");
     return (uint32_t)strtoul(type, NULL, 10);
 }
 
 static void mirror_group(struct mirror *c, const json_t *o)
 {
-    const char *id = reported_text(o, "id");
+    const char *id = json_text_field(o, "id");
     const struct group *g = model_group(c->m, id);
     _cleanup_free_ char *name =
-        choose_free_name(c, g ? &g->o : NULL, OBJECT_GROUP, reported_text(o, "name"), id);
+        choose_free_name(c, g ? &g->o : NULL, OBJECT_GROUP, json_text_field(o, "name"), id);
     if (!name)
         return;
     if (g) {
@@ -208,7 +208,7 @@ static void mirror_group(struct mirror *c, const json_t *o)
                                               .new_id = id,
                                               .name = name,
                                               .number = type_of_group(o),
-                                              .parent_id = reported_text(o, "owner")});
+                                              .parent_id = json_text_field(o, "owner")});
     g = model_group(c->m, id);
     if (g)
         model_record_wanted(c->m, &g->o, is_reported_wanted(o));
@@ -231,17 +231,17 @@ static void mirror_remove_resource(const struct mirror *c, const struct resource
 static const char *detail_of_creation(const json_t *o)
 {
     const json_t *p = json_object_get(o, "parameters");
-    return mounts_block_device(reported_text(p, "device"), reported_text(p, "fstype"),
-                               reported_text(p, "options"))
+    return mounts_block_device(json_text_field(p, "device"), json_text_field(p, "fstype"),
+                               json_text_field(p, "options"))
                ? CREATED_ON_BLOCK_DEVICE
                : NULL;
 }
 
 static void mirror_resource(struct mirror *c, const json_t *o)
 {
-    const char *id = reported_text(o, "id");
+    const char *id = json_text_field(o, "id");
     const struct resource *r = model_resource(c->m, id);
-    const struct group *g = model_group(c->m, reported_text(o, "group"));
+    const struct group *g = model_group(c->m, json_text_field(o, "group"));
     const char *type = properties_type_name(c->m, o);
     if (!g || !type)
         return;
@@ -250,7 +250,7 @@ static void mirror_resource(struct mirror *c, const json_t *o)
         r = NULL;
     }
     _cleanup_free_ char *name =
-        choose_free_name(c, r ? &r->o : NULL, OBJECT_RESOURCE, reported_text(o, "name"), id);
+        choose_free_name(c, r ? &r->o : NULL, OBJECT_RESOURCE, json_text_field(o, "name"), id);
     if (!name)
         return;
     if (!r) {
@@ -283,7 +283,7 @@ static void add_reported_provider(const struct mirror *c, struct dependencies *d
 /* The field "depends" has ids, and lists of ids that are alternatives. */
 static void mirror_dependencies(struct mirror *c, const json_t *o)
 {
-    const struct resource *r = model_resource(c->m, reported_text(o, "id"));
+    const struct resource *r = model_resource(c->m, json_text_field(o, "id"));
     _cleanup_(dependencies_fini) struct dependencies d = {0};
     const json_t *each, *id;
     size_t i, k;
@@ -315,7 +315,7 @@ static void join_reported_texts(const struct mirror *c, const json_t *list, stru
 
 static void mirror_possible_owners(struct mirror *c, const json_t *o)
 {
-    const struct resource *r = model_resource(c->m, reported_text(o, "id"));
+    const struct resource *r = model_resource(c->m, json_text_field(o, "id"));
     _cleanup_(buffer_fini) struct buffer ids = {0};
     join_reported_texts(c, json_object_get(o, "excluded"), &ids);
     if (r)
@@ -324,7 +324,7 @@ static void mirror_possible_owners(struct mirror *c, const json_t *o)
 
 static void mirror_preferred_owners(struct mirror *c, const json_t *o)
 {
-    const struct group *g = model_group(c->m, reported_text(o, "id"));
+    const struct group *g = model_group(c->m, json_text_field(o, "id"));
     const json_t *nodes = json_object_get(o, "preferred");
     _cleanup_(buffer_fini) struct buffer ids = {0};
     if (!g || (json_array_size(nodes) == 0 && !property_find(&g->o.common, PREFERRED_OWNERS)))
@@ -348,7 +348,7 @@ static void mirror_preferred_owners(struct mirror *c, const json_t *o)
 
 static const struct node *reported_node(const struct mirror *c, const json_t *o, const char *name)
 {
-    const char *id = reported_text(o, name);
+    const char *id = json_text_field(o, name);
     return *id ? model_node(c->m, id) : NULL;
 }
 
@@ -377,7 +377,7 @@ static bool is_failure_reworded(const struct resource *r, const json_t *o, int64
         return false;
     if (json_is_true(json_object_get(o, "simulated")))
         return true;
-    const char *mark = strchr(r->failure, '*'), *reported = reported_text(o, "failure");
+    const char *mark = strchr(r->failure, '*'), *reported = json_text_field(o, "failure");
     if (name_same_operation(r->failure, reported))
         return true; /* an earlier release may have worded the rest differently */
     return mark && *reported && strncmp(r->failure, reported, (size_t)(mark - r->failure)) == 0;
@@ -402,7 +402,7 @@ static char *reword_reported_failure(const struct mirror *c, const struct resour
 /* Returns the reported detail with another text for the failure in it, or NULL if it does not name the failure; malloc'ed. */
 static char *replace_reported_failure(const struct mirror *c, const json_t *o, const char *by)
 {
-    const char *detail = reported_text(o, "detail"), *failure = reported_text(o, "failure");
+    const char *detail = json_text_field(o, "detail"), *failure = json_text_field(o, "failure");
     const char *at = *failure ? strstr(detail, failure) : NULL;
     char *text =
         at ? text_format("%.*s%s%s", (int)(at - detail), detail, by, at + strlen(failure)) : NULL;
@@ -446,7 +446,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
         return;
     _cleanup_free_ char *cause = reword_reported_failure(c, r, o, failed_ns);
     _cleanup_free_ char *detail = cause ? replace_reported_failure(c, o, cause) : NULL;
-    const char *failure = cause ? cause : reported_text(o, "failure");
+    const char *failure = cause ? cause : json_text_field(o, "failure");
     const bool is_promoted = json_is_true(json_object_get(o, "promoted"));
     properties_show(c->m, &r->o, o);
     mirror_wanted(c, &r->o, o);
@@ -470,7 +470,7 @@ static void mirror_resource_state(struct mirror *c, const struct resource *r, co
     model_record_verified(c->m, r, true);
     model_record_unprobed(c->m, r, json_is_true(json_object_get(o, "unprobed")));
     model_record_restarting(c->m, r, json_is_true(json_object_get(o, "restarts")));
-    model_record_state(c->m, r, state, detail ? detail : reported_text(o, "detail"),
+    model_record_state(c->m, r, state, detail ? detail : json_text_field(o, "detail"),
                        has_failed || state == RESOURCE_FAILED ? REASON_FAILURE : c->reason);
     model_record_remedy(c->m, r, json_is_true(json_object_get(o, "has_remedy")));
     model_record_maintenance(c->m, r, json_is_true(json_object_get(o, "maintenance")));
@@ -524,7 +524,7 @@ static void mirror_resource_states(struct mirror *c)
     if (!waiting)
         return;
     json_array_foreach (json_object_get(c->report, "resources"), i, o)
-        mirror_state_in_turn(c, waiting, model_resource(c->m, reported_text(o, "id")));
+        mirror_state_in_turn(c, waiting, model_resource(c->m, json_text_field(o, "id")));
 }
 
 /* Returns whether Pacemaker moved the group because of failures. A held group can only move for another reason. */
@@ -533,25 +533,25 @@ static bool has_failed_over(const struct group *g, const struct node *to, const 
     const struct node *from = g->owner;
     return from && to && from != to && from->o.state == NODE_UP &&
            json_object_get(json_object_get(reported, "failed"), from->o.id) &&
-           !*reported_text(reported, "held");
+           !*json_text_field(reported, "held");
 }
 
 static void mirror_group_state(struct mirror *c, const json_t *o)
 {
-    const struct group *g = model_group(c->m, reported_text(o, "id"));
+    const struct group *g = model_group(c->m, json_text_field(o, "id"));
     uint32_t state = reported_state(OBJECT_GROUP, o);
     if (!g || state == NO_STATE)
         return;
     properties_show(c->m, &g->o, o);
     mirror_wanted(c, &g->o, o);
     const struct node *owner = reported_node(c, o, "owner");
-    colocation_record(c->m, g->o.id, reported_text(o, "follows"));
+    colocation_record(c->m, g->o.id, json_text_field(o, "follows"));
     if (has_failed_over(g, owner, o))
         model_record_failover(c->m, g);
     if (owner) /* a new adapter does not know where a stopped group last ran */
         model_record_owner(c->m, g, owner);
     model_record_unplaced(c->m, g, json_is_true(json_object_get(o, "unplaced")));
-    model_record_group_state(c->m, g, state, reported_text(o, "detail"),
+    model_record_group_state(c->m, g, state, json_text_field(o, "detail"),
                              state == GROUP_FAILED ? REASON_FAILURE : c->reason);
 }
 

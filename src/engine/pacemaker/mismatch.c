@@ -4,9 +4,9 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/json_read.h"
 #include "base/macro.h"
 #include "base/text.h"
-#include "engine/pacemaker/adapter.h"
 
 #define NOTE_MISMATCHES                                                                            \
     "mismatches" /* from the ids of the objects concerned to texts like "node 'a'" */
@@ -24,8 +24,8 @@ static bool keeps_its_name(const json_t *report, const char *list, const struct 
     const json_t *o;
     size_t i;
     json_array_foreach (json_object_get(report, list), i, o) {
-        if (text_equal(reported_text(o, "id"), present->id))
-            return text_equal(reported_text(o, "name"), present->name);
+        if (text_equal(json_text_field(o, "id"), present->id))
+            return text_equal(json_text_field(o, "name"), present->name);
     }
     json_array_foreach (json_object_get(report, "gone"), i, o) {
         if (text_equal(json_string_value(o), present->id))
@@ -58,16 +58,16 @@ bool mismatch_remove_renumbered(struct model *m, const json_t *report)
     size_t i;
     bool has_removed = false;
     json_array_foreach (json_object_get(report, "nodes"), i, o) {
-        const struct node *n = model_node(m, reported_text(o, "name"));
-        if (n && !text_equal(n->o.id, reported_text(o, "id")) &&
+        const struct node *n = model_node(m, json_text_field(o, "name"));
+        if (n && !text_equal(n->o.id, json_text_field(o, "id")) &&
             !keeps_its_name(report, "nodes", &n->o)) {
             remove_stale_node(m, n);
             has_removed = true;
         }
     }
     json_array_foreach (json_object_get(report, "interfaces"), i, o) {
-        const struct netinterface *n = model_netinterface(m, reported_text(o, "name"));
-        if (n && !text_equal(n->o.id, reported_text(o, "id")) &&
+        const struct netinterface *n = model_netinterface(m, json_text_field(o, "name"));
+        if (n && !text_equal(n->o.id, json_text_field(o, "id")) &&
             !keeps_its_name(report, "interfaces", &n->o)) {
             remove_stale_interface(m, n);
             has_removed = true;
@@ -81,22 +81,23 @@ bool mismatch_remove_renumbered(struct model *m, const json_t *report)
 /* Names of other objects than nodes may differ, because the mirror makes them unique. */
 static bool is_shown_as_reported(const struct model *m, enum object_type type, const json_t *o)
 {
-    const struct object *shown = model_object(m, type, reported_text(o, "id"));
+    const struct object *shown = model_object(m, type, json_text_field(o, "id"));
     if (shown && type == OBJECT_NODE)
-        return strcmp(shown->name, reported_text(o, "name")) == 0;
+        return strcmp(shown->name, json_text_field(o, "name")) == 0;
     if (shown && type == OBJECT_RESOURCE)
-        return ((const struct resource *)shown)->group == model_group(m, reported_text(o, "group"));
+        return ((const struct resource *)shown)->group ==
+               model_group(m, json_text_field(o, "group"));
     return shown != NULL;
 }
 
 /* A mismatch also concerns the node that has the reported name, and the group that lacks a member. */
 static void add_mismatch(struct model *m, json_t *found, enum object_type type, const json_t *o)
 {
-    const char *name = reported_text(o, "name");
+    const char *name = json_text_field(o, "name");
     const struct node *namesake = type == OBJECT_NODE ? model_node(m, name) : NULL;
-    const char *other = namesake ? namesake->o.id : reported_text(o, "group");
+    const char *other = namesake ? namesake->o.id : json_text_field(o, "group");
     _cleanup_free_ char *text = text_format("%s '%s'", object_type_name(type), name);
-    if (json_object_set_new(found, reported_text(o, "id"), json_string(text)) < 0 ||
+    if (json_object_set_new(found, json_text_field(o, "id"), json_string(text)) < 0 ||
         (*other && json_object_set_new(found, other, json_string(text)) < 0))
         model_fail(m);
 }

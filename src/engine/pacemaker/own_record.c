@@ -9,9 +9,9 @@
 #include <sys/socket.h>
 
 #include "base/guid.h"
+#include "base/json_read.h"
 #include "base/macro.h"
 #include "base/process_end.h"
-#include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/causes.h"
 #include "engine/pacemaker/daemons.h"
 #include "engine/transaction.h"
@@ -81,7 +81,8 @@ static void forget_own_link(struct own_record *o, struct own_link *l)
 
 static void read_own_interface(struct own_record *o, const json_t *interface)
 {
-    const char *id = reported_text(interface, "id"), *device = reported_text(interface, "device");
+    const char *id = json_text_field(interface, "id"),
+               *device = json_text_field(interface, "device");
     struct own_link *l = find_own_link(o, id);
     if (l && *device && strcmp(l->device, device) != 0)
         forget_own_link(o, l);
@@ -100,12 +101,12 @@ static void read_own_links(struct own_record *o, const json_t *report)
     const json_t *interfaces = json_object_get(report, "interfaces"), *each;
     bool has_link = false, is_any_up = false;
     size_t k;
-    if (*reported_text(report, "local"))
-        snprintf(o->local, sizeof(o->local), "%s", reported_text(report, "local"));
+    if (*json_text_field(report, "local"))
+        snprintf(o->local, sizeof(o->local), "%s", json_text_field(report, "local"));
     json_array_foreach (json_object_get(report, "gone"), k, each)
         forget_own_link(o, find_own_link(o, json_string_value(each)));
     json_array_foreach (interfaces, k, each) {
-        if (strcmp(reported_text(each, "node"), o->local) == 0)
+        if (strcmp(json_text_field(each, "node"), o->local) == 0)
             read_own_interface(o, each);
     }
     for (const struct own_link *l = o->links; l < o->links + MAX_OWN_LINKS; l++) {
@@ -125,9 +126,9 @@ static bool note_node_states(struct own_record *o, const json_t *report)
     bool has_changed = false;
     o->nodes = o->nodes ? o->nodes : json_object();
     json_array_foreach (json_object_get(report, "nodes"), k, each) {
-        const char *id = reported_text(each, "id");
+        const char *id = json_text_field(each, "id");
         json_t *now =
-            json_pack("[ss]", reported_text(each, "state"), reported_text(each, "detail"));
+            json_pack("[ss]", json_text_field(each, "state"), json_text_field(each, "detail"));
         has_changed |= !json_equal(now, json_object_get(o->nodes, id));
         json_object_set_new(o->nodes, id, now ? now : json_null());
     }
@@ -149,7 +150,7 @@ static void read_own_shutdown(struct own_record *o, const json_t *node)
 
 void own_record_read_report(struct own_record *o, const json_t *report)
 {
-    const char *kind = reported_text(report, "report");
+    const char *kind = json_text_field(report, "report");
     const json_t *quorate = json_object_get(report, "quorate");
     const json_t *nodes = json_object_get(report, "nodes");
     const bool is_state = strcmp(kind, "state") == 0;
@@ -162,7 +163,7 @@ void own_record_read_report(struct own_record *o, const json_t *report)
     else if (strcmp(kind, "unavailable") == 0)
         read_own_shutdown(o, NULL);
     for (size_t k = 0; is_state && k < json_array_size(nodes); k++)
-        if (strcmp(reported_text(json_array_get(nodes, k), "id"), o->local) == 0)
+        if (strcmp(json_text_field(json_array_get(nodes, k), "id"), o->local) == 0)
             read_own_shutdown(o, json_array_get(nodes, k));
     /* The adapter also reports no quorum when Corosync has ended. */
     if (json_is_boolean(quorate))

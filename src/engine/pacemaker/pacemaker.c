@@ -6,6 +6,7 @@
 
 #include "base/error.h"
 #include "base/guid.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "engine/pacemaker/causes.h"
@@ -37,7 +38,7 @@ struct watched_node {
 /* The adapter derives the id from the cluster's name, so it is the same on every node. */
 static void form_reported_cluster(struct pacemaker *p, const json_t *line)
 {
-    const char *name = reported_text(line, "cluster"), *id = reported_text(line, "cluster_id");
+    const char *name = json_text_field(line, "cluster"), *id = json_text_field(line, "cluster_id");
     char made[GUID_TEXT_SIZE];
     if (!*id && guid_make(made) == 0)
         id = made;
@@ -52,7 +53,7 @@ static void form_reported_cluster(struct pacemaker *p, const json_t *line)
 /* The cluster follows its name in corosync.conf, unless a program has given it another one. */
 static void follow_reported_name(struct model *m, const json_t *line)
 {
-    const char *name = reported_text(line, "cluster");
+    const char *name = json_text_field(line, "cluster");
     const struct cluster *cluster = model_cluster(m);
     json_auto_t *former = NULL;
     if (!*name || !cluster)
@@ -63,7 +64,7 @@ static void follow_reported_name(struct model *m, const json_t *line)
         return;
     }
     const struct model_command in = {.kind = COMMAND_SET_CLUSTER_NAME, .name = name};
-    const bool follows = strcmp(cluster->o.name, reported_text(former, "name")) == 0;
+    const bool follows = strcmp(cluster->o.name, json_text_field(former, "name")) == 0;
     if (follows && model_apply(m, &in) != ERR_RESOURCE_PROPERTIES_STORED)
         return;
     model_record_json_note(m, NOTE_REPORTED_NAME, note);
@@ -165,9 +166,9 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     const struct change_actor *client = actor.reason == REASON_REQUEST ? sole_requester(p) : NULL;
     if (client) {
         actor = *client;
-    } else if (*reported_text(by, "program")) {
-        actor.node = reported_text(by, "node");
-        actor.program = reported_text(by, "program");
+    } else if (*json_text_field(by, "program")) {
+        actor.node = json_text_field(by, "node");
+        actor.program = json_text_field(by, "program");
         actor.pid = 0;
     }
     pacemaker_begin(p, &actor, &out);
@@ -267,7 +268,7 @@ static void greet_adapter(struct pacemaker *p)
 static void on_adapter_line(void *context, const json_t *line)
 {
     struct pacemaker *p = context;
-    const char *kind = reported_text(line, "report");
+    const char *kind = json_text_field(line, "report");
     if (p->model_is_broken)
         return;
     if (!p->has_adapter_reported)
@@ -282,7 +283,7 @@ static void on_adapter_line(void *context, const json_t *line)
     else if (strcmp(kind, "fencing-unproven") == 0)
         handle_unproven_fencing(p, line);
     else if (strcmp(kind, "unavailable") == 0)
-        handle_unavailable_report(p, reported_text(line, "detail"));
+        handle_unavailable_report(p, json_text_field(line, "detail"));
     else if (strcmp(kind, "answer") == 0)
         on_adapter_answer(p, line);
     else if (strcmp(kind, "intent") == 0)

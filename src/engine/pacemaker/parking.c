@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/error.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/quote.h"
 #include "base/text.h"
@@ -31,7 +32,7 @@ int parking_read_report(struct pacemaker *p, const json_t *report)
             map_remove(p->parked, json_string_value(json_array_get(gone, i)));
     for (size_t i = 0; i < json_array_size(resources); i++) {
         const json_t *reported = json_array_get(resources, i);
-        const char *id = reported_text(reported, "id");
+        const char *id = json_text_field(reported, "id");
         map_remove(p->parked, id);
         if (!json_is_true(json_object_get(reported, "parked")))
             continue;
@@ -223,7 +224,7 @@ static uint32_t guard_set_request(struct pacemaker *p, const struct model_comman
 uint32_t parking_guard_request(struct pacemaker *p, const struct model_command *in, json_t *request,
                                char **ret_reason)
 {
-    if (strcmp(reported_text(request, "command"), "online") == 0)
+    if (strcmp(json_text_field(request, "command"), "online") == 0)
         return guard_start_request(p, in, request, ret_reason);
     return guard_set_request(p, in, request, ret_reason);
 }

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "engine/pacemaker/internal.h"
 #include "engine/pacemaker/request.h"
@@ -361,7 +362,7 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line)
         request_note_remove(m, OWN_REQUEST_ID);
     }
     struct engine_action *proceed = defer_adapter_command(
-        json_pack("{s:s, s:s}", "command", "proceed", "step", reported_text(intent, "step")));
+        json_pack("{s:s, s:s}", "command", "proceed", "step", json_text_field(intent, "step")));
     if (!proceed)
         model_fail(m);
     p->model_is_broken = !engine_end(p->options, &out, proceed);
@@ -376,7 +377,7 @@ void on_adapter_answer(struct pacemaker *p, const json_t *line)
 {
     const uint64_t number = reported_request_number(line);
     const uint32_t code = (uint32_t)json_integer_value(json_object_get(line, "code"));
-    const char *reason = reported_text(line, "reason");
+    const char *reason = json_text_field(line, "reason");
     struct pending_request *q = map_get_number(p->pending, number);
     if (waits_take_answer(&p->waits, &p->options->host, line))
         return;

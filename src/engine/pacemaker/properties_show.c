@@ -5,6 +5,7 @@
 #include "agent/agent.h"
 #include "agent/definition.h"
 #include "base/error.h"
+#include "base/json_read.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "engine/pacemaker/properties.h"
@@ -12,11 +13,6 @@
 #include "model/json_text.h"
 
 /* Gives objects the properties of the adapter's reports. */
-
-static const char *text_in(const json_t *o, const char *name)
-{
-    return json_string_value(json_object_get(o, name));
-}
 
 static const char *text_in_value(const json_t *value)
 {
@@ -33,8 +29,8 @@ uint32_t properties_apply_reported(struct model *m, const struct model_command *
 
 const char *properties_type_name(struct model *m, const json_t *resource)
 {
-    const char *name = text_in(resource, "type");
-    const char *agent = text_in(resource, "agent");
+    const char *name = json_text_or_null(resource, "type");
+    const char *agent = json_text_or_null(resource, "agent");
     if (name && model_resource_type(m, name))
         return name;
     if (!agent || model_resource_type(m, agent))
@@ -93,7 +89,7 @@ static void want_settings(struct wanted_properties *w, const json_t *reported)
 static void want_undeclared_parameter(struct wanted_properties *w, const json_t *reported,
                                       const char *name, const char *text)
 {
-    const char *format = text_in(json_object_get(reported, "formats"), name);
+    const char *format = json_text_or_null(json_object_get(reported, "formats"), name);
     const unsigned long number = format ? strtoul(format, NULL, 10) : 0;
     int r = -EINVAL;
     if (number >= PROPERTY_BINARY && number <= PROPERTY_FILETIME)
@@ -112,7 +108,7 @@ static void want_parameters(struct wanted_properties *w, const struct resource_t
     keep_memory_error(w, json_text_parse(t->definition, strlen(t->definition), NULL, &definition));
     json_object_foreach (json_object_get(reported, "parameters"), name, value) {
         const json_t *d = definition_find_property(definition, "parameter", name);
-        const char *property = d ? text_in(d, "name") : name;
+        const char *property = d ? json_text_or_null(d, "name") : name;
         const struct property *schema = property_find(&t->schema, property);
         if (json_object_get(json_object_get(definition, "parameters"), name) ||
             !json_is_string(value))

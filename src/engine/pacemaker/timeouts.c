@@ -2,6 +2,7 @@
 #include <errno.h>
 
 #include "base/error.h"
+#include "base/json_read.h"
 #include "engine/pacemaker/internal.h"
 #include "engine/timeout_change.h"
 
@@ -18,7 +19,7 @@ int timeouts_read_report(struct pacemaker *p, const json_t *report)
             json_object_del(p->timeouts, json_string_value(each));
     json_array_foreach (json_object_get(report, "resources"), i, each) {
         json_t *limits = json_object_get(each, "timeouts");
-        if (limits && json_object_set(p->timeouts, reported_text(each, "id"), limits) < 0)
+        if (limits && json_object_set(p->timeouts, json_text_field(each, "id"), limits) < 0)
             return -ENOMEM;
     }
     return 0;
@@ -44,7 +45,7 @@ uint32_t timeouts_amend_request(struct pacemaker *p, const struct model_command 
     _cleanup_(timeout_change_fini) struct timeout_change c = {0};
     struct engine_timeouts written = {0};
     const struct model *m = p->options->model;
-    const struct resource *r = model_resource(m, reported_text(request, "object"));
+    const struct resource *r = model_resource(m, json_text_field(request, "object"));
     if (r)
         pacemaker_find_timeouts(&p->e, r, &written);
     const uint32_t code = timeout_change_foresee(p->validator, m, in, &written.limits, &c);

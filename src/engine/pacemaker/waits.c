@@ -2,6 +2,7 @@
 #include "engine/pacemaker/waits.h"
 
 #include "base/error.h"
+#include "base/json_read.h"
 #include "model/json_text.h"
 
 struct adapter_wait {
@@ -76,7 +77,7 @@ bool waits_take_answer(struct adapter_waits *all, const struct engine_host *host
     if ((*at)->preview)
         (*at)->preview->token = (uint64_t)json_integer_value(json_object_get(answer, "token"));
     if (code || !(*at)->preview)
-        end_wait(at, host, code, reported_text(answer, "reason"));
+        end_wait(at, host, code, json_text_field(answer, "reason"));
     else if (!json_is_object(json_object_get(answer, "result")))
         end_wait(at, host, ERR_CAN_NOT_COMPLETE, "");
     else if (json_text_append(json_object_get(answer, "result"), &result) < 0 ||

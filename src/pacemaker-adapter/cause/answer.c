@@ -17,7 +17,7 @@ json_t *cause_answer_create(enum incident_cause kind, const char *format, ...)
 
 bool cause_answer_is(const json_t *answer, enum incident_cause kind)
 {
-    return strcmp(json_field_text(answer, "cause"), incident_cause_names[kind]) == 0;
+    return strcmp(json_text_field(answer, "cause"), incident_cause_names[kind]) == 0;
 }
 
 void cause_answer_set(json_t *answer, const char *field, const char *format, ...)
@@ -31,17 +31,17 @@ void cause_answer_set(json_t *answer, const char *field, const char *format, ...
 
 void cause_answer_set_author(json_t *answer, const json_t *author)
 {
-    const char *user = json_field_text(author, "user");
-    const char *program = json_field_text(author, "program");
+    const char *user = json_text_field(author, "user");
+    const char *program = json_text_field(author, "program");
     if (strcmp(program, ADAPTER_NAME) == 0) {
         /* The user of the adapter is not the one who asked. */
         json_set_value(answer, "own", json_true());
-        cause_answer_set(answer, "summary", "%s on request", json_field_text(answer, "summary"));
+        cause_answer_set(answer, "summary", "%s on request", json_text_field(answer, "summary"));
         return;
     }
     if (*user)
         json_set_text(answer, "by", user);
-    cause_answer_set(answer, "summary", "%s%s%s%s%s", json_field_text(answer, "summary"),
+    cause_answer_set(answer, "summary", "%s%s%s%s%s", json_text_field(answer, "summary"),
                      *user ? " by " : "", user, *program ? " with " : "", program);
 }
 

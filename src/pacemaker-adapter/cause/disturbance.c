@@ -129,10 +129,10 @@ static void note_reported_object(struct disturbances *all, const struct cluster_
                                  const json_t *reported, bool is_group,
                                  const struct outages *outages, const struct disturbance *now)
 {
-    const char *id = json_field_text(reported, "id");
-    const char *group_id = is_group ? id : json_field_text(reported, "group");
-    const char *node = json_field_text(reported, is_group ? "owner" : "node");
-    const bool is_online = strcmp(json_field_text(reported, "state"), "Online") == 0;
+    const char *id = json_text_field(reported, "id");
+    const char *group_id = is_group ? id : json_text_field(reported, "group");
+    const char *node = json_text_field(reported, is_group ? "owner" : "node");
+    const bool is_online = strcmp(json_text_field(reported, "state"), "Online") == 0;
     const bool is_promoted = json_is_true(json_object_get(reported, "promoted"));
     const struct cib_object *object = cluster_snapshot_find(snapshot, id);
     struct followed_object *f = g_hash_table_lookup(all->objects, id);
@@ -187,9 +187,9 @@ static void note_reported_operation(const struct disturbances *all,
                                     const json_t *operation, const struct outages *outages,
                                     const struct disturbance *now)
 {
-    const char *kind = json_field_text(operation, "kind");
+    const char *kind = json_text_field(operation, "kind");
     const struct followed_object *f =
-        g_hash_table_lookup(all->objects, json_field_text(operation, "resource"));
+        g_hash_table_lookup(all->objects, json_text_field(operation, "resource"));
     const bool has_failed = strcmp(kind, "fail") == 0;
     if (!f || json_is_true(json_object_get(operation, "repeated")) ||
         !(has_failed || (strcmp(kind, "stop") == 0 && f->is_online)))
@@ -235,12 +235,12 @@ void disturbances_note_state(struct disturbances *all, const struct cluster_snap
     json_array_foreach (operations, i, each)
         note_reported_operation(all, snapshot, each, outages, now);
     json_array_foreach (groups, i, each)
-        note_group_recovery(all, snapshot, json_field_text(each, "id"), now->began_ms);
+        note_group_recovery(all, snapshot, json_text_field(each, "id"), now->began_ms);
     json_array_foreach (resources, i, each)
-        note_group_recovery(all, snapshot, json_field_text(each, "group"), now->began_ms);
+        note_group_recovery(all, snapshot, json_text_field(each, "group"), now->began_ms);
     json_array_foreach (operations, i, each) {
         const struct followed_object *f =
-            g_hash_table_lookup(all->objects, json_field_text(each, "resource"));
+            g_hash_table_lookup(all->objects, json_text_field(each, "resource"));
         if (f)
             note_group_recovery(all, snapshot, f->group, now->began_ms);
     }

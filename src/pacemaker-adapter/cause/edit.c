@@ -23,7 +23,7 @@ static const char *name_edit(const xmlNode *old, const xmlNode *new)
 static enum incident_cause choose_edit_kind(const struct comparison *c,
                                             enum incident_cause otherwise)
 {
-    return strcmp(json_field_text(c->author, "program"), ADAPTER_NAME) == 0 ? CAUSE_REQUEST
+    return strcmp(json_text_field(c->author, "program"), ADAPTER_NAME) == 0 ? CAUSE_REQUEST
                                                                             : otherwise;
 }
 
@@ -75,7 +75,7 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     cause_answer_set_author(answer, c->author);
     if (is_forced)
         cause_answer_set(answer, "summary", "%s (constraint %s)",
-                         json_field_text(answer, "summary"), id);
+                         json_text_field(answer, "summary"), id);
     bool is_replica = false;
     SCOPE_FOREACH_RESOURCE (r, c->before) {
         is_replica = is_replica || (r->awaits_promotion && (g_strcmp0(r->group, resource) == 0 ||
@@ -83,7 +83,7 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
     }
     /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes with
      * cibadmin, and removes its own. The files of Pacemaker 2.1.6 and later may name no program. */
-    const char *program = json_field_text(c->author, "program");
+    const char *program = json_text_field(c->author, "program");
     if (is_forced && resource && g_str_has_prefix(id, "cli-") &&
         (!*program || strcmp(program, "crm_resource") == 0))
         cause_answer_set(
@@ -139,7 +139,7 @@ static void add_attribute_edit(struct comparison *c, const struct cib_node *n, c
     json_t *answer = !c->author && is_gain ? finding_describe_arrival(c, n) : NULL;
     if (answer) {
         cause_answer_set(answer, "summary", "%s, and set its attribute %s to %s",
-                         json_field_text(answer, "summary"), name, to);
+                         json_text_field(answer, "summary"), name, to);
     } else {
         answer = cause_answer_create(choose_edit_kind(c, strcmp(name, "maintenance") == 0
                                                              ? CAUSE_CONFIGURATION
@@ -190,12 +190,12 @@ static void add_disabling(struct comparison *c, const xmlNode *old, const xmlNod
     json_t *answer = cause_answer_create(choose_edit_kind(c, CAUSE_CONFIGURATION), "%s was stopped",
                                          obstacle_element_name(scope_find_resource(new)));
     cause_answer_set_author(answer, c->author);
-    cause_answer_set(answer, "summary", "%s (target-role=%s)", json_field_text(answer, "summary"),
+    cause_answer_set(answer, "summary", "%s (target-role=%s)", json_text_field(answer, "summary"),
                      role);
     /* This is how these programs begin a restart; others write "Stopped". The files of Pacemaker 3 name no program. */
     static const char *const restarters[] = {"crm_resource", ADAPTER_NAME, "", NULL};
     if (strcmp(role, "stopped") == 0 &&
-        g_strv_contains(restarters, json_field_text(c->author, "program")))
+        g_strv_contains(restarters, json_text_field(c->author, "program")))
         json_set_value(answer, "may_restart", json_true());
     add_edit(c, answer, old, new)->forces_stop = true;
 }

@@ -83,7 +83,7 @@ static const char *find_group_name(const struct scope *s, const char *group)
 static char *summarize_finding(const struct comparison *c, const struct finding *f, bool is_direct)
 {
     g_autoptr(GList) groups = g_hash_table_get_keys(f->groups);
-    const char *summary = json_field_text(f->answer, "summary");
+    const char *summary = json_text_field(f->answer, "summary");
     const bool is_edit = cause_answer_is(f->answer, CAUSE_CONFIGURATION) ||
                          cause_answer_is(f->answer, CAUSE_REQUEST);
     if (is_direct || !is_edit || !groups || groups->next)
@@ -113,12 +113,12 @@ static json_t *describe_findings(const struct comparison *c, const char *group)
         if (!may_concern(f, group) || named++ >= MAX_NAMED_CHANGES)
             others++;
         else
-            cause_answer_set(answer, "summary", "%s; %s", json_field_text(answer, "summary"),
+            cause_answer_set(answer, "summary", "%s; %s", json_text_field(answer, "summary"),
                              summary);
     }
     if (others > 0 && c->author)
         cause_answer_set(answer, "summary", "%s, with %u other %s",
-                         json_field_text(answer, "summary"), others,
+                         json_text_field(answer, "summary"), others,
                          others == 1 ? "change" : "changes");
     return answer;
 }
@@ -218,12 +218,12 @@ static const struct finding *find_earlier_failure(const struct comparison *c,
 static void add_root_cause(json_t *answer, const json_t *root)
 {
     json_set_value(answer, "planned", json_incref(json_object_get(root, "planned")));
-    json_set_text(answer, "key", json_field_text(root, "key"));
+    json_set_text(answer, "key", json_text_field(root, "key"));
     if (json_object_get(root, "by"))
-        json_set_text(answer, "by", json_field_text(root, "by"));
+        json_set_text(answer, "by", json_text_field(root, "by"));
     if (!cause_answer_is(root, CAUSE_REQUEST))
-        cause_answer_set(answer, "summary", "%s: %s", json_field_text(answer, "summary"),
-                         json_field_text(root, "summary"));
+        cause_answer_set(answer, "summary", "%s: %s", json_text_field(answer, "summary"),
+                         json_text_field(root, "summary"));
 }
 
 /* Takes `answer`, and adds what is known about the other group and the first cause. */
@@ -400,7 +400,7 @@ static bool has_date(const struct comparison *c)
 
 static bool is_own_write(const struct timeline_entry *e)
 {
-    return strcmp(json_field_text(e->author, "program"), ADAPTER_NAME) == 0;
+    return strcmp(json_text_field(e->author, "program"), ADAPTER_NAME) == 0;
 }
 
 /* Returns whether Pacemaker has acted on the group, so that earlier changes are spent. */
@@ -512,7 +512,7 @@ static bool is_stop_forced(const struct comparison *c, const struct disturbance 
     if (!goal->node || !cause_answer_is(f->answer, CAUSE_STANDBY))
         return true;
     /* A drain stops only one instance of a clone. */
-    const struct cib_node *drained = scope_find_node(c->after, json_field_text(f->answer, "node"));
+    const struct cib_node *drained = scope_find_node(c->after, json_text_field(f->answer, "node"));
     return drained && strcmp(drained->name, goal->node) == 0;
 }
 
@@ -628,7 +628,7 @@ static struct inquiry_result excuse_return(const struct comparison *c, const str
     if (target) {
         json_set_value(result.answer, "planned", json_true());
         cause_answer_set(result.answer, "summary", "%s, so %s is now preferred",
-                         json_field_text(result.answer, "summary"), target);
+                         json_text_field(result.answer, "summary"), target);
     }
     return result;
 }

@@ -53,7 +53,7 @@ void operations_note_state(struct operations *all, const struct cluster_snapshot
     if (g_hash_table_size(gone) > 0)
         g_hash_table_foreach_remove(all->ids, is_gone, gone);
     json_array_foreach (json_object_get(report, "resources"), i, each) {
-        const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(each, "id"));
+        const struct cib_object *o = cluster_snapshot_find(snapshot, json_text_field(each, "id"));
         if (o && o->resource)
             note_resource_id(all, o->resource, o->id);
     }

@@ -119,7 +119,7 @@ static bool has_working_link(const struct external_state *external, const struct
     size_t i;
     const json_t *interface;
     json_array_foreach (external->interfaces, i, interface) {
-        if (strcmp(json_field_text(interface, "node"), n->id) == 0 &&
+        if (strcmp(json_text_field(interface, "node"), n->id) == 0 &&
             !json_object_get(interface, "disconnected"))
             return true;
     }
@@ -275,8 +275,8 @@ void outages_note_state(struct outages *all, const struct cluster_snapshot *snap
     const json_t *reported;
     json_array_foreach (nodes, i, reported) {
         const struct cib_object *o =
-            cluster_snapshot_find(snapshot, json_field_text(reported, "id"));
-        const char *state = json_field_text(reported, "state");
+            cluster_snapshot_find(snapshot, json_text_field(reported, "id"));
+        const char *state = json_text_field(reported, "state");
         if (!o || !o->node)
             continue;
         struct followed_node *f = g_hash_table_lookup(all->nodes, o->id);

@@ -20,7 +20,7 @@
 
 void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in)
 {
-    const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(in, "object"));
+    const struct cib_object *o = cluster_snapshot_find(snapshot, json_text_field(in, "object"));
     json_auto_t *parameters =
         o && o->resource ? config_parameters(o->resource, config_node_of(o->resource)) : NULL;
     properties_place_unread(in, parameters);

@@ -23,12 +23,12 @@ static bool intent_flag(const json_t *intent, const char *name)
 
 static char *intent_copy_text(const json_t *intent, const char *name)
 {
-    return *json_field_text(intent, name) ? strdup(json_field_text(intent, name)) : NULL;
+    return *json_text_field(intent, name) ? strdup(json_text_field(intent, name)) : NULL;
 }
 
 static bool is_step_of_kind(const json_t *intent, const char *kind)
 {
-    return strcmp(json_field_text(intent, "kind"), kind) == 0;
+    return strcmp(json_text_field(intent, "kind"), kind) == 0;
 }
 
 /* A request with two stages continues only if its resources are as it has left them. */
@@ -113,7 +113,7 @@ struct request_progress intent_progress(const json_t *intent)
 void intent_restore_plan(const json_t *intent, bool is_done, struct plan *p)
 {
     const json_t *rest = json_object_get(intent, "plan");
-    const char *removal = json_field_text(rest, "remove");
+    const char *removal = json_text_field(rest, "remove");
     if (*removal && !(is_done && is_step_of_kind(intent, "removal")) &&
         buffer_append(&p->edit.remove, removal, strlen(removal)) < 0)
         abort();
@@ -145,7 +145,7 @@ bool intent_is_late(const json_t *intent)
 
 enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snapshot *snapshot)
 {
-    const char *node = json_field_text(json_object_get(intent, "request"), "node");
+    const char *node = json_text_field(json_object_get(intent, "request"), "node");
     if (is_step_of_kind(intent, "eviction"))
         return cluster_snapshot_find(snapshot, node) ? INTENT_UNKNOWN : INTENT_DONE;
     /* A tool leaves no trace in the configuration. But the cleanup before a start is planned only while it is needed. */

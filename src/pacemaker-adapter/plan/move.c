@@ -271,8 +271,8 @@ int64_t plan_move_token(const struct plan *p)
     const xmlNode *cib = p->snapshot->tree;
     const struct cib_version version = cib_version_of(cib);
     g_autofree char *text =
-        g_strdup_printf("%s %s %" PRId64 " %" PRId64 " %" PRId64, json_field_text(p->in, "group"),
-                        json_field_text(p->in, "node"), version.admin_epoch, version.epoch,
+        g_strdup_printf("%s %s %" PRId64 " %" PRId64 " %" PRId64, json_text_field(p->in, "group"),
+                        json_text_field(p->in, "node"), version.admin_epoch, version.epoch,
                         cib_number(cib_attribute(cib, "num_updates"), 0));
     g_autofree char *hex = g_compute_checksum_for_string(G_CHECKSUM_SHA256, text, -1);
     hex[TOKEN_DIGITS] = '\0';

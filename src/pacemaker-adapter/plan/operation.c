@@ -137,7 +137,7 @@ static int64_t find_least_timeout(const struct plan *p, const xmlNode *primitive
                                   const xmlNode *old)
 {
     const char *at_least =
-        json_field_text(json_object_get(json_object_get(p->in, "timeouts"), name), "at_least");
+        json_text_field(json_object_get(json_object_get(p->in, "timeouts"), name), "at_least");
     const xmlNode *present = strcmp(at_least, "present") == 0 ? old : NULL;
     /* A long default, such as the 600 s of crmsh, would leave a hang unnoticed. */
     if (!*at_least || (!present && strcmp(name, "monitor") == 0))

@@ -202,7 +202,7 @@ void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id)
 void plan_note_owner(const struct cluster_snapshot *snapshot, json_t *in)
 {
     const char *id = json_string_value(json_array_get(json_object_get(in, "objects"), 0));
-    const bool is_restart = strcmp(json_field_text(in, "command"), "restart") == 0;
+    const bool is_restart = strcmp(json_text_field(in, "command"), "restart") == 0;
     const struct cib_object *o = id && is_restart ? cluster_snapshot_find(snapshot, id) : NULL;
     if (o && o->resource && o->resource->owner)
         json_set_text(in, "owner", o->resource->owner->id);

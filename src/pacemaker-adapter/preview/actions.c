@@ -23,7 +23,7 @@ static void note_named(struct request_intent *intent, const struct cluster_snaps
 
 static bool is_command_among(const json_t *in, const char *const *commands)
 {
-    return g_strv_contains(commands, json_field_text(in, "command"));
+    return g_strv_contains(commands, json_text_field(in, "command"));
 }
 
 static bool empties_node(const json_t *in)
@@ -34,9 +34,9 @@ static bool empties_node(const json_t *in)
 
 static char *copy_failing_group(const struct cluster_snapshot *snapshot, const json_t *in)
 {
-    if (strcmp(json_field_text(in, "command"), "fail") != 0)
+    if (strcmp(json_text_field(in, "command"), "fail") != 0)
         return NULL;
-    const struct cib_object *o = cluster_snapshot_find(snapshot, json_field_text(in, "object"));
+    const struct cib_object *o = cluster_snapshot_find(snapshot, json_text_field(in, "object"));
     return o && o->resource ? g_strdup(o->resource->group) : NULL;
 }
 

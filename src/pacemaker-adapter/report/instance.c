@@ -9,9 +9,9 @@ const struct cib_group *objects_find_stopped_instance(const struct reported_obje
     const struct reported_object *e = all && id ? g_hash_table_lookup(all->by_id, id) : NULL;
     if (!e || !e->is_there || e->o.kind != OBJECT_RESOURCE || e->o.resource)
         return NULL;
-    const struct cib_object *clone = objects_find(all, json_field_text(e->last, "group"));
+    const struct cib_object *clone = objects_find(all, json_text_field(e->last, "group"));
     if (!clone || !clone->group)
         return NULL;
-    *ret_name = json_field_text(e->last, "name");
+    *ret_name = json_text_field(e->last, "name");
     return clone->group;
 }

@@ -19,7 +19,7 @@ static bool is_reached_by_any_link(const struct external_state *external, const 
     const json_t *each;
     size_t i;
     json_array_foreach (external->interfaces, i, each) {
-        if (strcmp(json_field_text(each, "node"), node) == 0 && !is_disconnected(each))
+        if (strcmp(json_text_field(each, "node"), node) == 0 && !is_disconnected(each))
             return true;
     }
     return false;
@@ -29,8 +29,8 @@ static bool is_reached_by_any_link(const struct external_state *external, const 
 static enum link_verdict judge_link(struct report_builder *b, const json_t *interface)
 {
     const struct external_state *external = b->external;
-    const char *node = json_field_text(interface, "node");
-    struct reported_object *e = report_entry(b, json_field_text(interface, "id"));
+    const char *node = json_text_field(interface, "node");
+    struct reported_object *e = report_entry(b, json_text_field(interface, "id"));
     const bool is_member = !external->members || json_object_get(external->members, node);
     if (!is_member || !is_disconnected(interface)) {
         e->held_until = 0;
@@ -47,7 +47,7 @@ static enum link_verdict judge_link(struct report_builder *b, const json_t *inte
         return LINK_BROKEN;
     }
     b->until = MIN(b->until, until);
-    return strcmp(json_field_text(e->last, "state"), "Up") == 0 ? LINK_WORKS : LINK_UNKNOWN;
+    return strcmp(json_text_field(e->last, "state"), "Up") == 0 ? LINK_WORKS : LINK_UNKNOWN;
 }
 
 static void show_with_state(struct report_builder *b, const char *list, enum object_type kind,
@@ -63,15 +63,15 @@ static void report_interface(struct report_builder *b, json_t *interface, enum l
     static const char *const states[] = {
         [LINK_UNKNOWN] = "Unavailable", [LINK_WORKS] = "Up", [LINK_BROKEN] = "Unreachable"};
     const struct reported_object *node =
-        g_hash_table_lookup(b->all->by_id, json_field_text(interface, "node"));
-    const bool is_down = node && strcmp(json_field_text(node->last, "state"), "Down") == 0;
+        g_hash_table_lookup(b->all->by_id, json_text_field(interface, "node"));
+    const bool is_down = node && strcmp(json_text_field(node->last, "state"), "Down") == 0;
     show_with_state(b, "interfaces", OBJECT_NETWORK_INTERFACE, interface,
                     states[is_down ? LINK_UNKNOWN : link]);
 }
 
 static bool is_own_interface(const struct report_builder *b, const json_t *interface)
 {
-    return strcmp(json_field_text(interface, "node"), b->external->local) == 0;
+    return strcmp(json_text_field(interface, "node"), b->external->local) == 0;
 }
 
 /* A node sees only its own links. So a network, and this node's interface in it, work unless the
@@ -82,7 +82,7 @@ static enum link_verdict judge_network(struct report_builder *b, const char *id)
     size_t i;
     bool has_working = false, has_broken = false;
     json_array_foreach (b->external->interfaces, i, each) {
-        if (strcmp(json_field_text(each, "network"), id) != 0 || is_own_interface(b, each))
+        if (strcmp(json_text_field(each, "network"), id) != 0 || is_own_interface(b, each))
             continue;
         const enum link_verdict link = judge_link(b, each);
         has_working |= link == LINK_WORKS;
@@ -93,13 +93,13 @@ static enum link_verdict judge_network(struct report_builder *b, const char *id)
 
 static void report_network(struct report_builder *b, json_t *network)
 {
-    const char *id = json_field_text(network, "id");
+    const char *id = json_text_field(network, "id");
     const enum link_verdict own = judge_network(b, id);
     json_t *each;
     size_t i;
     show_with_state(b, "networks", OBJECT_NETWORK, network, own == LINK_WORKS ? "Up" : "Down");
     json_array_foreach (b->external->interfaces, i, each) {
-        if (strcmp(json_field_text(each, "network"), id) == 0)
+        if (strcmp(json_text_field(each, "network"), id) == 0)
             report_interface(b, each, is_own_interface(b, each) ? own : judge_link(b, each));
     }
 }

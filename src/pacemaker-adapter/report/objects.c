@@ -138,7 +138,7 @@ struct reported_object *report_entry(struct report_builder *b, const char *id)
 /* Takes the reference to `value`, and reports it if it differs from the last report. */
 void report_show(struct report_builder *b, const char *list, struct cib_object o, json_t *value)
 {
-    struct reported_object *e = report_entry(b, json_field_text(value, "id"));
+    struct reported_object *e = report_entry(b, json_text_field(value, "id"));
     o.id = e->id;
     e->o = o;
     e->is_there = true;

@@ -16,7 +16,7 @@
 
 static bool was_node_up(const struct reported_object *e)
 {
-    const char *last = json_field_text(e ? e->last : NULL, "state");
+    const char *last = json_text_field(e ? e->last : NULL, "state");
     return strcmp(last, "Up") == 0 || strcmp(last, "Paused") == 0;
 }
 
@@ -75,7 +75,7 @@ static void note_departure(const struct report_builder *b, struct reported_objec
                            const struct cib_node *n)
 {
     const bool is_gone = !(n->online || waits_for_dc(b, e, n)) || report_is_lost(b, n);
-    if (!is_gone || n->unclean || *json_field_text(b->external->fenced, n->name))
+    if (!is_gone || n->unclean || *json_text_field(b->external->fenced, n->name))
         e->departure = DEPARTURE_NONE;
     else if (e->departure == DEPARTURE_LEAVING ||
              (was_node_up(e) && (n->stopping || n->is_dismissed)))
@@ -123,7 +123,7 @@ static void note_node_failure(struct reported_object *e, GString *notes, const s
 
 static const char *name_due_fencing(const struct report_builder *b, const struct cib_node *n)
 {
-    if (!*json_field_text(b->external->fenced, n->name))
+    if (!*json_text_field(b->external->fenced, n->name))
         return n->unclean ? "pending" : "none";
     return json_is_false(json_object_get(b->external->is_off, n->name)) ? "failed" : "none";
 }
@@ -144,9 +144,9 @@ static void report_node(struct report_builder *b, const struct cib_node *n)
         b->until = MIN(b->until, b->external->joined_ms + REBUILD_MS);
     note_departure(b, e, n);
     const char *state = reported_node_state(b, e, n);
-    const char *fencing = json_field_text(b->external->fenced, n->name);
+    const char *fencing = json_text_field(b->external->fenced, n->name);
     bool is_down = strcmp(state, "Down") == 0;
-    bool was_down = strcmp(json_field_text(e->last, "state"), "Down") == 0;
+    bool was_down = strcmp(json_text_field(e->last, "state"), "Down") == 0;
     e->is_stopping = !is_down && (n->stopping || (e->is_stopping && n->is_erased));
     if (e->is_stopping)
         add_note(notes, "shutting down"); /* clusport and clusport-notify look for these words */
@@ -195,7 +195,7 @@ static const char *reported_group_state(struct report_builder *b, const struct c
                                         [CIB_PARTIAL_ONLINE] = "PartialOnline",
                                         [CIB_FAILED] = "Failed",
                                         [CIB_PENDING] = "Pending"};
-    const char *last = json_field_text(e->last, "state");
+    const char *last = json_text_field(e->last, "state");
     /* No operation is under way between a demotion and the next promotion. */
     bool was_busy =
         strcmp(last, "Pending") == 0 || (strcmp(last, "Online") == 0 && g->lacks_promoted);
@@ -246,12 +246,12 @@ static void report_group(struct report_builder *b, const struct cib_group *g)
     struct cib_object o = {.kind = OBJECT_GROUP, .group = g};
     const struct cib_node *owner = config_shown_owner(b->state, g);
     bool has_owner = owner && !(e->last && b->has_unknown[g - b->state->groups]);
-    if (g->is_between_primaries && *json_field_text(e->last, "owner"))
+    if (g->is_between_primaries && *json_text_field(e->last, "owner"))
         has_owner = false; /* programs would take any replica's node for that of the primary */
     json_t *failed = json_object_get(b->failed, g->id);
     json_t *j = json_must(
         json_pack("{s:s, s:s, s:s, s:b, s:o}", "id", id, "state", reported_group_state(b, g, e),
-                  "owner", has_owner ? report_node_id(owner) : json_field_text(e->last, "owner"),
+                  "owner", has_owner ? report_node_id(owner) : json_text_field(e->last, "owner"),
                   "wanted", g->wanted || g->awaits_instances, "failed",
                   failed ? json_incref(failed) : json_must(json_object())));
     if (report_is_known(b, e, j)) {
@@ -330,7 +330,7 @@ static void report_cluster(struct report_builder *b)
     json_t *warnings = list_cluster_warnings(b->state);
     g_autoptr(GString) detail = g_string_new(NULL);
     for (size_t i = 0; i < json_array_size(warnings); i++)
-        add_note(detail, json_field_text(json_array_get(warnings, i), "text"));
+        add_note(detail, json_text_field(json_array_get(warnings, i), "text"));
     json_t *settings = config_cluster_settings(b->cib, b->state->now);
     struct reported_object *e = report_entry(b, "");
     /* Pacemaker accepts several words for "true". The report always has this one. */
@@ -365,7 +365,7 @@ static void compare_configuration(struct report_builder *b)
     struct reported_objects *all = b->all;
     const struct reported_object *cluster = g_hash_table_lookup(all->by_id, "");
     b->is_same_configuration =
-        cluster && strcmp(json_field_text(cluster->last, "cluster"), b->cluster) == 0 &&
+        cluster && strcmp(json_text_field(cluster->last, "cluster"), b->cluster) == 0 &&
         all->epoch == cib_number(cib_attribute(b->cib, "epoch"), 0) &&
         all->admin_epoch == cib_number(cib_attribute(b->cib, "admin_epoch"), 0) &&
         b->state->now < all->rules_until;
@@ -377,7 +377,7 @@ static void put_reason(struct report_builder *b)
 {
     int64_t epoch = cib_number(cib_attribute(b->cib, "epoch"), 0);
     json_t *author = b->external->author ? json_incref(b->external->author) : author_of_cib(b->cib);
-    const char *client = json_field_text(author, "program");
+    const char *client = json_text_field(author, "program");
     bool is_ours = client && strcmp(client, ADAPTER_NAME) == 0;
     bool is_internal =
         !*client || strncmp(client, "pacemaker-", 10) == 0 || strcmp(client, "crmd") == 0;

@@ -16,7 +16,7 @@ static bool is_reloaded_primary(const struct report_builder *b, const struct rep
 {
     if (!json_is_true(json_object_get(e->last, "promoted")) || b->all->is_whole ||
         r->role != CIB_UNPROMOTED || r->condition != CIB_ONLINE || r->failed || !r->owner ||
-        strcmp(json_field_text(e->last, "state"), "Online") != 0)
+        strcmp(json_text_field(e->last, "state"), "Online") != 0)
         return false;
     bool has_start = false;
     CIB_FOREACH (op, report_find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
@@ -36,7 +36,7 @@ static bool has_lost_failure(const struct report_builder *b, struct reported_obj
         return false;
     const int64_t time = json_integer_value(json_object_get(e->monitor_failure, "failure_time"));
     bool is_lost =
-        strcmp(json_field_text(e->monitor_failure, "node"), report_node_id(r->owner)) == 0 &&
+        strcmp(json_text_field(e->monitor_failure, "node"), report_node_id(r->owner)) == 0 &&
         report_has_history(b->cib, r->owner, r->id);
     CIB_FOREACH (op, report_find_history(b->cib, r->owner, r->id), "lrm_rsc_op") {
         is_lost = is_lost && cib_number(cib_attribute(op, "last-rc-change"), INT64_MAX) < time;
@@ -53,7 +53,7 @@ static json_t *show_lost_failure(const struct reported_object *e, const struct c
         "%s; Pacemaker has lost this result, and 'crm_resource --refresh --resource %s --node %s' "
         "makes it "
         "look again%s",
-        json_field_text(j, "failure"), shell_escaped(r->id), shell_escaped(r->owner->name),
+        json_text_field(j, "failure"), shell_escaped(r->id), shell_escaped(r->owner->name),
         r->awaits_promotion ? "; " OBSTACLE_REPLICA_CAUTION : "");
     json_set_text(j, "detail", detail);
     json_set_value(j, "restarts", json_false());
@@ -171,13 +171,13 @@ static bool is_left_running(const struct report_builder *b, const struct reporte
     const struct reported_object *node =
         n ? g_hash_table_lookup(b->all->by_id, report_node_id(n)) : NULL;
     return node && node->departure != DEPARTURE_NONE && e->is_unmanaged &&
-           strcmp(json_field_text(e->last, "state"), "Online") == 0;
+           strcmp(json_text_field(e->last, "state"), "Online") == 0;
 }
 
 /* Returns whether the resource may have been running at its last report. */
 static bool was_resource_active(const struct reported_object *e)
 {
-    const char *state = json_field_text(e->last, "state");
+    const char *state = json_text_field(e->last, "state");
     if (strcmp(state, "Failed") == 0)
         return e->has_failed_stop;
     return *state && strcmp(state, "Offline") != 0;
@@ -186,7 +186,7 @@ static bool was_resource_active(const struct reported_object *e)
 /* Changes a copy of the last report after the cleanup of a failed stop: the resource may still run. */
 static void show_cleaned_stop(struct report_builder *b, json_t *shown, size_t group)
 {
-    if (strcmp(json_field_text(shown, "state"), "Failed") != 0)
+    if (strcmp(json_text_field(shown, "state"), "Failed") != 0)
         return;
     json_set_text(shown, "state", "OfflinePending");
     json_set_text(shown, "detail", "Pacemaker checks whether it still runs");
@@ -234,8 +234,8 @@ static enum state_hold hold_erased(struct report_builder *b, struct reported_obj
 static enum state_hold choose_hold(struct report_builder *b, struct reported_object *e,
                                    const struct cib_resource *r)
 {
-    const char *state = json_field_text(e->last, "state");
-    const struct cib_node *n = find_node_by_id(b, json_field_text(e->last, "node"));
+    const char *state = json_text_field(e->last, "state");
+    const struct cib_node *n = find_node_by_id(b, json_text_field(e->last, "node"));
     bool was_active = was_resource_active(e);
     bool is_stopped = r->role == CIB_STOPPED && r->condition != CIB_PENDING;
     const bool was_failing_over = e->is_failing_over;
@@ -529,8 +529,8 @@ static void forget_reported_failure(json_t *shown)
 /* Gives a report the last known state, and says that it is no more than that. */
 static void show_unprobed(json_t *shown, const json_t *last)
 {
-    json_set_text(shown, "state", json_field_text(last, "state"));
-    json_set_text(shown, "node", json_field_text(last, "node"));
+    json_set_text(shown, "state", json_text_field(last, "state"));
+    json_set_text(shown, "node", json_text_field(last, "node"));
     json_set_value(shown, "promoted",
                    json_boolean(json_is_true(json_object_get(last, "promoted"))));
     json_set_text(shown, "detail", "last known state: Pacemaker has yet to probe it");
@@ -570,7 +570,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
                                                        : text_of_state(r);
     /* A resource goes where its group goes. An instance of a clone has only its own node. */
     const char *node = held != HELD_FAILOVER ? report_node_id(r->owner)
-                       : r->is_instance      ? json_field_text(e->last, "node")
+                       : r->is_instance      ? json_text_field(e->last, "node")
                                              : "";
     const bool has_new_node = held == HELD_FAILOVER && !r->is_instance && g && g->owner;
     const bool is_degraded = r->condition == CIB_ONLINE &&
@@ -591,7 +591,7 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
     }
     if (held == HELD_RUNNING) {
         show_reported_resource(
-            b, e, r, left_running(e, find_node_by_id(b, json_field_text(e->last, "node"))));
+            b, e, r, left_running(e, find_node_by_id(b, json_text_field(e->last, "node"))));
         return;
     }
     if (g && has_lost_failure(b, e, r)) {
@@ -656,11 +656,11 @@ void report_resource(struct report_builder *b, const struct cib_resource *r)
  * whose history was erased keeps its state until it is probed. */
 static void report_inactive_instance(struct report_builder *b, struct reported_object *e)
 {
-    const char *name = json_field_text(e->last, "name"), *at = strrchr(name, '@');
+    const char *name = json_text_field(e->last, "name"), *at = strrchr(name, '@');
     const struct cib_node *node = at ? node_named(b, at + 1) : NULL;
     size_t group = 0;
     while (group < b->state->group_count &&
-           strcmp(b->all->group_ids[group], json_field_text(e->last, "group")) != 0)
+           strcmp(b->all->group_ids[group], json_text_field(e->last, "group")) != 0)
         group++;
     if (!node || group == b->state->group_count)
         return;
@@ -673,7 +673,7 @@ static void report_inactive_instance(struct report_builder *b, struct reported_o
     const bool is_left = is_left_running(b, e, node);
     json_t *j = is_left ? left_running(e, node) : json_must(json_copy(e->last));
     json_set_value(j, "wanted", json_boolean(obstacle_is_wanted(b->state, b->cib, primitive)));
-    if (*json_field_text(j, "failure") && node->online && !report_has_history(b->cib, node, id))
+    if (*json_text_field(j, "failure") && node->online && !report_has_history(b->cib, node, id))
         forget_reported_failure(j);
     const bool was_active = was_resource_active(e);
     enum state_hold held = is_left ? HELD_RUNNING : HELD_NOT;

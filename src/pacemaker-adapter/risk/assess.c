@@ -389,7 +389,7 @@ static void judge_loss(const struct assessment *a, const struct outcome *o)
     /* Nothing stops, but Pacemaker would recover nothing until that node is fenced. */
     if (!has_groups && json_array_size(o->no_fencing) > 0)
         reason_add(a->warnings, (struct risk_reason){.kind = "fencing", .subject = o->lost->name},
-                   "%s", json_field_text(json_array_get(o->no_fencing, 0), "text"));
+                   "%s", json_text_field(json_array_get(o->no_fencing, 0), "text"));
 }
 
 static bool assess_loss(const struct assessment *a, const xmlNode *base, const struct cib_node *n)

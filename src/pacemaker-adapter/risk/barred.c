@@ -87,7 +87,7 @@ static void add_barred_note(const struct risk_view *view, const char *id, const 
     json_auto_t *reasons = json_must(json_array());
     reason_add_obstacle(reasons, view, r, n, &bar);
     const json_t *reason = json_array_get(reasons, 0);
-    const char *remedy = json_field_text(reason, "remedy");
+    const char *remedy = json_text_field(reason, "remedy");
     g_autofree char *failure = describe_failure_record(record, n);
     const struct cib_failures f = cib_read_failures(n->state, id);
     g_autofree char *count = f.count > 1 && f.count < CIB_INFINITY

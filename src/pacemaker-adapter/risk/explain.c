@@ -98,7 +98,7 @@ static bool withhold_remedies(json_t *reasons, size_t first)
 {
     bool had_one = false;
     for (size_t i = first; i < json_array_size(reasons); i++) {
-        had_one = had_one || *json_field_text(json_array_get(reasons, i), "remedy");
+        had_one = had_one || *json_text_field(json_array_get(reasons, i), "remedy");
         json_set_value(json_array_get(reasons, i), "remedy", json_null());
     }
     return had_one;

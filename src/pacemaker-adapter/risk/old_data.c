@@ -60,7 +60,7 @@ static void note_serving_primary(json_t *replicas, const struct cluster_snapshot
     if (json_object_get(json_object_get(known, "behind"), r->owner->name))
         json_set_value(known, "old_data",
                        json_pack("{s:s, s:s, s:I}", "node", r->owner->name, "from",
-                                 json_field_text(known, "primary"), "time", (json_int_t)now));
+                                 json_text_field(known, "primary"), "time", (json_int_t)now));
     json_set_text(known, "group", objects_group_id(snapshot->objects, snapshot->state, r->in));
     json_set_text(known, "primary", r->owner->name);
     json_set_value(known, "behind", list_nodes_behind(r, id));
@@ -74,7 +74,7 @@ static void note_drbd_resync(json_t *replicas, const struct cib_resource *r)
     const char *id = cib_attribute(r->xml, "id");
     const json_t *known = json_object_get(replicas, id);
     const struct cib_resource *former =
-        standby_find_instance(r->state, id, json_field_text(known, "primary"));
+        standby_find_instance(r->state, id, json_text_field(known, "primary"));
     if (former && former->role == CIB_UNPROMOTED && standby_has_drbd_data(r, DRBD_CONNECTED))
         json_object_del(json_object_get(known, "behind"), r->owner->name);
 }
@@ -82,7 +82,7 @@ static void note_drbd_resync(json_t *replicas, const struct cib_resource *r)
 static bool has_old_data_ended(const struct cluster_snapshot *snapshot, const char *id,
                                const json_t *old_data, int64_t now)
 {
-    const char *from = json_field_text(old_data, "from");
+    const char *from = json_text_field(old_data, "from");
     const int64_t age = now - json_integer_value(json_object_get(old_data, "time"));
     if (ABS(age) < SHORTEST_WARNING_S)
         return false;
@@ -164,16 +164,16 @@ void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *
         if (!old_data)
             continue;
         const struct cib_object *o =
-            objects_find(snapshot->objects, json_field_text(known, "group"));
+            objects_find(snapshot->objects, json_text_field(known, "group"));
         const struct risk_reason warning = {
             .kind = "old-data-promoted",
             .subject = id,
-            .node = find_replica_node(snapshot->state, json_field_text(old_data, "node")),
+            .node = find_replica_node(snapshot->state, json_text_field(old_data, "node")),
             .time = json_integer_value(json_object_get(old_data, "time")),
             .group = o ? o->group : NULL,
         };
         reason_add(warnings, warning,
                    "%s may lack the latest writes of %s: it was promoted with old data", id,
-                   json_field_text(old_data, "from"));
+                   json_text_field(old_data, "from"));
     }
 }

@@ -151,7 +151,7 @@ static void add_ban(json_t *reasons, const struct risk_view *view, const struct 
                            : cib_has(ban, "rsc", r->id)            ? NULL
                                                                    : group;
     const char *name = whole ? obstacle_element_name(whole) : obstacle_resource_name(r),
-               *user = json_field_text(json_object_get(origin, "author"), "user");
+               *user = json_text_field(json_object_get(origin, "author"), "user");
     g_autofree char *remedy = command_to_delete(view, id);
     struct risk_reason reason = {.kind = "constraint", .node = n, .remedy = remedy, .group = r->in};
     g_autoptr(GString) remarks = g_string_new(NULL);

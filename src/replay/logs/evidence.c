@@ -122,7 +122,7 @@ static json_t *read_incident_inputs(struct inquiry *q, const struct inputs *in)
 static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
 {
     const json_t *incident = q->incident;
-    const int64_t end_ms = *json_field_text(incident, "ended")
+    const int64_t end_ms = *json_text_field(incident, "ended")
                                ? q->began_ms + read_ms_field(incident, "duration_ms")
                                : INT64_MAX;
     const char *named = g_hash_table_lookup(q->ids, t.resource);
@@ -154,19 +154,19 @@ static void list_topics(struct inquiry *q)
     /* The first fault can be older than its first sign by as much as the bounds of the downtime differ. */
     const int64_t lead_ms =
         read_ms_field(incident, "max_downtime_ms") - read_ms_field(incident, "downtime_ms");
-    const char *cause = json_field_text(incident, "cause");
+    const char *cause = json_text_field(incident, "cause");
     struct topic whole = {
-        TOPIC_NODE, json_field_text(incident, json_object_get(incident, "node") ? "node" : "from"),
+        TOPIC_NODE, json_text_field(incident, json_object_get(incident, "node") ? "node" : "from"),
         "", .began_ms = q->began_ms, .ended_ms = q->began_ms};
     const char *failed = NULL;
     bool is_stopped = false; /* once the failed resource has stopped, a fencing has another cause */
     size_t i;
     json_array_foreach (json_object_get(incident, "steps"), i, step) {
-        const char *kind = json_field_text(step, "kind");
+        const char *kind = json_text_field(step, "kind");
         struct topic t = {strcmp(kind, "fail") == 0                   ? TOPIC_FAILURE
                           : strcmp(kind, "fence") == 0 && !is_stopped ? TOPIC_NODE
                                                                       : TOPIC_OPERATION,
-                          json_field_text(step, "node"), json_field_text(step, "resource"),
+                          json_text_field(step, "node"), json_text_field(step, "resource"),
                           .began_ms = q->began_ms + read_ms_field(step, "offset_ms")};
         t.ended_ms = t.began_ms + read_ms_field(step, "duration_ms");
         const int64_t reach_ms = (failed ? MIN(lead_ms, USUAL_REACH_MS) : lead_ms) +
@@ -188,7 +188,7 @@ static void list_topics(struct inquiry *q)
     whole.kind = TOPIC_FAILURE;
     whole.node = strcmp(cause, "fenced") == 0 ? whole.node : "";
     for (i = 0; !failed && (whole.resource = names[i]); i++)
-        if (log_text_find_name(json_field_text(incident, "summary"), names[i]))
+        if (log_text_find_name(json_text_field(incident, "summary"), names[i]))
             add_topic(q, whole, USUAL_REACH_MS);
 }
 

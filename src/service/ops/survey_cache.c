@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "incident/record.h"
 #include "service/ops/survey.h"
 
@@ -18,19 +19,13 @@ struct survey_reader {
     sd_event_source *timeout;
 };
 
-static const char *cached_text(const json_t *condition, const char *key)
-{
-    const char *text = json_string_value(json_object_get(condition, key));
-    return text ? text : "";
-}
-
 static const json_t *find_same_condition(const json_t *list, const json_t *wanted)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *each = json_array_get(list, i);
-        if (strcmp(cached_text(each, "kind"), cached_text(wanted, "kind")) == 0 &&
-            strcmp(cached_text(each, "node"), cached_text(wanted, "node")) == 0 &&
-            strcmp(cached_text(each, "subject"), cached_text(wanted, "subject")) == 0)
+        if (strcmp(json_text_field(each, "kind"), json_text_field(wanted, "kind")) == 0 &&
+            strcmp(json_text_field(each, "node"), json_text_field(wanted, "node")) == 0 &&
+            strcmp(json_text_field(each, "subject"), json_text_field(wanted, "subject")) == 0)
             return each;
     }
     return NULL;
@@ -40,7 +35,7 @@ static const json_t *find_same_condition(const json_t *list, const json_t *wante
 static int date_condition(json_t *condition, const json_t *earlier)
 {
     char now[INCIDENT_TIME_SIZE];
-    if (*cached_text(condition, "time"))
+    if (*json_text_field(condition, "time"))
         return 0;
     if (earlier)
         return json_object_set(condition, "time", json_object_get(earlier, "time"));
@@ -51,11 +46,12 @@ static int date_condition(json_t *condition, const json_t *earlier)
 /* Silence is no repair. A condition without a node depends on the answers of several. */
 static bool is_condition_unchecked(const struct survey *s, const json_t *condition)
 {
-    const char *node = cached_text(condition, "node");
+    const char *node = json_text_field(condition, "node");
     if (*node)
         return json_object_get(s->silent, node) != NULL;
     for (size_t i = 0; i < json_array_size(s->conditions); i++) {
-        if (strcmp(cached_text(json_array_get(s->conditions, i), "kind"), "disks-unchecked") == 0)
+        if (strcmp(json_text_field(json_array_get(s->conditions, i), "kind"), "disks-unchecked") ==
+            0)
             return true;
     }
     return false;

@@ -4,17 +4,12 @@
 #include <string.h>
 
 #include "agent/definition.h"
+#include "base/json_read.h"
 #include "base/text.h"
 #include "catalog/stock_agents.h"
 #include "model/json_text.h"
 #include "service/node/node_work.h"
 #include "service/ops/survey.h"
-
-static const char *survey_text(const json_t *o, const char *key)
-{
-    const char *text = json_string_value(json_object_get(o, key));
-    return text ? text : "";
-}
 
 /* ---- what the resources need ---- */
 
@@ -94,12 +89,12 @@ static void survey_add_resources(struct survey *s)
     const json_t *entry;
     size_t i;
     json_array_foreach (json_object_get(s->forecast, "groups"), i, entry) {
-        const char *standby = survey_text(entry, "would_run_on");
+        const char *standby = json_text_field(entry, "would_run_on");
         /* Where an instance runs already, it has its files. */
         if (*standby && survey_can_ask(model_node(survey_model(s), standby)) &&
             !json_is_true(json_object_get(entry, "promoted")) &&
-            strcmp(survey_text(entry, "outcome"), "continues") != 0)
-            survey_note_result(s, json_object_set(standbys, survey_text(entry, "id"),
+            strcmp(json_text_field(entry, "outcome"), "continues") != 0)
+            survey_note_result(s, json_object_set(standbys, json_text_field(entry, "id"),
                                                   json_object_get(entry, "would_run_on")));
     }
     const struct map *resources = model_objects(survey_model(s), OBJECT_RESOURCE);
@@ -133,18 +128,19 @@ void survey_report_files(struct survey *s)
     const json_t *need;
     size_t i;
     json_array_foreach (s->needs, i, need) {
-        const char *active = survey_text(need, "active"), *standby = survey_text(need, "standby");
-        const json_int_t here = survey_presence(s, active, survey_text(need, "name"));
-        const json_int_t there = survey_presence(s, standby, survey_text(need, "name"));
+        const char *active = json_text_field(need, "active"),
+                   *standby = json_text_field(need, "standby");
+        const json_int_t here = survey_presence(s, active, json_text_field(need, "name"));
+        const json_int_t there = survey_presence(s, standby, json_text_field(need, "name"));
         const char *silent = there == PRESENCE_UNKNOWN ? standby : active;
         if (here == PRESENCE_MISSING || here == PRESENCE_SKIPPED || there == PRESENCE_FOUND ||
             there == PRESENCE_SKIPPED)
             continue;
         if (here == PRESENCE_FOUND && there == PRESENCE_MISSING) {
             survey_warn(s, (struct service_condition){.kind = "missing-file",
-                                                      .subject = survey_text(need, "subject"),
+                                                      .subject = json_text_field(need, "subject"),
                                                       .node = standby,
-                                                      .text = survey_text(need, "text")});
+                                                      .text = json_text_field(need, "text")});
         } else if (!json_object_get(doubted, silent)) {
             survey_note_result(s, json_object_set_new(doubted, silent, json_true()));
             survey_doubt_files(s, silent);

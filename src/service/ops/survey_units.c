@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/unit_facts.h"
+#include "base/json_read.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "base/unit_note.h"
@@ -114,7 +115,7 @@ static bool is_unit_trigger(const json_t *units, const json_t *unit)
 /* A unit that is another resource runs because the cluster wants it to. */
 static bool runs_without_cluster(const struct unit_report *u, const json_t *unit)
 {
-    const char *name = unit_text(unit, "name");
+    const char *name = json_text_field(unit, "name");
     return !unit_is_down(unit) && !is_resource_up_on(u->resource, u->node) &&
            (strcmp(name, u->unit) == 0 || !json_object_get(u->index, name));
 }
@@ -123,11 +124,11 @@ static bool runs_without_cluster(const struct unit_report *u, const json_t *unit
 static bool note_stray_unit(const struct unit_report *u, const json_t *unit)
 {
     const struct resource *r = u->resource;
-    const char *name = unit_text(unit, "name");
+    const char *name = json_text_field(unit, "name");
     if (r->o.state != RESOURCE_OFFLINE || !runs_without_cluster(u, unit))
         return false;
-    _cleanup_free_ char *text =
-        text_format("%s is Offline, but %s is %s", r->o.name, name, unit_text(unit, "ActiveState"));
+    _cleanup_free_ char *text = text_format("%s is Offline, but %s is %s", r->o.name, name,
+                                            json_text_field(unit, "ActiveState"));
     _cleanup_free_ char *remedy = text_format("systemctl stop %s", shell_escaped(name));
     add_unit_note(u, NOTE_KIND_UNIT_ACTIVE, text, is_left_to_administrator(r) ? NULL : remedy);
     return true;
@@ -148,7 +149,7 @@ static void note_stray_units(const struct unit_report *u)
 /* "enabled-runtime" does not count: generators say that of a part which its unit pulls in. */
 static bool is_unit_enabled(const json_t *unit)
 {
-    return strcmp(unit_text(unit, "UnitFileState"), "enabled") == 0;
+    return strcmp(json_text_field(unit, "UnitFileState"), "enabled") == 0;
 }
 
 /* `systemctl disable` removes the unit's aliases. A running resource keeps the name that it was
@@ -179,7 +180,7 @@ static void note_enabled_alias(const struct unit_report *u, const char *id)
  * requires it along. */
 static void note_starting_unit(const struct unit_report *u, const json_t *unit)
 {
-    const char *name = unit_text(unit, "name"), *resource = u->resource->o.name;
+    const char *name = json_text_field(unit, "name"), *resource = u->resource->o.name;
     const bool is_enabled = is_unit_enabled(unit);
     const bool must_stop = is_unit_trigger(u->units, unit) && runs_without_cluster(u, unit);
     if (!is_enabled && !must_stop)
@@ -196,7 +197,7 @@ static void note_starting_unit(const struct unit_report *u, const json_t *unit)
 static void note_unit_report(const struct unit_report *u)
 {
     const json_t *first = json_array_get(u->units, 0);
-    const char *id = unit_text(first, "Id");
+    const char *id = json_text_field(first, "Id");
     note_hidden_crash(u);
     if (is_unit_enabled(first) && *id && strcmp(id, u->unit) != 0)
         note_enabled_alias(u, id);

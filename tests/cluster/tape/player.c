@@ -4,6 +4,7 @@
 
 #include "agent/scratch.h"
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "engine/pacemaker/internal.h"
 #include "service/batch.h"
 #include "service/load.h"
@@ -32,7 +33,7 @@ static int64_t taped_number(const json_t *o, const char *name)
 
 static const char *text_of_start(const char *name)
 {
-    return reported_text(json_object_get(json_array_get(lines, 0), "value"), name);
+    return json_text_field(json_object_get(json_array_get(lines, 0), "value"), name);
 }
 
 static void need_success(int result, const char *what)
@@ -184,7 +185,7 @@ static void play_taped_request(const json_t *request)
 {
     _cleanup_(buffer_fini) struct buffer bytes = {0};
     struct model_command in;
-    for (const char *hex = reported_text(request, "bytes"); hex[0] && hex[1]; hex += 2)
+    for (const char *hex = json_text_field(request, "bytes"); hex[0] && hex[1]; hex += 2)
         buffer_append(&bytes,
                       &(uint8_t){(uint8_t)strtoul((char[]){hex[0], hex[1], '\0'}, NULL, 16)}, 1);
     need_success(model_command_decode(bytes.data, bytes.size, &in), "decode a request");
@@ -278,7 +279,7 @@ int main(int argc, char *argv[])
     need_success(engine_pacemaker_create(&engine), "make the engine");
     json_array_foreach (lines, k, line) {
         advance_to_line(line);
-        play_taped_line(reported_text(line, "kind"), json_object_get(line, "value"));
+        play_taped_line(json_text_field(line, "kind"), json_object_get(line, "value"));
     }
     print_untaped_questions();
     need_success(batch_encode(&batch, options.model), "encode the objects");

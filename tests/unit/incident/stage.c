@@ -6,6 +6,7 @@
 #include <systemd/sd-id128.h>
 
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "base/text.h"
 #include "engine/pacemaker/adapter.h"
 #include "engine/pacemaker/causes.h"
@@ -148,7 +149,7 @@ static size_t index_of(const char *name)
 {
     size_t i = 0;
     while (i < json_array_size(list_of(name)) &&
-           strcmp(reported_text(json_array_get(list_of(name), i), "id"), name) != 0)
+           strcmp(json_text_field(json_array_get(list_of(name), i), "id"), name) != 0)
         i++;
     return i;
 }
@@ -293,7 +294,7 @@ static void play_loss(char *rest)
         property_set_text(&losses, id, rest && !is_late ? rest : "its process is gone"), 0);
     assert_int_equal(property_list_encode(&losses, &list), 0);
     const struct model_command in = {.kind = COMMAND_NOTE_LOSSES,
-                                     .object_id = reported_text(object_of(id), "node"),
+                                     .object_id = json_text_field(object_of(id), "node"),
                                      .number = is_late,
                                      .data = list.data,
                                      .size = list.size};
@@ -305,17 +306,17 @@ static void report_forecast(const char *leader)
     json_auto_t *f = forecast_describe(the.options.model, *leader ? leader : "node1", NULL);
     const json_t *g;
     size_t i;
-    report("%s \"%s\", %zu warnings", reported_text(f, "state"), reported_text(f, "detail"),
+    report("%s \"%s\", %zu warnings", json_text_field(f, "state"), json_text_field(f, "detail"),
            json_array_size(json_object_get(f, "warnings")));
     json_array_foreach (json_object_get(f, "groups"), i, g)
-        report("%s would run on \"%s\"%s%s", reported_text(g, "name"),
-               reported_text(g, "would_run_on"),
+        report("%s would run on \"%s\"%s%s", json_text_field(g, "name"),
+               json_text_field(g, "would_run_on"),
                json_is_true(json_object_get(g, "at_risk")) ? ", at risk" : "",
                json_is_true(json_object_get(g, "single_node")) ? ", single node" : "");
     if (forecast_add_conditions(the.options.model, f) < 0)
         abort();
     json_array_foreach (json_object_get(f, "conditions"), i, g)
-        report("%s: %s", reported_text(g, "kind"), reported_text(g, "text"));
+        report("%s: %s", json_text_field(g, "kind"), json_text_field(g, "text"));
 }
 
 /* Plays a step that has a name and then members of JSON. */

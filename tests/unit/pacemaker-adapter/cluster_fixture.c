@@ -258,7 +258,7 @@ void report_output_line(struct report_output *output, json_t *answer)
     c->has_answer = true;
     c->code = (uint32_t)json_integer_value(json_object_get(answer, "code"));
     free(c->reason);
-    c->reason = strdup(json_field_text(answer, "reason"));
+    c->reason = strdup(json_text_field(answer, "reason"));
     json_decref(c->result);
     c->result = json_incref(json_object_get(answer, "result"));
     json_decref(answer);

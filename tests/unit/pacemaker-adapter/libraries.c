@@ -444,7 +444,7 @@ static gboolean say_idle(gpointer unused)
 static gboolean deliver_event(int fd, GIOCondition condition, gpointer unused)
 {
     json_auto_t *e = json_loadf(events, JSON_DISABLE_EOF_CHECK, NULL);
-    const char *to = json_field_text(e, "to"), *kind = json_field_text(e, "kind");
+    const char *to = json_text_field(e, "to"), *kind = json_text_field(e, "kind");
     (void)fd, (void)condition, (void)unused;
     if (!e)
         return G_SOURCE_REMOVE;

@@ -51,7 +51,7 @@ static cs_error_t close_handle(uint64_t handle)
 static bool take_event(uint64_t handle)
 {
     return read(corosync.pipes[handle][0], &(char){0}, 1) == 1 &&
-           strcmp(json_field_text(corosync.event, "kind"), "lost") != 0;
+           strcmp(json_text_field(corosync.event, "kind"), "lost") != 0;
 }
 
 cs_error_t cmap_initialize(cmap_handle_t *ret)
@@ -144,8 +144,8 @@ cs_error_t cmap_track_delete(cmap_handle_t map, cmap_track_handle_t track)
 
 cs_error_t cmap_dispatch(cmap_handle_t map, cs_dispatch_flags_t flags)
 {
-    const char *key = json_field_text(corosync.event, "key");
-    const char *kind = json_field_text(corosync.event, "kind");
+    const char *key = json_text_field(corosync.event, "key");
+    const char *kind = json_text_field(corosync.event, "kind");
     const int32_t type = strcmp(kind, "add") == 0      ? CMAP_TRACK_ADD
                          : strcmp(kind, "delete") == 0 ? CMAP_TRACK_DELETE
                                                        : CMAP_TRACK_MODIFY;

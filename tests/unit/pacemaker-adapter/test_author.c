@@ -48,8 +48,8 @@ static void test_a_change_has_an_author(void **state)
     (void)state;
     for (size_t version = 0; version < ARRAY_SIZE(announcements); version++) {
         json_auto_t *author = announce(version, "crm_resource", 6, 7);
-        assert_string_equal(json_field_text(author, "node"), "node1");
-        assert_string_equal(json_field_text(author, "program"), "crm_resource");
+        assert_string_equal(json_text_field(author, "node"), "node1");
+        assert_string_equal(json_text_field(author, "program"), "crm_resource");
     }
 }
 
@@ -74,9 +74,9 @@ static void test_a_cib_names_the_last_author(void **state)
     for (size_t i = 0; i < ARRAY_SIZE(cibs); i++) {
         xmlDoc *d = parse(cibs[i].cib);
         json_t *author = author_of_cib(xmlDocGetRootElement(d));
-        assert_string_equal(json_field_text(author, "node"), "node1");
-        assert_string_equal(json_field_text(author, "program"), cibs[i].program);
-        assert_string_equal(json_field_text(author, "user"), "root");
+        assert_string_equal(json_text_field(author, "node"), "node1");
+        assert_string_equal(json_text_field(author, "program"), cibs[i].program);
+        assert_string_equal(json_text_field(author, "user"), "root");
         json_decref(author);
         xmlFreeDoc(d);
     }

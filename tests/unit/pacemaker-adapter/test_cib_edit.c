@@ -210,7 +210,7 @@ static void monitors_for_other_roles_stay(void **state)
            "<op id='top' name='monitor' interval='5s' role='Master'/>"
            "</operations></primitive></resources><constraints/>");
     properties_report_limits(report, c->snapshot.tree, &c->snapshot.state->resources[0]);
-    assert_string_equal(json_field_text(json_object_get(report, "common"), "IsAlivePollInterval"),
+    assert_string_equal(json_text_field(json_object_get(report, "common"), "IsAlivePollInterval"),
                         "10000");
     EXPECT(ERR_INVALID_PARAMETER, c, SET("a", "'operations':{'monitor-interval':5000}"));
     EXPECT(ERR_SUCCESS, c, SET("a", "'operations':{'monitor-interval':3000}"));

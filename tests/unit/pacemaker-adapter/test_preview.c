@@ -38,9 +38,9 @@ static void expect_preview(struct cluster *c, const char *request, const char *w
     assert_true(json_is_array(json_object_get(c->result, "actions")));
     json_array_foreach (json_object_get(c->result, "actions"), i, a) {
         g_string_append_printf(
-            found, "%s%s %s/%s %s>%s%s", i ? ", " : "", json_field_text(a, "action"),
-            json_field_text(a, "group"), json_field_text(a, "resource"), json_field_text(a, "from"),
-            json_field_text(a, "to"), json_is_true(json_object_get(a, "unasked")) ? "!" : "");
+            found, "%s%s %s/%s %s>%s%s", i ? ", " : "", json_text_field(a, "action"),
+            json_text_field(a, "group"), json_text_field(a, "resource"), json_text_field(a, "from"),
+            json_text_field(a, "to"), json_is_true(json_object_get(a, "unasked")) ? "!" : "");
     }
     assert_string_equal(found->str, wanted);
 }

@@ -130,7 +130,7 @@ static void expect_written(struct fixture *f, const struct model_command *in, co
     assert_int_equal(request_encode(f->m, 17, in, &line, NULL), 0);
     json_auto_t *request = json_loadb((char *)line.data, line.size, 0, NULL);
     json_auto_t *written = json_object();
-    const struct group *g = model_group(f->m, json_field_text(request, "object"));
+    const struct group *g = model_group(f->m, json_text_field(request, "object"));
     properties_translate_request(request, g && !property_find(&g->o.private_, "Pacemaker.kind"));
     for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
         json_object_set(written, fields[i], json_object_get(request, fields[i]));
@@ -377,7 +377,7 @@ static void values_of_all_formats_come_back(void **state)
         json_auto_t *request = json_loadb((char *)line.data, line.size, 0, NULL);
         g_autofree char *resources =
             g_strdup_printf(ANCHOR("web", PAIR("clusapi-private-Own", "%s")),
-                            json_field_text(json_object_get(request, "private"), "Own"));
+                            json_text_field(json_object_get(request, "private"), "Own"));
         fixture_fini(&f);
         start(&f, resources);
         const struct property *shown = property_find(&object_named(&f, "web")->private_, "Own");
@@ -504,7 +504,7 @@ static void a_service_of_protocol_1_finds_its_properties(void **state)
                 "'clusapi-PendingTimeout':'20000','clusapi-IsAlivePollInterval':'0',"
                 "'clusapi-RestartAction':'2','clusapi-RestartThreshold':'4294967295',"
                 "'clusapi-RestartPeriod':'4294967295'}");
-    assert_string_equal(json_field_text(remembered, "held"), "1");
+    assert_string_equal(json_text_field(remembered, "held"), "1");
     assert_null(json_object_get(remembered, "meta"));
 }
 

@@ -170,9 +170,9 @@ static void assert_outlook(GString *cib, int64_t now, const char *conf, const ch
     _cleanup_(free_outlook_snapshot) struct cluster_snapshot s = load_outlook_snapshot(cib, now);
     g_autofree char *assumption = NULL;
     json_auto_t *report = outlook_compute(&s, conf, &assumption);
-    assert_string_equal(json_field_text(report, "state"), "current");
-    assert_says(json_field_text(report, "detail"), detail);
-    assert_says(json_field_text(json_array_get(json_object_get(report, "groups"), 0), "summary"),
+    assert_string_equal(json_text_field(report, "state"), "current");
+    assert_says(json_text_field(report, "detail"), detail);
+    assert_says(json_text_field(json_array_get(json_object_get(report, "groups"), 0), "summary"),
                 summary);
 }
 

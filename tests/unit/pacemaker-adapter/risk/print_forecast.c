@@ -62,7 +62,7 @@ int main(int argc, char *argv[])
     for (size_t i = 0; i < json_array_size(groups); i++) {
         json_t *g = json_array_get(groups, i);
         json_set_text(g, "name",
-                      objects_find(snapshot.objects, json_field_text(g, "id"))->group->id);
+                      objects_find(snapshot.objects, json_text_field(g, "id"))->group->id);
     }
     objects_destroy(snapshot.objects);
     cib_state_destroy(snapshot.state);
