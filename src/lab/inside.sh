@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: MIT
-# Has what runs in the namespaces: the first processes of the lab and of a node, the fence agent, and the start of the daemons.
+# Has what runs in the namespaces: the first processes of the lab and of a node, and the start of the daemons.
 # shellcheck disable=SC2154 # clusport-lab sets the variables
 
 # The first process of the lab: does what the nodes' fence agent asks for.
@@ -53,47 +53,6 @@ answer() { # fifo result; the agent may have given up
     [ ! -p "$lab/$1" ] || echo "$2" 1<>"$lab/$1"
 }
 
-# The fence agent, in a node. Pacemaker writes NAME=VALUE lines to it.
-fence_agent() {
-    local line action='' node='' reply result
-    while read -r line; do
-        case $line in
-        action=*) action=${line#*=} ;;
-        nodename=*) node=${line#*=} ;;
-        esac
-    done
-    case $action in
-    metadata)
-        cat <<'XML'
-<?xml version="1.0"?>
-<resource-agent name="fence_lab" shortdesc="Switches nodes of clusport-lab off and on">
-  <longdesc>Asks the lab, outside the nodes, to kill or start a node.</longdesc>
-  <parameters/>
-  <actions>
-    <action name="off"/>
-    <action name="on" automatic="0"/>
-    <action name="reboot"/>
-    <action name="monitor"/>
-    <action name="metadata"/>
-  </actions>
-</resource-agent>
-XML
-        ;;
-    monitor) [ -p /run/lab/power ] ;;
-    *)
-        reply=reply.$HOSTNAME.$$
-        cd /run/lab || return
-        [ "$(<timing)" != cloud ] || sleep 60
-        mkfifo "$reply"
-        exec 3<>"$reply" # before the lab answers
-        echo "$HOSTNAME $reply $action ${node%%-*}" 1<>power # the lab knows nodes by their host names
-        read -r result <&3
-        rm "$reply"
-        return "$result"
-        ;;
-    esac
-}
-
 # The first process of a node.
 run_node() { # folder
     local pid folder
@@ -112,26 +71,12 @@ run_node() { # folder
     mkdir /run/lock /run/resource-agents /run/shared /run/local
     mount --bind "$lab/shared" /run/shared # with links, other users could not reach these two
     mount --bind "$1/local" /run/local
+    install -D -t /run/bin "$here/systemctl"
     install -d -o hacluster -g haclient /run/crm
     echo "$pid"
     exec >>"$1/log/boot" 2>&1
     mkfifo /run/init
     read -r _ <>/run/init # no process writes to it; bash reaps the orphans meanwhile
-}
-
-# Nodes have no systemd. This is what pcs asks of it.
-systemctl() { # command unit
-    case $1:${2-} in
-    is-active:pacemaker.service) pgrep -x pacemakerd >/dev/null ;;
-    is-active:corosync.service) pgrep -x corosync >/dev/null ;;
-    stop:pacemaker.service) stop_daemon pacemakerd ;;
-    stop:corosync.service) stop_daemon corosync ;;
-    is-*) return 1 ;;
-    esac
-}
-stop_daemon() { # name
-    pkill -TERM -x "$1" || return 0
-    wait_until 60 eval "! pgrep -x $1 >/dev/null"
 }
 
 # As after `pcs host auth`, which needs the password of a user.
@@ -146,7 +91,7 @@ run_pcsd() {
     # Otherwise pcsd searches for an RSA key, which can take minutes on a busy machine.
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$HOSTNAME" \
         -keyout /var/lib/pcsd/pcsd.key -out /var/lib/pcsd/pcsd.crt >>/var/log/boot 2>&1 || true
-    mount --bind "$self" /bin/systemctl
+    mount --bind /run/bin/systemctl /bin/systemctl # pcs does not search the PATH
     set -a
     . /etc/default/pcsd
     setsid /usr/share/pcsd/pcsd </dev/null >>/var/log/boot 2>&1 &

@@ -1,6 +1,6 @@
 lab_dir = pkglibexecdir / 'lab'
-install_data('adopt', 'clusport-lab', 'configuration.sh', 'embedded.sh', 'inside.sh', 'logs.sh',
-  'loss.sh', 'nodes.sh', 'physical-disk', 'supervise',
+install_data('adopt', 'clusport-lab', 'configuration.sh', 'embedded.sh', 'fence_lab', 'inside.sh',
+  'logs.sh', 'loss.sh', 'nodes.sh', 'physical-disk', 'supervise', 'systemctl',
   install_dir: lab_dir, install_mode: 'rwxr-xr-x')
 configure_file(input: 'installed.sh.in', output: 'installed.sh', install: true, install_dir: lab_dir, install_mode: 'rwxr-xr-x',
   configuration: {'prefix': prefix, 'own': pkglibexecdir, 'data': pkgdatadir, 'bin': prefix / get_option('bindir'),

@@ -28,7 +28,7 @@ enter() { # pid command...
 in_node() { # node command...
     local pid
     pid=$(pid_of "$lab/$1") || fail "$1 is off; 'clusport-lab start $1' starts it"
-    export CLUSPORT_SOCKET=$lab/$1/clusport.sock
+    export CLUSPORT_SOCKET=$lab/$1/clusport.sock PATH=/run/bin:$PATH
     [ ! -e "$lab/untidy" ] || export TZ=IST-5:30
     enter "$pid" "${@:2}"
 }
@@ -64,10 +64,10 @@ up() { # count
     check_machine
     create_folder src/pacemaker-adapter/clusport-pacemaker src/replication/clusport-corosync.so
     echo "Starting $1 node(s) with Corosync and Pacemaker in the lab '$name'"
-    ln -s "$self" "$lab/sbin/fence_lab"
     # The agents cover the installed ones in a node, and Pacemaker's user has to reach them, so links do not work.
     mv "$lab/agents/clusport" "$lab/agent-links"
     install -D -t "$lab/agents/clusport" "$lab"/agent-links/{.attend,.owned,*}
+    install -t "$lab/sbin" "$here/fence_lab"
     copy_agents
     install -d -m 1777 "$lab/shared"
     echo works >"$lab/fencing"
@@ -77,7 +77,7 @@ up() { # count
     write_configuration "$1"
     for ((i = 1; i <= $1; i++)); do
         node=$lab/node$i
-        install -d "$node"/{etc/{corosync,pacemaker},lib/{corosync,pcsd},log/{corosync,crmsh,pacemaker,pcsd}}
+        install -d "$node"/{etc/{corosync/uidgid.d,pacemaker},lib/{corosync,pcsd},log/{corosync,crmsh,pacemaker,pcsd}}
         install -d -m 1777 "$node/local"
         cp "$lab/corosync.conf" "$node/etc/corosync/"
         ln -s "$build" "$node/build"

@@ -79,6 +79,14 @@ class Administrators(Applications):
         self.administer(remedy)
         self.wait(self.nodes, "state=online", "resource", "mail")
 
+    def test_tools_see_the_running_cluster(self):
+        """crmsh 5 takes the CIB's file instead if systemctl says that Pacemaker is inactive."""
+        self.administer("crm resource meta queue set note from-crm")
+        self.assertIn("note=from-crm", self.administer("pcs config"))
+        shown = self.administer("sh -c 'crm configure show 2>&1'")
+        self.assertIn("note=from-crm", shown)
+        self.assertNotIn("not running", shown)
+
     def test_crm_reads_a_description_with_backslashes(self):
         for text in "C:\\", 'in "C:\\" only':
             self.clusport("node1", "resource", "set", "queue", f"Description={text}")

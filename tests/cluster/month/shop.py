@@ -39,18 +39,16 @@ CONFIGURATION = [
     "constraint colocation add db-ip with Promoted db-clone",
     "constraint order promote db-clone then start db-ip",
 ]
-# The controller asks for the metadata as hacluster, who may have no access to the source folder.
-# It would then ask again synchronously, and Pacemaker 2.1.5 misses the exit of other agents meanwhile.
 FENCE_AGENT = """request=$(cat)
-case $request$* in *metadata*) exec cat /usr/sbin/bmc.xml ;; esac
+case $request$* in *metadata*) echo action=metadata | /usr/sbin/fence_lab; exit ;; esac
 [ ! -e /run/local/fails.bmc.login ] || { cat /run/local/fails.bmc.login >&2; exit 1; }
 echo "$request" | /usr/sbin/fence_lab || exit
 case $request in *action=monitor*) exit 0 ;; esac
 while [ -e /run/local/waits.bmc.answer ]; do sleep 0.5; done"""
-# The lab's program also plays systemctl, through which pcs stops the cluster.
+# pcs stops the cluster through /bin/systemctl.
 ON_BOOT = f"""mkdir /run/booted 2>/dev/null || exit 0
 rm -f /run/local/state.*
-mount --bind {SOURCE}/tools/lab /bin/systemctl
+mount --bind /run/bin/systemctl /bin/systemctl
 for channel in alertmanager webhook; do
     setsid {NOTIFY} $channel --config {FOLDER}/notify >>/var/log/notify 2>&1 &
     echo $! >>/run/booted/notifiers
@@ -120,8 +118,6 @@ class Shop(Nodes):
         os.mkdir(f"{FOLDER}/agents/shop")
         for name in "app", "db":
             shutil.copy(f"{SOURCE}/tests/cluster/month/agent", f"{FOLDER}/agents/shop/{name}")
-        write(f"{FOLDER}/sbin/bmc.xml",
-              self.inside("node1", "sh", "-c", "echo action=metadata | /usr/sbin/fence_lab"))
         write_script(f"{FOLDER}/sbin/fence_bmc", FENCE_AGENT)
         self.set_quiet(QUIET_S)
         write_script(f"{FOLDER}/on-start", ON_BOOT)
