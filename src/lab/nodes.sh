@@ -135,19 +135,35 @@ switch_off() { # node cause
     end "$pid"
 }
 
+is_online_in_pacemaker() { # node
+    local state
+    state=$(in_node "$1" crm_mon --one-shot --output-as=xml 2>/dev/null) &&
+        grep -q '<current_dc present="true".* with_quorum="true"' <<<"$state" &&
+        grep -q "<node name=\"$(name_in_cluster "$1")\" .*online=\"true\".* pending=\"false\"" <<<"$state"
+}
+
 # The node and its clusportd see it as a member of a cluster with quorum and a DC. If the others fence it only now for its last failure,
 # it is started again. So are the nodes that start with it, because it may need their votes.
 is_member() { # node [companion...]
-    local state member each
+    local member each
     member=$(name_in_cluster "$1")
     for each; do
         if is_off "$lab/$each"; then boot "$each"; fi
     done
-    state=$(in_node "$1" crm_mon --one-shot --output-as=xml 2>/dev/null) &&
-        grep -q '<current_dc present="true".* with_quorum="true"' <<<"$state" &&
-        grep -q "<node name=\"$member\" .*online=\"true\".* pending=\"false\"" <<<"$state" &&
+    is_online_in_pacemaker "$1" &&
         ( (in_node "$1" clusport wait --for state=up node "$member" --timeout 5s) ||
             (in_node "$1" clusport wait --for state=paused node "$member" --timeout 0s) ) >/dev/null 2>&1
+}
+
+explain_absence() { # node
+    if is_online_in_pacemaker "$1"; then
+        echo "$1 is in a cluster with quorum, but its clusportd has not joined after $SECONDS s; 'clusport status' there says:"
+        (in_node "$1" timeout 20 clusport status) || true
+        tail -v -n 5 "$lab/$1/log/clusportd"
+    else
+        echo "Pacemaker on $1 is not in a cluster with quorum after $SECONDS s; the node's logs end with:"
+        tail -n 5 "$lab/$1"/log/{boot,clusportd,corosync/corosync.log,pacemaker/pacemaker.log}
+    fi
 }
 
 switch_on() { # node...
@@ -164,9 +180,7 @@ start() { # node...
     switch_on "$@"
     [ "$(<"$lab/timing")" = fast ] || local limit=400 period=2 # the wait for a DC, a new membership and a fencing may come first
     for node; do
-        wait_until $limit is_member "$node" "$@" ||
-            fail "$node is not in a cluster with quorum after $SECONDS s; its logs end with:"$'\n'"$(
-                tail -n 5 "$lab/$node"/log/{boot,clusportd,corosync/corosync.log,pacemaker/pacemaker.log} 2>&1)"
+        wait_until $limit is_member "$node" "$@" || fail "$(explain_absence "$node" 2>&1)"
         echo "$node is a member"
     done
 }
