@@ -11,7 +11,7 @@ import subprocess
 
 from callers import call, library
 from gated import AGENT, Gate, install_agent
-from harness import NoVerdict, until
+from harness import CLUSPORT, LIMIT, NoVerdict, until
 from listener import Listener
 from nodes import FOLDER, LAB, Nodes, lab, main, primitive
 from twins import GET_READ_ONLY, IO_PENDING, read_properties
@@ -150,7 +150,12 @@ class Long(Listening):
         self.listen("node1")
         with Gate("picky", "fails-on-node2"):
             self.step("clusport group online frail --wait")
-        self.step("clusport group move frail")
+        # A busy node may skip the pending state of a short stop. The group would then move while it is Offline.
+        with Gate("picky", "stop"):
+            move = self.spawn(["node1"], CLUSPORT, "group", "move", "frail", "--wait")
+            until(lambda: self.state("node1", "resource", "picky") == "OfflinePending", "the stop")
+        self.assertEqual(move.wait(LIMIT), 0)
+        self.check()
         self.assertEqual(self.moves("group/frail") + self.moves("resource/picky"), [])
 
     def test_hung_leader(self):
