@@ -82,6 +82,9 @@ class UnequalVotes(Site):
     lab_options = "--timing", "default"
 
     def test_leader_has_no_quorum(self):
+        # The healed cluster has two DCs for a moment. A late write of node1, which wanted to fence the
+        # others, can then mark one of them as expected down, and it is pending until it joins again.
+        self.addCleanup(lab, "kill", *self.nodes, check=True)
         self.add_application("db", "node2")
         self.inside("node1", "corosync-quorumtool", "-v", "3", "-n", "1")
         self.await_note("1 of 3 nodes can have quorum")
