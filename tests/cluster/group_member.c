@@ -10,6 +10,7 @@
 
 #include "base/macro.h"
 #include "replication/corosync/group.h"
+#include "support/threads.h"
 
 static const struct group_methods *methods;
 static struct group *group;
@@ -69,7 +70,7 @@ static void send_big(size_t size)
     if (!data)
         exit(1);
     memset(data, 'x', size);
-    while (r == -EAGAIN)
+    REPEAT_WHILE (r == -EAGAIN)
         r = methods->send(group, &(struct iovec){data, size}, 1);
     printf("sent %d\n", r);
     free(data);

@@ -41,7 +41,7 @@ test('judge-messages', files('test_forged_messages.py'), args: [meson.project_bu
 
 if has_corosync
   # Real Corosync nodes, without Pacemaker.
-  group_member = executable('group_member', 'group_member.c', dependencies: replication_dep)
+  group_member = executable('group_member', 'group_member.c', dependencies: [replication_dep, support_dep])
   test('replication-group', files('test_corosync_group.py'), args: [corosync_module, group_member], suite: 'plain',
     timeout: 120)
 endif

@@ -12,7 +12,7 @@ import tempfile
 import unittest
 from collections.abc import Iterator
 
-from harness import skip
+from harness import skip, until
 from namespaces import enter_namespaces
 from service import reap_orphans
 
@@ -64,8 +64,13 @@ class Loop:
     def __init__(self, image: str, flags: int = 0) -> None:
         with open("/dev/loop-control", "rb") as control, open(image, "r+b") as file:
             configuration = struct.pack("I56xI240x", file.fileno(), flags | AUTOCLEAR)
-            while not self.attach(fcntl.ioctl(control, LOOP_CTL_GET_FREE), configuration):
+
+            def take_free_device() -> bool:
+                if self.attach(fcntl.ioctl(control, LOOP_CTL_GET_FREE), configuration):
+                    return True
                 self.close()
+                return False
+            until(take_free_device, "a free loop device")
 
     def attach(self, number: int, configuration: bytes) -> bool:
         """Returns False if another program has just taken the device."""

@@ -61,11 +61,14 @@ def main():
         if thread.is_alive():
             sys.exit(f"a writer no longer succeeds: {[w['errors'] for w in written]}")
     with clusport.Cluster() as cluster:
+        deadline = time.monotonic() + PATIENCE
         while True:
             try:
                 cluster.set_value(KEY, "end", "end")
                 break
             except clusport.Error:  # a disk that was full is not known to have room yet
+                if time.monotonic() > deadline:
+                    raise
                 time.sleep(10 * REST)
     late = []
     watching.append(threading.Thread(target=watch, daemon=True,

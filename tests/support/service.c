@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "support/threads.h"
 
 #define READY_WAIT_MS 120000 /* SQLite waits 10 s for each lock that the system refuses */
 #define STOP_WAIT_MS 30000
@@ -243,7 +244,7 @@ static void start_remote(struct test_service *s)
               "--port", port, "--mapper-port", "0", "--log-level", "warning", NULL);
         _exit(1);
     }
-    while (!is_port_open(s->port))
+    REPEAT_WHILE (!is_port_open(s->port))
         if (s->remote_pid < 0 || waitpid(s->remote_pid, NULL, WNOHANG) != 0 || poll(NULL, 0, 5) < 0)
             give_up(s, "has no clusport-remote");
 }

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/syscall.h>
+#include <sys/times.h>
 #include <unistd.h>
 
 #define LONGEST_WAIT_MS 60000
@@ -27,9 +28,16 @@ void *join_pthread(pthread_t thread)
     return result;
 }
 
+/* Tests that freeze the time replace clock_gettime(), but not times(). */
+int64_t unfrozen_clock_ms(void)
+{
+    struct tms unused;
+    return (int64_t)times(&unused) * 1000 / sysconf(_SC_CLK_TCK);
+}
+
 void yield_or_abort(int64_t began_ms, const char *file, int line)
 {
-    if (clock_now_ms(CLOCK_MONOTONIC) - began_ms > LONGEST_WAIT_MS) {
+    if (unfrozen_clock_ms() - began_ms > LONGEST_WAIT_MS) {
         fprintf(stderr, "%s:%d: the wait does not end\n", file, line);
         abort();
     }
@@ -65,6 +73,7 @@ static bool other_threads_sleep(void)
 void await_sleep_of_other_threads(void)
 {
     /* One look is not enough: a thread may wake one that was looked at before, and go to sleep. */
-    for (int looks = 0; looks < 2; sched_yield())
+    int looks = 0;
+    REPEAT_WHILE (looks < 2)
         looks = other_threads_sleep() ? looks + 1 : 0;
 }

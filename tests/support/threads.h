@@ -14,10 +14,14 @@ void *join_pthread(pthread_t thread); /* returns the thread's result */
 /* Waits for another thread or process that announces nothing. Only a failure waits for the whole minute. */
 #define WAIT_WHILE(condition)                                                                      \
     do {                                                                                           \
-        const int64_t began_ms_ = clock_now_ms(CLOCK_MONOTONIC);                                   \
-        while (condition)                                                                          \
-            yield_or_abort(began_ms_, __FILE__, __LINE__);                                         \
+        REPEAT_WHILE (condition) {                                                                 \
+        }                                                                                          \
     } while (0)
+/* The same for a wait that has a body. */
+#define REPEAT_WHILE(condition)                                                                    \
+    for (const int64_t began_ms_ = unfrozen_clock_ms(); (condition);                               \
+         yield_or_abort(began_ms_, __FILE__, __LINE__))
+int64_t unfrozen_clock_ms(void);
 void yield_or_abort(int64_t began_ms, const char *file, int line);
 
 /* Returns when all other threads of the process sleep. It is not enough that one does: it might be waiting for a lock. */

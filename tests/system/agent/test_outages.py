@@ -164,8 +164,7 @@ class Outages(CommandTest):
         self.done("resource", "depend", "app", "ip")
         self.assertEqual(self.what_runs(), "")
         self.done("group", "online", self.group, "--wait")
-        while "# job " in (listed := self.what_runs()):  # a busy machine may still run the job
-            pass
+        listed = until(lambda: "# job " not in (now := self.what_runs()) and now, "the end of the job")
         names = re.findall(r"# (\w+) \(", listed)
         self.assertCountEqual(names, ["ip", "files", "app", "opaque"])
         self.assertLess(names.index("app"), names.index("ip"))

@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "support/rounds.h"
+#include "support/threads.h"
 
 /* A reader with many connections and long requests: root waits for a few of those, never for all. */
 
@@ -32,7 +33,7 @@ static void root_comes_first(void **state)
     _Atomic uint32_t *lists = make_counter(&client, &path);
     const char *const argv[] = {attacker, "crowd", service_socket(client.service), path, NULL};
     pid_t crowd = begin_as(&reader, argv);
-    while (atomic_load(lists) < 2 * CROWD)
+    REPEAT_WHILE (atomic_load(lists) < 2 * CROWD)
         assert_int_equal(kill(crowd, 0), 0);
     const uint32_t before = atomic_load(lists), calls = (uint32_t)test_rounds(20, 5000);
     for (uint32_t i = 0; i < calls; i++)

@@ -13,6 +13,7 @@
 #include "rpc/rpc_interface.h"
 #include "support/rounds.h"
 #include "support/service.h"
+#include "support/threads.h"
 #include "truth.h"
 
 /* The service, each call of its own made to fail. This program is its client, and never fails. */
@@ -108,14 +109,15 @@ static void supervised(void (*body)(void))
 /* Until the service takes changes again: a disk that did not work is tried in intervals. */
 static void settle(void)
 {
-    DWORD error;
+    bool is_settled = false;
     HKEY root = NULL;
-    do {
+    REPEAT_WHILE (!is_settled) {
         revive();
-        error = error_of(root || (root = GetClusterKey(cluster, KEY_ALL_ACCESS)));
+        DWORD error = error_of(root || (root = GetClusterKey(cluster, KEY_ALL_ACCESS)));
         if (error == ERROR_SUCCESS)
             error = ClusterRegSetValue(root, L"settled", REG_BINARY, (const BYTE *)"1", 1);
-    } while (truth_of(error) != TRUTH_DONE);
+        is_settled = truth_of(error) == TRUTH_DONE;
+    }
     ClusterRegCloseKey(root);
 }
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/events.h"
+#include "support/threads.h"
 
 #define GROUPS                                                                                     \
     (CLUSTER_CHANGE_GROUP_ADDED | CLUSTER_CHANGE_GROUP_DELETED | CLUSTER_CHANGE_GROUP_STATE)
@@ -78,7 +79,8 @@ static void *wait_to_the_end(void *argument)
 /* The service's list counts events too, if the port is on its machine. */
 static void await_listed_deliveries(HCHANGE port, ULONGLONG events)
 {
-    for (bool done = service_is_remote(); !done;) {
+    bool done = service_is_remote();
+    REPEAT_WHILE (!done) {
         CLUSPORT_PORT *ports;
         DWORD count;
         assert_ok(ClusportListPorts(cluster, &ports, &count));

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/cluster.h"
+#include "support/threads.h"
 
 #include <fcntl.h>
 #include <pthread.h>
-#include <sched.h>
 #include <stdatomic.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -106,10 +106,10 @@ static void threads_read_through_kills(void **state)
         threads[i] = start_pthread(read_on, &r);
     for (int round = 0; round < 4; round++) {
         /* Each thread gets an answer of this service, because a call gives up if three services die under it. */
-        for (int i = 0; i < 4; i++)
-            for (unsigned before = atomic_load(&r.answers[i]);
-                 atomic_load(&r.answers[i]) < before + 2;)
-                sched_yield();
+        for (int i = 0; i < 4; i++) {
+            const unsigned before = atomic_load(&r.answers[i]);
+            WAIT_WHILE(atomic_load(&r.answers[i]) < before + 2);
+        }
         service_restart(service);
     }
     atomic_store(&r.ended, true);
@@ -285,11 +285,12 @@ static void a_backup_is_restored(void **state)
     assert_ok(RestoreClusterDatabase(path, FALSE, NULL));
     HCLUSTER restored = NULL;
     HGROUP gone = NULL;
-    do { /* until the service has started again */
+    /* Waits until the service has started again. */
+    REPEAT_WHILE (!restored || gone || GetLastError() != ERROR_GROUP_NOT_FOUND) {
         CloseCluster(restored);
         restored = OpenCluster(NULL);
         gone = OpenClusterGroup(restored, L"unsaved");
-    } while (!restored || gone || GetLastError() != ERROR_GROUP_NOT_FOUND);
+    }
     assert_int_equal(service_pid(service), before);
     snprintf(file, sizeof(file), "%s/state/clusport.restored.db", service_folder(service));
     assert_int_equal(access(file, F_OK), -1);

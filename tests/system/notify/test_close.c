@@ -9,6 +9,7 @@
 #include "support/count.h"
 #include "support/events.h"
 #include "support/rounds.h"
+#include "support/threads.h"
 
 /* Closing: a port under its waiters, a cluster under its port, twice, and by stale handles. */
 
@@ -223,7 +224,7 @@ static void test_cluster_closed_under_waiters(void **state)
         for (int i = 0; i < WAITERS; i++)
             threads[i] = start_thread(waits_once, port);
         assert_true(CloseCluster(own_cluster));
-        while (delivered == 0) /* one of them ends with it */
+        REPEAT_WHILE (delivered == 0) /* one of them ends with it */
             for (int i = 0; i < WAITERS; i++)
                 delivered += WaitForSingleObject(threads[i], 1) == WAIT_OBJECT_0;
         assert_true(CloseClusterNotifyPort(port));

@@ -6,6 +6,7 @@
 #include "base/disk.h"
 #include "states.h"
 #include "support/local_files.h"
+#include "support/threads.h"
 
 /* While programs' changes are refused for lack of room, applications are monitored and restarted. */
 
@@ -50,7 +51,7 @@ static void no_room_stops_programs_only(void (*take_room)(void), void (*give_roo
     }
 
     give_room();
-    while ((error = write_value(key, written)) != ERROR_SUCCESS)
+    REPEAT_WHILE ((error = write_value(key, written)) != ERROR_SUCCESS)
         assert_int_equal(error, ERROR_DISK_FULL);
     ClusterRegCloseKey(key);
     CloseClusterNotifyPort(port);

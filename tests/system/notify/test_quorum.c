@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "support/events.h"
+#include "support/threads.h"
 
 /* A node of a Pacemaker cluster loses and regains quorum: its programs learn it at once, though nothing
  * is written to the history. */
@@ -26,8 +27,10 @@ static void poll_own(HCHANGE port, const char *kind)
 {
     CLUSPORT_NOTIFICATION *n;
     DWORD r;
+    const int64_t end_ms =
+        clock_now_ms(CLOCK_MONOTONIC) + EVENT_WAIT_MS; /* WAIT_WHILE() would yield */
     while ((r = ClusportGetNotification(port, 0, &n)) == WAIT_TIMEOUT)
-        ;
+        assert_true(clock_now_ms(CLOCK_MONOTONIC) < end_ms);
     assert_ok(r);
     assert_string_equal(n->pszKind, kind);
     ClusportFreeNotification(n);

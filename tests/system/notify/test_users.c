@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 
 #include "support/events.h"
+#include "support/threads.h"
 
 /* Programs of other users that mean harm. */
 
@@ -110,7 +111,7 @@ static void *wait_for_event(void *context)
 static void await_waiting(const struct waiter *w)
 {
     bool waits = false;
-    while (!waits) {
+    REPEAT_WHILE (!waits) {
         char path[64], text[16] = "";
         snprintf(path, sizeof(path), "/proc/self/task/%d/syscall",
                  (int)__atomic_load_n(&w->thread, __ATOMIC_ACQUIRE));
@@ -118,7 +119,6 @@ static void await_waiting(const struct waiter *w)
         waits = file && fgets(text, sizeof(text), file) && strtol(text, NULL, 10) == SYS_futex;
         if (file)
             fclose(file);
-        sched_yield();
     }
 }
 

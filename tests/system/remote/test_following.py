@@ -6,7 +6,6 @@ import collections
 import concurrent.futures
 import ctypes
 import os
-import select
 import signal
 import struct
 import subprocess
@@ -337,9 +336,11 @@ class Waiting(unittest.TestCase):
     def test_a_daemon_closes_all_descriptors(self):
         with subprocess.Popen([sys.executable, "-c", DAEMON], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as daemon:
             self.addCleanup(daemon.kill)
-            while daemon.poll() is None:
+
+            def has_ended_after_change():
                 change()
-                select.select([daemon.stdout], [], [], 0.05)
+                return daemon.poll() is not None
+            until(has_ended_after_change, "the end of the daemon")
             self.assertEqual((daemon.stdout.read(), daemon.returncode), ("untouched\n", 0))
 
 

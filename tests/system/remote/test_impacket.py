@@ -15,7 +15,7 @@ from unittest import mock
 
 import realm
 from client import ALTER, BIND, REQUEST, RESPONSE, SIGNS_HEADER
-from harness import BUILD, LIMIT, skip
+from harness import BUILD, LIMIT, skip, until
 
 try:
     from impacket.dcerpc.v5 import epm, rpcrt, transport
@@ -149,8 +149,11 @@ class Impacket(unittest.TestCase):
         self.assertEqual((event["result"], event["key"], event["filter"], event["name"]), (0, KEY, GROUP_ADDED, "web\0"))
 
         results = begin(waiter, "GetNotify", port=port)
-        while not select.select([waiter.get_rpc_transport().get_socket()], [], [], 0)[0]:  # the other connection may be faster
+
+        def unblock():
             self.assertEqual(call(other, "UnblockGetNotifyCall", port=port)["result"], 0)
+            return select.select([waiter.get_rpc_transport().get_socket()], [], [], 0)[0]
+        until(unblock, "the end of the call")  # the other connection may be faster
         self.assertNotEqual(results()["result"], 0)
 
     def test_unsigned_headers_are_refused(self):

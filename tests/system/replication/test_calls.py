@@ -84,9 +84,12 @@ class Calls(ClusterTest):
             function.argtypes = self.lib.ClusterGroupControl.argtypes
         vendor = "Example Machines".encode("utf-32-le")
         nodes = [self.lib.OpenClusterNode(self.cluster, f"node{i}") for i in (1, 2)]
-        while vendor not in out.raw:
+
+        def has_vendor():
             self.assertEqual(self.lib.ClusterNodeControl(nodes[1], None, GET_NODE_PROPERTIES, None, 0, out, len(out),
                                                          ctypes.byref(size)), 0)
+            return vendor in out.raw
+        until(has_vendor, "the vendor of node2")
         self.assertEqual(self.lib.ClusterNodeControl(nodes[0], None, GET_NODE_PROPERTIES, None, 0, out, len(out),
                                                      ctypes.byref(size)), 0)
         self.assertNotIn(vendor, out.raw[:size.value])

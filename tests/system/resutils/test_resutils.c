@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/cluster.h"
+#include "support/threads.h"
 
 #include <malloc.h>
-#include <sched.h>
 
 #include <windows.h>
 
@@ -370,8 +370,7 @@ static void test_tables(void **state)
 static DWORD WINAPI work(PCLUS_WORKER worker, LPVOID parameter)
 {
     SetEvent(parameter);
-    while (!ClusWorkerCheckTerminate(worker))
-        sched_yield();
+    WAIT_WHILE(!ClusWorkerCheckTerminate(worker));
     return 5;
 }
 
@@ -526,8 +525,7 @@ static void test_a_resource_that_is_deleted_meanwhile_is_skipped(void **state)
 
 static DWORD WINAPI note_end(PCLUS_WORKER worker, LPVOID has_ended)
 {
-    while (!ClusWorkerCheckTerminate(worker))
-        sched_yield();
+    WAIT_WHILE(!ClusWorkerCheckTerminate(worker));
     *(bool *)has_ended = true;
     return 0;
 }

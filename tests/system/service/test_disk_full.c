@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "service/retry.h"
+#include "support/threads.h"
 
 #define FILLER "/filler"
 
@@ -56,7 +57,7 @@ static void nothing_is_acknowledged_that_is_not_kept(void **state)
     assert_int_equal(value_code(&client, key, "kept"), 0);
     assert_int_equal(set_big_value(&client, key, name), ERR_DISK_FULL);
     assert_int_equal(unlink(filler), 0);
-    while ((code = set_big_value(&client, key, "after")) != 0)
+    REPEAT_WHILE ((code = set_big_value(&client, key, "after")) != 0)
         assert_int_equal(code, ERR_DISK_FULL);
     client_restart(&client);
     key = root_key(&client);
@@ -83,12 +84,10 @@ static void each_refusal_is_as_short_as_the_first(void **state)
     int64_t freed_ms = 0;
     for (unsigned i = 0; i < FULL_DISKS; i++) {
         fill_disk_with(filler);
-        while (set_big_value(&client, key, "refused") == 0)
-            ;
+        WAIT_WHILE(set_big_value(&client, key, "refused") == 0);
         assert_int_equal(unlink(filler), 0);
         freed_ms = clock_now_ms(CLOCK_MONOTONIC);
-        while (set_big_value(&client, key, "accepted") != 0)
-            ;
+        WAIT_WHILE(set_big_value(&client, key, "accepted") != 0);
     }
     assert_true(clock_now_ms(CLOCK_MONOTONIC) - freed_ms < LONGEST_MS);
     client_stop(&client);

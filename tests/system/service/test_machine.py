@@ -386,8 +386,8 @@ class Life(CliTest):
         for _ in range(6):
             pid = int(self.service("MainPID"))
             os.kill(pid, signal.SIGKILL)
-            while int(self.service("MainPID")) in (0, pid):
-                self.assertNotEqual(self.service("ActiveState"), "failed")
+            until(lambda: int(self.service("MainPID")) not in (0, pid),
+                  lambda: f"a new process; the unit is {self.service('ActiveState')}")
             self.done("wait", "--for", "service", "--timeout", "30s")
         self.assertEqual(machine.systemctl("is-active", "clusportd.socket").stdout.strip(), "active")
         m.shut_down()

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/service_client.h"
+#include "support/threads.h"
 
 #include <fcntl.h>
 #include <sys/mount.h>
@@ -16,7 +17,7 @@ static char *state_folder(const struct client *client)
 static void wait_accepted(struct client *client, const char *name)
 {
     uint32_t code;
-    while ((code = create_group_code(client, name)) != 0)
+    REPEAT_WHILE ((code = create_group_code(client, name)) != 0)
         assert_int_equal(code, ERR_IO_DEVICE);
 }
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <fcntl.h>
-#include <sched.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -13,6 +12,7 @@
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 /* Checks when a start counts as being in vain, under a frozen clock. */
 
@@ -43,11 +43,9 @@ static pid_t spawn_script(const char *script, char *const *environment)
 
 static void await_program(pid_t pid, const char *name)
 {
-    struct proc_stat st;
-    do {
+    struct proc_stat st = {0};
+    REPEAT_WHILE (strcmp(st.name, name) != 0)
         assert_true(proc_read_stat(pid, &st));
-        sched_yield();
-    } while (strcmp(st.name, name) != 0);
 }
 
 /* Starts a shell whose child runs `sleep` or `tail`. The test's folder is the id of the resource. */
@@ -116,8 +114,7 @@ static void await_monitor(uint64_t looks)
     assert_int_equal(the.monitors, before + 1);
     while (kill(the.monitor, 0) == 0) /* until it is reaped */
         assert_true(sd_event_run(the.f->loop, 30000000) > 0);
-    while (count_threads() > threads) /* until the search for its processes has ended */
-        sched_yield();
+    WAIT_WHILE(count_threads() > threads); /* until the search for its processes has ended */
     take_events(the.f);
 }
 

@@ -11,6 +11,7 @@
 #include "fixture.h"
 #include "support/log_record.h"
 #include "support/test.h"
+#include "support/threads.h"
 #include "support/wrap.h"
 
 #define EARLIER_BOOT "11111111-1111-1111-1111-111111111111"
@@ -86,8 +87,7 @@ static void test_earlier_boots_are_removed_and_links_not_followed(void **state)
     assert_return_code(rename(boot, path), errno);
 
     assert_int_equal(scratch_prepare(f->state_dir, &scratch), 0);
-    while (access(path, F_OK) == 0) /* the test's time limit ends it */
-        sched_yield();
+    WAIT_WHILE(access(path, F_OK) == 0);
     assert_int_equal(access(outside, F_OK), 0);
     assert_int_equal(access(scratch, W_OK), 0);
 }
@@ -113,8 +113,7 @@ static void test_folders_of_the_user_stay(void **state)
     make("%s", path);
     assert_int_equal(scratch_prepare(home, &of_home), 0);
     assert_int_equal(scratch_prepare(work, &of_work), 0);
-    while (access(path, F_OK) == 0) /* the test's time limit ends it */
-        sched_yield();
+    WAIT_WHILE(access(path, F_OK) == 0);
     for (size_t i = 0; i < ARRAY_SIZE(kept); i++) {
         struct stat st;
         snprintf(path, sizeof(path), kept[i], f->folder);

@@ -12,6 +12,7 @@
 #include "shipped.h"
 #include "support/service.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 /* The types that are shipped, by their own definition files. */
 
@@ -160,9 +161,8 @@ static void remove_other_disk(const struct agent_fixture *f)
     char command[400];
 
     remove_loop(TAKE_PTR(other_device));
-    snprintf(command, sizeof(command), "while losetup -j %s/other | grep -q .; do :; done",
-             f->folder);
-    assert_int_equal(system(command), 0);
+    snprintf(command, sizeof(command), "losetup -j %s/other | grep -q .", f->folder);
+    WAIT_WHILE(system(command) == 0);
 }
 
 static int disk_teardown(void **state)
@@ -192,7 +192,7 @@ static pid_t start_user_of(const char *folder)
             execlp("sleep", "sleep", "1000", NULL);
         _exit(127);
     }
-    while (!uses_folder(user, folder))
+    REPEAT_WHILE (!uses_folder(user, folder))
         assert_int_equal(waitpid(user, NULL, WNOHANG), 0);
     return user;
 }
@@ -400,8 +400,8 @@ static void test_disk_that_has_just_left(void **state)
     if (!other_device)
         skip();
     snprintf(label, sizeof(label), "LABEL=%s", disk_label(f));
-    snprintf(command, sizeof(command), "until findfs %s >/dev/null 2>&1; do :; done", label);
-    assert_int_equal(system(command), 0);
+    snprintf(command, sizeof(command), "findfs %s >/dev/null 2>&1", label);
+    WAIT_WHILE(system(command) != 0);
     remove_other_disk(f);
     path_in(f, "mounted", disk_folder);
     set(f, "Device", label);

@@ -7,6 +7,7 @@
 #include "base/proc.h"
 #include "base/silence.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 #define ODD_NAME "a) Z 1 (b"
 
@@ -65,7 +66,7 @@ static unsigned count_ticks_until_hung(pid_t pid)
 {
     struct silence s = {0};
     unsigned count = 0;
-    while (!silence_tick(&s, pid))
+    REPEAT_WHILE (!silence_tick(&s, pid))
         count++;
     return count;
 }

@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 
 #include "support/count.h"
+#include "support/threads.h"
 
 int commands;
 unsigned ready_count, answer_count, quorum_count;
@@ -177,7 +178,7 @@ void expect_answers(struct engine_fixture *f, const char *lines, unsigned count,
 
 void await_command(struct engine_fixture *f)
 {
-    while (poll(&(struct pollfd){.fd = commands, .events = POLLIN}, 1, 0) == 0)
+    REPEAT_WHILE (poll(&(struct pollfd){.fd = commands, .events = POLLIN}, 1, 0) == 0)
         assert_true(sd_event_run(f->loop, 1000) >= 0);
 }
 

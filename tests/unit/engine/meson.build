@@ -1,5 +1,5 @@
 with_engine = declare_dependency(sources: 'engine_fixture.c', dependencies: support_dep)
-with_adapter = declare_dependency(sources: 'adapter_fixture.c', dependencies: with_engine)
+with_adapter = declare_dependency(sources: 'adapter_fixture.c', dependencies: [with_engine, support_dep])
 with_failover = declare_dependency(sources: 'failover_fixture.c', dependencies: model_fixture)
 with_mirror = declare_dependency(sources: 'mirror_fixture.c', dependencies: [model_fixture, jansson_dep])
 

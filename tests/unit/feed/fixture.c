@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "fixture.h"
+#include "support/threads.h"
 
 #include <fcntl.h>
-#include <sched.h>
 
 struct feed_writer *writer;
 struct feed *feed;
@@ -73,14 +73,13 @@ void await_in_futex(pid_t pid)
 {
     char path[64], text[256];
     snprintf(path, sizeof(path), "/proc/%d/syscall", (int)pid);
-    for (;;) {
+    bool waits = false;
+    REPEAT_WHILE (!waits) {
         _cleanup_close_ int fd = open(path, O_RDONLY);
         assert_true(fd >= 0);
         ssize_t n = read(fd, text, sizeof(text) - 1);
         assert_true(n >= 0);
         text[n] = '\0';
-        if (strtol(text, NULL, 10) == 202 /* futex on x86-64 */ || strncmp(text, "98 ", 3) == 0)
-            return;
-        sched_yield();
+        waits = strtol(text, NULL, 10) == 202 /* futex on x86-64 */ || strncmp(text, "98 ", 3) == 0;
     }
 }

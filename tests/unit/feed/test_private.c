@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <pthread.h>
-#include <sched.h>
 #include <semaphore.h>
 #include <stdatomic.h>
 #include <sys/syscall.h>
 
 #include "fixture.h"
+#include "support/threads.h"
 
 /* A private feed, and how its waiting threads use the supply. */
 
@@ -35,8 +35,7 @@ static void start_waiting(struct waiting_thread *t)
 
 static void await_sleep(const struct waiting_thread *t)
 {
-    while (feed->sleeping == 0 && t->result == 1)
-        sched_yield();
+    WAIT_WHILE(feed->sleeping == 0 && t->result == 1);
     assert_int_equal(t->result, 1);
     await_in_futex(t->id);
 }
@@ -68,7 +67,7 @@ static void test_each_reason_ends_a_wait_on_a_private_feed(_unused_ void **state
     feed_set_quorum(writer, false);
     expect_woken(&t);
     start_waiting(&t);
-    for (; t.result == 1; sched_yield())
+    REPEAT_WHILE (t.result == 1)
         feed_wake_local(feed);
     expect_woken(&t);
     assert_int_equal(feed->sleeping, 0);
@@ -137,8 +136,7 @@ static void test_a_supply_publishes_for_the_threads_that_do_not_attend(_unused_ 
 
     s.result = 0;
     start_waiting(&first);
-    while (s.attends < 3 && first.result == 1)
-        sched_yield();
+    WAIT_WHILE(s.attends < 3 && first.result == 1);
     assert_int_equal(feed_wait(feed, feed_ticket(feed), 1, &past), -ETIMEDOUT);
     assert_true(s.attends == 3 && s.resumes == 2);
     start_waiting(&second);
@@ -168,8 +166,7 @@ static void test_a_single_thread_attends_and_leaves_silently(_unused_ void **sta
     assert_int_equal(feed_create_private(RING, &s.supply, &writer, &feed), 0);
     for (unsigned round = 1; round <= 2; round++) {
         start_waiting(&t);
-        while (s.attends < round && t.result == 1)
-            sched_yield();
+        WAIT_WHILE(s.attends < round && t.result == 1);
         feed_wake_local(feed);
         expect_woken(&t);
     }

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 
 #include "fixture.h"
+#include "support/threads.h"
 
 static void a_wait_ends_at_its_deadline(_unused_ void **state)
 {
@@ -67,8 +68,7 @@ static void the_kernel_wakes_only_interested_waiters(_unused_ void **state)
         await_in_futex(waiters[1]);
         uint32_t before = atomic_load(&counts[0]);
         publish(r, CHANGE_NODE_STATE, 0);
-        while (atomic_load(&counts[0]) == before)
-            sched_yield();
+        WAIT_WHILE(atomic_load(&counts[0]) == before);
     }
     /* No thread waits for more than a second without a look. */
     const unsigned seconds = (unsigned)(clock_deadline(0).tv_sec - begun.tv_sec);
@@ -158,9 +158,8 @@ static void a_thread_moved_to_another_futex_is_woken(_unused_ void **state)
     struct waiting_room d = {.lock = PTHREAD_MUTEX_INITIALIZER, .feed = feed};
     assert_int_equal(feed_waiters_init(&d.waiters), 0);
     assert_int_equal(pthread_create(&thread, NULL, wait_until_end, &d), 0);
-    while (syscall(SYS_futex, &d.feed->wake->sequence, FUTEX_REQUEUE, 0, (void *)(intptr_t)INT_MAX,
-                   &elsewhere, 0) == 0)
-        sched_yield();
+    WAIT_WHILE(syscall(SYS_futex, &d.feed->wake->sequence, FUTEX_REQUEUE, 0,
+                       (void *)(intptr_t)INT_MAX, &elsewhere, 0) == 0);
     pthread_mutex_lock(&d.lock);
     d.end = true;
     feed_wake_waiters(&d.waiters, &d.lock);

@@ -23,6 +23,6 @@ foreach name, t : {
     wraps += '-Wl,--wrap=' + function
   endforeach
   test(name, executable(program, sources, c_args: ['-DCLUSAPI_NO_WCHAR_CHECK', t.get('flags', [])], link_args: wraps,
-    include_directories: clusapi_include, dependencies: [t.get('needs', []), change_dep, base_dep, cmocka_dep, threads_dep]),
+    include_directories: clusapi_include, dependencies: [t.get('needs', []), change_dep, support_dep, threads_dep]),
     suite: 'unit', timeout: 30)
 endforeach

@@ -11,6 +11,7 @@
 #include "lib/notify_port.h"
 #include "support/count.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 #define WAIT_MS 20000 /* only a failure waits so long */
 
@@ -145,7 +146,8 @@ static void test_a_change_just_before_the_thread_waits_is_noticed(_unused_ void 
 static void await_stop(void)
 {
     sem_post(&round_is_over);
-    for (bool stops = false; !stops; sched_yield()) {
+    bool stops = false;
+    REPEAT_WHILE (!stops) {
         pthread_mutex_lock(&session.events.lock);
         stops = session.events.stop;
         pthread_mutex_unlock(&session.events.lock);
@@ -161,7 +163,8 @@ static void test_a_stop_just_before_the_thread_waits_is_noticed(_unused_ void **
 
 static void await_wait_of_thread(void)
 {
-    for (bool waits = false; !waits; sched_yield()) {
+    bool waits = false;
+    REPEAT_WHILE (!waits) {
         pthread_mutex_lock(&session.events.lock);
         waits = session.events.waiters.list;
         pthread_mutex_unlock(&session.events.lock);

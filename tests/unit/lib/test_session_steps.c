@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 /* Which addresses a session tries, which calls it repeats, and how long it waits, when a service fails at a given step. */
-#include <sched.h>
 
 #include "base/clock.h"
 #include "base/error.h"
@@ -8,6 +7,7 @@
 #include "scripted_nodes.h"
 #include "support/count.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 #define UNAVAILABLE ERR_RPC_S_SERVER_UNAVAILABLE
 #define CALL_FAILED ERR_RPC_S_CALL_FAILED
@@ -225,8 +225,7 @@ static void start_latecomers(void)
     for (size_t i = 0; i < ARRAY_SIZE(latecomers); i++)
         assert_int_equal(pthread_create(&latecomers[i].thread, NULL, attach_late, &latecomers[i]),
                          0);
-    while (script.waiting_threads < (int)ARRAY_SIZE(latecomers))
-        sched_yield();
+    WAIT_WHILE(script.waiting_threads < (int)ARRAY_SIZE(latecomers));
 }
 
 /* A refusal that began before a thread's call may be out of date, so one of the threads tries again. */

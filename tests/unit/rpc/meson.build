@@ -1,5 +1,4 @@
-rounds = files('../../support/rounds.c')
-echo_server = [files('echo_server.c', 'raw_client.c'), rounds]
+echo_server = files('echo_server.c', 'raw_client.c')
 strict = [no_memory_dep, checked_locks_dep]
 
 foreach name, t : {
@@ -9,7 +8,7 @@ foreach name, t : {
   'forms': {'needs': strict},
   'login': {'needs': strict, 'link': ['-Wl,--wrap=dlopen', '-Wl,--export-dynamic']},
   'multiplexer': {'suite': 'threads'},
-  'ndr': {'sources': rounds},
+  'ndr': {},
   'rpc': {'sources': echo_server, 'suite': 'threads'},
   'server': {'sources': 'raw_client.c', 'needs': strict},
   'transports': {'needs': strict},
@@ -17,6 +16,6 @@ foreach name, t : {
 }
   test(name == 'rpc' ? name : 'rpc-' + name,
     executable('test_' + name, 'test_' + name + '.c', t.get('sources', []), link_args: t.get('link', []),
-      dependencies: [rpc_server_dep, cmocka_dep, t.get('needs', [])]),
+      dependencies: [rpc_server_dep, support_dep, t.get('needs', [])]),
     suite: ['unit', t.get('suite', [])], timeout: 60)
 endforeach

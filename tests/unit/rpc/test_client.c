@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MIT */
 #include <pthread.h>
-#include <sched.h>
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 
@@ -13,6 +12,7 @@
 #include "rpc/transport.h"
 #include "support/no_memory.h"
 #include "support/test.h"
+#include "support/threads.h"
 
 /* These tests check the errors that a program gets when the service misbehaves. Whether it repeats a request depends on the
  * error. The answers of each connection are written before the client asks. */
@@ -275,8 +275,7 @@ static void test_more_threads_than_connections(_unused_ void **state)
         assert_int_equal(rpc_client_connect(&o, &client), 0);
         for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
             assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, NULL), 0);
-        while (connections < 1 + 64)
-            sched_yield();
+        WAIT_WHILE(connections < 1 + 64);
         if (is_closed)
             rpc_client_close(client);
         for (size_t i = 0; i < ARRAY_SIZE(threads); i++) {
@@ -298,8 +297,7 @@ static void test_idle_connections_are_used_again(_unused_ void **state)
         pthread_t threads[2];
         for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
             assert_int_equal(pthread_create(&threads[i], NULL, ask_in_thread, NULL), 0);
-        while (made < 3)
-            sched_yield();
+        WAIT_WHILE(made < 3);
         for (unsigned i = 1; i < 3; i++) { /* both threads have asked before one gets its answer */
             uint8_t got[1000];
             for (ssize_t n = 0; n < 24 || got[n - 24 + 2] != PDU_REQUEST || got[n - 24] != 5;)

@@ -3,7 +3,6 @@
 #include <linux/fuse.h>
 #include <netinet/in.h>
 #include <poll.h>
-#include <sched.h>
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
@@ -13,6 +12,7 @@
 #include "echo_server.h"
 #include "support/connect.h"
 #include "support/count.h"
+#include "support/threads.h"
 
 /* Descriptors that programs send without being asked: the server has to close them all. */
 
@@ -237,7 +237,7 @@ static void send_unclosable(int fd)
     _cleanup_close_ int before = connect_client(0);
 
     expect_closed(fd, MAX_SENT);
-    while (count_of("task") < 298) {
+    REPEAT_WHILE (count_of("task") < 298) {
         _cleanup_close_ int connection = connect_only();
         send_many(connection, name_request(), fd, fd, MAX_SENT);
         assert_int_equal(hear(connection), ENDED);
@@ -270,16 +270,14 @@ static void test_descriptors_that_cannot_be_closed(_unused_ void **state)
         send_unclosable(open(path, O_RDONLY | O_CLOEXEC));
         assert_int_equal(write(sent[1], &byte, 1), 1);
         assert_int_equal(read(ended[0], &byte, 1), 0);
-        while (!is_welcome())
-            sched_yield();
+        WAIT_WHILE(!is_welcome());
         _exit(0);
     }
     close(sent[1]);
     assert_int_equal(read(sent[0], &byte, 1), 1);
     expect_served();
     expect_closed(-1, MAX_SENT);
-    while (count_of("fd") > before)
-        sched_yield();
+    WAIT_WHILE(count_of("fd") > before);
 
     kill(program, SIGKILL);
     assert_int_equal(waitpid(program, &status, 0), program);

@@ -4,7 +4,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sched.h>
 #include <sys/resource.h>
 
 #include "base/error.h"
@@ -12,6 +11,7 @@
 #include "raw_client.h"
 #include "rpc/server_internal.h"
 #include "support/no_memory.h"
+#include "support/threads.h"
 
 static struct {
     sd_event *loop;
@@ -106,8 +106,8 @@ static int tear_down(_unused_ void **state)
                               map_count(f.server->associations) == 0));
     rpc_server_destroy(f.server);
     sd_event_unref(f.loop);
-    while (open_descriptors() > f.descriptors) /* a thread closes connections with unread bytes */
-        sched_yield();
+    WAIT_WHILE(open_descriptors() >
+               f.descriptors); /* a thread closes connections with unread bytes */
     return 0;
 }
 

@@ -11,7 +11,7 @@ endforeach
 service_stage = executable('stage', 'stage/calls.c', 'stage/failures.c', 'stage/stage.c',
   'stage/stand_ins.c', 'stage/texts.c',
   objects: clusportd.extract_all_objects(recursive: false), c_args: service_args, link_args: stage_args,
-  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep, no_memory_dep, frozen_system_clock_dep])
+  include_directories: [include_dir, tests_include], dependencies: [service_needs, sqlite_dep, support_dep, no_memory_dep, frozen_system_clock_dep])
 foreach name : ['objects', 'controls', 'registry', 'ports', 'pipeline', 'start', 'history', 'failures']
   test('service-scenarios-' + name, play, args: [play_args, files('scenarios' / name + '.txt')], depends: service_stage,
     suite: 'unit', timeout: 120)

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <sched.h>
 #include <signal.h>
 #include <sqlite3.h>
 #include <stdarg.h>
@@ -20,6 +19,7 @@
 #include "service/pipeline_internal.h"
 #include "service/shutdown.h"
 #include "support/no_memory.h"
+#include "support/threads.h"
 #include "unit/journal/unseal.h"
 
 #define MAX_WORDS 24
@@ -237,8 +237,7 @@ WRAP(bool, worker_abandon, struct worker *w, unsigned patience_s)
 /* The kernel does not know the scenario's clock, by which no device hangs. */
 WRAP(bool, timed_read_await, struct timed_read *r, void *ret)
 {
-    while (!__real_timed_read_await(r, ret))
-        sched_yield();
+    WAIT_WHILE(!__real_timed_read_await(r, ret));
     return true;
 }
 
