@@ -325,7 +325,7 @@ static void test_a_sleeping_thread_can_be_cancelled(void **state)
     void *result = NULL;
     atomic_bool has_begun = false;
     pthread_t thread = start_pthread(sleep_for_ever, &has_begun);
-    WAIT_WHILE(!has_begun);
+    WAIT_WHILE(!atomic_load(&has_begun));
     await_sleep_of_other_threads();
     assert_int_equal(pthread_cancel(thread), 0);
     assert_int_equal(pthread_timedjoin_np(thread, &result, &(struct timespec){time(NULL) + 20, 0}),
