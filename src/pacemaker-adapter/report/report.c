@@ -428,6 +428,17 @@ static bool is_to_explain(const struct report_builder *b, const struct cib_resou
     return e && e->is_missing && !e->is_explained;
 }
 
+/* Returns whether a change of one group can show in another, whose stop may wait for an unmanaged resource. */
+static bool may_have_blocked_stop(const struct cluster_state *s)
+{
+    bool has_unmanaged = false, has_stop = false;
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        has_unmanaged |= !r->managed;
+        has_stop |= r->managed && !r->wanted && r->owner;
+    }
+    return has_unmanaged && has_stop;
+}
+
 static void report_touched_objects(struct report_builder *b)
 {
     const struct cluster_state *s = b->state;
@@ -503,7 +514,7 @@ json_t *report_state(struct reported_objects *all, const struct cluster_state *s
     compare_configuration(&b);
     report_plan_explanations(&b);
     if (s->is_update && !all->is_whole && !all->has_failover && !all->rebuilt_by &&
-        !all->is_probing)
+        !all->is_probing && !may_have_blocked_stop(s))
         report_touched_objects(&b);
     else
         report_all_objects(&b);

@@ -29,7 +29,8 @@ if has_adapter
   test('pacemaker-updates', files('test_states.py'), args: [check_updates, 'RandomCibs.test_updates_agree_with_a_whole_read'],
     suite: 'plain', timeout: 60)
   test('pacemaker-cib_update', check_updates,
-    args: files('../../fuzz/seeds/cib/failed.xml', '../../fuzz/seeds/cib/group.xml',
+    args: files('../../fuzz/seeds/cib/blocked_stop.xml',
+      '../../fuzz/seeds/cib/failed.xml', '../../fuzz/seeds/cib/group.xml',
       '../../fuzz/seeds/cib/maintenance.xml', '../../fuzz/seeds/cib/migration.xml',
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
