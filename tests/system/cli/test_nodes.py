@@ -3,7 +3,6 @@
 """A program that knows several nodes continues on the next one, also when that one is behind; and it continues when the
 cluster has another history. Two services on copies of one state folder are two nodes with the same history."""
 
-import contextlib
 import ctypes
 import json
 import os
@@ -94,26 +93,6 @@ class Nodes(CliTest):
             for watch in watches:
                 self.assert_delivers(watch, reached + 1, last)
             self.assertIsNone(next_event(0))
-
-    def test_a_change_that_is_not_in_the_tables_yet(self):
-        """A forwarded port begins with the journal, whose tables get a change later than the feed. Here a lock delays them."""
-        with Cluster() as cluster:
-            cluster.start_all()
-            until(lambda: cluster.nodes[0].set_value("early"))
-            leader = cluster.nodes[int(cluster.nodes[0].journals()["leader"][-1]) - 1]
-            others = [node.number for node in cluster.nodes if node is not leader]
-            socket = self.forwarded(leader)
-            for number in others:
-                cluster.network.slow(number, LIMIT)
-            writer = self.spawn("--socket", leader.socket, "registry", "set", "Test", "value", "late")
-            with contextlib.closing(sqlite3.connect(leader.journal, timeout=LIMIT)) as journal:
-                until(lambda: journal.execute("SELECT 1 FROM tail WHERE instr(batch, ?)", ["late".encode("utf-16-le")]).fetchall())
-                journal.execute("BEGIN IMMEDIATE")
-                for number in others:
-                    cluster.network.slow(number, 0)
-                self.assertEqual(writer.wait(LIMIT), 0)
-                watch = self.watch("--since", "0", "--filter", "registry.value", socket=socket)
-                self.assertTrue(any('"late"' in line for line in watch.stdout))
 
     @staticmethod
     def revision_at(node):

@@ -532,7 +532,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
 }
 
 /* Commits a command as another node's engine would. */
-static void commit_elsewhere(char **words, bool is_told)
+static void commit_elsewhere(char **words, bool is_stored, bool is_told)
 {
     _cleanup_(buffer_fini) struct buffer data = {0};
     _cleanup_(model_output_fini) struct model_output out = {0};
@@ -544,7 +544,7 @@ static void commit_elsewhere(char **words, bool is_told)
         give_up("the journal cannot be read", damage);
     begin(m, &in.actor, &out);
     if (model_apply(m, &in) != 0 || model_end(m) < 0 || batch_add(&b, &out, NULL) < 0 ||
-        batch_encode(&b, m) < 0 || journal_commit(peers.journal, &b.rows) < 0)
+        batch_encode(&b, m) < 0 || (is_stored && journal_commit(peers.journal, &b.rows) < 0))
         give_up("the command fails", words[0]);
     model_destroy(m);
     service_runs = true;
@@ -576,8 +576,8 @@ void play_peers(char **words)
     _cleanup_(buffer_fini) struct buffer data = {0};
     const struct replication_host *h = &peers.host;
     const char *verb = *words++;
-    if (is_word(verb, "commit") || is_word(verb, "copy")) {
-        commit_elsewhere(words, is_word(verb, "commit"));
+    if (is_word(verb, "commit") || is_word(verb, "copy") || is_word(verb, "publish")) {
+        commit_elsewhere(words, !is_word(verb, "publish"), !is_word(verb, "copy"));
     } else if (is_word(verb, "answer") || is_word(verb, "fail")) {
         end_first_request(is_word(verb, "answer"), number_of(words[0]), words[1]);
     } else if (is_word(verb, "request")) {
