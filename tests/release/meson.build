@@ -106,6 +106,9 @@ core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.mo
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
   core += [f'cluster.@name@', f'cluster-13.@name@']
 endforeach
+foreach name : ['node_is_lost_in_cloud', 'stop_times_out_in_standby', 'controller_is_killed']
+  core += f'cluster.plan.@name@'
+endforeach
 foreach name : release.keys()
   if name.startswith(previous)
     core += f'release.@name@'
