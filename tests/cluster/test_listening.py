@@ -68,6 +68,13 @@ class Listening(Nodes):
                   for each in status[key]}
         return {name: each for name, each in states.items() if each}
 
+    def bring_back(self, node):
+        """Also waits for the node's link, which Corosync may report later than the membership."""
+        self.make_whole()
+        interface = f"netinterface/{node} - link 0"
+        until(lambda: self.states(self.home, interface)[-1:] == ["Up"], "the link")
+        self.check()
+
 
 class Short(Listening):
     def test_moves_without_a_new_state(self):
@@ -140,8 +147,7 @@ class Long(Listening):
         lab("kill", "node2", check=True)
         self.leaves("survivor", "node2", ["node1"])
         self.check()
-        self.make_whole()
-        self.check()
+        self.bring_back("node2")
         self.assertEqual(self.link_events(), {"node2 - link 0": ["Unavailable", "Up"]})
 
     def test_failover_has_no_extra_events(self):
@@ -238,11 +244,10 @@ class TwoNodes(Listening):
             self.stop_daemon("node2", daemon)
         until(lambda: "disconnected" in self.inside("node1", "corosync-cfgtool", "-s"), "silence")
         self.check()
-        self.make_whole()
+        self.bring_back("node2")
         lab("kill", "--wait", "node2", check=True)
         self.check()
-        self.make_whole()
-        self.check()
+        self.bring_back("node2")
         self.assertEqual(self.link_events(), {"node2 - link 0": ["Unavailable", "Up"] * 2})
 
         self.add_second_link()
