@@ -4,18 +4,16 @@
 #include "base/error.h"
 #include "base/log.h"
 #include "base/quote.h"
-#include "base/text.h"
 #include "pacemaker-adapter/cib/apply.h"
-#include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/pacing.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/commands.h"
 #include "pacemaker-adapter/plan/move.h"
-#include "pacemaker-adapter/plan/node.h"
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
-#include "pacemaker-adapter/report/text.h"
+#include "pacemaker-adapter/request_inquiry.h"
 #include "pacemaker-adapter/request_internal.h"
+#include "pacemaker-adapter/request_verdict.h"
 #include "pacemaker-adapter/scheduler/run.h"
 #include "pacemaker-adapter/step.h"
 #include "pacemaker-adapter/upkeep.h"
@@ -24,10 +22,6 @@
  * of the CIB, removes elements from it, and waits for a group that moves. */
 
 #define KEPT_ANSWERS 256
-#define EFFECT_MS 10000 /* longest wait for the effect of crm_resource, while Corosync works */
-#ifndef MOVE_IDLE_MS    /* the tests are less patient */
-#define MOVE_IDLE_MS 10000
-#endif
 
 static void advance_request(struct adapter_request *r);
 static gboolean on_turn(gpointer context);
@@ -62,7 +56,7 @@ void adapter_request_free(struct adapter_request *r)
             other->timer = g_idle_add(on_turn, other);
     if (r->timer)
         g_source_remove(r->timer);
-    scheduler_cancel(r->inquiry);
+    request_inquiry_cancel(r->inquiry);
     plan_fini(&r->plan);
     json_decref(r->in);
     json_decref(r->intent);
@@ -123,8 +117,7 @@ static void interrupt_request(struct adapter_request *r)
 
 static void cancel_inquiry(struct adapter_request *r)
 {
-    scheduler_cancel(TAKE_PTR(r->inquiry));
-    g_clear_handle_id(&r->timer, g_source_remove);
+    request_inquiry_cancel(TAKE_PTR(r->inquiry));
 }
 
 /* Answers with an error. A request that has made an interim stop ends that first, and keeps the
@@ -140,6 +133,7 @@ static void fail_request(struct adapter_request *r, uint32_t code, const char *r
         json_set_value(r->in, "failure",
                        json_pack("{s:I, s:s}", "code", (json_int_t)code, "reason", text));
     cancel_inquiry(r);
+    g_clear_handle_id(&r->timer, g_source_remove);
     g_clear_pointer(&r->cleaned, json_decref);
     g_clear_pointer(&r->inherited, json_decref);
     r->wait = WAIT_NONE;
@@ -383,7 +377,7 @@ static void run_next_tool(struct adapter_request *r)
     }
 }
 
-/* ---- the outcome ---- */
+/* ---- waits for Pacemaker ---- */
 
 static gboolean on_effect_overdue(gpointer context)
 {
@@ -405,65 +399,94 @@ static void await_effect(struct adapter_request *r, enum request_wait wait)
                           on_effect_overdue, r);
 }
 
-/* Takes the next step when the failures have left the CIB. A resource that is wanted before that is reported as failed, and
- * Pacemaker avoids the nodes where it has failed. */
 static void check_cleanup(struct adapter_request *r)
 {
-    const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned, r->plan.spared);
-    if (pending && !r->is_effect_overdue) {
+    _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_cleanup(r);
+    if (v.kind == VERDICT_WAIT) {
         await_effect(r, WAIT_CLEANUP);
-        return;
+    } else if (v.kind == VERDICT_END) {
+        answer_request(r, v.code, v.reason);
+    } else {
+        g_clear_handle_id(&r->timer, g_source_remove);
+        g_clear_pointer(&r->cleaned, json_decref);
+        advance_request(r);
     }
-    if (pending && r->plan.must_clean_up) {
-        answer_request(
-            r, ERR_RPC_S_CALL_FAILED,
-            "Pacemaker still has the failures; 'crm_mon --one-shot --failcounts' shows them");
-        return;
-    }
-    if (pending)
-        log_warning("failure_not_erased resource=%s seconds=%d", log_quote(pending),
-                    EFFECT_MS / 1000);
-    g_clear_handle_id(&r->timer, g_source_remove);
-    g_clear_pointer(&r->cleaned, json_decref);
-    advance_request(r);
 }
 
-/* A new DC replaces each node's history with a copy that is a moment older, which can erase the failure. A counted failure is past
- * that danger. Pacemaker counts no failures during an election, so without a count the history decides when the wait ends. */
 static void check_failure(struct adapter_request *r)
 {
-    const struct failure_mark now = failure_mark_read(r->runner->snapshot, r->plan.fails);
-    const bool is_counted = now.count > r->plan.failures.count;
-    if (!is_counted && !r->is_effect_overdue)
+    _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_failure(r);
+    if (v.kind == VERDICT_WAIT)
         await_effect(r, WAIT_FAILURE);
-    else if (is_counted || now.last_time > r->plan.failures.last_time)
-        answer_request(r, ERR_SUCCESS, NULL);
     else
-        answer_request(r, ERR_RPC_S_CALL_FAILED,
-                       "Pacemaker does not show the failure; it can lose one while it elects a DC");
+        answer_request(r, v.code, v.reason);
 }
 
-/* Returns whether all objects of the request are in the wanted state. */
-static bool is_switched(const struct adapter_request *r, enum cib_condition wanted)
+/* Begins the next stage when none of the request's resources runs. */
+static void check_stop(struct adapter_request *r)
 {
-    const json_t *id;
-    size_t i;
-    json_array_foreach (json_object_get(r->in, "groups"), i, id) {
-        const struct cib_object *o =
-            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
-        if (o && o->group && !o->group->has_anchor && o->group->condition != wanted)
-            return false;
+    _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_stop(r);
+    r->wait = WAIT_STOP;
+    if (v.kind == VERDICT_CONTINUE) {
+        cancel_inquiry(r);
+        r->wait = WAIT_NONE;
+        r->plan.stage = 1;
+        plan_and_advance(r);
+    } else if (v.kind == VERDICT_END) {
+        fail_request(r, v.code, v.reason);
+    } else if (!r->inquiry || scheduler_is_unsettled(r->runner->snapshot->state)) {
+        postpone_inquiry(r);
     }
-    json_array_foreach (json_object_get(r->in, "objects"), i, id) {
-        const struct cib_object *o =
-            cluster_snapshot_find(r->runner->snapshot, json_string_value(id));
-        if (!o && wanted == CIB_ONLINE) /* it was deleted meanwhile */
-            return false;
-        if (o && o->resource && o->resource->condition != wanted)
-            return false;
-    }
-    return true;
 }
+
+static void check_eviction(struct adapter_request *r)
+{
+    _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_eviction(r);
+    r->wait = WAIT_EVICTION;
+    if (v.kind == VERDICT_END)
+        answer_request(r, v.code, v.reason);
+}
+
+static void continue_after_move(struct adapter_request *r)
+{
+    cancel_inquiry(r);
+    upkeep_end_move(r->runner->upkeep, r->plan.move);
+    r->wait = WAIT_NONE;
+    plan_and_advance(r);
+}
+
+/* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
+static void check_move(struct adapter_request *r, bool is_last)
+{
+    _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_move(r, is_last);
+    if (v.kind == VERDICT_CONTINUE)
+        continue_after_move(r);
+    else if (v.kind == VERDICT_END)
+        answer_request(r, v.code, v.reason);
+}
+
+static void give_up_waiting(void *context)
+{
+    struct adapter_request *r = context;
+    struct request_runner *runner = r->runner;
+    if (r->wait == WAIT_STOP) {
+        fail_request(
+            r, ERR_CAN_NOT_COMPLETE,
+            "Pacemaker does not stop it; a resource that must stop first may be unmanaged");
+        return;
+    }
+    check_move(r, true); /* the answer frees r */
+    upkeep_constraints(runner->upkeep);
+}
+
+static void postpone_inquiry(struct adapter_request *r)
+{
+    cancel_inquiry(r);
+    r->inquiry =
+        request_inquiry_start(r->runner->snapshot, r->runner->connection, give_up_waiting, r);
+}
+
+/* ---- what a request does to earlier moves ---- */
 
 /* Ends all other moves of the group. */
 static void end_moves(const struct adapter_request *r, const char *reason)
@@ -512,170 +535,7 @@ static void finish_request(struct adapter_request *r)
     }
     if (strcmp(command, "cancel") == 0)
         end_moves(r, "the move was cancelled");
-    bool is_start = strcmp(command, "online") == 0 || strcmp(command, "restart") == 0;
-    bool is_pending = (is_start && !is_switched(r, CIB_ONLINE)) ||
-                      (strcmp(command, "offline") == 0 && !is_switched(r, CIB_OFFLINE));
-    answer_request(r, is_pending ? ERR_IO_PENDING : ERR_SUCCESS,
-                   r->plan.warning ? r->plan.warning->str : NULL);
-}
-
-/* Begins the next stage when none of the request's resources runs. */
-static void check_stop(struct adapter_request *r)
-{
-    struct plan now = {.snapshot = r->runner->snapshot, .in = r->in};
-    cib_edit_begin(&now.edit, r->runner->snapshot->tree);
-    r->wait = WAIT_STOP;
-    if (plan_has_stopped(&now)) {
-        cancel_inquiry(r);
-        r->wait = WAIT_NONE;
-        r->plan.stage = 1;
-        plan_and_advance(r);
-    } else if (now.edit.code) {
-        fail_request(r, now.edit.code, now.edit.reason);
-    } else if (!r->timer || scheduler_is_unsettled(r->runner->snapshot->state)) {
-        postpone_inquiry(r);
-    }
-    cib_edit_fini(&now.edit);
-}
-
-static void check_eviction(struct adapter_request *r)
-{
-    r->wait = WAIT_EVICTION;
-    if (cluster_snapshot_find(r->runner->snapshot,
-                              json_string_value(json_object_get(r->in, "node"))))
-        return;
-    answer_request(r, r->warnings ? ERR_CLUSTER_EVICT_WITHOUT_CLEANUP : ERR_SUCCESS, r->warnings);
-}
-
-/* Refuses a move that Pacemaker gave up after a failure, or never began. */
-static void refuse_move(struct adapter_request *r)
-{
-    const struct cib_object *o = cluster_snapshot_find(
-        r->runner->snapshot, json_string_value(json_object_get(r->in, "group")));
-    const struct cib_resource *failed = NULL;
-    RESOURCES_FOREACH (one, r->runner->snapshot) {
-        if (o && o->group && one->in == o->group && one->failed_operation &&
-            one->failed_time >= r->progress.begun)
-            failed = one;
-    }
-    const struct cib_node *lost = obstacle_unfenced_node(r->runner->snapshot->state);
-    g_autofree char *failure = failed ? text_of_failure(failed) : NULL;
-    _cleanup_free_ char *reason = NULL;
-    if (failure)
-        reason = text_format("%s was not moved: %s", failed->name, failure);
-    else if (lost)
-        reason = text_format("%s is lost and not fenced yet, so Pacemaker starts nothing; wait for "
-                             "that, or if it is off: "
-                             "'stonith_admin --confirm %s'",
-                             lost->name, shell_escaped(lost->name));
-    answer_request(
-        r, ERR_NODE_CANT_HOST_RESOURCE,
-        reason ? reason
-               : "Pacemaker does not move it; 'crm_simulate --live-check --show-scores' says why");
-}
-
-static void continue_after_move(struct adapter_request *r)
-{
-    cancel_inquiry(r);
-    upkeep_end_move(r->runner->upkeep, r->plan.move);
-    r->wait = WAIT_NONE;
-    plan_and_advance(r);
-}
-
-/* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
-static void check_move(struct adapter_request *r, bool is_last)
-{
-    struct plan now = {.snapshot = r->runner->snapshot,
-                       .in = r->in,
-                       .move = r->plan.move,
-                       .moves_from = r->plan.moves_from,
-                       .was_active = is_last ? 0 : r->plan.was_active};
-    const bool is_drain = !json_object_get(r->in, "group");
-    cib_edit_begin(&now.edit, r->runner->snapshot->tree);
-    bool has_arrived = is_drain ? plan_has_drained(&now) : plan_has_arrived(&now);
-    if (now.edit.code)
-        answer_request(r, now.edit.code, now.edit.reason);
-    else if (has_arrived && r->plan.is_part)
-        continue_after_move(r);
-    else if (has_arrived)
-        answer_request(r, ERR_SUCCESS, NULL);
-    else if (is_last && is_drain)
-        answer_request(r, ERR_IO_PENDING, NULL);
-    else if (is_last)
-        refuse_move(r);
-    cib_edit_fini(&now.edit);
-}
-
-static void give_up_waiting(struct adapter_request *r)
-{
-    struct request_runner *runner = r->runner;
-    if (r->wait == WAIT_STOP) {
-        fail_request(
-            r, ERR_CAN_NOT_COMPLETE,
-            "Pacemaker does not stop it; a resource that must stop first may be unmanaged");
-        return;
-    }
-    check_move(r, true); /* the answer frees r */
-    upkeep_constraints(runner->upkeep);
-}
-
-static bool is_inquiry_current(const struct adapter_request *r)
-{
-    return cib_connection_is_current(r->runner->connection) &&
-           cib_changes_since(r->runner->snapshot->tree, r->planned_on) == 0;
-}
-
-static void on_controller_inquired(struct scheduler_result *result, void *context)
-{
-    struct adapter_request *r = context;
-    r->inquiry = NULL;
-    if (result->is_idle && is_inquiry_current(r))
-        give_up_waiting(r);
-}
-
-/* Ends a move or stop when Pacemaker has nothing left to do. The actions of all resources count, because their agents may set the
- * attributes that let the group start. Without an answer the request stays. */
-static void on_remaining_work(struct scheduler_result *result, void *context)
-{
-    struct adapter_request *r = context;
-    const struct cluster_snapshot *s = r->runner->snapshot;
-    const bool had_work = r->has_work;
-    r->inquiry = NULL;
-    if (!result->transition || !cib_connection_is_current(r->runner->connection))
-        return;
-    r->has_work = result->transition->actions->len > 0;
-    /* The last action may have ended just now, and its attributes come later. */
-    if (r->has_work != had_work || !is_inquiry_current(r))
-        return;
-    if (r->has_work)
-        r->inquiry = scheduler_ask_controller(
-            s->state, s->tree, objects_timing(s->objects)->reaction_ms, on_controller_inquired, r);
-    else
-        give_up_waiting(r);
-}
-
-/* Asks the scheduler, because silence proves nothing. The CIB shows no notification, fencing or transition-delay as pending, and
- * with record-pending=false no operation at all. */
-static gboolean on_inquiry_due(gpointer context)
-{
-    struct adapter_request *r = context;
-    const struct cluster_snapshot *snapshot = r->runner->snapshot;
-    if (r->inquiry || !cib_connection_is_current(r->runner->connection) ||
-        scheduler_is_unsettled(snapshot->state))
-        return G_SOURCE_CONTINUE;
-    xmlDoc *copy = cib_copy_document(snapshot->tree);
-    r->planned_on = cib_version_of(snapshot->tree);
-    if (copy)
-        r->inquiry = scheduler_run(copy, (struct scheduler_options){0}, on_remaining_work, r);
-    xmlFreeDoc(copy);
-    return G_SOURCE_CONTINUE;
-}
-
-static void postpone_inquiry(struct adapter_request *r)
-{
-    cancel_inquiry(r);
-    r->has_work = false;
-    r->timer = g_timeout_add(MOVE_IDLE_MS, on_inquiry_due, r);
+    answer_request(r, request_final_code(r), r->plan.warning ? r->plan.warning->str : NULL);
 }
 
 static void await_arrival(struct adapter_request *r)

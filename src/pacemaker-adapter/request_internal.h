@@ -5,7 +5,10 @@
 #include "pacemaker-adapter/plan/intent.h"
 #include "pacemaker-adapter/request.h"
 
-/* request.c takes one request through its steps. request_runner.c creates the requests, and hands them over between leaders. */
+/* request.c takes one request through its steps. request_runner.c creates the requests, and hands them over between leaders.
+ * request_verdict.c judges whether Pacemaker has done what was asked, and request_inquiry.c finds out whether it still tries. */
+
+#define EFFECT_MS 10000 /* longest wait for the effect of crm_resource, while Corosync works */
 
 /* A request returns to WAIT_NONE after each wait, but its answer follows the last two. In WAIT_NONE a write, a program or the
  * scheduler is at work for it, and will call it back. */
@@ -43,12 +46,11 @@ struct adapter_request {
     json_t *inherited; /* a step of another adapter that may still happen, or NULL */
     enum request_wait wait;
     guint timer;
-    int64_t paused_ms;             /* beginning of its first WAIT_PACING, or 0 */
-    struct scheduler_job *inquiry; /* finds out whether Pacemaker still has work ahead, or NULL */
-    bool has_work;                 /* the answer of the last inquiry */
-    json_t *cleaned;               /* cleanups whose effect is awaited, or NULL */
-    bool is_effect_overdue;        /* the wait for the effect of a program has ended */
-    char *warnings;                /* parts that pcs could not reach or clean up, or NULL */
+    int64_t paused_ms;               /* beginning of its first WAIT_PACING, or 0 */
+    struct request_inquiry *inquiry; /* runs while it waits for a stop or move, or NULL */
+    json_t *cleaned;                 /* cleanups whose effect is awaited, or NULL */
+    bool is_effect_overdue;          /* the wait for the effect of a program has ended */
+    char *warnings;                  /* parts that pcs could not reach or clean up, or NULL */
     struct adapter_request *next;
 };
 

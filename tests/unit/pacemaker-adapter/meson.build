@@ -35,8 +35,9 @@ if has_adapter
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
   requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c',
-    '../../../src/pacemaker-adapter/request.c',
-    objects: pacemaker_adapter.extract_objects('scheduler/run.c', 'joiner.c', 'pacing.c', 'preview.c', 'request_runner.c', 'step.c', 'upkeep.c'),
+    '../../../src/pacemaker-adapter/request_inquiry.c',
+    objects: pacemaker_adapter.extract_objects('scheduler/run.c', 'joiner.c', 'pacing.c', 'preview.c', 'request.c', 'request_runner.c',
+      'request_verdict.c', 'step.c', 'upkeep.c'),
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
   foreach name, file : {'requests': 'request', 'moves': 'plan_move', 'obstacle': 'obstacle', 'edits': 'cib_edit',

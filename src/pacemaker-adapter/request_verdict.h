@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_REQUEST_VERDICT_H
+#define PACEMAKER_ADAPTER_REQUEST_VERDICT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Judges from the snapshot whether Pacemaker has done what a request asked. Nothing here changes the request. */
+
+struct adapter_request;
+
+enum request_verdict_kind {
+    VERDICT_WAIT,     /* it is too early to tell */
+    VERDICT_CONTINUE, /* the request can take its next step */
+    VERDICT_END,      /* the request ends with `code` and `reason` */
+};
+
+struct request_verdict {
+    enum request_verdict_kind kind;
+    uint32_t code;
+    char *reason; /* may be NULL */
+};
+
+void request_verdict_fini(struct request_verdict *v);
+
+struct request_verdict request_judge_cleanup(const struct adapter_request *r);
+struct request_verdict request_judge_stop(const struct adapter_request *r);
+/* Judges a move or drain. With `is_last` Pacemaker has nothing left to do, so the verdict is not to wait. */
+struct request_verdict request_judge_move(const struct adapter_request *r, bool is_last);
+/* No step follows these two, so the verdict is to wait or to end. */
+struct request_verdict request_judge_failure(const struct adapter_request *r);
+struct request_verdict request_judge_eviction(const struct adapter_request *r);
+/* Returns the code of a request that has taken all its steps: a start or stop may still be pending. */
+uint32_t request_final_code(const struct adapter_request *r);
+
+#endif
