@@ -2,24 +2,11 @@
 #ifndef PACEMAKER_ADAPTER_CAUSE_INQUIRY_H
 #define PACEMAKER_ADAPTER_CAUSE_INQUIRY_H
 
-#include "pacemaker-adapter/cause/comparison.h"
+#include "pacemaker-adapter/cause/conclusion.h"
+#include "pacemaker-adapter/cause/evidence.h"
 
 /* Finds the cause of a disturbance. A failure of the group's own resource and the outage of its node are plain. Otherwise the
  * scheduler decides: the cause is the change, or the passage of time, since which it has wanted to do what it then did. */
-
-/* Inquiries share their results, because one cause often affects many groups. */
-struct inquiry_cache {
-    GPtrArray *replays;
-    struct comparison *comparison; /* the last one, or NULL */
-};
-
-struct inquiry_result {
-    json_t *answer; /* NULL if the replay for `needed` must first be in the cache */
-    struct outage
-        *outage; /* the outage that the answer describes, or NULL; valid until the next inquiry */
-    int64_t decided_ms; /* when the change that the answer describes arrived, or 0 */
-    struct moment needed;
-};
 
 /* Steps of the answer are dated as if the disturbance had just begun. */
 struct inquiry_result inquiry_explain(const struct recollection *past, struct inquiry_cache *cache,
