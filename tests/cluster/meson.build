@@ -17,6 +17,9 @@ if has_adapter and has_corosync
         watch_example], suite: 'plain',
       timeout: 300, priority: name == 'cluster' ? 1 : 0)
   endforeach
+  test('cluster-resources', files('test_cluster.py'), args: [meson.project_build_root(), 'Resources'],
+    depends: [clusport, clusportd, pacemaker_adapter, corosync_module, journal_dump], suite: 'plain',
+    timeout: 300, priority: 1)
   # These make hundreds of calls, and wait for Pacemaker after each.
   foreach name : ['contract', 'engines']
     test('cluster-' + name, files('test_' + name + '.py'), args: [meson.project_build_root()],

@@ -161,6 +161,10 @@ class Cluster(Site):
             self.first(node, "cluster", "maintenance mode")
             self.assertIs(self.status(node)["maintenance"], True)
 
+
+class Resources(Site):
+    """These run beside them, on nodes of their own."""
+
     def test_clone_with_promotion(self):
         self.create('<clone id="replicas"><meta_attributes id="replicas-meta">'
                     '<nvpair id="replicas-promotable" name="promotable" value="true"/></meta_attributes>'

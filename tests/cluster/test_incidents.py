@@ -88,7 +88,7 @@ SLOW_SCENARIOS = {
     "hang_between_rare_monitors": ("resource-failed", "two timing=default monitor=60: hang app web"),
 }
 FIXED_SEEDS = [seed for seed in range(1, 100) if not plans.is_racing(plans.draw(seed))][:12]
-# CI plays the first fast, repeatable plan that needs no quorum device and names no elected node.
+# This is the first fast, repeatable plan that needs no quorum device and names no elected node.
 QUICK_SEED = 71
 
 

@@ -50,6 +50,7 @@ foreach name : ['harmless', 'check', 'why', 'preview', 'one_history', 'life', 'w
 endforeach
 cluster += {
   'on_call': 'tests/cluster/test_on_call.py "$BUILD" Minute TwoNodes',
+  'seed': 'tests/cluster/test_incidents.py "$BUILD" Seeds',
   'advice': 'tests/unit/pacemaker-adapter/test_advice.py',
   'lab': 'tests/cluster/test_lab',
   'installed-lab': 'tests/install/test_lab.py "$BUILD"',
@@ -91,7 +92,11 @@ suites = {
     'ppc64el': 'tests/compat/portability/processors "$BUILD" ppc64el',
   },
   'debian-11': {'tests': 'tests/compat/portability/debian-11'},
-  'debian-13': {'tests': strictly + 'tests/release/on-debian-13 "tools/check build distribution"'},
+  'debian-13': {
+    # As a new user runs it, but without optimization, which takes most of the compiler's time.
+    'quick': strictly + 'tools/bare trixie env MESON_OPTIONS="-Dwerror=true -Doptimization=0" make check',
+    'tests': strictly + 'tests/release/on-debian-13 "tools/check build distribution"',
+  },
   'cluster': cluster,
   'cluster-13': cluster_13,
   'machines': machines,
@@ -102,11 +107,13 @@ suites = {
 # stored data of all releases, in promises-data. There is time for only one month.
 previous = listed['parts'][0].split()[0]
 core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
-  'cluster.engines.short', 'cluster.installers.short', 'servers.debian']
+  'cluster.engines.short', 'cluster.installers.short', 'cluster.contract', 'cluster.seed',
+  'servers.debian', 'debian-13.quick']
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
   core += [f'cluster.@name@', f'cluster-13.@name@']
 endforeach
-foreach name : ['node_is_lost_in_cloud', 'stop_times_out_in_standby', 'controller_is_killed']
+foreach name : ['node_is_lost_in_cloud', 'stop_times_out_in_standby', 'controller_is_killed',
+  'primary_is_lost_beside_broken_replica']
   core += f'cluster.plan.@name@'
 endforeach
 foreach name : release.keys()
