@@ -169,7 +169,7 @@ class Verdict(unittest.TestCase):
         said = self.make("release-check", runs=["one.a", "one.b", "one.a"])
         self.assertIn(f"one.a did not run {self.first} starved", said)
         self.assertIn(f"two.c did not run {self.first} its suite could not be prepared", said)
-        said = self.make("check-one", "SUITES=check-one", f"LOG={self.stage}/log", runs=CHECKS[:2])
+        said = self.make("check-suite", "SUITE=one", f"LOG={self.stage}/log", runs=CHECKS[:2])
         self.assertIn("one.a has no verdict: starved", said)
 
     def test_interruption_leaves_nothing_running_and_resumes(self):
