@@ -42,7 +42,7 @@ check:           ## the quick tests: a few minutes, no servers, no root
 	@$(CHECK_COMMAND) quick
 
 check-all:       ## all tests, with real servers and nodes, then under the sanitizers (root)
-	@$(CHECK_COMMAND) quick nodes slow costly sanitizers
+	@$(CHECK_COMMAND) quick nodes slow costly threads memory
 
 lint: setup build-tests ## formatting, licence lines, static checks, scripts
 	@tools/lint $(BUILD)

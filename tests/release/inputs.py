@@ -29,7 +29,7 @@ READERS = {
     "tests/install/packages/*": PACKAGES,
     "tests/machines/*": "machines.*",
     "tests/unit/*/scenarios/* tests/fuzz/* tests/long/*": "",
-    "tests/slow tests/costly tests/sanitized tests/distribution": "",
+    "tests/slow tests/costly tests/distribution": "",
     ".ci/* tools/check tools/lint tools/list-tests tools/run-tests": "",
 }
 

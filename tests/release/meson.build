@@ -79,6 +79,7 @@ endforeach
 strictly = 'tests/release/without-skips '
 suites = {
   'ci': {'run': strictly + 'tests/release/in-fresh-clone .ci/run'},
+  'asan': {'tests': strictly + 'tools/check-sanitized address,undefined --suite unit --suite system'},
   'costly': {'tests': strictly + 'tools/check "$BUILD" costly'},
   'release': release,
   'deb': deb,
@@ -106,7 +107,7 @@ suites = {
 # The core must end within two hours on two CPUs; all other checks are "extended". CI tries the
 # stored data of all releases, in promises-data. There is time for only one month.
 previous = listed['parts'][0].split()[0]
-core = ['ci.run', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
+core = ['ci.run', 'asan.tests', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
   'cluster.engines.short', 'cluster.installers.short', 'cluster.contract', 'cluster.seed',
   'servers.debian', 'debian-13.quick']
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
