@@ -79,7 +79,8 @@ endforeach
 strictly = 'tests/release/without-skips '
 suites = {
   'ci': {'run': strictly + 'tests/release/in-fresh-clone .ci/run'},
-  'asan': {'tests': strictly + 'tools/check-sanitized address,undefined --suite unit --suite system'},
+  'asan': {'tests': strictly + 'env MESON_OPTIONS=-Dwerror=true tools/check-sanitized '
+    + 'address,undefined --suite unit --suite system'},
   'costly': {'tests': strictly + 'tools/check "$BUILD" costly'},
   'release': release,
   'deb': deb,
