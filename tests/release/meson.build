@@ -81,6 +81,7 @@ suites = {
   'ci': {'run': strictly + 'tests/release/in-fresh-clone .ci/run'},
   'asan': {'tests': strictly + 'env MESON_OPTIONS=-Dwerror=true tools/check-sanitized '
     + 'address,undefined --suite unit --suite system'},
+  'lint': {'all': 'tools/lint "$BUILD"'},
   'costly': {'tests': strictly + 'tools/check "$BUILD" costly'},
   'release': release,
   'deb': deb,
@@ -108,9 +109,9 @@ suites = {
 # The core must end within two hours on two CPUs; all other checks are "extended". CI tries the
 # stored data of all releases, in promises-data. There is time for only one month.
 previous = listed['parts'][0].split()[0]
-core = ['ci.run', 'asan.tests', 'deb.lintian', 'deb.bare', f'deb.from-@previous@', 'cluster.month',
-  'cluster.engines.short', 'cluster.installers.short', 'cluster.contract', 'cluster.seed',
-  'servers.debian', 'debian-13.quick']
+core = ['ci.run', 'asan.tests', 'lint.all', 'deb.lintian', 'deb.bare', f'deb.from-@previous@',
+  'cluster.month', 'cluster.engines.short', 'cluster.installers.short', 'cluster.contract',
+  'cluster.seed', 'servers.debian', 'debian-13.quick']
 foreach name : ['disk_owners', 'paging', 'listening', 'rooms']
   core += [f'cluster.@name@', f'cluster-13.@name@']
 endforeach
