@@ -63,9 +63,10 @@ class Verdict(unittest.TestCase):
         write(f"{self.stage}/ran", "")
         environment = {"PATH": os.environ["PATH"], "STAGE": self.stage, "JOBS": "1",
                        "XDG_STATE_HOME": self.stage, "CLUSPORT_ROUNDS": "0"}
-        return subprocess.Popen(["make", *arguments], cwd=self.source, env=environment, text=True,
-                                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                start_new_session=True)
+        # Under nohup, make would inherit that SIGHUP is ignored, and a test sends it.
+        return subprocess.Popen(["env", "--default-signal", "make", *arguments], cwd=self.source,
+                                env=environment, text=True, stdout=subprocess.PIPE,
+                                stderr=subprocess.STDOUT, start_new_session=True)
 
     def make(self, *arguments, runs, succeeds=False):
         """Returns the output, without the padding of the table."""
