@@ -155,8 +155,8 @@ static void build_agent_environment(const struct operation *o, const struct agen
     environment_add(env, "HA_debug", "0");
     environment_add(env, "CLUSPORT_RESOURCE_NAME", "%s", o->resource_name);
     environment_add(env, "CLUSPORT_CLUSTER_NAME", "%s", options->cluster_name);
-    /* The applications of a lab must not reach the machine's real service. */
-    const char *socket = getenv("CLUSPORT_LAB") ? getenv("CLUSPORT_SOCKET") : NULL;
+    /* The service has this variable only if its agents need it: service/agent_setup.h. */
+    const char *socket = getenv("CLUSPORT_SOCKET");
     if (socket)
         environment_add(env, "CLUSPORT_SOCKET", "%s", socket);
     for (size_t i = 0; i < o->parameters.count; i++) {

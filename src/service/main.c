@@ -20,6 +20,7 @@
 #include "base/signals.h"
 #include "base/text.h"
 #include "engine/unused_state.h"
+#include "service/agent_setup.h"
 #include "service/backup.h"
 #include "service/forgotten_engine.h"
 #include "service/identity.h"
@@ -328,7 +329,8 @@ static int open_socket(struct service *s)
     if (r < 0)
         return report_start_error(error, r);
     s->listen_fd = s->socket_fd = r;
-    return 0;
+    r = agent_setup_socket(s->options);
+    return r < 0 ? report_start_error(with_errno_text("the socket's path is unknown", r), r) : 0;
 }
 
 static bool admits_client(void *context, const struct principal *client,

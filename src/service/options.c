@@ -17,7 +17,6 @@
 #include "feed/feed.h"
 #include "journal/journal.h"
 
-#define DEFAULT_SOCKET "/run/clusport/clusport.sock"
 #define DEFAULT_CLUSTER_NAME "cluster"
 #define SMALLEST_FEED (64u << 10)
 #define LARGEST_FEED (1u << 30)

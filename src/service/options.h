@@ -10,6 +10,7 @@
 
 /* The command line of clusportd. The texts point into argv or into this struct. */
 #define DEFAULT_STATE_DIR "/var/lib/clusport"
+#define DEFAULT_SOCKET "/run/clusport/clusport.sock"
 
 struct options {
     const char *state_dir, *socket_path;

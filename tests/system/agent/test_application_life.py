@@ -17,7 +17,7 @@ from commands import CliTest, CommandTest
 from files import read, write
 from harness import LIMIT, main, until
 from namespaces import enter_namespaces, why_no_namespaces
-from service import reap_orphans
+from service import Service, reap_orphans
 
 WAIT = "--wait", "--timeout", f"{LIMIT}s"
 SHOP = "def app(request, begin): begin('200 OK', []); return [b'well']\n"
@@ -332,6 +332,29 @@ class PrivateCluster(CliTest):
                     self.assertEqual(read(f"{service.folder}/home"), expected + "\n")
                 else:
                     self.assertIn("cannot switch to user nobody", self.refused(3, "resource", "online", "job", *WAIT))
+
+    def socket_of_program(self, service: Service) -> str:
+        self.done("resource", "create", "job", "--group", "Cluster Group", "--type", "Generic Application",
+                  f"CommandLine=sh -c 'echo ${{CLUSPORT_SOCKET-none}} >{service.folder}/seen'",
+                  "WaitForExit=1", "UserName=root")
+        self.done("resource", "online", "job", *WAIT)
+        return read(f"{service.folder}/seen").strip()
+
+    def test_programs_open_the_cluster_that_has_started_them(self) -> None:
+        for is_relative in False, True:
+            with self.subTest(is_relative=is_relative):
+                service = self.new_service()
+                service.prefix = ["env", "--chdir", service.folder, "CLUSPORT_SOCKET=/another"]
+                service.start(options=["--socket", "clusport.sock"] if is_relative else [])
+                self.assertEqual(self.socket_of_program(service), service.socket)
+
+    def test_programs_of_the_machine_get_no_socket(self) -> None:
+        subprocess.run(["mount", "-t", "tmpfs", "-o", "mode=755", "run", "/run"], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", "/run"], check=True)
+        service = self.new_service()
+        service.socket = os.environ["CLUSPORT_SOCKET"] = "/run/clusport/clusport.sock"
+        service.start()
+        self.assertEqual(self.socket_of_program(service), "none")
 
 
 if __name__ == "__main__":
