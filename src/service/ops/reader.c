@@ -19,9 +19,10 @@ void readers_end_earlier(struct service *s)
 {
     char now[HOLDER_SIZE];
     snprintf(now, sizeof(now), "%s/%016" PRIx64, s->options->node_name, s->run);
-    own_request(s, &(struct model_command){.kind = COMMAND_END_READER,
-                                           .object_id = s->options->node_name,
-                                           .new_id = now});
+    /* A single machine has had all holders, also if it had another name then. */
+    const char *node = s->options->use_pacemaker ? s->options->node_name : "";
+    own_request(
+        s, &(struct model_command){.kind = COMMAND_END_READER, .object_id = node, .new_id = now});
     /* Release 1.0.0 has put the machine's name into its holders. */
     const char *machine = s->options->machine_name;
     const struct node *n = model_node(pipeline_model(s->pipeline), machine);

@@ -11,7 +11,7 @@ import tempfile
 
 OPTIONS = ["--state", "state", "--socket", "socket", "--cluster-name", "scene", "--feed-size", "64K", "--read-group", "root",
            "--admin-group", "daemon", "--ocf-path", os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../support/ocf")]
-USUAL_START = """engine: end_reader object=n1 new=n1/0000000000000abc
+USUAL_START = """engine: end_reader (object=n1 )?new=n1/0000000000000abc
 engine: describe_node object=n1
 systemd: READY=1
 log: ready socket="socket" state_dir="state"
@@ -35,7 +35,7 @@ def expand_step(words):
 
 def tidy(output):
     """Replaces what differs between runs, and shortens long lines, unless the player can fold them."""
-    output = output.replace(os.getcwd(), "$DIR").replace(USUAL_START, "ready\n")
+    output = re.sub(USUAL_START, "ready\n", output.replace(os.getcwd(), "$DIR"))
     output = re.sub(r"history='[0-9a-f]{16}'", "history=<history>", output)
     return re.sub(r"^(?!.*(.)\1{19})(.{120}).{180,}(.{60})$", r"\2 ... \3", output, flags=re.M)
 
