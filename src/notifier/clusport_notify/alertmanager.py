@@ -17,7 +17,7 @@ from .attempt import Attempt, Result
 from .item import LOSS, Json
 from .library import CallFailed, Library
 from .log import complain_once
-from .symptoms import is_condition
+from .symptoms import URGENT, is_condition
 
 # An alert is named by its severity, its key and perhaps a mark. It has "endsAt" once it is over.
 # "covers" lists the outages and symptoms that it stands for; release 1.2 has not stored that.
@@ -28,6 +28,7 @@ SIGHT = "critical sight"
 DISTANT_S = 365 * 86400
 REPEAT_S, RETRY_S = 60, 4
 REPEAT_END_S, KEEP_END_S = 15, 300
+JOURNAL_FAULTS = ("journal-write", "journal-full")
 
 
 def timestamp(ahead_s: int = 0) -> str:
@@ -52,16 +53,38 @@ def list_host_names(node: str) -> Set[str]:
     return {node, node.partition(".")[0] + dot + domain}
 
 
-def end_blindness(node: str, status: Json) -> Alerts:
-    """Returns ends for the pages that a node may have sent before it was fenced. They are dated
-    back so that they are not repeated, because the node may boot and page again."""
-    others = [each["name"] for each in status["nodes"] if each["name"] != node]
-    labels = {"alertname": "ClusPort", "cluster": status["cluster"], "severity": "critical"}
+def end_unknown_page(summary: str, **labels: str) -> Json:
+    """Returns the end of a page that may have been sent. It is dated back so that it is not
+    repeated, because a node may send the same page again."""
     past = timestamp(-KEEP_END_S - 1)
-    end = {"annotations": {"summary": f"{node} was fenced"}, "startsAt": past, "endsAt": past}
-    return {f"critical {key} of {host}": {**end, "labels": {**labels, "node": host, "problem": key}}
+    return {"labels": {"alertname": "ClusPort", "severity": "critical", **labels},
+            "annotations": {"summary": summary}, "startsAt": past, "endsAt": past}
+
+
+def end_blindness(node: str, status: Json) -> Alerts:
+    """Returns ends for the pages that a node may have sent before it was fenced."""
+    others = [each["name"] for each in status["nodes"] if each["name"] != node]
+    return {f"critical {key} of {host}": end_unknown_page(
+                f"{node} was fenced", cluster=status["cluster"], node=host, problem=key)
             for host in list_host_names(node)
             for key in ["sight", *(f"{LOSS}{other}@{host}" for other in others)]}
+
+
+def end_disk_pages(node: str, cluster: str) -> List[Json]:
+    """Returns ends for the pages about this node's disk, which that disk could not record."""
+    host, summary = os.uname().nodename, f"the journal of {node} can be written"
+    symptoms = [{}, *({"symptom": f"{URGENT}{kind}:{node}:"} for kind in JOURNAL_FAULTS)]
+    # The sender pages until the service gives up the journal, and the lookout afterwards.
+    ends = [end_unknown_page(summary, cluster=cluster, problem=f"fault:{node}", **speaker, **each)
+            for speaker in ({}, {"node": host}) for each in symptoms]
+    # If the service could not start, the lookout has not learnt the cluster's name.
+    return ends + [end_unknown_page(summary, cluster=name, node=host, problem="sight")
+                   for name in (cluster, "")]
+
+
+def has_journal_fault(node: str, status: Json) -> bool:
+    return any(each["kind"] in JOURNAL_FAULTS and each["node"] == node
+               for problem in status["problems"] for each in problem.get("conditions", []))
 
 
 def name_alert(alarm: Alarm) -> str:
@@ -149,6 +172,8 @@ class Feed:
         self.fenced: Set[int] = set()  # the outages for whose nodes the pages were ended
         self.own: Alerts = node_state.load(NAME)
         self.shared: Alerts = {}
+        self.disk_ends: List[Json] = []  # see end_earlier_pages()
+        self.has_ended_earlier_pages = False
         self.serial = 0  # it counts the changes of `shared`, so that no restore undoes any
         self.accepted: Dict[str, List[Json]] = {}  # these three are by recipient
         self.due_at: Dict[str, float] = {}
@@ -217,12 +242,25 @@ class Feed:
                 self.fenced.add(outage["id"])
                 self.shared.update(end_blindness(outage["node"], status))
 
+    def end_earlier_pages(self, node: str, status: Optional[Json]) -> None:
+        """Ends, once, the pages that an earlier run has sent about this node's disk. `status` is
+        None unless it is current. A fault withdraws the ends that have not arrived yet."""
+        if self.disk_ends and all(map(self.is_delivered, self.disk_ends)):
+            self.has_ended_earlier_pages = True
+        if self.has_ended_earlier_pages or not status or has_journal_fault(node, status):
+            self.disk_ends = []
+        elif not self.disk_ends:
+            known = [each["labels"] for each in (*self.own.values(), *self.shared.values())]
+            self.disk_ends = [each for each in end_disk_pages(node, status["cluster"])
+                              if each["labels"] not in known]
+
     def due(self, recipients: List[str]) -> List[Attempt]:
         """The sender posts even an empty list: its heartbeat says that alerts would arrive."""
         alerts = [each for name, each in self.own.items()
                   if self.repeats_blindness or "endsAt" in each or not is_blindness(name, each)]
         if self.is_sender:
             alerts += self.shared.values()
+        alerts += self.disk_ends
         self.accepted = {name: [each for each in self.accepted.get(name, []) if each in alerts]
                          for name in recipients}
         attempts = []

@@ -125,6 +125,8 @@ class Notifier:
             self.feed.update(sight.status, shared, own, self.is_clear, self.is_silenced)
             if sight.status and is_sender and not self.is_silenced:
                 self.feed.end_pages_of(find_fenced(sight.status, self.sender.records), sight.status)
+            may_end = self.is_clear and not self.is_silenced
+            self.feed.end_earlier_pages(self.own_node, sight.status if may_end else None)
         self.check_ended = time.monotonic()
         self.check_at = self.check_ended + self.choose_pause(is_sender)
 

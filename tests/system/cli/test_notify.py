@@ -13,6 +13,7 @@ import subprocess
 import sys
 from resource import RLIM_INFINITY, RLIMIT_FSIZE, prlimit
 
+from alertmanager import Alertmanager
 from commands import DUMMY, CliTest, run
 from files import read, write, write_script
 from harness import LIMIT, SOURCE, main, until
@@ -274,9 +275,9 @@ class OneMachine(CliTest):
         self.notifier = self.notify()
         until(lambda: webhook.visits[:1] == [f"/hooks/{SECRET}/alive"])
 
-    def notify(self):
+    def notify(self, channel="webhook"):
         folder = self.service.folder
-        notifier = self.spawn_program(NOTIFY, "webhook", "--config", f"{folder}/notify", env=notify_environment(os.environ, folder), stderr=None)
+        notifier = self.spawn_program(NOTIFY, channel, "--config", f"{folder}/notify", env=notify_environment(os.environ, folder), stderr=None)
         self.addCleanup(notifier.wait, LIMIT)
         self.addCleanup(notifier.terminate)
         return notifier
@@ -307,6 +308,35 @@ class OneMachine(CliTest):
         prlimit(pid, RLIMIT_FSIZE, (RLIM_INFINITY, RLIM_INFINITY))
         until(lambda: webhook.visits and "resolved: " in "".join(webhook.messages),
               lambda: webhook.messages)
+
+    def test_it_sends_after_the_machine_has_got_another_name(self):
+        self.do("resource fail page")
+        self.webhook.await_messages(1)
+        self.service.kill()
+        self.notifier.terminate()
+        self.notifier.wait(LIMIT)
+        self.service.start(node="node2")
+        self.notify()
+        self.await_state("online", "page")
+        self.do("resource set page --common RestartAction=0", "resource fail page")
+        until(lambda: "web is DOWN" in "".join(self.webhook.messages[1:]),
+              lambda: self.webhook.messages)
+
+    def test_the_page_about_a_failed_disk_ends_although_it_was_not_recorded(self):
+        service, manager = self.service, Alertmanager(self, self.service.folder)
+        write(f"{service.folder}/notify", f"WEBHOOK={self.webhook.url}\nALERTMANAGER={manager.url}\n")
+        notifier = self.notify("alertmanager")
+        prlimit(service.process.pid, RLIMIT_FSIZE, (4096, RLIM_INFINITY))
+        self.assertNotEqual(run("group", "create", "more").returncode, 0)
+        self.assertEqual(manager.await_notifications(1), ["firing critical fault:node1"])
+        notifier.kill()
+        notifier.wait(LIMIT)
+        for name in "alerts", "lookout-alertmanager":
+            os.remove(f"{service.socket}.{name}")
+        service.restart()
+        self.notify("alertmanager")
+        self.assertEqual(manager.await_notifications(2)[1:], ["resolved critical fault:node1"])
+        self.assertEqual(manager.firing(), [])
 
     def test_it_survives_a_restore(self):
         service, webhook = self.service, self.webhook

@@ -122,6 +122,20 @@ class Node(unittest.TestCase):
         self.feed.end_pages_of([{"id": 1, "node": "b"}], status)
         self.assertEqual(self.post(after_s=1), [])
 
+    def test_the_pages_about_the_own_disk_are_ended_once_it_works(self):
+        def post_ends(*faults, is_current=True, failing=""):
+            conditions = [{"kind": kind, "node": node} for kind, node in faults]
+            status = {"cluster": "prod", "problems": [{"conditions": conditions}]}
+            self.feed.end_earlier_pages("a", status if is_current else None)
+            return set(self.post(failing=failing))
+        ends = {"fault:a critical ended", "sight critical ended"}
+        self.assertEqual(post_ends(is_current=False), set())
+        self.assertEqual(post_ends(("journal-full", "a")), set())
+        self.assertEqual(post_ends(failing="first second"), ends)
+        self.assertEqual(post_ends(("journal-write", "a")), set())
+        self.assertEqual(post_ends(("journal-write", "b")), ends)
+        self.assertEqual([post_ends(), post_ends(is_current=False), post_ends()], [set()] * 3)
+
     def test_a_host_name_may_differ_by_its_domain(self):
         for own, node, host in ("a.example", "b", "b.example"), ("a", "b.example", "b"):
             with mock.patch("os.uname", return_value=mock.Mock(nodename=own)):
