@@ -221,7 +221,7 @@ static void on_restore_done(struct worker_job *job)
         return;
     log_info("restores");
     s->must_restart = s->has_restored_journal = true;
-    pipeline_shut_down(s->pipeline);
+    pipeline_shut_down_for_restore(s->pipeline);
 }
 
 static uint32_t backup_submit(struct request *r, const char *folder, bool is_forced,

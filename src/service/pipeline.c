@@ -226,10 +226,37 @@ static void on_unanswered(struct replication_request *q, uint32_t error, const c
     r->wait.done(&r->wait, error);
 }
 
+/* Returns whether the command only stores a program's own data, such as its position. */
+static bool stores_program_data(enum command_kind kind)
+{
+    switch (kind) {
+    case COMMAND_CREATE_KEY:
+    case COMMAND_DELETE_KEY:
+    case COMMAND_SET_KEY_SECURITY:
+    case COMMAND_SET_VALUE:
+    case COMMAND_DELETE_VALUE:
+    case COMMAND_EXECUTE_BATCH:
+    case COMMAND_CLAIM_READER:
+    case COMMAND_SAVE_READER:
+    case COMMAND_END_READER:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* Lets resources save their data while they stop. The refusal afterwards lets the commits end,
+ * which stop_if_at_rest() waits for. */
+static bool may_pass_shutdown(const struct pipeline *p, enum command_kind kind)
+{
+    return p->phase == PHASE_RUNNING && !p->is_restoring && stores_program_data(kind) &&
+           !p->engine->methods->is_at_rest(p->engine);
+}
+
 static uint32_t send_to_leader(struct pipeline *p, struct model_command *in,
                                struct pipeline_request *r)
 {
-    if (p->phase == PHASE_STOPPING || p->is_shutting_down)
+    if (p->phase == PHASE_STOPPING || (p->is_shutting_down && !may_pass_shutdown(p, in->kind)))
         return ERR_CLUSTER_NODE_SHUTTING_DOWN;
     if (p->refusal) {
         r->reason = p->refusal_reason ? strdup(p->refusal_reason) : NULL;

@@ -71,8 +71,10 @@ struct pipeline_options {
 int pipeline_create(const struct pipeline_options *options, struct pipeline **ret,
                     char **ret_error);
 /* Lets the engine take all resources offline, because the machine shuts down, and then does what pipeline_stop() does.
- * Programs cannot change anything meanwhile. */
+ * Until the resources have stopped, programs can change only the registry and their readers. */
 void pipeline_shut_down(struct pipeline *p);
+/* Does the same, but refuses all changes, because the restore would discard them. */
+void pipeline_shut_down_for_restore(struct pipeline *p);
 /* Lets the node leave cleanly. stopped() is called when that is durable. */
 void pipeline_stop(struct pipeline *p);
 void pipeline_destroy(struct pipeline *p); /* ends the feed; accepts NULL */

@@ -60,6 +60,7 @@ struct pipeline {
     char *reason;          /* the engine's reason for refusing the current request, or NULL */
     bool is_ready;         /* options.ready() was called */
     bool is_shutting_down; /* the engine takes all resources offline */
+    bool is_restoring;     /* a backup replaces the journal after the shutdown */
     struct pipeline_wait ready_wait, stop_wait;
     sd_event_source *after_events, *next_round, *retry;
     uint64_t retry_usec;

@@ -105,6 +105,12 @@ void pipeline_shut_down(struct pipeline *p)
     p->engine->methods->shut_down(p->engine);
 }
 
+void pipeline_shut_down_for_restore(struct pipeline *p)
+{
+    p->is_restoring = true;
+    pipeline_shut_down(p);
+}
+
 void pipeline_stop(struct pipeline *p)
 {
     const bool can_store =

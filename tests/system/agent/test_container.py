@@ -11,7 +11,7 @@ import tempfile
 
 from commands import CliTest, CommandTest
 from files import read, write
-from harness import BUILD, LIMIT, main, until
+from harness import BUILD, CLUSPORT, LIMIT, main, until
 from namespaces import need_namespaces
 from service import Service
 
@@ -113,6 +113,20 @@ class Lifecycle(CliTest):
         self.assertEqual(self.said(), ["job", "job", "started", "started"])
         self.assert_no_failure()
         self.assertEqual(len(glob.glob(self.service.state + ".agents/*/ip-address-1.started")), 1)
+
+    def test_an_application_saves_its_position_at_the_end(self):
+        self.service.start()
+        ready = self.service.folder + "/ready"
+        save = f"{CLUSPORT} registry set App position"
+        self.do("group create site", "registry create App")
+        self.done("resource", "create", "app", "--group", "site", "--type", "Generic Application",
+                  f"CommandLine=export CLUSPORT_SOCKET={self.service.socket}; "
+                  f"trap '{save} last; exit' TERM; sleep 1000 & touch {ready}; wait")
+        self.done("group", "online", "site", "--wait")
+        until(lambda: os.path.exists(ready))
+        self.service.stop()
+        self.service.start()
+        self.assertIn("last", self.done("registry", "get", "App", "position"))
 
     def test_init_program(self):
         """This is `docker run --init`."""
