@@ -24,6 +24,11 @@
  *   fork()       The child has no handles: its parent's give ERROR_INVALID_HANDLE. It opens the cluster again, and so
  *                does a program after daemon(). The child keeps none of the parent's connections: fork() closes their
  *                descriptors in it, and those of ClusportGetFd too.
+ *   setuid()     Open handles keep working, with the rights of the user who opened the cluster.
+ *                The service gives the new user no further connection for them, so threads take
+ *                turns on those that exist. A call that times out uses one up; if none is left,
+ *                calls give ERROR_ACCESS_DENIED. After a restart of the service the new user's
+ *                rights apply. It is better to open the cluster after the change of user.
  *   Signals      No function may be called in a signal handler: closing a port there hangs. Use SetConsoleCtrlHandler of
  *                windows.h, whose handlers run in a thread. A signal does not end a wait.
  *   closefrom()  A program may close all descriptors: its handles and ports continue to work. It must then call

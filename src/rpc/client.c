@@ -130,7 +130,7 @@ uint32_t rpc_client_connect(const struct rpc_client_options *options, struct rpc
     atomic_init(&c->is_broken, false);
     atomic_init(&c->is_unresponsive, false);
     pthread_mutex_init(&c->lock, NULL);
-    pthread_cond_init(&c->idle_or_broken, NULL);
+    client_cond_init(&c->idle_or_broken);
     c->is_remote = o.login;
     if (c->is_remote)
         multiplexer_init(&c->multiplexer, c->watched);
@@ -202,11 +202,64 @@ bool rpc_client_unresponsive(const struct rpc_client *c)
     return atomic_load(&c->is_unresponsive);
 }
 
-/* Takes a connection for one call: an idle one, a new one, or the first that becomes idle. */
+/* Opens a connection that `count` includes already. */
+static uint32_t add_connection(struct rpc_client *c, struct client_connection **ret)
+{
+    struct client_connection *added = NULL;
+    uint32_t error =
+        client_connection_open(&(struct rpc_client_options){.path = c->path,
+                                                            .is_named_by_user = c->is_named_by_user,
+                                                            .timeout_ms = c->timeout_ms,
+                                                            .cancel_fd = rpc_client_watch_fd(c),
+                                                            .transports = c->transports},
+                               c->watched->group, &added);
+
+    pthread_mutex_lock(&c->lock);
+    if (error == 0 && atomic_load(&c->is_broken)) { /* rpc_client_close() did not see it */
+        client_connection_destroy(added);
+        error = ERR_RPC_S_SERVER_UNAVAILABLE;
+    }
+    if (error == 0) {
+        INVARIANT(added);
+        added->next_of_client = c->all;
+        c->all = added;
+        *ret = added;
+    } else {
+        c->count--;
+        pthread_cond_broadcast(&c->idle_or_broken);
+    }
+    pthread_mutex_unlock(&c->lock);
+    return error;
+}
+
+/* Waits for a connection that exists, because a further one has failed with `refusal`. Returns
+ * that code if none is left, or if none becomes idle within the time limit of a call. */
+static uint32_t await_idle_connection(struct rpc_client *c, uint32_t refusal,
+                                      struct client_connection **ret)
+{
+    const int64_t deadline_ms = client_deadline(c->timeout_ms);
+    uint32_t error = 0;
+
+    pthread_mutex_lock(&c->lock);
+    while (!atomic_load(&c->is_broken) && !c->idle && c->count > 0 && !client_is_past(deadline_ms))
+        client_cond_wait(&c->idle_or_broken, &c->lock, deadline_ms);
+    if (atomic_load(&c->is_broken)) {
+        error = ERR_RPC_S_SERVER_UNAVAILABLE;
+    } else if (!c->idle) {
+        error = refusal;
+    } else {
+        *ret = c->idle;
+        c->idle = c->idle->next_idle;
+    }
+    pthread_mutex_unlock(&c->lock);
+    return error;
+}
+
+/* Takes a connection for one call: an idle one, a new one, or the first that becomes idle. A
+ * process that has changed its user or its root directory gets no new ones. */
 static uint32_t take_connection(struct rpc_client *c, struct client_connection **ret)
 {
     struct client_connection *taken;
-    uint32_t error;
 
     pthread_mutex_lock(&c->lock);
     while (!atomic_load(&c->is_broken) && !c->idle && c->count >= MAX_CONNECTIONS)
@@ -226,29 +279,8 @@ static uint32_t take_connection(struct rpc_client *c, struct client_connection *
         return 0;
     }
 
-    error =
-        client_connection_open(&(struct rpc_client_options){.path = c->path,
-                                                            .is_named_by_user = c->is_named_by_user,
-                                                            .timeout_ms = c->timeout_ms,
-                                                            .cancel_fd = rpc_client_watch_fd(c),
-                                                            .transports = c->transports},
-                               c->watched->group, &taken);
-    pthread_mutex_lock(&c->lock);
-    if (error == 0 && atomic_load(&c->is_broken)) { /* rpc_client_close() did not see it */
-        client_connection_destroy(taken);
-        error = ERR_RPC_S_SERVER_UNAVAILABLE;
-    }
-    if (error == 0) {
-        INVARIANT(taken);
-        taken->next_of_client = c->all;
-        c->all = taken;
-        *ret = taken;
-    } else {
-        c->count--;
-        pthread_cond_signal(&c->idle_or_broken);
-    }
-    pthread_mutex_unlock(&c->lock);
-    return error;
+    const uint32_t error = add_connection(c, ret);
+    return error == 0 || error == ERR_TIMEOUT ? error : await_idle_connection(c, error, ret);
 }
 
 static void release_connection(struct rpc_client *c, struct client_connection *used)
@@ -270,7 +302,7 @@ static void discard_connection(struct rpc_client *c, struct client_connection *u
         link = &(*link)->next_of_client;
     *link = used->next_of_client;
     c->count--;
-    pthread_cond_signal(&c->idle_or_broken);
+    pthread_cond_broadcast(&c->idle_or_broken);
     pthread_mutex_unlock(&c->lock);
     client_connection_destroy(used);
 }

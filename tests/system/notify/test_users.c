@@ -214,11 +214,50 @@ static void a_process_that_leaves_a_group_loses_its_rights(void **state)
     service_stop(service);
 }
 
+/* Returns NULL if all reads succeed. */
+static void *read_group_states(void *group)
+{
+    for (int i = 0; i < 200; i++)
+        if (GetClusterGroupState(group, NULL, NULL) == ClusterGroupStateUnknown)
+            return group;
+    return NULL;
+}
+
+static int read_after_dropping_privileges(void)
+{
+    pthread_t threads[4];
+    int failures = 0;
+    HGROUP group = OpenClusterGroup(OpenCluster(NULL), L"Cluster Group");
+    if (!group || setgroups(0, NULL) < 0 || setgid(NOBODY) < 0 || setuid(NOBODY) < 0)
+        return 100;
+    for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+        threads[i] = start_pthread(read_group_states, group);
+    for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+        failures += join_pthread(threads[i]) != NULL;
+    return failures;
+}
+
+static void the_threads_of_a_daemon_read_after_it_drops_privileges(void **state)
+{
+    int status;
+    skip_unless_root();
+    service = service_start((const char *const[]){"--read-group", "nogroup", NULL});
+    assert_int_equal(chmod(service_folder(service), 0755), 0);
+    fflush(NULL);
+    pid_t child = fork();
+    if (child == 0)
+        _exit(read_after_dropping_privileges());
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, 0);
+    service_stop(service);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(readers_cannot_silence_others),
         cmocka_unit_test(a_process_that_leaves_a_group_loses_its_rights),
+        cmocka_unit_test(the_threads_of_a_daemon_read_after_it_drops_privileges),
         cmocka_unit_test(a_service_of_another_user_is_not_trusted),
     };
     return cmocka_run_group_tests_name("users", tests, NULL, NULL);

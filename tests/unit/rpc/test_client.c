@@ -318,6 +318,53 @@ static void test_idle_connections_are_used_again(_unused_ void **state)
     assert_int_equal(connections, 3);
 }
 
+/* Starts a call that waits for its answer, and two whose connections are refused. */
+static void start_refused_calls(pthread_t threads[3])
+{
+    const struct rpc_client_options o = {.path = "", .cancel_fd = -1, .transports = scripted};
+    assert_int_equal(rpc_client_connect(&o, &client), 0);
+    script[CALLS + 1].error = -EACCES;
+    for (size_t i = 0; i < 3; i++) {
+        threads[i] = start_pthread(ask_in_thread, NULL);
+        await_sleep_of_other_threads();
+    }
+}
+
+static void test_refused_calls_share_a_connection(_unused_ void **state)
+{
+    struct buffer *b = &script[CALLS].answers;
+    pthread_t threads[3];
+    start_refused_calls(threads);
+    buffer_clear(b);
+    for (uint32_t call = 2; call <= 4; call++)
+        answer_name(CALLS, 5840, call);
+    assert_int_equal(write(script[CALLS].service, b->data, b->size), b->size);
+    for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+        assert_null(join_pthread(threads[i]));
+}
+
+static void test_refused_calls_end_with_the_service(_unused_ void **state)
+{
+    pthread_t threads[3];
+    start_refused_calls(threads);
+    cleanup_close(&script[CALLS].service);
+    for (size_t i = 0; i < ARRAY_SIZE(threads); i++)
+        assert_int_equal((uintptr_t)join_pthread(threads[i]),
+                         i == 0 ? ERR_RPC_S_CALL_FAILED : ERR_RPC_S_SERVER_UNAVAILABLE);
+}
+
+/* The only connection is closed when its call times out. */
+static void test_refused_calls_fail_without_a_connection(_unused_ void **state)
+{
+    script[CALLS + 1].error = -EACCES;
+    connect_client();
+    const pthread_t first = start_pthread(ask_in_thread, NULL);
+    WAIT_WHILE(made < 2);
+    assert_int_equal(ask_name(), ERR_ACCESS_DENIED);
+    assert_int_equal((uintptr_t)join_pthread(first), ERR_TIMEOUT);
+    assert_int_equal(ask_name(), ERR_ACCESS_DENIED);
+}
+
 static void test_faults(_unused_ void **state)
 {
     static const uint32_t faults[][2] = {
@@ -596,6 +643,9 @@ int main(void)
         CASE(test_faults),
         CASE(test_idle_connections_are_used_again),
         CASE(test_more_threads_than_connections),
+        CASE(test_refused_calls_share_a_connection),
+        CASE(test_refused_calls_end_with_the_service),
+        CASE(test_refused_calls_fail_without_a_connection),
         CASE(test_errors_of_connecting),
         CASE(test_what_a_client_sends),
         CASE(test_following_on_this_machine),
