@@ -363,14 +363,17 @@ CLUSAPI_FUNCTION HLOCAL WINAPI LocalFree(HLOCAL hMem);
 #define WAIT_OBJECT_0 0
 #define WAIT_ABANDONED 0x00000080
 #define WAIT_FAILED 0xffffffff
+#define STACK_SIZE_PARAM_IS_A_RESERVATION 0x00010000
 
 typedef DWORD(WINAPI *PTHREAD_START_ROUTINE)(LPVOID lpThreadParameter);
 typedef PTHREAD_START_ROUTINE LPTHREAD_START_ROUTINE;
 
 /* Starts a thread, whose return value becomes its exit code.
  *   lpThreadAttributes  is ignored, because handles are not inherited
- *   dwStackSize         in bytes; 0, or less than the system's minimum, selects the system's default
- *   dwCreationFlags     must be 0, or the result is ERROR_NOT_SUPPORTED: a thread cannot start suspended
+ *   dwStackSize         in bytes, rounded up to 64 KiB. The stack is never smaller than the
+ *                       system's default or 1 MiB, unless the size is a reservation and not 0
+ *   dwCreationFlags     0 or STACK_SIZE_PARAM_IS_A_RESERVATION. Other flags give
+ *                       ERROR_NOT_SUPPORTED: a thread cannot start suspended
  *   lpThreadId          out, may be NULL: a number that no other running thread here has
  * Returns a handle, which the caller closes with CloseHandle; that does not terminate the thread. Returns NULL on failure:
  * ERROR_INVALID_PARAMETER (no start routine), ERROR_NOT_ENOUGH_MEMORY (also for lack of descriptors: each thread has

@@ -12,6 +12,9 @@
 #include "windows/handles.h"
 #include "windows/last_error.h"
 
+#define WINDOWS_DEFAULT_STACK ((size_t)1 << 20) /* musl's default is much smaller */
+#define STACK_GRANULARITY ((size_t)64 << 10)
+
 struct thread {
     struct lib_event ended; /* the handle has a reference, and the running thread has another */
     int fd;
@@ -63,7 +66,23 @@ static struct thread *thread_create(LPTHREAD_START_ROUTINE start, LPVOID paramet
     return NULL;
 }
 
-static int thread_start(struct thread *t, size_t stack_size)
+/* On Windows a size says how much of the stack is committed at first, so programs pass small ones
+ * and still use the whole default. Only a reservation limits the stack. */
+static int set_thread_stack(pthread_attr_t *attributes, size_t size, bool is_reservation)
+{
+    size_t least = (size_t)PTHREAD_STACK_MIN;
+
+    if (!is_reservation || size == 0) {
+        pthread_attr_getstacksize(attributes, &least);
+        least = MAX(least, WINDOWS_DEFAULT_STACK);
+    }
+    size = MAX(size, least);
+    if (size > SIZE_MAX - STACK_GRANULARITY)
+        return ENOMEM;
+    return pthread_attr_setstacksize(attributes, ALIGN_UP(size, STACK_GRANULARITY));
+}
+
+static int thread_start(struct thread *t, size_t stack_size, bool is_reservation)
 {
     pthread_attr_t attributes;
     pthread_t id;
@@ -73,13 +92,7 @@ static int thread_start(struct thread *t, size_t stack_size)
     if (r != 0)
         return r;
     pthread_attr_setdetachstate(&attributes, PTHREAD_CREATE_DETACHED);
-    if (stack_size > (size_t)PTHREAD_STACK_MIN) {
-        size_t page = (size_t)sysconf(_SC_PAGESIZE);
-
-        r = stack_size > SIZE_MAX - page
-                ? ENOMEM
-                : pthread_attr_setstacksize(&attributes, ALIGN_UP(stack_size, page));
-    }
+    r = set_thread_stack(&attributes, stack_size, is_reservation);
     handle_ref(&t->ended.o);
     if (r == 0)
         r = pthread_create(&id, &attributes, thread_run, t);
@@ -100,7 +113,7 @@ HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes, SIZE_T dwSt
     void *handle;
 
     (void)lpThreadAttributes;
-    if (!lpStartAddress || dwCreationFlags != 0) {
+    if (!lpStartAddress || (dwCreationFlags & ~(DWORD)STACK_SIZE_PARAM_IS_A_RESERVATION)) {
         SetLastError(lpStartAddress ? ERROR_NOT_SUPPORTED : ERROR_INVALID_PARAMETER);
         return NULL;
     }
@@ -114,7 +127,7 @@ HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes, SIZE_T dwSt
     id = atomic_fetch_add(&last_id, 1) + 1;
     if (lpThreadId)
         *lpThreadId = id; /* set before the thread runs, because it may read the variable */
-    if (thread_start(t, dwStackSize) != 0) {
+    if (thread_start(t, dwStackSize, dwCreationFlags & STACK_SIZE_PARAM_IS_A_RESERVATION) != 0) {
         handle_unref(lib_handle_remove(handle, LIB_HANDLE_THREAD));
         SetLastError(ERROR_NOT_ENOUGH_MEMORY);
         return NULL;

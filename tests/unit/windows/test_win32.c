@@ -276,6 +276,36 @@ static void test_a_thread_has_its_stack(void **state)
                  ERROR_NOT_ENOUGH_MEMORY);
 }
 
+static size_t stack_for(size_t wanted, DWORD flags)
+{
+    size_t size = 0;
+    HANDLE thread = CreateThread(NULL, wanted, measure_stack, &size, flags, NULL);
+    assert_int_equal(WaitForSingleObject(thread, INFINITE), WAIT_OBJECT_0);
+    CloseHandle(thread);
+    return size;
+}
+
+/* The C library may reuse a somewhat larger stack, and sanitizers add to it. */
+static void test_only_a_reservation_makes_a_stack_smaller(void **state)
+{
+    pthread_attr_t before, changed;
+    const size_t usual = 16u << 20, small = 256u << 10;
+    pthread_getattr_default_np(&before);
+    pthread_attr_init(&changed);
+    pthread_attr_setstacksize(&changed, small); /* as small as with musl */
+    pthread_setattr_default_np(&changed);
+    assert_true(stack_for(0, 0) >= 1u << 20);
+    pthread_attr_setstacksize(&changed, usual);
+    pthread_setattr_default_np(&changed);
+    assert_true(stack_for(small, 0) >= usual);
+    assert_true(stack_for(0, STACK_SIZE_PARAM_IS_A_RESERVATION) >= usual);
+    assert_in_range(stack_for(1, STACK_SIZE_PARAM_IS_A_RESERVATION), 64u << 10, usual / 2);
+    assert_in_range(stack_for(small, STACK_SIZE_PARAM_IS_A_RESERVATION), small, usual / 2);
+    pthread_setattr_default_np(&before);
+    pthread_attr_destroy(&before);
+    pthread_attr_destroy(&changed);
+}
+
 static int lowest_free_descriptor(void)
 {
     _cleanup_close_ int fd = dup(STDERR_FILENO);
@@ -565,6 +595,7 @@ int main(void)
         cmocka_unit_test(test_interrupted_output_is_complete),
         /* The last one, because its thread may still be ending when another test forks. */
         cmocka_unit_test(test_a_thread_has_its_stack),
+        cmocka_unit_test(test_only_a_reservation_makes_a_stack_smaller),
         cmocka_unit_test(test_the_computer_name_is_the_host_name_up_to_a_dot),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
