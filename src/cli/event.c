@@ -15,7 +15,7 @@
 #include "cli/text.h"
 #include "cli/times.h"
 
-/* The text for people shortens values to this many bytes. JSON has them whole. */
+/* A shortened value has at most this many bytes. */
 #define LONGEST_VALUE 300
 #define LONGEST_HEX (32 + strlen("..."))
 
@@ -197,8 +197,10 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     return event;
 }
 
-static size_t longest_text_of(const CLUSPORT_VALUE *v)
+static size_t longest_text_of(const CLUSPORT_VALUE *v, bool shortens)
 {
+    if (!shortens)
+        return SIZE_MAX;
     const bool is_binary = v->dwKind == ClusportValueBytes ||
                            (v->dwKind == ClusportValueRegistry && v->dwNumber == REG_BINARY);
     return is_binary ? LONGEST_HEX : LONGEST_VALUE;
@@ -216,18 +218,20 @@ static char *plain_value_text(const json_t *j, size_t longest)
     return text;
 }
 
-static char *plain_property_text(const char *name, const json_t *value, bool is_common)
+static char *plain_property_text(const char *name, const json_t *value, bool is_common,
+                                 bool shortens)
 {
     return is_common && json_is_integer(value)
                ? common_number_text(name, (uint64_t)json_integer_value(value))
-               : plain_value_text(value, LONGEST_VALUE);
+               : plain_value_text(value, shortens ? LONGEST_VALUE : SIZE_MAX);
 }
 
 /* Returns "old → new", "was old" or "new", malloc'ed. Equal values mean that the event hides a secret. */
-static char *change_text(const CLUSPORT_NOTIFICATION *n, const json_t *from, const json_t *to)
+static char *change_text(const CLUSPORT_NOTIFICATION *n, const json_t *from, const json_t *to,
+                         bool shortens)
 {
-    char *old_text = plain_value_text(from, longest_text_of(&n->OldValue)),
-         *new_text = plain_value_text(to, longest_text_of(&n->NewValue)), *text;
+    char *old_text = plain_value_text(from, longest_text_of(&n->OldValue, shortens)),
+         *new_text = plain_value_text(to, longest_text_of(&n->NewValue, shortens)), *text;
     bool both = *old_text && *new_text;
     if (both && json_equal(from, to))
         text = join_two(new_text, " (secret)", "");
@@ -240,7 +244,7 @@ static char *change_text(const CLUSPORT_NOTIFICATION *n, const json_t *from, con
 }
 
 /* Returns a malloc'ed text such as "Address: 10.0.0.1 → 10.0.0.2; Network: lan". */
-static char *property_changes(const json_t *from, const json_t *to, bool are_common)
+static char *property_changes(const json_t *from, const json_t *to, bool are_common, bool shortens)
 {
     json_t *all = or_exit(json_copy((json_t *)from));
     char *whole = or_exit(strdup(""));
@@ -251,8 +255,8 @@ static char *property_changes(const json_t *from, const json_t *to, bool are_com
     json_object_foreach (all, name, value) {
         const json_t *before = json_object_get(from, name), *after = json_object_get(to, name);
         bool is_secret = before && after && json_equal(before, after);
-        char *from_text = plain_property_text(name, before, are_common),
-             *to_text = plain_property_text(name, after, are_common);
+        char *from_text = plain_property_text(name, before, are_common, shortens),
+             *to_text = plain_property_text(name, after, are_common, shortens);
         /* This property is a sentence, and the previous one is of no interest. */
         if (strcmp(name, "ResourceSpecificStatus") == 0)
             *from_text = '\0';
@@ -342,7 +346,7 @@ static char *describe_new_node(const CLUSPORT_NOTIFICATION *n, const json_t *sta
     return join_two(state_text, " on ", name ? name : id);
 }
 
-char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
+char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names, bool shortens)
 {
     if (n->ullLostCount) {
         char *text = NULL;
@@ -360,7 +364,7 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     json_t *old_json = value_for_people(n->pszObject, n->dwOldState, &n->OldValue),
            *new_json = value_for_people(n->pszObject, n->dwNewState, &n->NewValue);
     size_t max_names = SIZE_MAX; /* lists of nodes are short, and their order can matter */
-    if (strcmp(n->pszKind, "resource.dependents") == 0) {
+    if (shortens && strcmp(n->pszKind, "resource.dependents") == 0) {
         max_names = FEW_NAMES;
         put_changed_ids_first(old_json, new_json);
         put_changed_ids_first(new_json, old_json);
@@ -371,11 +375,12 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     }
     char *text;
     if (json_is_object(old_json) && json_is_object(new_json))
-        text = property_changes(old_json, new_json, strstr(n->pszKind, ".common-property"));
+        text =
+            property_changes(old_json, new_json, strstr(n->pszKind, ".common-property"), shortens);
     else if (strstr(n->pszKind, ".state") && json_equal(old_json, new_json))
         text = describe_new_node(n, new_json, names);
     else
-        text = change_text(n, old_json, new_json);
+        text = change_text(n, old_json, new_json, shortens);
     json_decref(old_json);
     json_decref(new_json);
     if (!*n->pszDetail)

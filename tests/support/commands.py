@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Tests that use the command line `clusport`."""
 
+import contextlib
 import json
 import os
 import pwd
@@ -106,6 +107,18 @@ class CliTest(unittest.TestCase):
 
     def spawn(self, *arguments, **options):
         return self.spawn_program(CLUSPORT, *arguments, **options)
+
+    def on_terminal(self, *arguments: str) -> str:
+        """Returns the words that a command prints on a terminal, joined by single spaces."""
+        master, slave = os.openpty()
+        self.addCleanup(os.close, master)
+        self.spawn(*arguments, stdout=slave)
+        os.close(slave)
+        output = b""
+        with contextlib.suppress(OSError):  # the terminal has no program left
+            while piece := os.read(master, 65536):
+                output += piece
+        return " ".join(output.decode().split())
 
     def await_port(self, process):
         """Returns when the process has a notification port."""

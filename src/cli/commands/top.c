@@ -377,7 +377,7 @@ static char *event_line(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     if (!n->ullRevision)
         time(&seconds);
     char *clock = local_time_text(seconds), *name = text_from_wide(n->pszName),
-         *values = event_values(n, names);
+         *values = event_values(n, names, true);
     bool is_state = strcmp(what, "state") == 0;
     char *text =
         formatted_text("%s %s %s: %s%s%s", clock, *n->pszObject ? n->pszObject : "cluster", name,

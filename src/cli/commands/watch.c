@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -178,7 +179,7 @@ static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const js
     char *clock = n->ullRevision && !n->fInitial ? local_time_text((time_t)(n->llTime / 1000000000))
                                                  : or_exit(strdup("-"));
     char *name = escape_and_free(event_object_name(n)),
-         *values = escape_and_free(event_values(n, names));
+         *values = escape_and_free(event_values(n, names, terminal_width() < INT_MAX));
     const char *color = n->dwNewState != NO_STATE
                             ? color_of_state(cli, state_name(n->pszObject, n->dwNewState))
                             : "";

@@ -234,14 +234,15 @@ class WatchAndWait(CommandTest):
         self.assertIsNone(for_restart.poll())
         self.assertIsNone(idle.poll(), "a watch that saves its position has no time limit either")
 
-    def test_only_the_text_shortens_long_values(self):
+    def test_only_a_terminal_shortens_long_values(self):
         self.done("registry", "create", "Long")
         revision = str(self.revision())
         values = ["ä" * 5000 + end for end in "ab"]
         for value in values:
             self.done("registry", "set", "Long", "value", value)
         watch = "watch", "--since", revision, "--count", "2", "--filter", "registry.value"
-        self.assertRegex(self.done(*watch).splitlines()[1], r" ä{148}\.\.\. → ä{148}\.\.\. ")
+        self.assertRegex(self.on_terminal(*watch), r" ä{148}\.\.\. → ä{148}\.\.\. ")
+        self.assertIn(" → ".join(values), self.done(*watch).splitlines()[1])
         self.assertEqual([event["new"] for event in self.lines(*watch)], values)
         self.assertEqual(self.done(*watch, "--exec", 'echo "$CLUSPORT_NEW"').split(), values)
 

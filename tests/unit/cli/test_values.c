@@ -506,7 +506,7 @@ static void test_events_as_json(void **state)
     assert_json(event_to_json(&n, names),
                 "{'kind':'port.lost','initial':false,'v1':null,'name':'x',"
                 "'lost':{'first':3,'last':9,'count':7}}");
-    assert_text(event_values(&n, names), "7 changes could not be kept: 3 to 9");
+    assert_text(event_values(&n, names, true), "7 changes could not be kept: 3 to 9");
 
     n = event_of("resource", "resource.state");
     n.ullRevision = 8, n.ullTransaction = 6, n.llTime = 1798034400000000042;
@@ -521,7 +521,7 @@ static void test_events_as_json(void **state)
         "'parent':'g1','node':'n1','group':'web','owner':'node1','type':'t','old':'Online',"
         "'new':'Failed','detail':'at 2026-01-02 18:00:05 UTC',"
         "'actor':{'node':'here','reason':'engine','program':'p','pid':11,'uid':12}}");
-    assert_text(event_values(&n, names), "Online → Failed: at 2026-01-02 19:00:05");
+    assert_text(event_values(&n, names, true), "Online → Failed: at 2026-01-02 19:00:05");
 
     n = event_of("netinterface", "netinterface.state");
     n.ullRevision = 8, n.fInitial = n.fLast = TRUE, n.dwFlag = CLUSTER_CHANGE_NETINTERFACE_STATE;
@@ -540,11 +540,11 @@ static void test_events_as_json(void **state)
         "'kind':'registry.value','initial':false,'v1':null,'name':'x','old':-1,"
         "'old_digits':'18446744073709551615','new':'61626364',"
         "'actor':{'node':'here','reason':'engine'}}");
-    assert_text(event_values(&n, names), "18446744073709551615 → 61626364");
+    assert_text(event_values(&n, names, true), "18446744073709551615 → 61626364");
 
     n.OldValue = value_of(ClusportValueRegistry, REG_BINARY, "aaaaaaaaaaaaaaaa", 16);
     n.NewValue = value_of(ClusportValueRegistry, REG_BINARY, "bbbbbbbbbbbbbbbbbb", 18);
-    assert_text(event_values(&n, names),
+    assert_text(event_values(&n, names, true),
                 "61616161616161616161616161616161 → 62626262626262626262626262626262...");
 }
 
@@ -558,22 +558,22 @@ static void test_values_of_events(void **state)
     (void)state;
     n.dwOldState = n.dwNewState = ClusterGroupOnline;
     n.pszNodeId = L"n1";
-    assert_text(event_values(&n, names), "Online on node1");
+    assert_text(event_values(&n, names, true), "Online on node1");
     n = event_of("node", "node.other");
-    assert_text(event_values(&n, names), "");
+    assert_text(event_values(&n, names, true), "");
     n.OldValue = value_of(ClusportValueNumber, 2, NULL, 0);
-    assert_text(event_values(&n, names), "was Paused");
+    assert_text(event_values(&n, names, true), "was Paused");
     n.NewValue = value_of(ClusportValueNumber, 77, NULL, 0);
-    assert_text(event_values(&n, names), "Paused → 77");
+    assert_text(event_values(&n, names, true), "Paused → 77");
     n.pszObject = "group";
-    assert_text(event_values(&n, names), "was Failed");
+    assert_text(event_values(&n, names, true), "was Failed");
     n.OldValue = n.NewValue = value_of(ClusportValueText, 0, L"g1", sizeof(L"g1"));
-    assert_text(event_values(&n, names), "g1 (secret)");
+    assert_text(event_values(&n, names, true), "g1 (secret)");
     n.NewValue = value_of(ClusportValueTextList, 0, L"g2\0gone\0n1\0cut", 11 * sizeof(WCHAR));
-    assert_text(event_values(&n, names), "g1 → [\"g2\",\"gone\",\"n1\"]");
+    assert_text(event_values(&n, names, true), "g1 → [\"g2\",\"gone\",\"n1\"]");
     for (size_t i = 0; i < ARRAY_SIZE(with_ids); i++) {
         n.pszKind = with_ids[i];
-        assert_text(event_values(&n, names), "web → db, gone, node1");
+        assert_text(event_values(&n, names, true), "web → db, gone, node1");
     }
 }
 
@@ -590,11 +590,13 @@ static void test_changed_properties(void **state)
     append_property(&to, L"ResourceSpecificStatus", CLUSPROP_FORMAT_SZ, L"c", sizeof(L"c"));
     n.OldValue = value_of(ClusportValueProperties, 0, from.data, from.size);
     n.NewValue = value_of(ClusportValueProperties, 0, to.data, to.size);
-    assert_text(event_values(&n, names), "RestartDelay: 1 → 2; Gone: a → \"\"; "
-                                         "ResourceSpecificStatus: c; New: 18446744073709551615");
+    assert_text(event_values(&n, names, true),
+                "RestartDelay: 1 → 2; Gone: a → \"\"; "
+                "ResourceSpecificStatus: c; New: 18446744073709551615");
     n.pszKind = "resource.common-property";
-    assert_text(event_values(&n, names), "RestartDelay: 1 ms → 2 ms; Gone: a → \"\"; "
-                                         "ResourceSpecificStatus: c; New: 18446744073709551615");
+    assert_text(event_values(&n, names, true),
+                "RestartDelay: 1 ms → 2 ms; Gone: a → \"\"; "
+                "ResourceSpecificStatus: c; New: 18446744073709551615");
 }
 
 static void test_known_names_follow_events(void **state)
