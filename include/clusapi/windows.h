@@ -388,8 +388,9 @@ typedef BOOL(WINAPI *PHANDLER_ROUTINE)(DWORD CtrlType);
  * Unlike a signal handler, it may call any function, such as CloseClusterNotifyPort. The first call takes over the signals,
  * also blocked ones. An ignored signal stays ignored, as SIGHUP under nohup; only NULL with FALSE takes over an ignored
  * SIGINT. After CTRL_CLOSE_EVENT and CTRL_SHUTDOWN_EVENT the program exits even if the function returns TRUE, as on
- * Windows. Returns FALSE on failure: ERROR_INVALID_PARAMETER (the function to remove is unknown),
- * ERROR_NOT_ENOUGH_MEMORY. */
+ * Windows. Process 1 of a container, which the signal cannot terminate, exits with 128 plus the
+ * signal's number. Returns FALSE on failure: ERROR_INVALID_PARAMETER (the function to remove is
+ * unknown), ERROR_NOT_ENOUGH_MEMORY. */
 CLUSAPI_FUNCTION BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRoutine, BOOL Add);
 
 /* ---- errors that the cluster functions do not return here, but that programs use ---- */

@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/macro.h"
 
@@ -53,4 +54,24 @@ void signals_reset_inherited(const sigset_t *blocked)
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, blocked ? blocked : &none, NULL);
+}
+
+void signal_end_process(int number)
+{
+    if (getpid() == 1)
+        _exit(128 + number);
+    sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+    raise(number);
+}
+
+void signals_let_end_process_1(void)
+{
+    static const int ending[] = {SIGHUP, SIGINT, SIGQUIT, SIGPIPE, SIGTERM};
+    if (getpid() != 1)
+        return;
+    for (size_t i = 0; i < ARRAY_SIZE(ending); i++) {
+        struct sigaction now;
+        if (sigaction(ending[i], NULL, &now) == 0 && now.sa_handler == SIG_DFL)
+            sigaction(ending[i], &(struct sigaction){.sa_handler = signal_end_process}, NULL);
+    }
 }

@@ -14,4 +14,10 @@ const char *signal_to_name(int number);
  * SIGPIPE and SIGXFSZ. */
 void signals_reset_inherited(const sigset_t *blocked);
 
+/* Ends the process by a signal's default action, and may be called in a signal handler. The kernel
+ * spares process 1 of a container that action, so it exits with 128 plus the number instead. */
+void signal_end_process(int number);
+/* Lets the usual requests to terminate end process 1 too. Ignored signals stay ignored. */
+void signals_let_end_process_1(void);
+
 #endif

@@ -18,7 +18,7 @@
 static pthread_once_t fold_once = PTHREAD_ONCE_INIT;
 static locale_t fold_locale;
 
-/* C.UTF-8 is built into musl and glibc 2.35; the distributions with an older glibc ship it as a file. It maps one code point to
+/* C.UTF-8 is built into musl; with glibc it is a file, which a small image may lack. It maps one code point to
  * one, as Windows does with code units, and does not depend on the program's locale. Full case folding would change lengths. */
 static void fold_init(void)
 {

@@ -5,6 +5,7 @@
 
 #include <clusport.h>
 
+#include "base/macro.h"
 #include "cli/diagnostics.h"
 #include "cli/host.h"
 #include "cli/text.h"
@@ -79,6 +80,6 @@ char *answering_node(const struct cli *cli)
         return NULL;
     ClusportGetServiceInfo(cluster, &info);
     ClusportGetAddress(cluster, address, &size);
-    return *address ? formatted_text("%ls (%s)", info.szNodeName, address)
-                    : text_from_wide(info.szNodeName);
+    _cleanup_free_ char *node = text_from_wide(info.szNodeName);
+    return *address ? formatted_text("%s (%s)", node, address) : TAKE_PTR(node);
 }

@@ -326,12 +326,11 @@ static char *describe_report_event(const CLUSPORT_NOTIFICATION *n)
     json_t *facts = event_value_to_json(n->pszObject, NO_STATE, &n->NewValue);
     const long long id = json_number_field(facts, "id");
     const long long earlier = json_number_field(facts, "supersedes");
-    char *text = earlier > 0 ? formatted_text("%ls [incident %lld, supersedes %lld]", n->pszDetail,
-                                              id, earlier)
-                 : id > 0    ? formatted_text("%ls [incident %lld]", n->pszDetail, id)
-                             : text_from_wide(n->pszDetail);
+    _cleanup_free_ char *detail = text_from_wide(n->pszDetail);
     json_decref(facts);
-    return text;
+    if (earlier > 0)
+        return formatted_text("%s [incident %lld, supersedes %lld]", detail, id, earlier);
+    return id > 0 ? formatted_text("%s [incident %lld]", detail, id) : TAKE_PTR(detail);
 }
 
 /* Returns a malloc'ed text such as "Online on node2". */

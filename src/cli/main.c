@@ -277,6 +277,8 @@ static const char *find_command_of_verb(const char *word)
 int main(int argc, char **argv)
 {
     signals_reset_inherited(NULL);
+    signals_let_end_process_1();
+    /* The locale gives only the widths of characters. Text is UTF-8 without it too. */
     if (!setlocale(LC_ALL, "C.UTF-8"))
         setlocale(LC_ALL, "");
     static struct cli cli;

@@ -100,6 +100,12 @@ static char *field_text(const json_t *object, const char *key)
     return safe;
 }
 
+int character_width(wchar_t c)
+{
+    const int width = wcwidth(c);
+    return width < 0 ? 1 : width;
+}
+
 int text_width(const char *text)
 {
     size_t ascii = 0;
@@ -108,9 +114,11 @@ int text_width(const char *text)
     if (!text[ascii])
         return (int)ascii;
     WCHAR *w = wide_from_text(text);
-    int width = wcswidth(w, wcslen(w));
+    int width = 0;
+    for (size_t i = 0; w[i]; i++)
+        width += character_width(w[i]);
     free(w);
-    return width < 0 ? (int)strlen(text) : width;
+    return width;
 }
 
 int terminal_width(void)

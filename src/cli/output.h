@@ -18,6 +18,7 @@ int print_object(struct cli *cli, json_t *object);
 int print_line(struct cli *cli, json_t *object);
 /* Flushes the standard output. Returns an exit code, which says whether all of it has been written. */
 int flush_output(void);
+int character_width(wchar_t c);   /* columns of a character; 1 if the locale does not know it */
 int text_width(const char *text); /* columns of a printable text; many Asian letters take two */
 int terminal_width(void);         /* INT_MAX if the output is not a terminal */
 /* Prints the text from `column` on, and breaks it between words at the terminal's edge. Further lines begin at `indent`.

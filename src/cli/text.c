@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <wchar.h>
 
 #include "base/quote.h"
+#include "base/text.h"
 #include "cli/cli.h"
 
 void *or_exit(void *p)
@@ -22,11 +22,18 @@ void *or_exit(void *p)
 
 char *text_from_wide(const WCHAR *text)
 {
-    size_t size = wcstombs(NULL, text, 0);
-    if (size == (size_t)-1)
-        return or_exit(strdup("?"));
-    char *out = or_exit(malloc(size + 1));
-    wcstombs(out, text, size + 1);
+    char bytes[4];
+    size_t size = 0;
+    for (size_t i = 0; text[i]; i++) {
+        const size_t used = utf8_encode((uint32_t)text[i], bytes);
+        if (used == 0)
+            return or_exit(strdup("?"));
+        size += used;
+    }
+    char *out = or_exit(malloc(size + 1)), *end = out;
+    for (size_t i = 0; text[i]; i++)
+        end += utf8_encode((uint32_t)text[i], end);
+    *end = '\0';
     return out;
 }
 

@@ -14,7 +14,7 @@
 
 /* Results are malloc'ed, and the program exits when it is out of memory. */
 
-char *text_from_wide(const WCHAR *text);
+char *text_from_wide(const WCHAR *text); /* UTF-8 in any locale, unlike printf's %ls */
 char *join_two(const char *a, const char *between, const char *b);
 /* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it lacks something. */
 char *shortened_text(const char *text, size_t max_size);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/signals.h"
 #include "windows.h"
 #include "windows/handles.h"
 #include "windows/last_error.h"
@@ -34,19 +35,13 @@ static struct {
     bool without_ctrl_c;
 } console = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-static void raise_with_default_action(int signal)
-{
-    sigaction(signal, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
-    raise(signal);
-}
-
 static void on_console_signal(int signal)
 {
     int before = errno;
     char i = 0;
 
     if (getpid() != console.pid) { /* a new child has not run forget_console() yet */
-        raise_with_default_action(signal);
+        signal_end_process(signal);
         return;
     }
     while (signals[(int)i].signal != signal)
@@ -104,7 +99,7 @@ static void *run_console_events(void *unused)
             continue;
         set_console_mask(console.program_mask); /* a program that a handler starts inherits it */
         if (!call_console_handlers(event) || event >= CTRL_CLOSE_EVENT)
-            raise_with_default_action(signals[(int)i].signal);
+            signal_end_process(signals[(int)i].signal);
     }
 }
 

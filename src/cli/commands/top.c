@@ -16,6 +16,8 @@
 #include <jansson.h>
 
 #include "base/macro.h"
+#include "base/signals.h"
+#include "base/text.h"
 #include "cli/answer.h"
 #include "cli/cli.h"
 #include "cli/cluster_status.h"
@@ -65,12 +67,6 @@ struct picture {
     int column;
 };
 
-static int character_width(wchar_t c)
-{
-    int width = wcwidth(c);
-    return width < 0 ? 1 : width;
-}
-
 static void begin_line(struct picture *p)
 {
     p->out = or_exit(open_memstream(&p->text, &p->size));
@@ -86,7 +82,10 @@ static void end_line(struct picture *p)
 
 static void put_char(struct picture *p, wchar_t c)
 {
-    fprintf(p->out, "%lc", (wint_t)(wcwidth(c) < 0 ? L'\xfffd' : c));
+    const bool has_locale = MB_CUR_MAX > 1; /* without one, only ASCII counts as printable */
+    char bytes[4];
+    fwrite(bytes, 1, utf8_encode(has_locale && wcwidth(c) < 0 ? 0xfffd : (uint32_t)c, bytes),
+           p->out);
     p->column += character_width(c);
 }
 
@@ -466,7 +465,7 @@ static void restore_terminal(void)
 static void on_ending_signal(int number)
 {
     restore_terminal();
-    raise(number); /* SA_RESETHAND has restored the default action */
+    signal_end_process(number);
 }
 
 static void write_all(const char *text, size_t size)
@@ -483,7 +482,7 @@ static void take_terminal(void)
 {
     static const char text[] = "\033[?1049h\033[?25l\033[?7l";
     const int ending[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
-    struct sigaction action = {.sa_handler = on_ending_signal, .sa_flags = SA_RESETHAND};
+    struct sigaction action = {.sa_handler = on_ending_signal};
     tcgetattr(STDIN_FILENO, &terminal_before);
     struct termios raw = terminal_before;
     raw.c_lflag &= ~(tcflag_t)(ICANON | ECHO);

@@ -136,7 +136,7 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
 static bool await_process_end(pid_t pid, int ms, int *ret_status)
 {
     struct pollfd end = {.fd = pidfd_open(pid, 0), .events = POLLIN};
-    const int n = poll(&end, 1, ms); /* `watch` has no signal handler that could interrupt it */
+    const int n = poll(&end, 1, ms); /* no signal handler of `watch` returns */
     if (end.fd >= 0)
         close(end.fd);
     return n != 0 && waitpid(pid, ret_status, 0) == pid;

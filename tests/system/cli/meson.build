@@ -2,6 +2,7 @@
 cli_tests = {
   'cli': ['test_cli.py', 'system'],
   'cli-changes': ['test_changes.py', 'plain'],
+  'cli-container': ['test_container.py', 'plain'],
   'cli-guides': ['test_guides.py', 'plain'],
   'cli-hooks': ['test_hooks.py', 'plain'],
   'cli-input': ['test_input.py', 'plain'],

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <time.h>
@@ -498,6 +499,35 @@ static void test_handlers_decide_whether_the_program_ends(void **state)
     }
 }
 
+/* The kernel drops the alarm of status_of() for process 1, so this process ends with its parent. */
+static int refuse_a_shutdown_as_process_1(void)
+{
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    return getpid() == 1 ? refuse_a_shutdown() : 1;
+}
+
+static int start_a_container(void)
+{
+    if (unshare(CLONE_NEWPID) < 0)
+        return 77;
+    const int status = status_of(refuse_a_shutdown_as_process_1);
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+}
+
+static void test_process_1_ends_after_its_handlers(void **state)
+{
+    char calls[16] = "";
+    assert_return_code(pipe2(handled, O_NONBLOCK), errno);
+    const int status = status_of(start_a_container);
+    if (WEXITSTATUS(status) == 77) {
+        print_message("only root can start a container\n");
+        skip();
+    }
+    assert_int_equal(WEXITSTATUS(status), 128 + SIGTERM);
+    assert_true(read(handled[0], calls, sizeof(calls) - 1) > 0);
+    assert_string_equal(calls, "r6");
+}
+
 static void test_the_computer_name_is_the_host_name_up_to_a_dot(void **state)
 {
     WCHAR name[HOST_NAME_MAX + 1];
@@ -592,6 +622,7 @@ int main(void)
         cmocka_unit_test(test_a_child_has_no_handle_of_its_parent),
         cmocka_unit_test(test_a_program_without_standard_input_can_wait),
         cmocka_unit_test(test_handlers_decide_whether_the_program_ends),
+        cmocka_unit_test(test_process_1_ends_after_its_handlers),
         cmocka_unit_test(test_interrupted_output_is_complete),
         /* The last one, because its thread may still be ending when another test forks. */
         cmocka_unit_test(test_a_thread_has_its_stack),
