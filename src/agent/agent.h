@@ -34,12 +34,24 @@ static inline enum timeout_kind agent_timeout_kind(enum operation_kind kind)
     return kind == OPERATION_STOP ? TIMEOUT_STOP : TIMEOUT_MONITOR;
 }
 
+/* A unit's restart depends on what the unit has gone through. */
+enum unit_care {
+    CARE_NONE,
+    /* A package may have stopped the unit, and will start it. A start in between would run the old
+     * files, so it waits. A stop could cancel the package's start, so it does nothing. */
+    CARE_UPGRADE,
+    CARE_LOOP, /* a start ends only when the unit has stayed up, while systemd keeps trying */
+};
+
 /* A task is one operation of an agent for a resource. */
 struct agent_task {
     uint64_t id; /* the caller's id, returned with the result; never used twice */
     enum operation_kind kind;
     uint32_t timeout_ms; /* the result of timeout_setting() */
+    uint32_t wait_ms;    /* the same for a start; it limits a wait for systemd or a package */
     bool is_restart;     /* a start that follows a failure */
+    bool reports_loop;   /* a check may end with AGENT_LOOPING */
+    enum unit_care care;
     char *resource_id, *resource_name;
     struct property_table properties; /* private properties, with their defaults filled in */
 };
@@ -57,7 +69,11 @@ enum agent_exit {
     AGENT_DEGRADED = 190,
     AGENT_DEGRADED_PROMOTED = 191,
     AGENT_NOT_RUN = 193, /* the operation could not be carried out; a start has started nothing */
-    AGENT_TIMED_OUT = 198
+    AGENT_TIMED_OUT = 198,
+    /* Only units have these results, which are no exit codes of processes. */
+    AGENT_UPGRADING = 256, /* a check has found the unit stopped while dpkg's lock is held */
+    AGENT_LOOPING = 257,   /* systemd keeps restarting the unit after failures */
+    AGENT_SHUT_DOWN = 258, /* systemd stops the unit, because the machine shuts down */
 };
 
 /* These two interpret the exit code of a monitor. */
@@ -87,6 +103,8 @@ struct agent_options {
     /* Says after each attempt why the resource's agent cannot be run, or NULL if it runs. It may be called from within agent_start().
      * May be NULL. */
     void (*hindered)(void *context, const char *resource_id, const char *obstacle);
+    /* Says that the shutdown behind an AGENT_SHUT_DOWN has been cancelled. May be NULL. */
+    void (*resumed)(void *context);
     void *check_context;
 };
 
@@ -114,7 +132,7 @@ void agent_runner_shut_down(struct agent_runner *r);
  * AGENT_START_PATIENCE_MS. The start or poll of an address ends with AGENT_NOT_RUN when its link has had no carrier for
  * AGENT_CARRIER_PATIENCE_MS. A restart does not wait for that again.
  *
- * timeout_choose() gives the time limit. */
+ * timeout_choose() gives the time limit. A wait of up to task->wait_ms does not count towards it. */
 #define AGENT_START_PATIENCE_MS 2000
 #define AGENT_CARRIER_PATIENCE_MS 3000
 #define AGENT_CHECK_TIMEOUT_MS 20000

@@ -28,11 +28,17 @@ struct operation {
     uint32_t timeout_ms, interval_ms;
     uint32_t pending_timeout_ms;  /* limit of the resource's type */
     uint32_t carrier_patience_ms; /* how long an address waits for its link */
-    unsigned check_level;         /* OCF_CHECK_LEVEL */
+    uint32_t wait_ms;             /* as in struct agent_task */
+    enum unit_care care;
+    unsigned check_level; /* OCF_CHECK_LEVEL */
     uint64_t begun_us, deadline_us;
     sd_event_source *deadline, *retry;
     char obstacle[DETAIL_SIZE]; /* why the last attempt failed; "" while an attempt runs */
     bool has_timed_out;
+    bool is_overtaken;
+    bool reports_loop;
+    bool has_waited;     /* operation_wait() has accepted */
+    bool has_started;    /* the start only waits for its unit to stay up */
     bool awaits_carrier; /* the obstacle is the link of an address */
     bool lacks_systemd;  /* the machine has no systemd, so nothing runs and no retry follows */
     bool has_remark;     /* the agent has given a reason that is shown on success too */
@@ -60,11 +66,17 @@ extern const struct agent_class agent_class_systemd;
 void operation_done(struct operation *o, int exit_code, const char *detail);
 /* Ends an attempt that got no answer. After a while start() is called again, on a reset object. */
 void operation_retry(struct operation *o, const char *obstacle);
+/* Does the same while systemd or a package works on the resource, and renews the time limit.
+ * Returns false and does nothing once the operation has lasted for limit_ms. */
+bool operation_wait(struct operation *o, uint64_t limit_ms, const char *reason);
 
 sd_event *runner_loop(const struct agent_runner *r);
 const struct agent_options *runner_options(const struct agent_runner *r);
 const char *runner_scratch(const struct agent_runner *r); /* HA_RSCTMP */
-bool runner_is_shutting_down(const struct agent_runner *r);
+const struct watch *runner_watch(const struct agent_runner *r);
+/* Notes that the machine shuts down, before systemd stops the service. Returns 0 or -ENOMEM. */
+int runner_expect_shutdown(struct agent_runner *r);
+bool runner_is_shutting_down(const struct agent_runner *r); /* also if that is only expected */
 struct systemd_link **runner_systemd(struct agent_runner *r);
 
 void systemd_link_free(struct systemd_link *l); /* accepts NULL */

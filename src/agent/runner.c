@@ -15,6 +15,7 @@
 #include "agent/output.h"
 #include "agent/prerequisite.h"
 #include "agent/scratch.h"
+#include "agent/shutdown_watch.h"
 #include "agent/start_note.h"
 #include "agent/watch.h"
 #include "base/clock.h"
@@ -40,6 +41,7 @@ struct agent_runner {
     struct orphans *orphans;
     struct systemd_link *systemd;
     bool is_shutting_down;
+    struct shutdown_watch *expected_shutdown; /* NULL unless a unit has shown that one is coming */
     struct watch *watch;
 };
 
@@ -83,6 +85,27 @@ const char *runner_scratch(const struct agent_runner *r)
     return r->scratch;
 }
 
+const struct watch *runner_watch(const struct agent_runner *r)
+{
+    return r->watch;
+}
+
+static void on_shutdown_cancelled(void *context)
+{
+    struct agent_runner *r = context;
+
+    shutdown_watch_destroy(TAKE_PTR(r->expected_shutdown));
+    if (r->options.resumed)
+        r->options.resumed(r->options.check_context);
+}
+
+int runner_expect_shutdown(struct agent_runner *r)
+{
+    if (!r->expected_shutdown)
+        r->expected_shutdown = shutdown_watch_create(r->loop, on_shutdown_cancelled, r);
+    return r->expected_shutdown ? 0 : -ENOMEM;
+}
+
 void agent_runner_shut_down(struct agent_runner *r)
 {
     r->is_shutting_down = true;
@@ -91,7 +114,7 @@ void agent_runner_shut_down(struct agent_runner *r)
 
 bool runner_is_shutting_down(const struct agent_runner *r)
 {
-    return r->is_shutting_down;
+    return r->is_shutting_down || r->expected_shutdown;
 }
 
 struct systemd_link **runner_systemd(struct agent_runner *r)
@@ -160,7 +183,8 @@ static void log_operation_end(const struct operation *o, int exit_code, const ch
 {
     bool is_check = o->kind != OPERATION_START && o->kind != OPERATION_STOP;
 
-    if (exit_code == AGENT_OK || (is_check && agent_is_running(exit_code)) ||
+    if (exit_code == AGENT_OK || exit_code == AGENT_SHUT_DOWN ||
+        (is_check && agent_is_running(exit_code)) ||
         (o->kind == OPERATION_PROBE && exit_code == AGENT_NOT_RUNNING))
         log_debug("agent_done resource=%s operation=%s exit=%d", log_quote(o->resource_name),
                   o->name, exit_code);
@@ -194,6 +218,8 @@ static void operation_finish(struct operation *o, int exit_code, const char *det
         operation_free(o);
         return;
     }
+    if (o->has_started && exit_code == AGENT_NOT_RUN)
+        exit_code = AGENT_GENERIC; /* a stop has to follow */
     if (o->has_timed_out) {
         snprintf(said, sizeof(said), "%s did not finish within %" PRIu32 " ms%s%.*s", o->name,
                  o->timeout_ms, *detail ? "; last output: " : "", DETAIL_SIZE / 2, detail);
@@ -368,12 +394,30 @@ void operation_retry(struct operation *o, const char *obstacle)
     sd_event_source_set_enabled(o->retry, SD_EVENT_ONESHOT);
 }
 
+bool operation_wait(struct operation *o, uint64_t limit_ms, const char *reason)
+{
+    const struct agent_options *options = &o->runner->options;
+    uint64_t now_us = 0;
+
+    sd_event_now(o->runner->loop, CLOCK_MONOTONIC, &now_us);
+    if (now_us >= o->begun_us + limit_ms * 1000)
+        return false;
+    if (options->said && o->kind == OPERATION_START)
+        options->said(options->check_context, o->resource_id, reason);
+    o->has_waited = true;
+    o->deadline_us = now_us + RETRY_US + o->timeout_ms * 1000ull;
+    sd_event_source_set_time(o->deadline, o->deadline_us);
+    operation_retry(o, reason);
+    return true;
+}
+
 /* Gives up a start early: the resource's restart properties decide when to try again. */
 static int on_operation_retry(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct operation *o = userdata;
     bool gives_up = o->metadata || (o->runner->is_shutting_down && o->kind != OPERATION_STOP) ||
-                    (o->kind == OPERATION_START && !o->awaits_carrier &&
+                    (o->has_waited && o->is_overtaken) ||
+                    (o->kind == OPERATION_START && !o->awaits_carrier && !o->has_waited &&
                      usec >= o->begun_us + AGENT_START_PATIENCE_MS * 1000ull);
     char obstacle[DETAIL_SIZE];
 
@@ -484,6 +528,9 @@ static int operation_create(struct agent_runner *r, const struct agent_task *tas
     o->timeout_ms = task->timeout_ms;
     o->carrier_patience_ms = task->is_restart ? 0 : AGENT_CARRIER_PATIENCE_MS;
     o->pending_timeout_ms = type->pending_timeout_ms;
+    o->wait_ms = timeout_choose(TIMEOUT_START, task->wait_ms, type->pending_timeout_ms, 0);
+    o->care = task->care;
+    o->reports_loop = task->reports_loop;
     o->interval_ms = task->kind == OPERATION_LOOKS_ALIVE ? MAX(type->looks_alive_ms, 1u)
                      : task->kind == OPERATION_IS_ALIVE  ? MAX(type->is_alive_ms, 1u)
                                                          : 0;
@@ -512,10 +559,12 @@ bool agent_recall_timeouts(const struct agent_runner *r, const struct resource_t
 
 void agent_overtake(struct agent_runner *r, uint64_t operation)
 {
-    const struct operation *o = map_get_number(r->operations, operation);
+    struct operation *o = map_get_number(r->operations, operation);
 
-    if (o)
-        mark_overtaken(o, true);
+    if (!o)
+        return;
+    o->is_overtaken = true;
+    mark_overtaken(o, true);
 }
 
 int agent_start(struct agent_runner *r, const struct agent_task *task,
@@ -568,6 +617,7 @@ static int runner_copy_options(struct agent_runner *r, const struct agent_option
     r->options.lost = options->lost;
     r->options.said = options->said;
     r->options.hindered = options->hindered;
+    r->options.resumed = options->resumed;
     r->options.check_context = options->check_context;
     if (!r->options.ocf_path || !r->options.node_name || !r->options.cluster_name)
         return -ENOMEM;
@@ -658,6 +708,7 @@ void agent_runner_destroy(struct agent_runner *r)
     map_destroy(r->metadata);
     orphans_free(r->orphans);
     systemd_link_free(r->systemd);
+    shutdown_watch_destroy(r->expected_shutdown);
     free((char *)r->options.ocf_path);
     free((char *)r->options.node_name);
     free((char *)r->options.cluster_name);

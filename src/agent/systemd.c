@@ -8,15 +8,20 @@
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 
+#include "agent/dpkg_lock.h"
 #include "agent/operation.h"
+#include "agent/shutdown_watch.h"
 #include "agent/unit_facts.h"
 #include "agent/unit_order.h"
+#include "agent/watch.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/macro.h"
+#include "base/quote.h"
 #include "base/text.h"
 
 /* Controls units through systemd's manager on the system bus, and never blocks for an answer. A start or stop is a
- * job, whose end comes as a signal. A monitor reads the unit's ActiveState. A stop ends only when the
+ * job, whose end comes as a signal. A monitor reads the unit's state. A stop ends only when the
  * unit's parts have stopped too: unit_facts.h. */
 
 #define NO_SUCH_UNIT SYSTEMD ".NoSuchUnit"
@@ -30,6 +35,8 @@ struct unit_operation {
     char *job;       /* path of the latest job, once it is known */
     char *part;      /* the part that a stop has turned to, or NULL for the unit itself */
     json_t *stopped; /* its keys are the units that a stop has handled */
+    struct unit_state state;
+    char job_result[32];
     sd_bus_slot *call;
     struct unit_order order;
     struct unit_walk walk;
@@ -220,91 +227,113 @@ static void handle_refused_part(struct unit_operation *u, const sd_bus_error *e)
         operation_retry(&u->o, detail);
 }
 
-/* ---- starts, jobs and checks ---- */
+/* ---- starts and jobs ---- */
 
-/* Describes the first condition of a unit that is not met, as its file has it. */
-static int read_unmet_condition(sd_bus_message *m, char *ret, size_t size)
+/* Reads all properties at one moment. That costs systemd more, so a healthy poll does without. */
+static int ask_for_unit_state(struct unit_operation *u, sd_bus_message_handler_t on_reply)
 {
-    const char *type, *value;
-    int is_trigger, is_negated, state, r;
-
-    r = sd_bus_message_enter_container(m, 'v', "a(sbbsi)");
-    if (r >= 0)
-        r = sd_bus_message_enter_container(m, 'a', "(sbbsi)");
-    while (r >= 0 && (r = sd_bus_message_read(m, "(sbbsi)", &type, &is_trigger, &is_negated, &value,
-                                              &state)) > 0)
-        if (state < 0 && !ret[0])
-            snprintf(ret, size, "%s=%s%s%s is not met", type, is_trigger ? "|" : "",
-                     is_negated ? "!" : "", value);
-    if (r >= 0)
-        r = sd_bus_message_exit_container(m);
-    return r < 0 ? r : sd_bus_message_exit_container(m);
+    return sd_bus_call_method_async(bus_of_operation(u), &u->call, SYSTEMD, u->path,
+                                    "org.freedesktop.DBus.Properties", "GetAll", on_reply, u, "s",
+                                    "");
 }
 
-/* Reads the unit's state and unmet condition after its start job. The state is "" if systemd does not send it. */
-static void read_started_unit(sd_bus_message *m, const char **ret_state, char *ret_condition,
-                              size_t size)
+static void finish_with_explanation(struct unit_operation *u, int exit_code,
+                                    const struct unit_state *s, const char *what)
 {
-    const char *name;
+    char detail[DETAIL_SIZE];
 
-    *ret_state = "";
-    if (sd_bus_message_enter_container(m, 'a', "{sv}") < 0)
-        return;
-    while (sd_bus_message_enter_container(m, 'e', "sv") > 0) {
-        int r = sd_bus_message_read(m, "s", &name);
-        if (r >= 0 && strcmp(name, "ActiveState") == 0)
-            r = sd_bus_message_read(m, "v", "s", ret_state);
-        else if (r >= 0 && strcmp(name, "Conditions") == 0)
-            r = read_unmet_condition(m, ret_condition, size);
-        else if (r >= 0)
-            r = sd_bus_message_skip(m, "v");
-        if (r < 0 || sd_bus_message_exit_container(m) < 0)
-            return;
-    }
+    unit_state_explain(s, u->unit, what, detail, sizeof(detail));
+    operation_done(&u->o, exit_code, detail);
 }
 
-static int on_started_unit(sd_bus_message *m, void *userdata, sd_bus_error *error)
+static void finish_with_looping_unit(struct unit_operation *u, const struct unit_state *failure)
 {
-    struct unit_operation *u = userdata;
-    const char *state;
-    char condition[192] = "", detail[512];
+    char what[DETAIL_SIZE];
 
-    (void)error;
-    u->call = sd_bus_slot_unref(u->call);
-    if (sd_bus_message_is_method_error(m, NULL)) {
-        handle_bus_error(u, sd_bus_message_get_error(m));
-        return 0;
-    }
-    read_started_unit(m, &state, condition, sizeof(condition));
-    if (strcmp(state, "inactive") != 0 && strcmp(state, "failed") != 0) {
+    snprintf(what, sizeof(what), "%s keeps failing, and systemd keeps restarting it", u->unit);
+    finish_with_explanation(u, AGENT_LOOPING, failure, what);
+}
+
+/* systemd goes on restarting the unit meanwhile. A run that has begun in time may prove itself. */
+static void await_steady_unit(struct unit_operation *u)
+{
+    const bool runs = unit_state_runs(&u->state);
+    const int64_t since_ms = (int64_t)(u->state.active_since_us / 1000);
+    char reason[DETAIL_SIZE];
+
+    snprintf(reason, sizeof(reason), "%s has not stayed up for %d seconds yet", u->unit,
+             UNIT_STEADY_MS / 1000);
+    u->o.has_started = true;
+    if (runs && clock_now_ms(CLOCK_MONOTONIC) - since_ms >= UNIT_STEADY_MS)
         report_running_unit(u);
-        return 0;
-    }
-    snprintf(detail, sizeof(detail), "%s is %s after its start: %s", u->unit, state,
-             condition[0] ? condition : "it has already exited");
-    operation_done(&u->o, AGENT_GENERIC, detail);
-    return 0;
+    else if (!operation_wait(&u->o, u->o.wait_ms + (runs ? 2ull * UNIT_STEADY_MS : 0), reason))
+        finish_with_looping_unit(u, &u->state);
+}
+
+static void finish_with_failed_start(struct unit_operation *u)
+{
+    char what[DETAIL_SIZE];
+
+    /* After another end of the job, the unit's result is that of an earlier run. */
+    if (strcmp(u->job_result, "failed") != 0)
+        u->state.result[0] = '\0';
+    if (unit_state_has_failure(&u->state))
+        snprintf(what, sizeof(what), "%s failed", u->unit);
+    else
+        snprintf(what, sizeof(what), "the start job of %s ended: %s", u->unit, u->job_result);
+    finish_with_explanation(u, AGENT_GENERIC, &u->state, what);
 }
 
 /* A start job is "done" too if the unit's conditions are not met, and then nothing runs. */
-static void check_started_unit(sd_bus *bus, struct unit_operation *u)
+static void judge_started_unit(struct unit_operation *u)
 {
-    if (!u->path ||
-        sd_bus_call_method_async(bus, &u->call, SYSTEMD, u->path, "org.freedesktop.DBus.Properties",
-                                 "GetAll", on_started_unit, u, "s", SYSTEMD_UNIT) < 0)
-        operation_done(&u->o, AGENT_GENERIC, BROKEN);
+    const struct unit_state *s = &u->state;
+    char what[DETAIL_SIZE];
+
+    snprintf(what, sizeof(what), "%s is %s after its start: %s", u->unit, s->active,
+             s->unmet_condition[0] ? s->unmet_condition : "it has already exited");
+    if (unit_state_is_down(s) && s->unmet_condition[0])
+        operation_done(&u->o, AGENT_GENERIC, what);
+    else if (unit_state_is_down(s) && s->job == 0 && !unit_state_awaits_restart(s))
+        finish_with_explanation(u, AGENT_GENERIC, s, what);
+    else if (u->o.care == CARE_LOOP)
+        await_steady_unit(u);
+    else
+        report_running_unit(u);
+}
+
+static int on_started_unit(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+    const sd_bus_error *refusal = sd_bus_message_get_error(m);
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (!refusal)
+        unit_state_read(&u->state, m);
+    if (u->o.care == CARE_LOOP && unit_state_awaits_restart(&u->state))
+        await_steady_unit(u);
+    else if (strcmp(u->job_result, "done") != 0)
+        finish_with_failed_start(u);
+    else if (refusal)
+        handle_bus_error(u, refusal);
+    else
+        judge_started_unit(u);
+    return 0;
 }
 
 static void handle_job_result(struct unit_operation *u, const char *unit, const char *result)
 {
-    char detail[256];
+    char detail[512];
 
-    if (strcmp(result, "done") != 0) {
-        snprintf(detail, sizeof(detail), "the %s job of %s ended: %s", u->o.name, unit, result);
+    if (u->o.kind == OPERATION_START) {
+        snprintf(u->job_result, sizeof(u->job_result), "%s", result);
+        free(TAKE_PTR(u->path));
+        if (sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &u->path) < 0 ||
+            ask_for_unit_state(u, on_started_unit) < 0)
+            operation_done(&u->o, AGENT_GENERIC, BROKEN);
+    } else if (strcmp(result, "done") != 0) {
+        snprintf(detail, sizeof(detail), "the stop job of %s ended: %s", unit, result);
         operation_done(&u->o, AGENT_GENERIC, detail);
-    } else if (u->o.kind == OPERATION_START) {
-        sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &u->path);
-        check_started_unit(bus_of_operation(u), u);
     } else {
         continue_unit_stop(u);
     }
@@ -434,26 +463,141 @@ static bool order_unit(struct unit_operation *u)
     return unit_order_begin(&u->order, bus_of_operation(u)) > 0;
 }
 
-/* A unit that is "activating" or "deactivating" is neither running nor failed. */
-static void report_unit_state(struct unit_operation *u, const char *state)
+static int begin_unit_job(struct systemd_link *l, struct unit_operation *u)
 {
-    bool runs = strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0 ||
-                strcmp(state, "refreshing") == 0;
-    bool failed = strcmp(state, "failed") == 0;
-    char detail[256];
+    /* A job that ignores dependencies does not wait for the parts that stop first. */
+    if (u->o.kind == OPERATION_STOP && runner_is_shutting_down(u->o.runner))
+        return read_units_to_stop(u);
+    return u->o.kind == OPERATION_START && order_unit(u) ? 0 : call_manager(l, u);
+}
 
-    snprintf(detail, sizeof(detail), "%s is %s", u->unit, state);
-    if (runs && u->o.kind == OPERATION_PROBE &&
-        order_unit(u)) /* the service has not started the unit itself */
-        return;
-    if (runs)
-        report_running_unit(u);
-    else if (failed && u->o.kind != OPERATION_PROBE)
-        operation_done(&u->o, AGENT_GENERIC, detail);
-    else if (failed || strcmp(state, "inactive") == 0)
-        operation_done(&u->o, AGENT_NOT_RUNNING, detail);
+/* ---- checks, and operations that look first ---- */
+
+static const struct unit_course *course_of_unit(const struct unit_operation *u)
+{
+    return watch_unit_course(runner_watch(u->o.runner), u->o.resource_id);
+}
+
+static bool is_unit_looping(const struct unit_operation *u)
+{
+    return u->o.reports_loop &&
+           unit_course_is_loop(course_of_unit(u), clock_now_ms(CLOCK_MONOTONIC));
+}
+
+static bool is_unit_failed(const struct unit_operation *u)
+{
+    return strcmp(u->state.active, "failed") == 0;
+}
+
+/* Some programs exit with an error when they are asked to stop. */
+static bool has_unit_crashed(const struct unit_operation *u)
+{
+    return is_unit_failed(u) && !course_of_unit(u)->is_stopped_by_job;
+}
+
+/* A probe does not wait for a job that has not begun: after a boot that may need the providers. */
+static bool has_foreign_job(const struct unit_operation *u)
+{
+    return u->state.job != 0 && !course_of_unit(u)->is_recovering &&
+           !(u->o.kind == OPERATION_PROBE && unit_state_is_down(&u->state));
+}
+
+/* A unit that is "activating" or "deactivating" is neither running nor failed. */
+static void report_stopped_unit(struct unit_operation *u)
+{
+    const bool is_probe = u->o.kind == OPERATION_PROBE;
+    char what[DETAIL_SIZE];
+
+    snprintf(what, sizeof(what), "%s is %s", u->unit, u->state.active);
+    if (has_foreign_job(u)) { /* the stop after a failed check would cancel the job */
+        if (!operation_wait(&u->o, u->o.wait_ms, what))
+            finish_with_explanation(u, AGENT_NOT_RUN, &u->state, what);
+    } else if (!unit_state_is_down(&u->state)) {
+        operation_retry(&u->o, what);
+    } else if (!has_unit_crashed(u) && dpkg_lock_is_held()) {
+        snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
+        operation_done(&u->o, AGENT_UPGRADING, what);
+    } else if (is_unit_failed(u)) {
+        finish_with_explanation(u, is_probe ? AGENT_NOT_RUNNING : AGENT_GENERIC, &u->state, what);
+    } else {
+        operation_done(&u->o, AGENT_NOT_RUNNING, what);
+    }
+}
+
+/* At shutdown systemd stops some units before the service: unit_order.h. */
+static int on_machine_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (machine_state_is_stopping(m) > 0 && runner_expect_shutdown(u->o.runner) == 0)
+        operation_done(&u->o, AGENT_SHUT_DOWN, "the machine is shutting down");
     else
-        operation_retry(&u->o, detail);
+        report_stopped_unit(u);
+    return 0;
+}
+
+static void judge_checked_unit(struct unit_operation *u)
+{
+    const bool is_probe = u->o.kind == OPERATION_PROBE;
+
+    if (is_unit_looping(u) && !unit_state_is_down(&u->state) && !has_foreign_job(u))
+        finish_with_looping_unit(u, &course_of_unit(u)->last_failure);
+    else if (unit_state_runs(&u->state) && is_probe && order_unit(u))
+        return; /* the service has not started the unit itself */
+    else if (unit_state_runs(&u->state))
+        report_running_unit(u);
+    else if (is_probe || has_unit_crashed(u) ||
+             machine_state_ask(bus_of_operation(u), &u->call, on_machine_state, u) < 0)
+        report_stopped_unit(u);
+}
+
+static int on_whole_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (sd_bus_message_is_method_error(m, NULL)) {
+        handle_bus_error(u, sd_bus_message_get_error(m));
+        return 0;
+    }
+    unit_state_read(&u->state, m);
+    if (u->o.has_started)
+        judge_started_unit(u);
+    else
+        judge_checked_unit(u);
+    return 0;
+}
+
+/* The start joins a start that is under way, and finds nothing to do after one. */
+static void start_after_upgrade(struct unit_operation *u)
+{
+    const bool is_started =
+        unit_state_runs(&u->state) || strcmp(u->state.active, "activating") == 0;
+    char reason[DETAIL_SIZE];
+
+    snprintf(reason, sizeof(reason),
+             "it waits for apt or dpkg, which may be upgrading it; to start it now: "
+             "systemctl start %s",
+             shell_escaped(u->unit));
+    if (!is_started && dpkg_lock_is_held() && operation_wait(&u->o, u->o.wait_ms, reason))
+        return;
+    u->o.care = CARE_NONE;
+    if (begin_unit_job(*runner_systemd(u->o.runner), u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+static void handle_active_state(struct unit_operation *u, const char *state)
+{
+    snprintf(u->state.active, sizeof(u->state.active), "%s", state);
+    if (u->o.care == CARE_UPGRADE && u->o.kind == OPERATION_STOP)
+        operation_done(&u->o, AGENT_OK, "");
+    else if (u->o.care == CARE_UPGRADE)
+        start_after_upgrade(u);
+    else if (unit_state_runs(&u->state) && !u->o.has_started)
+        judge_checked_unit(u);
+    else if (ask_for_unit_state(u, on_whole_state) < 0)
+        operation_retry(&u->o, BROKEN);
 }
 
 static int on_active_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
@@ -466,7 +610,7 @@ static int on_active_state(sd_bus_message *m, void *userdata, sd_bus_error *erro
     if (sd_bus_message_is_method_error(m, NULL))
         handle_bus_error(u, sd_bus_message_get_error(m));
     else if (sd_bus_message_read(m, "v", "s", &state) >= 0)
-        report_unit_state(u, state);
+        handle_active_state(u, state);
     else
         operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
     return 0;
@@ -487,25 +631,32 @@ static int on_unit_loaded(sd_bus_message *m, void *userdata, sd_bus_error *error
     r = sd_bus_message_read(m, "o", &path);
     if (r >= 0) {
         u->path = strdup(path);
-        r = sd_bus_call_method_async(sd_bus_message_get_bus(m), &u->call, SYSTEMD, path,
-                                     "org.freedesktop.DBus.Properties", "Get", on_active_state, u,
-                                     "ss", SYSTEMD_UNIT, "ActiveState");
+        r = !u->path
+                ? -ENOMEM
+                : sd_bus_call_method_async(sd_bus_message_get_bus(m), &u->call, SYSTEMD, path,
+                                           "org.freedesktop.DBus.Properties", "Get",
+                                           on_active_state, u, "ss", SYSTEMD_UNIT, "ActiveState");
     }
     if (r < 0)
         operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
     return 0;
 }
 
-static int call_manager(struct systemd_link *l, struct unit_operation *u)
+static int look_at_unit(struct systemd_link *l, struct unit_operation *u)
 {
-    bool is_start = u->o.kind == OPERATION_START;
-    if (is_start || u->o.kind == OPERATION_STOP)
-        return sd_bus_call_method_async(
-            l->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
-            is_start ? "StartUnit" : "StopUnit", on_job_created, u, "ss", unit_of_job(u),
-            runner_is_shutting_down(u->o.runner) ? "ignore-dependencies" : "replace");
     return sd_bus_call_method_async(l->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                     "LoadUnit", on_unit_loaded, u, "s", u->unit);
+}
+
+static int call_manager(struct systemd_link *l, struct unit_operation *u)
+{
+    const bool is_start = u->o.kind == OPERATION_START;
+    const bool ignores_order = !is_start && runner_is_shutting_down(u->o.runner);
+
+    return sd_bus_call_method_async(l->bus, &u->call, SYSTEMD, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                    is_start ? "StartUnit" : "StopUnit", on_job_created, u, "ss",
+                                    unit_of_job(u),
+                                    ignores_order ? "ignore-dependencies" : "replace");
 }
 
 /* At shutdown units are ordered to stop after the service: unit_order.h. An ordinary job for one would wait for the service,
@@ -568,11 +719,9 @@ static int systemd_start(struct operation *o)
     int r = systemd_link_get(o->runner, &l);
     if (r >= 0) {
         link_add_operation(l, u);
-        /* A job that ignores dependencies does not wait for the parts that stop first. */
-        if (o->kind == OPERATION_STOP && runner_is_shutting_down(o->runner))
-            r = read_units_to_stop(u);
-        else if (o->kind != OPERATION_START || !order_unit(u))
-            r = call_manager(l, u);
+        const bool is_job = o->kind == OPERATION_START || o->kind == OPERATION_STOP;
+        r = is_job && o->care != CARE_UPGRADE && !o->has_started ? begin_unit_job(l, u)
+                                                                 : look_at_unit(l, u);
     }
     if (r < 0) {
         snprintf(detail, sizeof(detail), "systemd does not answer: %s", strerror(-r));

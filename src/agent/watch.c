@@ -335,6 +335,15 @@ void watch_end(struct watch *w, const char *id)
     support_free(map_remove(w->supports, id));
 }
 
+const struct unit_course *watch_unit_course(const struct watch *w, const char *id)
+{
+    static const struct unit_course unknown;
+    const struct support *s = map_get(w->supports, id);
+
+    return s && s->unit && watched_unit_is_connected(s->unit) ? watched_unit_course(s->unit)
+                                                              : &unknown;
+}
+
 static void append_watch_description(char **text, const char *kind, const char *name)
 {
     char *longer = text_format("%s%s%s %s", *text ? *text : "", *text ? ", " : "", kind, name);

@@ -7,6 +7,7 @@
 #include <systemd/sd-event.h>
 
 #include "agent/definition.h"
+#include "agent/unit_course.h"
 
 /* Watches what running resources rely on, and tells its owner as soon as it is gone:
  *
@@ -74,6 +75,8 @@ void watch_begin(struct watch *w, const struct watched_resource *r);
 void watch_forget_loss(struct watch *w, const char *id);
 /* Stops watching a resource that does not run or is about to be stopped. Accepts one that is not watched. */
 void watch_end(struct watch *w, const char *id);
+/* Returns the course of the resource's unit, which is empty if the unit is not watched. */
+const struct unit_course *watch_unit_course(const struct watch *w, const char *id);
 /* Returns what is watched, for people: "process 4711", "unit nginx.service", "address 10.0.0.5", "mount /srv", with ", "
  * between several. NULL if the resource is only polled. malloc'ed. */
 char *watch_describe(const struct watch *w, const char *id);

@@ -2,13 +2,12 @@
 #include "agent/watch_unit.h"
 
 #include <errno.h>
-#include <stdint.h>
-#include <stdio.h>
 #include <string.h>
 #include <systemd/sd-bus.h>
 
 #include "agent/operation.h"
 #include "agent/unit_facts.h"
+#include "base/clock.h"
 #include "base/macro.h"
 
 #define PROPERTIES "org.freedesktop.DBus.Properties"
@@ -21,8 +20,8 @@ struct unit_link {
 struct watched_unit {
     char *name, *path;
     sd_bus_slot *signals, *question;
-    char active_state[32], sub_state[48];
-    uint32_t job; /* id of the unit's job, or 0 */
+    struct unit_state state;
+    struct unit_course course;
     bool is_reported;
     bool was_active;
     bool had_job; /* a job has run since the unit was last active without one */
@@ -30,52 +29,17 @@ struct watched_unit {
     void *context;
 };
 
-static void read_text_property(sd_bus_message *m, char *ret, size_t size)
-{
-    const char *text;
-
-    if (sd_bus_message_read(m, "v", "s", &text) >= 0)
-        snprintf(ret, size, "%s", text);
-}
-
-/* Reads the unit's state from its properties. Unchanged ones may be absent. Returns the unit's own name, which
- * differs from an alias, or NULL if it is absent. */
-static const char *read_unit(struct watched_unit *u, sd_bus_message *m)
-{
-    const char *property, *id = NULL;
-
-    if (sd_bus_message_enter_container(m, 'a', "{sv}") < 0)
-        return NULL;
-    while (sd_bus_message_enter_container(m, 'e', "sv") > 0) {
-        if (sd_bus_message_read(m, "s", &property) < 0)
-            return id;
-        if (strcmp(property, "ActiveState") == 0)
-            read_text_property(m, u->active_state, sizeof(u->active_state));
-        else if (strcmp(property, "SubState") == 0)
-            read_text_property(m, u->sub_state, sizeof(u->sub_state));
-        else if (strcmp(property, "Job") == 0)
-            sd_bus_message_read(m, "v", "(uo)", &u->job, NULL);
-        else if (strcmp(property, "Id") == 0)
-            sd_bus_message_read(m, "v", "s", &id);
-        else
-            sd_bus_message_skip(m, "v");
-        if (sd_bus_message_exit_container(m) < 0)
-            return id;
-    }
-    return id;
-}
-
 /* A service that restarts automatically is "failed" or "inactive" for a moment, before it is "activating". */
 static void report_unit_change(struct watched_unit *u)
 {
-    const bool is_down =
-        strcmp(u->active_state, "inactive") == 0 || strcmp(u->active_state, "failed") == 0;
-    const bool is_active = strcmp(u->active_state, "active") == 0;
-    const bool restarts = strstr(u->sub_state, "auto-restart") != NULL;
+    const bool is_down = unit_state_is_down(&u->state);
+    const bool is_active = strcmp(u->state.active, "active") == 0;
+    const bool restarts = unit_state_awaits_restart(&u->state);
 
-    u->had_job = u->job != 0 || (u->had_job && !is_active);
+    unit_course_follow(&u->course, &u->state, clock_now_ms(CLOCK_MONOTONIC));
+    u->had_job = u->state.job != 0 || (u->had_job && !is_active);
     u->was_active = u->was_active || is_active;
-    if (u->job != 0 || restarts || (!is_down && !is_active) || is_down == u->is_reported)
+    if (u->state.job != 0 || restarts || (!is_down && !is_active) || is_down == u->is_reported)
         return;
     const bool is_orderly = u->had_job || !u->was_active;
     u->is_reported = is_down;
@@ -88,9 +52,13 @@ static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error
     const char *interface;
 
     (void)error;
-    if (sd_bus_message_read(m, "s", &interface) < 0 || strcmp(interface, SYSTEMD_UNIT) != 0)
+    if (sd_bus_message_read(m, "s", &interface) < 0)
         return 0;
-    read_unit(u, m);
+    if (strcmp(interface, SYSTEMD ".Service") == 0) /* this signal comes first, and has "Result" */
+        unit_state_read(&u->state, m);
+    if (strcmp(interface, SYSTEMD_UNIT) != 0)
+        return 0;
+    unit_state_read(&u->state, m);
     report_unit_change(u);
     return 0;
 }
@@ -106,9 +74,10 @@ static int on_unit_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
     u->question = sd_bus_slot_unref(u->question);
     if (sd_bus_message_is_method_error(m, NULL))
         return 0;
-    const char *id = read_unit(u, m);
+    unit_state_read(&u->state, m);
+    const char *id = u->state.id;
     /* Signals come from the path of the unit's own name, and none from that of an alias. */
-    if (id && sd_bus_path_encode(SYSTEMD_PATH "/unit", id, &path) >= 0 &&
+    if (*id && sd_bus_path_encode(SYSTEMD_PATH "/unit", id, &path) >= 0 &&
         strcmp(path, u->path) != 0)
         watch_unit_path(sd_bus_message_get_bus(m), u, id);
     else
@@ -194,6 +163,11 @@ bool watched_unit_is_down(const struct watched_unit *u)
 bool watched_unit_is_connected(const struct watched_unit *u)
 {
     return u->signals && sd_bus_is_open(sd_bus_slot_get_bus(u->signals)) > 0;
+}
+
+const struct unit_course *watched_unit_course(const struct watched_unit *u)
+{
+    return &u->course;
 }
 
 struct unit_link *unit_link_create(sd_event *loop)

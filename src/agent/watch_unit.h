@@ -26,5 +26,6 @@ const char *watched_unit_name(const struct watched_unit *u); /* "nginx.service" 
 bool watched_unit_is_down(
     const struct watched_unit *u); /* true from its end until it is active again */
 bool watched_unit_is_connected(const struct watched_unit *u); /* if false, create a new one */
+const struct unit_course *watched_unit_course(const struct watched_unit *u);
 
 #endif

@@ -61,6 +61,15 @@ static int copy_settings(struct failover *f, const struct resource *r, struct pr
     return error;
 }
 
+/* Only the stop that cleans up may do nothing: after any other stop the unit has to be down. */
+static enum unit_care choose_unit_care(const struct managed_resource *m, enum operation_kind kind)
+{
+    if (kind == OPERATION_START && m->setback != SETBACK_NONE)
+        return m->setback == SETBACK_UPGRADE ? CARE_UPGRADE : CARE_LOOP;
+    const bool cleans_up = kind == OPERATION_STOP && managed_state(m) == RESOURCE_FAILED;
+    return cleans_up && m->setback == SETBACK_UPGRADE ? CARE_UPGRADE : CARE_NONE;
+}
+
 void managed_begin_operation(struct failover *f, struct managed_resource *m,
                              enum operation_kind kind)
 {
@@ -77,6 +86,10 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
     a->operation.kind = kind;
     a->operation.is_restart = kind == OPERATION_START && m->reason == REASON_FAILOVER;
     a->operation.timeout_ms = timeout_setting(m->r, agent_timeout_kind(kind));
+    a->operation.wait_ms = timeout_setting(m->r, TIMEOUT_START);
+    /* Otherwise the stop after a loop could end a unit for good that systemd would have healed. */
+    a->operation.reports_loop = managed_keeps_trying(m);
+    a->operation.care = choose_unit_care(m, kind);
     a->operation.resource_id = strdup(m->r->o.id);
     a->operation.resource_name = strdup(m->r->o.name);
     a->type_name = strdup(m->r->resource_type->o.name);
@@ -109,6 +122,7 @@ void managed_cancel_timers(struct failover *f, struct managed_resource *m)
     managed_cancel_timer(f, &m->restart);
     managed_cancel_timer(f, &m->looks_alive);
     managed_cancel_timer(f, &m->is_alive);
+    managed_cancel_timer(f, &m->cleanup);
     managed_cancel_timer(f, &m->order);
 }
 

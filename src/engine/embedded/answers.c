@@ -9,12 +9,28 @@
 
 /* Decides what the answers of agents mean for their resources. */
 
+/* Returns whether the result is one that only units have. No second check could add to it. */
+static bool is_unit_verdict(int exit_code)
+{
+    return exit_code >= AGENT_UPGRADING;
+}
+
+static void note_setback(struct managed_resource *m, int exit_code)
+{
+    const bool has_looped = m->setback == SETBACK_LOOP || m->setback == SETBACK_AFTER_LOOP;
+    m->setback = exit_code == AGENT_UPGRADING ? SETBACK_UPGRADE
+                 : exit_code == AGENT_LOOPING ? SETBACK_LOOP
+                 : has_looped                 ? SETBACK_AFTER_LOOP
+                                              : SETBACK_NONE;
+}
+
 /* Records the reason for the user, such as "it did not start: no such file (exit code 5)". */
 static void record_agent_failure(struct failover *f, const struct managed_resource *m,
                                  const char *what, int exit_code, const char *detail)
 {
     bool says_more = exit_code != AGENT_TIMED_OUT && exit_code != AGENT_NOT_RUN &&
-                     exit_code != AGENT_GENERIC && exit_code != AGENT_NOT_RUNNING;
+                     exit_code != AGENT_GENERIC && exit_code != AGENT_NOT_RUNNING &&
+                     !is_unit_verdict(exit_code);
     char buffer[EXIT_NOTE_SIZE];
     const char *note = says_more ? exit_note_format(detail, exit_code, buffer) : "";
     _cleanup_free_ char *reason = text_format("%s: %s%s", what, detail, note);
@@ -59,12 +75,18 @@ static bool is_agent_answer(int exit_code)
     return exit_code != AGENT_TIMED_OUT && exit_code != AGENT_NOT_RUN;
 }
 
-static void record_failed_check(struct failover *f, const struct managed_resource *m, int exit_code,
+static bool is_found_stopped(int exit_code)
+{
+    return exit_code == AGENT_NOT_RUNNING || exit_code == AGENT_UPGRADING;
+}
+
+static void record_failed_check(struct failover *f, struct managed_resource *m, int exit_code,
                                 const char *detail)
 {
-    record_agent_failure(
-        f, m, exit_code == AGENT_NOT_RUNNING ? "it no longer runs" : "its check has failed",
-        exit_code, detail);
+    note_setback(m, exit_code);
+    record_agent_failure(f, m,
+                         is_found_stopped(exit_code) ? "it no longer runs" : "its check has failed",
+                         exit_code, detail);
 }
 
 static void handle_probe_result(struct failover *f, struct managed_resource *m, int exit_code,
@@ -72,7 +94,7 @@ static void handle_probe_result(struct failover *f, struct managed_resource *m, 
 {
     bool is_wanted =
         managed_state(m) == RESOURCE_ONLINE || managed_state(m) == RESOURCE_ONLINE_PENDING;
-    bool is_stopped = exit_code == AGENT_NOT_RUNNING;
+    bool is_stopped = is_found_stopped(exit_code);
     if (managed_state(m) == RESOURCE_ONLINE && !agent_is_running(exit_code) &&
         is_agent_answer(exit_code) && !m->is_probed_again) {
         /* One refused connection restarts nothing, as in handle_check_result(). */
@@ -84,6 +106,8 @@ static void handle_probe_result(struct failover *f, struct managed_resource *m, 
         if (managed_state(m) == RESOURCE_ONLINE)
             record_running(f, m, exit_code, detail);
     } else if (managed_state(m) == RESOURCE_ONLINE_PENDING && is_stopped) {
+        if (!f->has_booted) /* no package has stopped a unit that has not run since the boot */
+            note_setback(m, exit_code);
         managed_found_not_started(f, m);
     } else if (is_wanted) {
         record_failed_check(f, m, exit_code, detail);
@@ -92,6 +116,7 @@ static void handle_probe_result(struct failover *f, struct managed_resource *m, 
         managed_stopped(f, m);
     } else {
         m->needs_stop = m->waits_to_stop = true;
+        managed_time_cleanup(f, m);
         managed_stop_if_ready(f, m);
     }
 }
@@ -107,10 +132,13 @@ static void handle_check_result(struct failover *f, struct managed_resource *m, 
         m->sound_ms = m->looked_ms;
     if ((m->must_check_again && agent_is_running(exit_code)) ||
         (m->operation_kind == OPERATION_LOOKS_ALIVE && is_agent_answer(exit_code) &&
-         !is_as_before)) {
+         !is_unit_verdict(exit_code) && !is_as_before)) {
         managed_begin_operation(f, m, OPERATION_IS_ALIVE); /* the thorough check decides */
     } else if (agent_is_running(exit_code)) {
         record_running(f, m, exit_code, detail);
+    } else if (exit_code == AGENT_SHUT_DOWN) {
+        m->is_shut_down = true;
+        managed_restart(f, m, REASON_ENGINE);
     } else {
         const uint64_t sound_ms = MAX(m->sound_ms, m->online_ms);
         record_failed_check(f, m, exit_code, detail);
@@ -150,6 +178,7 @@ static void handle_operation_result(struct failover *f, uint64_t operation, int 
             if (note_says_unmonitored(detail)) /* other notes can wait for the first poll */
                 record_running(f, m, exit_code, detail);
         } else {
+            note_setback(m, exit_code);
             record_agent_failure(f, m, "it did not start", exit_code, detail);
             managed_fail(f, m, REASON_FAILURE, exit_code != AGENT_NOT_RUN);
         }

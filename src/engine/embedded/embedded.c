@@ -192,13 +192,16 @@ static void continue_destructions(struct embedded *m)
 static void on_agent_result(void *context, uint64_t operation, int exit_code, const char *detail)
 {
     struct embedded *m = context;
+    const bool is_expected = agent_is_running(exit_code) || exit_code == AGENT_SHUT_DOWN;
     struct change_actor actor =
-        engine_actor(m->options, agent_is_running(exit_code) ? REASON_ENGINE : REASON_FAILURE);
+        engine_actor(m->options, is_expected ? REASON_ENGINE : REASON_FAILURE);
     struct model_output out = {0};
 
     if (m->model_is_broken)
         return;
     transaction_begin(m, &actor, &out);
+    if (exit_code == AGENT_SHUT_DOWN)
+        m->occasion = OCCASION_SHUTDOWN;
     failover_operation_done(m->failover, operation, exit_code, detail);
     const struct node_record *record =
         exit_code == AGENT_TIMED_OUT ? node_recorder_read(m->node_recorder) : NULL;
@@ -256,6 +259,19 @@ static void on_prerequisite_back(void *context, const char *resource_id)
 
     if (!m->model_is_broken)
         report_to_manager(m, failover_prerequisite_back, resource_id);
+}
+
+static void on_machine_resumed(void *context)
+{
+    struct embedded *m = context;
+    struct change_actor actor = engine_actor(m->options, REASON_ENGINE);
+    struct model_output out = {0};
+
+    if (m->model_is_broken)
+        return;
+    transaction_begin(m, &actor, &out);
+    failover_resume(m->failover);
+    transaction_end(m, &out);
 }
 
 static void on_agent_progress(void *context, const char *resource_id, const char *line)
@@ -523,6 +539,7 @@ static int embedded_start(struct engine *e, const struct engine_options *options
                                        .lost = on_resource_loss,
                                        .said = on_agent_progress,
                                        .hindered = on_agent_hindered,
+                                       .resumed = on_machine_resumed,
                                        .check_context = m};
     int r = embedded_open_parts(m);
     if (r >= 0 && !model_cluster(options->model))

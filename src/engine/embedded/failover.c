@@ -241,7 +241,7 @@ void managed_restart_with_provider(struct failover *f, struct managed_resource *
 {
     uint32_t s = managed_state(m);
     bool is_down = s == RESOURCE_OFFLINE || (s == RESOURCE_FAILED && !m->needs_stop);
-    if (m->restarts_with_provider && m->r->want_online && is_down &&
+    if (m->restarts_with_provider && m->r->want_online && is_down && !m->is_shut_down &&
         has_providers(f, m, is_coming_up, NULL))
         managed_bring_online(f, m, REASON_DEPENDENCY);
 }
@@ -256,9 +256,11 @@ static void managed_plan_online(struct failover *f, struct managed_resource *m,
         return;
     managed_cancel_timer(f, &m->restart);
     model_record_wanted(f->model, &m->r->o, true);
-    m->restarts_with_provider = false;
-    if (reason == REASON_REQUEST) /* after a user's request earlier failures do not count */
+    m->restarts_with_provider = m->is_shut_down = false;
+    if (reason == REASON_REQUEST) { /* after a user's request earlier failures do not count */
         model_record_restarts(f->model, m->r, 0, 0);
+        m->setback = SETBACK_NONE;
+    }
     /* If one of several alternatives is coming online, the others stay as they are. */
     for (size_t i = 0, end; i < m->r->providers.count; i = end) {
         bool found = false;
@@ -308,6 +310,7 @@ void managed_bring_online(struct failover *f, struct managed_resource *m, enum c
 void managed_went_online(struct failover *f, struct managed_resource *m, enum change_reason reason)
 {
     m->waits_to_start = false;
+    m->setback = SETBACK_NONE;
     managed_cancel_timer(f, &m->order);
     if (managed_state(m) != RESOURCE_ONLINE) {
         managed_set_state(f, m, RESOURCE_ONLINE, reason);
@@ -423,10 +426,12 @@ void managed_fail(struct failover *f, struct managed_resource *m, enum change_re
     m->waits_to_stop = may_run && !is_stopping;
     managed_set_state(f, m, RESOURCE_FAILED, reason);
     take_dependents_down(f, m);
-    if (may_run)
+    if (may_run) {
+        managed_time_cleanup(f, m);
         managed_stop_if_ready(f, m);
-    else
+    } else {
         managed_stopped(f, m);
+    }
     managed_check_invariant(m);
 }
 
@@ -452,6 +457,7 @@ void managed_stop_failed(struct failover *f, struct managed_resource *m)
 void managed_stopped(struct failover *f, struct managed_resource *m)
 {
     m->needs_stop = false;
+    managed_cancel_timer(f, &m->cleanup);
     model_record_may_run(f->model, m->r, false);
     if (managed_state(m) == RESOURCE_OFFLINE_PENDING) {
         managed_set_state(f, m, RESOURCE_OFFLINE, m->reason);
@@ -511,6 +517,13 @@ void failover_timer(struct failover *f, uint64_t timer)
             managed_bring_online(f, m, REASON_FAILOVER);
         else
             m->restarts_with_provider = true;
+        if (managed_state(m) == RESOURCE_FAILED)
+            managed_describe_failure(f, m);
+    } else if (m->cleanup.id == timer) {
+        failover_forget_id(f, &m->cleanup.id);
+        managed_time_cleanup(f, m);
+        if (managed_state(m) == RESOURCE_FAILED)
+            managed_describe_failure(f, m);
     } else if (m->looks_alive.id == timer) {
         failover_forget_id(f, &m->looks_alive.id);
         managed_set_poll_timers(f, m);
@@ -542,6 +555,8 @@ void failover_follow_properties(struct failover *f)
             managed_set_poll_timers(f, m);
         else if (managed_state(m) == RESOURCE_FAILED && !m->needs_stop && m->operation == 0)
             managed_plan_restart(f, m);
+        else
+            managed_time_cleanup(f, m);
     }
 }
 
@@ -592,6 +607,14 @@ void failover_shut_down(struct failover *f)
         managed_take_down(f, e->value, REASON_ENGINE, false);
 }
 
+void failover_resume(struct failover *f)
+{
+    for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e))
+        ((struct managed_resource *)e->value)->is_shut_down = false;
+    for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e))
+        managed_restart_with_provider(f, e->value);
+}
+
 bool failover_is_at_rest(const struct failover *f)
 {
     for (struct map_entry *e = map_first(f->managed); e; e = map_next(f->managed, e))
@@ -635,6 +658,7 @@ static void leave_offline(struct failover *f, const struct group *g)
  * failed and its RestartAction forbids that. */
 void failover_reprobe(struct failover *f, const struct node *n, bool has_booted)
 {
+    f->has_booted = has_booted;
     if (has_booted)
         f->first_priority = NEVER; /* until order_follow() finds the highest priority */
     for (size_t g = 0; g < n->groups.count; g++) {

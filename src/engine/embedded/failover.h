@@ -60,6 +60,8 @@ void failover_check(struct failover *f, const char *resource_id);
 
 /* Takes all resources offline, dependents first, because the machine shuts down. Nothing starts afterwards. */
 void failover_shut_down(struct failover *f);
+/* Starts the resources that have gone offline by AGENT_SHUT_DOWN: that shutdown was cancelled. */
+void failover_resume(struct failover *f);
 bool failover_is_at_rest(
     const struct failover *f); /* true if no running resource is left to stop */
 

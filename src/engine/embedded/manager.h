@@ -17,6 +17,15 @@ struct countdown {
     uint32_t delay_ms;
 };
 
+/* The last failure of a unit can change its restart. That ends when the resource is online, or a
+ * user starts it. */
+enum setback {
+    SETBACK_NONE,
+    SETBACK_UPGRADE,    /* AGENT_UPGRADING */
+    SETBACK_LOOP,       /* AGENT_LOOPING */
+    SETBACK_AFTER_LOOP, /* another failure has followed, such as at systemd's limit of starts */
+};
+
 /* The manager keeps this state for each resource. */
 struct managed_resource {
     const struct resource *r;
@@ -26,9 +35,10 @@ struct managed_resource {
     bool must_check_again; /* a loss or the timer of IsAlive came during the running check */
     bool is_probed_again;  /* the first probe after the service's start found it not running */
     struct countdown restart, looks_alive, is_alive;
-    struct countdown order; /* time until its group may start: order.c */
-    bool awaits_priority;   /* only groups of a higher Priority keep it from starting */
-    const void *awaited;    /* the group or set that has to come online first, or NULL */
+    struct countdown cleanup; /* time until a slow stop after a failure changes the note */
+    struct countdown order;   /* time until its group may start: order.c */
+    bool awaits_priority;     /* only groups of a higher Priority keep it from starting */
+    const void *awaited;      /* the group or set that has to come online first, or NULL */
     uint64_t online_ms; /* time when it became Online; 0 if that was before the service started */
     uint64_t failed_ms; /* time of the last failure; failed_ns has it by the wall clock */
     int64_t failed_ns;
@@ -45,7 +55,9 @@ struct managed_resource {
         needs_stop; /* it failed and has not been stopped successfully since, so it may still run */
     bool is_going_offline;       /* its dependents go offline first; its state still says online */
     bool restarts_with_provider; /* a provider's failure has taken it offline */
-    enum change_reason reason;   /* reason for its current state */
+    bool is_shut_down;           /* systemd has stopped it for a shutdown, so it does not restart */
+    enum setback setback;
+    enum change_reason reason; /* reason for its current state */
 };
 
 struct failover {
@@ -55,6 +67,7 @@ struct failover {
     uint32_t last_id;
     uint64_t now_ms;         /* since the machine's start */
     bool is_shutting_down;   /* nothing may start */
+    bool has_booted;         /* the machine has booted since the service last ran */
     bool has_released;       /* failover_start_released() has work */
     uint32_t first_priority; /* after a boot, groups of a lower priority wait; 0 if none waits */
     bool has_held_back;      /* order.c may keep a resource from starting */
@@ -126,6 +139,10 @@ uint32_t order_begin(struct failover *f, const struct group *g);
 /* restart.c */
 /* Returns whether the failed resource restarts automatically, and has not reached its RestartThreshold. */
 bool managed_restarts_automatically(const struct failover *f, const struct managed_resource *m);
+/* Returns whether each failure is followed by a restart, within minutes. */
+bool managed_keeps_trying(const struct managed_resource *m);
+/* Sets the timer for the next change of the note, while a failed resource is being stopped. */
+void managed_time_cleanup(struct failover *f, struct managed_resource *m);
 /* Sets the timer for the next start. Call it again when the properties change. PRE: the resource has failed and is
  * stopped. */
 void managed_plan_restart(struct failover *f, struct managed_resource *m);

@@ -11,6 +11,7 @@
 /* Decides when a failed resource starts again, and explains it to people. */
 
 #define MAX_BACKOFF_MS 120000u
+#define QUICK_STOP_MS 1000u
 
 /* Returns the number of restarts in the current RestartPeriod. */
 static uint32_t count_restarts(const struct failover *f, const struct managed_resource *m)
@@ -50,8 +51,9 @@ static uint32_t restart_delay(const struct failover *f, const struct managed_res
         return NEVER;
     if (m->has_prerequisite_back)
         return 0;
+    /* systemd paces the attempts of a unit that loops, and it cannot try while the unit is stopped. */
     if (m->reason != REASON_ENGINE && restart_uses_backoff(&m->r->o))
-        return backoff_delay(count_earlier_restarts(f, m));
+        return backoff_delay(m->setback == SETBACK_LOOP ? 0 : count_earlier_restarts(f, m));
     if (has_restart_left(f, m))
         return object_dword(o, "RestartDelay");
     return restart_retry_ms(o);
@@ -62,30 +64,74 @@ bool managed_restarts_automatically(const struct failover *f, const struct manag
     return restart_delay(f, m) != NEVER && has_restart_left(f, m);
 }
 
+bool managed_keeps_trying(const struct managed_resource *m)
+{
+    return restart_uses_backoff(&m->r->o) && object_dword(&m->r->o, "RestartAction") != RESTART_NOT;
+}
+
+/* A quick stop leaves the note alone, so that an ordinary failure has no further events. */
+static uint32_t quick_stop_ms(const struct failover *f, const struct managed_resource *m)
+{
+    return MIN(restart_delay(f, m), QUICK_STOP_MS);
+}
+
+void managed_time_cleanup(struct failover *f, struct managed_resource *m)
+{
+    const uint64_t elapsed_ms = f->now_ms - m->failed_ms;
+    const uint32_t quick_ms = quick_stop_ms(f, m), delay_ms = restart_delay(f, m);
+    if (managed_state(m) == RESOURCE_FAILED && m->needs_stop)
+        managed_set_timer(f, m, &m->cleanup, m->failed_ms,
+                          elapsed_ms < quick_ms   ? quick_ms
+                          : elapsed_ms < delay_ms ? delay_ms
+                                                  : NEVER);
+}
+
+static bool is_stop_given_up(const struct managed_resource *m)
+{
+    return m->needs_stop && !m->waits_to_stop && m->operation == 0;
+}
+
+/* Returns what happens next to the failed resource, or NULL if it starts at a known time. */
+static const char *describe_open_restart(const struct failover *f, const struct managed_resource *m)
+{
+    const uint32_t delay_ms = restart_delay(f, m);
+    if (is_stop_given_up(m))
+        return "it may still run: take it offline to stop it";
+    if (delay_ms == NEVER)
+        return "it will not restart automatically";
+    if (f->is_shutting_down)
+        return "it does not restart during the shutdown";
+    if (m->restarts_with_provider)
+        return "it starts when the resources that it depends on are online";
+    return m->needs_stop && f->now_ms - m->failed_ms >= delay_ms ? "it starts again afterwards"
+                                                                 : NULL;
+}
+
 void managed_describe_failure(struct failover *f, const struct managed_resource *m)
 {
     const char *failure = m->r->failure ? m->r->failure : "it failed";
-    uint32_t delay_ms = restart_delay(f, m);
+    const bool stops_slowly =
+        m->needs_stop && !is_stop_given_up(m) && f->now_ms - m->failed_ms >= quick_stop_ms(f, m);
+    const char *stop = stops_slowly ? "; it is still being stopped" : "";
+    const char *next = describe_open_restart(f, m);
+    const bool is_held_back = !next && !has_restart_left(f, m);
     char at[32];
     _cleanup_free_ char *text = NULL;
-    const bool may_still_run = m->needs_stop && !m->waits_to_stop && m->operation == 0;
-    const bool is_held_back = !may_still_run && delay_ms != NEVER && !has_restart_left(f, m);
-    text_time(m->failed_ns + delay_ms * NS_PER_MS, at);
-    if (may_still_run)
-        text = text_format("%s; it may still run: take it offline to stop it", failure);
-    else if (delay_ms == NEVER)
-        text = text_format("%s; it will not restart automatically", failure);
+    text_time(MAX(m->failed_ns + restart_delay(f, m) * NS_PER_MS, model_time(f->model)), at);
+    if (next)
+        text = text_format("%s%s; %s", failure, stop, next);
     else if (!is_held_back)
-        text = text_format("%s; next start at %s", failure, at);
+        text = text_format("%s%s; next start at %s", failure, stop, at);
     else if (restart_uses_backoff(&m->r->o))
-        text = text_format("%s; next start at %s, after %" PRIu32 " restarts; to start it now: "
+        text = text_format("%s%s; next start at %s, after %" PRIu32 " restarts; to start it now: "
                            "clusport resource online %s",
-                           failure, at, count_earlier_restarts(f, m), shell_name(m->r->o.name, ""));
+                           failure, stop, at, count_earlier_restarts(f, m),
+                           shell_name(m->r->o.name, ""));
     else
-        text =
-            text_format("%s; next start at %s, because it failed too often (RestartThreshold); to "
-                        "start it now: clusport resource online %s",
-                        failure, at, shell_name(m->r->o.name, ""));
+        text = text_format(
+            "%s%s; next start at %s, because it failed too often (RestartThreshold); to "
+            "start it now: clusport resource online %s",
+            failure, stop, at, shell_name(m->r->o.name, ""));
     if (!text)
         model_fail(f->model);
     model_record_state(f->model, m->r, RESOURCE_FAILED, text, m->reason);

@@ -8,6 +8,7 @@
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-login.h>
 
+#include "agent/dpkg_lock.h"
 #include "base/macro.h"
 #include "support/frozen_clock.h"
 #include "support/log_record.h"
@@ -259,6 +260,12 @@ int systemd_teardown(void **state)
 int sd_booted(void)
 {
     return manager->has_booted;
+}
+
+/* Replaces the agent's function for the same reason. */
+bool dpkg_lock_is_held(void)
+{
+    return manager->runs_dpkg;
 }
 
 void change_unit(const char *active_state, const char *sub_state, uint32_t job)

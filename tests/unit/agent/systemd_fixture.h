@@ -28,6 +28,7 @@ struct manager {
     bool is_late;         /* the unit is ordered after every other, through late.target */
     unsigned reloads, jobs;
     bool has_booted; /* the machine has booted with systemd */
+    bool runs_dpkg;
     bool subscribed;
     bool was_asked;       /* for the unit's state */
     bool was_asked_by_id; /* at the path of its own name */

@@ -10,6 +10,8 @@
 #include "support/test.h"
 #include "systemd_fixture.h"
 
+#define LOG_HINT "; for its log: journalctl -u web.service"
+
 static void test_start_and_stop(void **state)
 {
     struct agent_fixture *f = *state;
@@ -20,7 +22,7 @@ static void test_start_and_stop(void **state)
     assert_string_equal(manager->last_call, "StopUnit web.service replace");
     manager->job_result = "failed";
     EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
-               "the start job of web.service ended: failed");
+               "the start job of web.service ended: failed" LOG_HINT);
     manager->job_result = "canceled";
     EXPECT_RUN(f, OPERATION_STOP, UNIT, AGENT_GENERIC,
                "the stop job of web.service ended: canceled");
@@ -33,7 +35,7 @@ static void test_unit_that_does_not_run(void **state)
 
     manager->active_state = "inactive";
     EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
-               "web.service is inactive after its start: it has already exited");
+               "web.service is inactive after its start: it has already exited" LOG_HINT);
     manager->active_state = "failed";
     manager->trigger = -1;
     EXPECT_RUN(f, OPERATION_START, UNIT, AGENT_GENERIC,
@@ -95,7 +97,7 @@ static void test_monitor(void **state)
         assert_int_equal(run(f, OPERATION_IS_ALIVE, UNIT), expected[i].monitor);
         assert_int_equal(run(f, OPERATION_PROBE, UNIT), expected[i].probe);
     }
-    assert_string_equal(f->detail, "web.service is failed");
+    assert_string_equal(f->detail, "web.service is failed" LOG_HINT);
     manager->active_state = "activating";
     no_answer(f, OPERATION_IS_ALIVE, "web.service is activating");
 }

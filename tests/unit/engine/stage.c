@@ -43,6 +43,7 @@ static struct stage {
     const struct agent_options *agents; /* NULL while there is no runner */
     agent_done_fn done;
     void *done_context;
+    bool reports_loop; /* of the last task */
     int links_error;
     int refusal; /* the result of the next agent_start() */
     struct running_task {
@@ -135,6 +136,7 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
      const struct resource_type *type)
 {
     static const char *const kinds[] = {"start", "stop", "look at", "check", "probe"};
+    static const char *const cares[] = {"", ", minding the package", ", until it stays up"};
     const struct property *setting = property_find(&task->properties, "Setting");
     const int refusal = the.refusal;
     char limit[32] = "";
@@ -148,8 +150,9 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
     snprintf(the.tasks[the.task_count++].resource, NAME_SIZE, "%s", task->resource_name);
     if (task->timeout_ms)
         snprintf(limit, sizeof(limit), " within %u ms", task->timeout_ms);
-    report("%s %s%s%s%s", kinds[task->kind], task->resource_name, limit, setting ? " with " : "",
-           setting ? (const char *)setting->data : "");
+    report("%s %s%s%s%s%s", kinds[task->kind], task->resource_name, limit, setting ? " with " : "",
+           setting ? (const char *)setting->data : "", cares[task->care]);
+    the.reports_loop = task->reports_loop;
     return 0;
 }
 
@@ -504,6 +507,10 @@ static void play_event(char *const *words, const char *const *rest)
     } else if (strcmp(words[0], "shut-down") == 0) {
         the.is_shutting_down = true;
         the.engine->methods->shut_down(the.engine);
+    } else if (strcmp(words[0], "cancel-shutdown") == 0) {
+        the.agents->resumed(the.agents->check_context);
+    } else if (strcmp(words[0], "loops") == 0) {
+        report(the.reports_loop ? "a loop is a failure" : "a loop is left to systemd");
     } else if (strcmp(words[0], "stop-service") == 0) {
         the.engine->methods->stop(the.engine);
     } else if (strcmp(words[0], "hide-links") == 0) {

@@ -95,6 +95,7 @@ static void a_prerequisite_ends_the_delay_once(void **state)
     one_online(f);
     assert_int_equal(request(f, COMMAND_FAIL_RESOURCE, "R"), 0);
     prerequisite_back(f, "R");
+    fire_next(f); /* it only changes the note */
     assert_int_equal(pending_timers(f), 0);
     finish(f, "R", OPERATION_STOP, 0);
     int64_t before = f->now_ns;
