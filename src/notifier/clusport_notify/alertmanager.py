@@ -73,11 +73,12 @@ def end_blindness(node: str, status: Json) -> Alerts:
 def end_disk_pages(node: str, cluster: str) -> List[Json]:
     """Returns ends for the pages about this node's disk, which that disk could not record."""
     host, summary = os.uname().nodename, f"the journal of {node} can be written"
-    symptoms: List[Json] = [{"symptom": f"{URGENT}{kind}:{node}:"} for kind in JOURNAL_FAULTS]
+    symptoms: List[Json] = [{}]
+    symptoms += [{"symptom": f"{URGENT}{kind}:{node}:"} for kind in JOURNAL_FAULTS]
     # The sender pages until the service gives up the journal, and the lookout afterwards.
     speakers: List[Json] = [{}, {"node": host}]
     ends = [end_unknown_page(summary, cluster=cluster, problem=f"fault:{node}", **speaker, **each)
-            for speaker in speakers for each in [{}, *symptoms]]
+            for speaker in speakers for each in symptoms]
     # If the service could not start, the lookout has not learnt the cluster's name.
     return ends + [end_unknown_page(summary, cluster=name, node=host, problem="sight")
                    for name in (cluster, "")]
