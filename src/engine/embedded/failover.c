@@ -441,6 +441,7 @@ void managed_stop_failed(struct failover *f, struct managed_resource *m)
 {
     m->needs_stop = true;
     m->waits_to_start = false;
+    managed_cancel_timer(f, &m->cleanup);
     if (!m->r->may_run)
         model_record_may_run(f->model, m->r, true);
     if (managed_state(m) != RESOURCE_FAILED) {

@@ -75,20 +75,20 @@ static uint32_t quick_stop_ms(const struct failover *f, const struct managed_res
     return MIN(restart_delay(f, m), QUICK_STOP_MS);
 }
 
+static bool is_stop_given_up(const struct managed_resource *m)
+{
+    return m->needs_stop && !m->waits_to_stop && m->operation == 0;
+}
+
 void managed_time_cleanup(struct failover *f, struct managed_resource *m)
 {
     const uint64_t elapsed_ms = f->now_ms - m->failed_ms;
     const uint32_t quick_ms = quick_stop_ms(f, m), delay_ms = restart_delay(f, m);
-    if (managed_state(m) == RESOURCE_FAILED && m->needs_stop)
+    if (managed_state(m) == RESOURCE_FAILED && m->needs_stop && !is_stop_given_up(m))
         managed_set_timer(f, m, &m->cleanup, m->failed_ms,
                           elapsed_ms < quick_ms   ? quick_ms
                           : elapsed_ms < delay_ms ? delay_ms
                                                   : NEVER);
-}
-
-static bool is_stop_given_up(const struct managed_resource *m)
-{
-    return m->needs_stop && !m->waits_to_stop && m->operation == 0;
 }
 
 /* Returns what happens next to the failed resource, or NULL if it starts at a known time. */
