@@ -45,11 +45,12 @@ static bool is_way_down(enum step_kind kind)
 }
 
 /* Returns whether the operation has started a resource that seems to have been online throughout a gap. */
-static bool reveals_unseen_stop(const struct incidents *t, const struct seen_operation *o,
+static bool reveals_unseen_stop(struct incidents *t, const struct seen_operation *o,
                                 const struct resource *r)
 {
-    return o->fact.kind == STEP_START && tracker_gap_ms(t) > 0 && r->o.state == RESOURCE_ONLINE &&
-           r->o.state_ns < model_time(t->model);
+    return o->fact.kind == STEP_START && r->o.state == RESOURCE_ONLINE &&
+           r->o.state_ns < model_time(t->model) &&
+           (tracker_gap_ms(t) > 0 || unprobed_is_awaited(t, r->o.id));
 }
 
 void operation_look_ahead(struct incidents *t)

@@ -198,6 +198,7 @@ void incident_free(struct incident *i)
         incident_step_fini(&i->steps[k]);
     free(i->steps);
     free(i->lost_node_id);
+    free(i->departed);
     free(i->note);
     free(i);
 }

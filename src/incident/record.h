@@ -125,6 +125,7 @@ struct incident {
     uint64_t started_in; /* the last transaction that had a start or promotion */
     bool began_by_failure; /* nothing that was online has changed its state */
     char *lost_node_id;    /* the same, for the loss of this node */
+    char *departed;        /* whose shutdown has preceded the probe that showed it, or NULL */
     char *note;            /* key of its note, or NULL if it has none */
     bool may_reopen;       /* its end may turn out to be none: see begin.c */
     bool is_row_outdated;  /* what the index has of it has changed */

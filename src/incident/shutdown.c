@@ -167,17 +167,32 @@ int64_t shutdowns_limit_starts(const struct incidents *t, int64_t gap_ms)
                                    : gap_ms;
 }
 
+static const char *name_departed(const struct incidents *t, const char *node, bool needs_all)
+{
+    if (shutdowns_is_departing(t, node) && (t->have_all_departed || !needs_all))
+        return node;
+    return have_most_departed(t) ? MAJORITY : NULL;
+}
+
+const char *shutdowns_explain_stop(struct incidents *t, const struct resource *r)
+{
+    return shutdowns_follow_kill(t, r->node)
+               ? NULL
+               : name_departed(t, name_of_node(r->node), r->is_instance);
+}
+
 /* Returns whose shutdown explains an incident at the edge of the record, or NULL. A clone has instances on other nodes too. */
 static const char *find_departed(const struct incidents *t, const struct incident *i)
 {
-    const char *node = i->is_outage ? i->name : i->from;
     const bool needs_all = i->id > 0 || outcome_is_of_clone(t, i);
-    if ((i->transaction > t->term.transaction && !t->counters[SUSPENDED_NS]) ||
-        steps_last(i, STEPS(FAIL) | STEPS(FENCE), NULL))
+    if (steps_last(i, STEPS(FAIL) | STEPS(FENCE), NULL))
         return NULL;
-    if (shutdowns_is_departing(t, node) && (t->have_all_departed || !needs_all))
-        return node;
-    return !i->is_outage && have_most_departed(t) ? MAJORITY : NULL;
+    if (i->departed && i->id == 0)
+        return i->departed;
+    if (i->transaction > t->term.transaction && !t->counters[SUSPENDED_NS])
+        return NULL;
+    const char *departed = name_departed(t, i->is_outage ? i->name : i->from, needs_all);
+    return i->is_outage && departed != i->name ? NULL : departed;
 }
 
 char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)
@@ -196,7 +211,8 @@ char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, st
     if (departed)
         *f = (struct cause_fact){.cause = CAUSE_STANDBY,
                                  .is_planned = true,
-                                 .has_gap = i->transaction == t->term.transaction,
+                                 .has_gap = i->transaction == t->term.transaction ||
+                                            departed == i->departed,
                                  .node_id = n ? n->o.id : NULL,
                                  .key = i->key};
     if (!n || !kill || f->cause != CAUSE_STANDBY || f->is_own)

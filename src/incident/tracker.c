@@ -219,6 +219,7 @@ static void begin_term(struct incidents *t)
                                       .blind_since_ms = t->clock.now_ms};
     t->report = 0;
     shutdowns_note_end_of_record(t);
+    unprobed_inherit(t);
     LATEST_FOREACH (i, t) {
         incident_set_clock(i, &t->clock, model_time(t->model));
         tracker_set_string(t, &i->clock, t->clock.name);

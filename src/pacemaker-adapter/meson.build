@@ -74,6 +74,7 @@ if has_adapter
     'report/config.c',
     'report/explanations.c',
     'report/fail_counts.c',
+    'report/first_probes.c',
     'report/history.c',
     'report/instance.c',
     'report/networks.c',

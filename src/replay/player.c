@@ -337,6 +337,7 @@ struct player *player_create(const struct player_options *options)
     p->snapshot.external = (struct external_state){.cluster = g_strdup(options->cluster),
                                                    .is_quorate = options->has_quorum,
                                                    .timing = options->timing,
+                                                   .is_replayed = true,
                                                    .heard = json_must(json_object()),
                                                    .fenced = json_must(json_object())};
     p->causes = cause_watch_create(

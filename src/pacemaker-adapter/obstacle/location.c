@@ -268,7 +268,7 @@ struct obstacle obstacle_find_ban(const struct obstacle_search *s)
 bool obstacle_allows_probe(const struct cluster_state *state, const xmlNode *cib,
                            const xmlNode *primitive, const struct cib_node *n)
 {
-    if (!primitive || cib_is(obstacle_outermost(primitive), "bundle") ||
+    if (!primitive || cib_is(primitive->parent, "bundle") ||
         !cib_true(obstacle_cluster_option(state, "enable-startup-probes"), true))
         return false;
     if (n->kind != CIB_NODE_MEMBER &&

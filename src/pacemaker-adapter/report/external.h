@@ -31,6 +31,7 @@ struct external_state {
     char *isolating_agent; /* a configured fence agent that may leave a node running, or NULL */
     /* The keys of this object are the ids of nodes that have changed their history since they came back. */
     json_t *heard;
+    bool is_replayed; /* the CIBs come from files, and the replay looks ahead for probes itself */
 };
 
 /* Returns for how long Corosync can hold up all messages, and so each write to the CIB. */

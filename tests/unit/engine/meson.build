@@ -17,6 +17,7 @@ foreach name, needs : {
   'local_watch': [with_adapter],
   'mirror': [with_mirror],
   'pacemaker': [with_adapter],
+  'unprobed': [with_mirror],
 }
   test('engine-' + name,
     executable('test_engine_' + name, 'test_' + name + '.c', dependencies: [engine_dep, needs]),
