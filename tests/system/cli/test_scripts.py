@@ -45,7 +45,7 @@ class Stored(CliTest):
 
     def test_no_wait_still_prints_all(self):
         for options in ((), ("--filter", "registry.value")):
-            self.assertEqual(self.history_text(*options, since=3).count("xxx..."), VALUES)
+            self.assertEqual(self.history_text(*options, since=3).count(BIG), VALUES)
 
     def test_python_gets_all_without_a_wait(self):
         program = "import clusport; print(sum(1 for _ in clusport.watch('registry.value', since=3, timeout=0)))"
