@@ -499,7 +499,7 @@ static void test_handlers_decide_whether_the_program_ends(void **state)
     }
 }
 
-/* The kernel drops the alarm of status_of() for process 1, so this process ends with its parent. */
+/* If this process does not end, the test runner's SIGTERM cannot end it either. */
 static int refuse_a_shutdown_as_process_1(void)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
