@@ -302,11 +302,13 @@ CLUSAPI_FUNCTION DWORD WINAPI RegisterClusterNotify(HCHANGE hChange, DWORD dwFil
  * changes no output. ERROR_INVALID_HANDLE: it is not a port, or was closed during the wait. ERROR_INVALID_PARAMETER:
  * lpdwNotifyKey or lpdwFilterType is NULL, or lpcchName is while lpszName is not.
  *
- * A loop that never sets *lpcchName again, as in Microsoft's sample, still gets all events. The port remembers the last
- * capacity that the program has stated for lpszName and lpcchName: a value that differs from the one that the last call
- * left there. A call that repeats an ERROR_MORE_DATA with the returned length uses that capacity; if the name does not fit
- * there, it writes no character and returns ERROR_MORE_DATA. A call with other pointers, as from another thread, erases the
- * capacity. So do not rely on it in new code.
+ * A loop that never sets *lpcchName again, as in Microsoft's sample, still gets all events, in any
+ * number of threads and on any ports. The library remembers the last capacity that the program has
+ * stated for lpszName and lpcchName: a value that differs from the one that the last call left in
+ * that variable. A call that repeats an ERROR_MORE_DATA with the returned length uses that
+ * capacity; if the name does not fit there, it writes no character and returns ERROR_MORE_DATA.
+ * State the capacity whenever one of the two pointers is new. The library remembers at least the
+ * last 8000 pairs of them. Do not rely on this in new code.
  *
  * An event says that the object has changed, not what its state is: it may have changed again since. */
 CLUSAPI_FUNCTION DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwNotifyKey,

@@ -7,6 +7,7 @@
 #include "base/macro.h"
 #include "clusapi.h"
 #include "lib/control_translate.h"
+#include "lib/notify_name.h"
 #include "lib/notify_port.h"
 #include "windows/last_error.h"
 #include "windows/wide.h"
@@ -83,36 +84,6 @@ DWORD WINAPI RegisterClusterNotify(HCHANGE hChange, DWORD dwFilterType, HANDLE h
         (struct port_registration){.v1_flags = dwFilterType, .key = dwNotifyKey});
 }
 
-/* Notes the buffer of a call. A size that we have left in the variable is not one that the program states. */
-static void note_name_buffer(struct notify_name_buffer *b, const WCHAR *buffer, const DWORD *size)
-{
-    const DWORD value = size ? *size : 0;
-    if (b->buffer != buffer || b->size != size || b->left != value)
-        *b = (struct notify_name_buffer){
-            .buffer = buffer, .size = size, .stated = value, .left = value};
-}
-
-/* Microsoft's sample loop never sets the size again, so it repeats an ERROR_MORE_DATA with the length that we have returned. That is
- * always one too few, and says nothing about the buffer. Such a call gets the capacity that the program has stated. */
-static DWORD copy_event_name(struct notify_name_buffer *b, const char *name, WCHAR *buffer,
-                             DWORD *size)
-{
-    DWORD error = ERR_SUCCESS;
-    note_name_buffer(b, buffer, size);
-    if (b->is_too_small) {
-        error = wide_copy_to_caller(name, NULL, size);
-        if (error == 0 && *size >= b->stated)
-            error = ERR_MORE_DATA;
-        else if (error == 0)
-            *size = b->stated;
-    }
-    if (error == 0)
-        error = wide_copy_to_caller(name, buffer, size);
-    b->left = size ? *size : 0;
-    b->is_too_small = error == ERR_MORE_DATA;
-    return error;
-}
-
 DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwNotifyKey, LPDWORD lpdwFilterType,
                               LPWSTR lpszName, LPDWORD lpcchName, DWORD dwMilliseconds)
 {
@@ -125,14 +96,12 @@ DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwNotifyKey, LPDWORD
         return ERR_INVALID_PARAMETER;
     DWORD error = notify_port_wait_and_lock(p, dwMilliseconds, false, &n);
     if (error != 0) {
-        pthread_mutex_lock(&p->lock);
-        note_name_buffer(&p->name_buffer, lpszName, lpcchName);
-        pthread_mutex_unlock(&p->lock);
+        notify_name_note(lpszName, lpcchName);
         return error;
     }
     *lpdwNotifyKey = (DWORD_PTR)n.key;
     *lpdwFilterType = n.v1_flag;
-    error = copy_event_name(&p->name_buffer, n.name, lpszName, lpcchName);
+    error = notify_name_copy(n.name, lpszName, lpcchName);
     notify_port_unlock(p, error == 0);
     return error;
 }

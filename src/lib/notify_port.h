@@ -17,14 +17,7 @@
 /* A notification port of the library, to which an HCHANGE refers. notify_port.c describes it. */
 enum notify_state { NOTIFY_UNBOUND, NOTIFY_BOUND, NOTIFY_CLOSING, NOTIFY_CLOSED };
 
-/* The name's buffer of the last call of GetClusterNotify. The pointers are only compared. */
-struct notify_name_buffer {
-    const WCHAR *buffer;
-    const DWORD *size;
-    DWORD stated;      /* the last capacity that the program has put into *size */
-    DWORD left;        /* the value of *size after the call */
-    bool is_too_small; /* `left` is the length of a name that got ERROR_MORE_DATA */
-};
+#define NOTIFY_HISTORY_SIZE 32 /* as in CLUSPORT_POSITION */
 
 /* The last change that a port knows of, until its node has that too: see notify_rollback.c. */
 struct notify_doubt {
@@ -43,7 +36,6 @@ struct notify_port {
     pthread_mutex_t lock;
     struct feed_waiters waiters;
     struct notify_event *event; /* NULL until a thread asks for a descriptor */
-    struct notify_name_buffer name_buffer;
     /* NULL and 0 until NOTIFY_BOUND, and again when NOTIFY_CLOSED. */
     struct notify_session *session;
     struct port *port;

@@ -17,7 +17,7 @@ foreach name, suites : {
     'no_room': ['system'],
     'connection': ['system'],
     'details': ['system'],
-    'buffers': ['system'],
+    'buffers': ['system', 'threads'],
     'flags': ['system'],
     'registry': ['system'],
     'handle_close': ['system'],

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "support/events.h"
 
+#include <sched.h>
+#include <stdatomic.h>
 #include <wchar.h>
 
 /* GetClusterNotify's buffers: whatever room is given, an event is consumed only with
@@ -83,24 +85,163 @@ static void test_returned_length_is_no_capacity(void **state)
     expect_event(port, FLAG, 1, NAME);
 }
 
-/* A capacity holds until the program states another one, also in a call that times out, or uses other pointers. */
+/* A capacity holds until the program states another one, also in a call that times out. */
 static void test_what_ends_a_stated_capacity(void **state)
 {
-    WCHAR name[LENGTH + 1], other[LENGTH + 1];
-    DWORD size = LENGTH + 1, other_size = LENGTH + 1;
+    WCHAR name[LENGTH + 1];
+    DWORD size = LENGTH + 1;
 
     assert_ok(next_without_setting_size(name, &size));
     size = 3;
     assert_int_equal(next_without_setting_size(name, &size), WAIT_TIMEOUT);
     remove_group(make_group(L"abc"));
     assert_int_equal(next_without_setting_size(name, &size), ERROR_MORE_DATA);
-    for (int i = 0; i < 2; i++) {
-        size = LENGTH + 1;
-        assert_ok(next_without_setting_size(name, &size));
-        assert_int_equal(next_without_setting_size(i ? name : other, i ? &other_size : &size),
-                         WAIT_TIMEOUT);
-        remove_group(make_group(i ? L"abcdef" : L"abcd"));
-        assert_int_equal(next_without_setting_size(name, &size), ERROR_MORE_DATA);
+}
+
+/* ---- loops that never set the size, beside each other ---- */
+
+#define ROOM 8
+#define THREADS 4
+
+/* The buffer is on the heap, so that a sanitizer sees a write beyond it. */
+struct loop {
+    HCHANGE port;
+    WCHAR *name;
+    DWORD size;
+};
+
+static struct loop new_loop(HCHANGE on)
+{
+    return (struct loop){on, malloc(ROOM * sizeof(WCHAR)), ROOM};
+}
+
+static DWORD WINAPI poll_in_loop(void *argument)
+{
+    struct loop *l = argument;
+    DWORD_PTR key;
+    DWORD flag;
+    return GetClusterNotify(l->port, &key, &flag, l->name, &l->size, 0);
+}
+
+static DWORD poll_in_new_thread(void *loop)
+{
+    return join_thread(start_thread(poll_in_loop, loop));
+}
+
+/* Adds a group with a name of this length, and returns the name. */
+static LPCWSTR add_group_of_length(DWORD length)
+{
+    const WCHAR *name = &NAME[LENGTH - length];
+    remove_group(make_group(name));
+    return name;
+}
+
+/* Two loops, which may be the same, take turns with their calls. Each has a port of its own. */
+static void take_turns(struct loop *a, struct loop *b, LPTHREAD_START_ROUTINE poll)
+{
+    static const DWORD lengths[] = {1, 2, ROOM - 1, LENGTH - 1, ROOM, 2 * ROOM, 3, ROOM - 1};
+    struct loop *loops[] = {a, b};
+    const HCHANGE ports[] = {watch(FLAG, 1), watch(FLAG, 1)};
+
+    for (size_t i = 0; i < ARRAY_SIZE(lengths); i++) {
+        LPCWSTR name = add_group_of_length(lengths[i]);
+        bool has_it[2] = {false};
+        for (int call = 0; call < 6; call++) {
+            struct loop *l = loops[call % 2];
+            l->port = ports[call % 2];
+            const DWORD error = poll(l);
+            if (error == ERROR_SUCCESS)
+                assert_wide_equal(l->name, name);
+            else
+                assert_int_equal(error, has_it[call % 2] ? WAIT_TIMEOUT : ERROR_MORE_DATA);
+            has_it[call % 2] |= error == ERROR_SUCCESS;
+        }
+        for (size_t k = 0; k < 2; k++) {
+            assert_int_equal(has_it[k], lengths[i] < ROOM);
+            if (!has_it[k])
+                expect_event(ports[k], FLAG, 1, name);
+        }
+    }
+    free(a->name);
+    if (b != a)
+        free(b->name);
+}
+
+static void test_two_ports_with_one_buffer(void **state)
+{
+    struct loop l = new_loop(NULL);
+    take_turns(&l, &l, poll_in_loop);
+}
+
+static void test_two_ports_with_two_buffers(void **state)
+{
+    struct loop a = new_loop(NULL), b = new_loop(NULL);
+    take_turns(&a, &b, poll_in_loop);
+}
+
+static void test_buffer_that_is_handed_between_threads(void **state)
+{
+    struct loop l = new_loop(NULL);
+    take_turns(&l, &l, poll_in_new_thread);
+}
+
+/* The length that one buffer has lacked says nothing about another. */
+static void test_two_buffers_with_one_size(void **state)
+{
+    struct loop l = new_loop(port);
+    WCHAR *first = l.name;
+    assert_int_equal(poll_in_loop(&l), ERROR_MORE_DATA);
+    expect_event(port, FLAG, 1, NAME);
+    add_group_of_length(2 * ROOM);
+    l.name = malloc(ROOM * sizeof(WCHAR));
+    assert_int_equal(poll_in_loop(&l), ERROR_MORE_DATA);
+    free(l.name);
+    free(first);
+}
+
+static atomic_uint events;
+static atomic_uint sizes[THREADS]; /* what each thread's last call has returned */
+static struct loop thread_loops[THREADS];
+
+static DWORD WINAPI run_loop(void *argument)
+{
+    struct loop *l = argument;
+    DWORD_PTR key;
+    DWORD flag, error;
+    do {
+        error = GetClusterNotify(l->port, &key, &flag, l->name, &l->size, INFINITE);
+        sizes[l - thread_loops] = l->size;
+        events += error == ERROR_SUCCESS;
+        sched_yield();
+    } while (error == ERROR_SUCCESS || error == ERROR_MORE_DATA);
+    return error;
+}
+
+static void test_four_threads(void **state)
+{
+    HCHANGE shared = watch(FLAG, 1);
+    HANDLE threads[THREADS];
+    for (size_t i = 0; i < THREADS; i++) {
+        thread_loops[i] = new_loop(shared);
+        threads[i] = start_thread(run_loop, &thread_loops[i]);
+    }
+    for (unsigned round = 1; round <= 3; round++) {
+        for (DWORD length = 1; length < ROOM; length++)
+            add_group_of_length(length);
+        WAIT_WHILE(events < round * (ROOM - 1));
+        /* All learn the length of a name that is too long. The next one is only less too long. */
+        for (DWORD length = LENGTH - 1; length >= ROOM; length /= 2) {
+            LPCWSTR name = add_group_of_length(length);
+            for (size_t i = 0; i < THREADS; i++)
+                WAIT_WHILE(sizes[i] != length);
+            expect_event(shared, FLAG, 1, name);
+        }
+        assert_int_equal(events, round * (ROOM - 1));
+    }
+    assert_true(CloseClusterNotifyPort(shared));
+    for (size_t i = 0; i < THREADS; i++) {
+        assert_int_equal(join_thread(threads[i]), ERROR_INVALID_HANDLE);
+        free(thread_loops[i].name);
     }
 }
 
@@ -166,8 +307,7 @@ static int case_setup(void **state)
 static int case_teardown(void **state)
 {
     remove_group(group);
-    assert_true(CloseClusterNotifyPort(port));
-    return 0;
+    return close_ports(state);
 }
 
 #define CASE(test) cmocka_unit_test_setup_teardown(test, case_setup, case_teardown)
@@ -182,6 +322,11 @@ int main(void)
         CASE(test_size_that_is_never_set_again),
         CASE(test_returned_length_is_no_capacity),
         CASE(test_what_ends_a_stated_capacity),
+        CASE(test_two_ports_with_one_buffer),
+        CASE(test_two_ports_with_two_buffers),
+        CASE(test_buffer_that_is_handed_between_threads),
+        CASE(test_two_buffers_with_one_size),
+        CASE(test_four_threads),
     };
     return cmocka_run_group_tests(tests, cluster_setup, cluster_teardown);
 }

@@ -5,6 +5,7 @@ translation = {'sources': ['test_translate.c'], 'product': ['lib/control_transla
 foreach name, t : {
   'lib-addresses': {'product': windows_basics + ['lib/addresses', 'lib/remote_cluster'], 'needs': [rpc_dep, frozen_clock_dep],
                     'wrap': ['getaddrinfo', 'rpc_client_call', 'slow_job_run']},
+  'lib-notify_name': {'product': windows_basics + ['lib/notify_name']},
   'lib-port_descriptor': {'product': ['lib/notify_event', 'windows/handles'], 'needs': feed_dep},
   'lib-session_steps': {'product': windows_basics + ['lib/addresses', 'lib/result', 'lib/session', 'lib/session_call',
                           'lib/session_connect', 'lib/session_copy', 'lib/session_journal', 'lib/session_majority', 'lib/session_watch'],
