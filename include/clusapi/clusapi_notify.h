@@ -41,7 +41,9 @@ CLUSAPI_BEGIN
  *                        quorum (see ClusportGetQuorum in clusport.h)
  *   CLUSTER_STATE        the cluster can no longer be reached
  *   CLUSTER_RECONNECT    it can be reached again, or changes were lost. A node without quorum refuses to tell states,
- *                        so the event also comes when the node can answer again. Read everything again each time
+ *                        so the event also comes when the node can answer again. Read everything again each time.
+ *                        A busy program may get fewer of these two than have happened, but the last
+ *                        one that it reads is true
  *   HANDLE_CLOSE         a handle that was registered with this flag was closed. The event has the object's name at
  *                        the time of the registration, and comes after all earlier changes. So if the service is
  *                        unavailable at the close, it comes only when the service is back

@@ -389,8 +389,9 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
      * the feed does not have yet. */
     r->published_only = p->port->unresolved_count > 0;
     port_set_quorum(p->port, feed_has_quorum(r->feed));
-    /* Without quorum the program could not read the states that its events were about. */
-    if (port_reader_has_regained_quorum(r))
+    /* Without quorum the program could not read the states that its events were about. Without
+     * a connection it still cannot, and RECONNECT comes with the next one. */
+    if (port_reader_has_regained_quorum(r) && !p->port->is_cut_off)
         port_reconnected(p->port, port_reader_end(r));
     enum port_result result = port_peek(p->port, &r->source, ret);
     *ret_error = r->error == ERR_RPC_S_SERVER_UNAVAILABLE ? 0 : r->error;

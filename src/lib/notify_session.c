@@ -92,6 +92,8 @@ static bool on_connection_back(struct session *s)
         pthread_mutex_lock(&p->lock);
         if (p->state == NOTIFY_BOUND && p->session->session == s) {
             notify_port_switch_feed_locked(p, feed, generation);
+            if (p->port->is_cut_off) /* another thread had switched before this one gave up */
+                port_reconnected(p->port, port_reader_end(&p->reader));
             if (notify_rollback_check_locked(p, p->doubt.restart) != 0)
                 is_done = false;
             notify_port_changed_locked(p);

@@ -30,6 +30,7 @@ struct registration {
     uint32_t close_serial; /* number of HANDLE_CLOSE among the synthetic events */
     bool subtree;          /* includes the registry keys below */
     uint8_t pending;       /* undelivered synthetic events */
+    uint8_t repeated;      /* those of them that correct an outdated one, and come at once */
 };
 
 #define PORT_OPEN UINT64_MAX

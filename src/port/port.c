@@ -37,6 +37,9 @@
  * A pending QUORUM_STATE means that the last state that the registration got is outdated. So when quorum
  * changes back, the event is cancelled. If the program has peeked at it, it stays, and says the current state.
  *
+ * RECONNECT and CLUSTER_STATE each have one place, so the order of the two may be outdated when the
+ * program reads them. After an outdated one the port repeats the other (repeat_true_event()).
+ *
  * (1) Every change before `revision` was delivered to all matching registrations, or reported as lost.
  * (2) The registrations before `next_registration` have got the change at `revision`, except for `values_left`,
  *     or do not match it.
@@ -289,7 +292,7 @@ static void add_synthetic(struct port *p, uint8_t event, struct port_moment *at,
 
     for (size_t i = 0; i < p->registration_count; i++) {
         struct registration *r = p->registrations[i];
-        any_pending |= r->pending & event;
+        any_pending |= r->pending & ~r->repeated & event;
         if (r->until != PORT_OPEN || !registration_asks_for(r, p->version, event))
             continue;
         p->pending_count += !(r->pending & event);
@@ -301,12 +304,34 @@ static void add_synthetic(struct port *p, uint8_t event, struct port_moment *at,
 
 void port_reconnected(struct port *p, uint64_t next_revision)
 {
+    p->is_cut_off = false;
     add_synthetic(p, SYNTHETIC_RECONNECT, &p->reconnected, next_revision);
 }
 
 void port_cluster_lost(struct port *p, uint64_t next_revision)
 {
+    p->is_cut_off = true;
     add_synthetic(p, SYNTHETIC_CLUSTER_STATE, &p->cluster_lost, next_revision);
+}
+
+/* Makes the true one of RECONNECT and CLUSTER_STATE follow, if all have just got the other. */
+static void repeat_true_event(struct port *p, uint8_t delivered)
+{
+    const uint8_t truth = p->is_cut_off ? SYNTHETIC_CLUSTER_STATE : SYNTHETIC_RECONNECT;
+    if ((delivered | truth) != (SYNTHETIC_CLUSTER_STATE | SYNTHETIC_RECONNECT))
+        return;
+    for (size_t i = 0; i < p->registration_count; i++)
+        if (p->registrations[i]->pending & delivered)
+            return;
+    for (size_t i = 0; i < p->registration_count; i++) {
+        struct registration *r = p->registrations[i];
+        const bool has_ended = r->until != PORT_OPEN && !(r->pending & SYNTHETIC_HANDLE_CLOSE);
+        if (has_ended || r->pending & truth || !registration_asks_for(r, p->version, truth))
+            continue;
+        r->pending |= truth;
+        r->repeated |= truth;
+        p->pending_count++;
+    }
 }
 
 void port_set_quorum(struct port *p, bool quorate)
@@ -343,6 +368,7 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     p->lost_first = 1;
     p->lost_last = UINT64_MAX;
     p->new_history = true;
+    p->is_cut_off = false;
     port_set_revision(p, next_revision);
 }
 
@@ -496,6 +522,8 @@ static bool is_earlier(struct port_moment a, struct port_moment b)
 static struct port_moment event_moment(const struct port *p, const struct registration *r,
                                        uint8_t event)
 {
+    if (r->repeated & event)
+        return (struct port_moment){0};
     switch (event) {
     case SYNTHETIC_CLUSTER_STATE:
         return p->cluster_lost;
@@ -695,12 +723,16 @@ void port_consume(struct port *p)
     case PEEKED_SYNTHETIC:
         INVARIANT(p->peeked_at < p->registration_count);
         p->registrations[p->peeked_at]->pending &= (uint8_t)~p->peeked_event;
+        p->registrations[p->peeked_at]->repeated &= (uint8_t)~p->peeked_event;
         p->pending_count--;
         p->peeked_registration = NULL;
+        repeat_true_event(p, p->peeked_event);
         remove_ended(p);
         break;
     case PEEKED_LOST:
         p->next_registration = p->peeked_at + 1;
+        if (p->version == PORT_V1) /* it reports a loss as RECONNECT */
+            repeat_true_event(p, SYNTHETIC_RECONNECT);
         if (!must_report_loss(p, &(size_t){0}))
             port_end_lost(p); /* port_position() needs this before the next port_peek() */
         break;

@@ -79,6 +79,7 @@ struct port {
     } cluster_lost, reconnected, quorum_changed;
     uint32_t serial;  /* number of the last synthetic event */
     bool quorum_lost; /* the last value of port_set_quorum() */
+    bool is_cut_off;  /* the connection was given up, and is not restored yet */
 
     /* The last result of port_peek(), for port_consume(). */
     enum port_peeked {
@@ -151,7 +152,8 @@ void port_handle_closed_disconnected(struct port *p, uint64_t owner, int64_t clo
 void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_revision,
                          uint64_t next_revision);
 /* These add RECONNECT when a lost connection is restored, or CLUSTER_STATE when it is given up, for each registration
- * that asks for the event. An event that is still pending is not doubled. */
+ * that asks for the event. An event that is still pending is not doubled. But if the last one that is
+ * delivered is no longer true, the other follows again. */
 void port_reconnected(struct port *p, uint64_t next_revision);
 void port_cluster_lost(struct port *p, uint64_t next_revision);
 /* Sets whether the node has quorum. The caller does that before each port_peek(). A registration that asks for

@@ -140,6 +140,25 @@ static void a_restart_keeps_nothing_wrong(void **state)
     expect_kind(port, "port.quorum-regained", NULL);
 }
 
+/* The busy program's port finds the return of quorum only after the loss of the service. */
+static void quorum_of_a_lost_service_is_no_reconnect(void **state)
+{
+    HCHANGE witness = watch(CLUSTER_CHANGE_CLUSTER_STATE, 8);
+    HCHANGE busy = watch(CLUSTER_CHANGE_CLUSTER_RECONNECT | CLUSTER_CHANGE_CLUSTER_STATE, 7);
+    HCHANGE own = watch_kinds("quorum.state", NULL, NULL);
+    report(LOST);
+    expect_kind(own, "port.quorum-lost", NULL);
+    report(REGAINED);
+    expect_kind(own, "port.quorum-regained", NULL);
+    service_kill(service);
+    /* The library tells the newest port first, and so the busy one before this one. */
+    expect_event(witness, CLUSTER_CHANGE_CLUSTER_STATE, 8, L"prod");
+    expect_event(busy, CLUSTER_CHANGE_CLUSTER_STATE, 7, L"prod");
+    expect_nothing(busy);
+    service_again(service);
+    expect_event(busy, CLUSTER_CHANGE_CLUSTER_RECONNECT, 7, L"prod");
+}
+
 static int setup(void **state)
 {
     static char variable[96], second[96];
@@ -241,6 +260,7 @@ int main(void)
         CLUSTER_TEST(reconnect_comes_when_the_node_answers_again),
         CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
         CLUSTER_TEST(a_restart_keeps_nothing_wrong),
+        CLUSTER_TEST(quorum_of_a_lost_service_is_no_reconnect),
         CLUSTER_TEST(test_calls_about_other_nodes),
     };
     return cmocka_run_group_tests_name("quorum", tests, setup, teardown);

@@ -163,6 +163,43 @@ static void the_loss_of_the_cluster_does_not_wait(_unused_ void **state)
     expect_unavailable();
     history.fails = false;
     expect(1, RECONNECT, "cluster");
+    expect(1, CLUSTER_STATE, "cluster"); /* it is still lost */
+    expect_nothing();
+}
+
+static void the_last_event_of_the_connection_is_true(_unused_ void **state)
+{
+    add_v1(RECONNECT | HANDLE_CLOSE, 1);
+    add_v1(CLUSTER_STATE, 2);
+    port_cluster_lost(port, 1);
+    port_reconnected(port, 1);
+    port_cluster_lost(port, 1);
+    expect(2, CLUSTER_STATE, "cluster");
+    expect(1, RECONNECT, "cluster");
+    expect(2, CLUSTER_STATE, "cluster");
+    expect_nothing();
+
+    port_reconnected(port, 1);
+    peek();
+    port_cluster_lost(port, 1);
+    port_reconnected(port, 1);
+    port_handle_closed(port, 1001, 1);
+    expect(1, RECONNECT, "cluster");
+    expect(2, CLUSTER_STATE, "cluster");
+    expect(1, RECONNECT, "cluster");
+    expect(1, HANDLE_CLOSE, "owner");
+    expect_nothing();
+}
+
+/* Version 1 reports a new history before older events. */
+static void a_new_history_ends_the_loss_of_the_cluster(_unused_ void **state)
+{
+    add_v1(RECONNECT | CLUSTER_STATE, 1);
+    port_cluster_lost(port, 1);
+    port_begin_history(port, 1);
+    expect(1, RECONNECT, "cluster");
+    expect(1, CLUSTER_STATE, "cluster");
+    expect(1, RECONNECT, "cluster");
     expect_nothing();
 }
 
@@ -302,6 +339,8 @@ int main(void)
         PORT_TEST(a_port_waits_while_its_source_fails),
         PORT_TEST(a_close_waits_for_a_node_that_is_behind),
         PORT_TEST(the_loss_of_the_cluster_does_not_wait),
+        PORT_TEST(the_last_event_of_the_connection_is_true),
+        PORT_TEST(a_new_history_ends_the_loss_of_the_cluster),
         PORT_TEST(a_snapshot_comes_first),
         PORT_TEST(an_own_port_delivers_all_and_looks_at_ids),
         PORT_TEST(a_record_that_cannot_be_read_counts_as_lost),

@@ -17,6 +17,7 @@ struct entry {
     uint64_t registration; /* its key: they count up */
     uint32_t flag;
     bool is_loss;
+    bool is_repeated; /* it corrects the event before it */
 };
 
 struct registered {
@@ -35,6 +36,7 @@ struct queue {
     uint64_t
         half_delivered; /* the change that was delivered last: the others who ask for it are next */
     bool quorum_lost;
+    uint32_t truth; /* the last of RECONNECT and CLUSTER_STATE that has happened */
     uint64_t delivered;
     struct test_random random;
 };
@@ -178,9 +180,10 @@ static void close_one(struct queue *q)
 static void connection(struct queue *q, uint32_t flag)
 {
     struct entry e = {.revision = history.last + 1, .serial = ++q->serial, .flag = flag};
-    size_t pending = find_pending(q, 0, flag);
-    if (pending < q->count)
-        e = q->entries[pending];
+    q->truth = flag;
+    for (size_t i = 0; i < q->count; i++)
+        if (!q->entries[i].is_change && q->entries[i].flag == flag && !q->entries[i].is_repeated)
+            e = q->entries[i];
     for (size_t i = 0; i < q->all_count; i++) {
         e.registration = q->all[i].key;
         if (is_open(&q->all[i]) && q->all[i].flags & flag &&
@@ -258,8 +261,9 @@ static void begin_history(struct queue *q)
             q->all[i].flags = 0; /* it ended long ago */
     replace_by_loss(q, 0, UINT64_MAX);
     for (size_t i = 0; i < q->count; i++)
-        if (!q->entries[i].is_change)
+        if (!q->entries[i].is_change && !q->entries[i].is_repeated)
             q->entries[i].revision = next;
+    q->truth = RECONNECT;
     for (size_t i = 0; i < q->all_count; i++) {
         q->all[i].from = next;
         if (!is_open(&q->all[i]))
@@ -270,6 +274,20 @@ static void begin_history(struct queue *q)
 }
 
 /* ---- delivery ---- */
+
+/* The true one of RECONNECT and CLUSTER_STATE follows the last that is not. */
+static void correct(struct queue *q, uint32_t delivered)
+{
+    if ((delivered | q->truth) != (RECONNECT | CLUSTER_STATE) ||
+        find_pending(q, 0, delivered) < q->count)
+        return;
+    for (size_t i = 0; i < q->all_count; i++) {
+        const struct registered *r = &q->all[i];
+        if (r->flags & q->truth && find_pending(q, r->key, q->truth) == q->count &&
+            (is_open(r) || find_pending(q, r->key, HANDLE_CLOSE) < q->count))
+            put(q, (struct entry){.registration = r->key, .flag = q->truth, .is_repeated = true});
+    }
+}
 
 static void look(struct queue *q, bool consume)
 {
@@ -299,6 +317,7 @@ static void look(struct queue *q, bool consume)
         port_consume(port); /* counts once */
         assert_int_equal(port->delivered, ++q->delivered);
         drop(q, next);
+        correct(q, e.flag);
         q->half_delivered = e.is_change && !e.is_loss ? e.revision : 0;
         q->peeked = (struct entry){0};
     }
@@ -311,7 +330,7 @@ static void look(struct queue *q, bool consume)
 
 static void compare_with_a_queue(uint64_t seed)
 {
-    struct queue q = {.random = random_of(seed)};
+    struct queue q = {.truth = RECONNECT, .random = random_of(seed)};
     start_port(PORT_V1);
     const uint32_t looks =
         random_below(&q.random, 40); /* a fast reader has often read everything */
