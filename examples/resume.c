@@ -2,10 +2,13 @@
  *
  * Prints the changes of groups and resources, and stores its position in a file. The next run
  * resumes there, so it also prints what happened in between. The position is stored after an event
- * is handled: if the program is killed, it may repeat that event, but skips none.
+ * is handled: if the program is killed or the power fails, it may repeat that event, but skips
+ * none.
  * Usage: resume FILE */
 #include <err.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,6 +58,10 @@ static void write_position_file(const char *path, HCHANGE port)
     if (fd < 0 || dprintf(fd, "revision %llu of %s\n", revision, position.szHistory) < 0 ||
         fsync(fd) != 0 || close(fd) != 0 || rename(temporary, path) != 0)
         err(1, "cannot write %s", path);
+    /* A new name survives a power cut only when its directory is synced too. */
+    const int directory = open(dirname(temporary), O_RDONLY | O_DIRECTORY);
+    if (directory < 0 || fsync(directory) != 0 || close(directory) != 0)
+        err(1, "cannot sync the directory of %s", path);
 }
 
 int main(int argc, char **argv)

@@ -72,7 +72,9 @@ typedef struct CLUSPORT_FILTER {
 typedef struct CLUSPORT_OPTIONS {
     DWORD cbSize;
     /* With fSince the port begins with the change after revision ullSince. The revision comes from
-     * ClusportGetRevision() or from a notification, perhaps in another process. */
+     * ClusportGetRevision() or from a notification, perhaps in another process. Several events can
+     * share a revision, and a port that begins after it skips all of them. Only a position, from
+     * ClusportGetPosition(), resumes between such events: it may repeat some, but skips none. */
     BOOL fSince;
     ULONGLONG ullSince;
     /* The port first delivers every existing object, as notifications with fInitial, and then every later change. Each

@@ -10,8 +10,9 @@ import signal
 import subprocess
 
 from commands import CliTest, CommandTest
-from files import compile_example, read, write
+from files import compile_example, read, shell, write
 from harness import BUILD, LIMIT, SOURCE, main, until
+from sample_loop import DISK_NAMES, compile_sample_loop
 
 FILESYSTEM = "ocf:heartbeat:Filesystem"
 NO_DISK = "Device=LABEL=none", "Directory=/nowhere"
@@ -22,6 +23,14 @@ int main(void)
     for (WCHAR name[] = L"w0"; name[1] < L'3'; name[1]++)
         if (!CreateClusterResource(group, name, L"Physical Disk", 0))
             return 1;
+}"""
+RECORD_SYNCS = r"""#include <stdio.h>
+#include <unistd.h>
+int fsync(int fd)
+{
+    char link[64], path[4096] = "";
+    snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    return readlink(link, path, sizeof path - 1) < 0 || dprintf(2, "%s\n", path) < 0 ? -1 : 0;
 }"""
 
 
@@ -185,6 +194,22 @@ class Resume(CliTest):
             program = self.start()
             self.assertEqual(program.stdout.readline(), f"group.added {name}\n")
             until(lambda: read(self.position) != stored)
+
+    def test_position_is_durable_before_the_next_event(self):
+        """A power cut would undo the rename until the directory is synced."""
+        folder = os.path.dirname(self.position)
+        recorder = write(f"{folder}/syncs.c", RECORD_SYNCS)
+        shell(f"cc -shared -fPIC {recorder} -o {folder}/syncs.so")
+        program = self.spawn_program(f"{BUILD}/examples/resume", self.position, env={
+            **os.environ, "LD_PRELOAD": f"{folder}/syncs.so {os.environ.get('LD_PRELOAD', '')}",
+            "ASAN_OPTIONS": "verify_asan_link_order=0"})
+        until(lambda: os.path.exists(self.position))
+        self.done("group", "create", "g")
+        self.assertEqual(program.stdout.readline(), "group.added g\n")
+        program.kill()
+        first, second = program.stderr.read().splitlines()[:2]
+        self.assertRegex(first, r"/position\.\w+$")
+        self.assertEqual(second, os.path.realpath(folder))
 
     def test_another_history_is_a_loss(self):
         write(self.position, f"revision {self.revision()} of 0123456789abcdef\n")
