@@ -20,6 +20,7 @@ import time
 from files import read, write, write_script
 from harness import BUILD, CLUSPORT, LIMIT, SOURCE, until
 from nodes import FOLDER, NODES, Adapter, Nodes, lab, main
+from sample_loop import DISK_NAMES, compile_sample_loop
 from service import Service
 
 
@@ -105,9 +106,13 @@ class Cluster(Site):
         until(lambda: re.search(r" resource\.added$", self.clusport("node2", "ports"), re.M), "the loop's port")
         self.clusport("node1", "group", "create", "storage")
         self.addCleanup(self.clusport, "node1", "group", "delete", "storage", "--recursive")
-        self.clusport("node1", "resource", "create", "volume", "--group", "storage", "--type", "Physical Disk",
-                      "Device=LABEL=volume", "Directory=/srv/volume")
-        self.assertEqual(loop.stdout.readline(), "new Physical Disk: volume\n")
+        sample = self.spawn(["node2"], compile_sample_loop(FOLDER))
+        self.assertEqual(sample.stdout.readline(), "waiting\n")
+        for name in DISK_NAMES:
+            self.clusport("node1", "resource", "create", name, "--group", "storage", "--type",
+                          "Physical Disk", f"Device=LABEL={name}", f"Directory=/srv/{name}")
+            self.assertEqual(loop.stdout.readline(), f"new Physical Disk: {name}\n")
+            self.assertEqual(sample.stdout.readline(), f"{name}\n")
         loop.send_signal(signal.SIGINT)
         self.assertEqual((loop.stdout.read(), loop.wait(LIMIT)), ("", 0))
 

@@ -146,6 +146,14 @@ class Loop(CliTest):
     def result(self):
         return *self.loop.communicate(timeout=LIMIT), self.loop.returncode
 
+    def test_both_loops_see_each_new_disk(self):
+        sample = self.spawn_program(compile_sample_loop(self.service.folder))
+        self.assertEqual(sample.stdout.readline(), "waiting\n")
+        for name in DISK_NAMES:
+            self.add_disk(name)
+            self.assertEqual(self.loop.stdout.readline(), f"new Physical Disk: {name}\n")
+            self.assertEqual(sample.stdout.readline(), f"{name}\n")
+
     def test_ctrl_c_comes_after_earlier_events(self):
         self.loop.send_signal(signal.SIGSTOP)
         self.do("resource create other --group g --type ocf:heartbeat:Dummy")
