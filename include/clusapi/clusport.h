@@ -83,7 +83,10 @@ typedef struct CLUSPORT_OPTIONS {
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or "" stands for the
      * current one. If the cluster has a different history by now, the port first reports "port.lost". It then delivers
      * the changes since the last restore, if that has replaced ullSince, and otherwise begins with the next change.
-     * It also reports "port.lost" if the named history was rolled back, and is behind ullSince. */
+     * It also reports "port.lost" if the named history was rolled back, and is behind ullSince.
+     * The empty journal of a node under repair is no other history. Any port keeps its position
+     * there, and its changes come when the node has joined the cluster. A port that has begun there
+     * without a position, or with a snapshot, then reports "port.lost". */
     const char *pszHistory;
 } CLUSPORT_OPTIONS;
 

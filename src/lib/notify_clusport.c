@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -72,6 +73,7 @@ struct new_port {
     uint64_t from;                      /* first revision, or 0 for the next change */
     bool is_replaced;                   /* the requested history is gone, or rolled back */
     uint64_t reached, restore_revision; /* in the requested history, and in that other one */
+    const char *awaited;                /* the requested history, if the node has none yet */
     struct buffer snapshot;
 };
 
@@ -153,7 +155,13 @@ static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct 
     if (error != 0)
         return error;
     const bool has_history = o->pszHistory && o->pszHistory[0];
-    new->is_replaced = has_history &&strcmp(o->pszHistory, session_history(s)) != 0;
+    const bool is_other = has_history && strcmp(o->pszHistory, session_history(s)) != 0;
+    if (feed_head_revision(feed) == 0 && (has_history ? is_other : o->ullSince > 0)) {
+        new->awaited = has_history ? o->pszHistory : "";
+        new->from = o->ullSince + 1;
+        return 0;
+    }
+    new->is_replaced = is_other;
     if (new->is_replaced) {
         struct private_FindRestore restore = {0};
         if (session_ask(s, &private_op_FindRestore, &restore, &arena) == 0) /* 1.1.0 lacks it */
@@ -216,6 +224,8 @@ DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilte
     _cleanup_(notify_port_unrefp) struct notify_port *p = notify_port_acquire(h, NOTIFY_CLUSPORT);
     error = p ? notify_port_register(p, cluster, new.registrations, new.count, &new.snapshot)
               : ERR_INVALID_HANDLE;
+    if (error == 0 && new.awaited)
+        error = notify_port_await_history(p, new.awaited);
     if (error != 0) {
         notify_port_close(h);
         return error;
@@ -468,7 +478,7 @@ DWORD WINAPI ClusportGetNotification(HCHANGE hPort, DWORD dwMilliseconds,
     uint32_t error = notify_port_wait_and_lock(p, dwMilliseconds, true, &n);
     if (error != 0)
         return error;
-    int r = build_notification(&n, p->history, ppNotification);
+    int r = build_notification(&n, notify_rollback_history_locked(p), ppNotification);
     notify_port_unlock(p, r == 0);
     return r < 0 ? error_from_errno(r) : 0;
 }
@@ -491,7 +501,8 @@ DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITION *pPosition)
     pthread_mutex_lock(&p->lock);
     bool is_known = p->state == NOTIFY_BOUND && port_position(p->port, &revision);
     if (is_known)
-        strncpy(position.szHistory, p->history, sizeof(position.szHistory) - 1);
+        snprintf(position.szHistory, sizeof(position.szHistory), "%s",
+                 notify_rollback_history_locked(p));
     pthread_mutex_unlock(&p->lock);
     if (!is_known)
         return ERR_IO_PENDING;

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -190,7 +191,12 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
     const char *history = session_history_of(p->session->session, generation);
     notify_rollback_note_locked(p);
     const uint64_t next = feed_head_revision(feed) + 1, before = port_reader_end(&p->reader);
-    if (history == p->history) {
+    const char *own = notify_rollback_history_locked(p);
+    const bool is_own = !*own || strcmp(history, own) == 0;
+    p->history = history;
+    if (is_own || next == 1) {
+        if (!is_own)
+            notify_rollback_pause_locked(p, own);
         port_reconnected(p->port, before);
         port_resolve_closes(p->port, feed_incarnation_began_ns(feed),
                             MAX(MIN(feed_incarnation_revision(feed), next), before),
@@ -200,7 +206,6 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
         notify_rollback_check_locked(p, MIN(feed_incarnation_revision(feed), next));
         return;
     }
-    p->history = history;
     p->doubt = (struct notify_doubt){0};
     const uint64_t start = start_in_new_history(
         before - 1, session_restore_revision(p->session->session, generation), next);
@@ -219,6 +224,18 @@ void notify_port_forget_history(struct notify_port *p, uint64_t reached, uint64_
             p->port, start_in_new_history(reached, restore_revision, port_reader_end(&p->reader)));
     notify_port_changed_locked(p);
     pthread_mutex_unlock(&p->lock);
+}
+
+uint32_t notify_port_await_history(struct notify_port *p, const char *history)
+{
+    uint32_t error = 0;
+    pthread_mutex_lock(&p->lock);
+    if (p->state == NOTIFY_BOUND) {
+        notify_rollback_pause_locked(p, history);
+        error = notify_rollback_check_locked(p, 1);
+    }
+    pthread_mutex_unlock(&p->lock);
+    return error;
 }
 
 /* A request for a chunk of the journal, for a port's reader. */

@@ -42,6 +42,8 @@ struct notify_port {
     struct port_reader reader;
     uint64_t generation; /* generation of the connection of reader.feed */
     const char *history; /* history of the same connection; owned by the session */
+    /* While the reader is paused, this is the history of the position, or "" for any. */
+    char kept_history[NOTIFY_HISTORY_SIZE];
     struct notify_doubt doubt;
     struct port_table_slot *slot;
     int64_t retry_ns;                 /* after FETCH_FAILED: time of the next attempt */
@@ -70,6 +72,10 @@ uint32_t notify_port_register(struct notify_port *p, struct api_object *o,
 /* Makes the port first report a new history, because the program asked for the events after `reached` in a different one. */
 void notify_port_forget_history(struct notify_port *p, uint64_t reached, uint64_t restore_revision);
 
+/* Makes a new port keep its position in `history`, or in any for "", until its node's journal has a
+ * change. Returns 0 or ERROR_NOT_ENOUGH_MEMORY. */
+uint32_t notify_port_await_history(struct notify_port *p, const char *history);
+
 /* Waits for the next notification. After 0, *ret is valid, and the port is locked until notify_port_unlock().
  * After other results it is not locked: WAIT_TIMEOUT, ERROR_INVALID_HANDLE if the port was closed, or the
  * reason why the changes could not be read. With report_lost, a range of lost changes causes a notification
@@ -93,6 +99,10 @@ void notify_port_changed_locked(struct notify_port *p);
 
 /* ---- notify_rollback.c: tells a cluster that was rolled back from a node that lags ---- */
 
+/* Returns the history in which the port's position counts. */
+const char *notify_rollback_history_locked(const struct notify_port *p);
+/* Keeps the position in `history` while the node's journal is empty. A check must follow. */
+void notify_rollback_pause_locked(struct notify_port *p, const char *history);
 /* Notes the last change that the port knows of. */
 void notify_rollback_note_locked(struct notify_port *p);
 /* Makes the port report a loss and continue at `restart`, now or later, if the cluster lacks the

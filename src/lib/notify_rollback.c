@@ -1,4 +1,7 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <string.h>
+
 #include "base/macro.h"
 #include "lib/notify_port.h"
 #include "lib/session_internal.h"
@@ -7,7 +10,11 @@
 /* A history that is rolled back, as with the snapshots of virtual machines, keeps its name and uses
  * its revisions again. So a port is in doubt while its node lacks the last change that it knows of.
  * A node that only lags gets that very change, at the latest with a sync. If the node gets another
- * change with that revision, or still has none after a sync, the port reports a loss. */
+ * change with that revision, or still has none after a sync, the port reports a loss.
+ *
+ * A node that has lost its journal lags as far as a node can. Its empty journal has a name of its
+ * own, until it copies the cluster's. So a name counts only when the journal has a change, and
+ * until then the port's reader is paused. */
 
 /* Returns 0 if the feed does not have the change. */
 static int64_t read_change_time(const struct feed *feed, uint64_t revision)
@@ -41,8 +48,13 @@ static void report_rollback_locked(struct notify_port *p)
 /* Ends the doubt if the feed has reached its revision. */
 static void compare_doubted_change_locked(struct notify_port *p)
 {
+    if (p->reader.is_paused && feed_head_revision(p->reader.feed) > 0) {
+        if (*p->kept_history && strcmp(p->kept_history, p->history) != 0)
+            report_rollback_locked(p);
+        p->reader.is_paused = false;
+    }
     const struct notify_doubt d = p->doubt;
-    if (d.revision == 0 || feed_head_revision(p->reader.feed) < d.revision)
+    if (d.revision == 0 || p->reader.is_paused || feed_head_revision(p->reader.feed) < d.revision)
         return;
     const int64_t time_ns = d.time_ns ? read_change_time(p->reader.feed, d.revision) : 0;
     if (time_ns != 0 && time_ns != d.time_ns)
@@ -51,11 +63,16 @@ static void compare_doubted_change_locked(struct notify_port *p)
         p->doubt = (struct notify_doubt){0};
 }
 
+static bool has_doubt_locked(const struct notify_port *p)
+{
+    return p->doubt.revision > 0 || p->reader.is_paused;
+}
+
 static bool is_in_doubt_locked(const struct notify_port *p, const struct session *s,
                                uint64_t generation)
 {
     return p->state == NOTIFY_BOUND && p->session->session == s && p->generation == generation &&
-           p->doubt.revision > 0;
+           has_doubt_locked(p);
 }
 
 /* Marks the doubts that the next sync decides. Returns whether there are any. */
@@ -67,7 +84,7 @@ static bool mark_doubts(const struct session *s, uint64_t generation)
         if (is_in_doubt_locked(p, s, generation)) {
             p->doubt.is_asked = true;
             compare_doubted_change_locked(p);
-            if (p->doubt.revision > 0)
+            if (has_doubt_locked(p))
                 has_any = true;
             else
                 notify_port_changed_locked(p);
@@ -81,7 +98,8 @@ static void report_to_ports_ahead(const struct session *s, uint64_t generation, 
 {
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
-        if (is_in_doubt_locked(p, s, generation) && p->doubt.is_asked && head < p->doubt.revision) {
+        if (is_in_doubt_locked(p, s, generation) && p->doubt.is_asked && !p->reader.is_paused &&
+            head < p->doubt.revision) {
             report_rollback_locked(p);
             notify_port_changed_locked(p);
         }
@@ -115,6 +133,20 @@ static bool settle_doubts(struct session *s)
     return false;
 }
 
+const char *notify_rollback_history_locked(const struct notify_port *p)
+{
+    return p->reader.is_paused ? p->kept_history : p->history;
+}
+
+void notify_rollback_pause_locked(struct notify_port *p, const char *history)
+{
+    if (p->reader.is_paused)
+        return;
+    snprintf(p->kept_history, sizeof(p->kept_history), "%s", history);
+    p->reader.is_paused = true;
+    p->reader.expected = MAX(p->reader.expected, p->port->revision);
+}
+
 void notify_rollback_note_locked(struct notify_port *p)
 {
     compare_doubted_change_locked(p);
@@ -129,5 +161,5 @@ uint32_t notify_rollback_check_locked(struct notify_port *p, uint64_t restart)
     p->doubt.restart = restart;
     p->doubt.is_asked = false;
     compare_doubted_change_locked(p);
-    return p->doubt.revision > 0 ? session_repeat(p->session->session, settle_doubts) : 0;
+    return has_doubt_locked(p) ? session_repeat(p->session->session, settle_doubts) : 0;
 }

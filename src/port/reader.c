@@ -53,6 +53,8 @@ static enum feed_result port_reader_read_feed(struct port_reader *r, uint64_t fr
 {
     struct feed_cursor *c = &r->cursor;
 
+    if (r->is_paused)
+        return FEED_EMPTY;
     if (c->revision == 0 || c->revision > from) {
         int e = feed_seek(r->feed, from, c);
         if (e < 0) {
@@ -201,4 +203,5 @@ void port_reader_begin_history(struct port_reader *r, struct feed *feed)
     r->state = FETCH_NONE;
     port_reader_set_feed(r, feed);
     r->expected = 0;
+    r->is_paused = false;
 }

@@ -25,6 +25,7 @@ struct port_reader {
     uint32_t error;        /* the reason for SOURCE_ERROR, a Win32 code */
     /* Another node has published the changes before this revision, and this node will get them. */
     uint64_t expected;
+    bool is_paused;      /* the feed may be of another history, so its changes are not read */
     bool published_only; /* returns no changes from the journal before the feed has them */
     /* These are the feed's values at the last port_reader_has_regained_quorum(). */
     uint32_t quorum_losses;

@@ -190,6 +190,8 @@ static DWORD find_stream_start(HCLUSTER cluster, const struct start *start,
     ULONGLONG last = request->info.ullLastRevision;
     request->since = start->kind == START_AFTER_REVISION ? start->revision : last;
     if (start->history && strcmp(start->history, request->info.szHistory) != 0) {
+        if (last == 0) /* the node has yet to copy the cluster's journal */
+            return ERROR_CLUSTER_NODE_NOT_READY;
         *ret_gone = describe_gone_position(
             request, "other-history",
             "that id belongs to another history: the cluster was recreated, restored or recovered");

@@ -3,11 +3,14 @@
 """Damaged journals in a cluster of real services."""
 
 import glob
+import json
 import shutil
 import sqlite3
+import subprocess
 
 from damage import try_flip_text
-from harness import main, until
+from files import read, write
+from harness import CLUSPORT, main, until
 from replicated import Broken, ClusterTest
 
 
@@ -67,6 +70,71 @@ class DamagedJournals(DamageTest):
         self.wait_until_well()
         until(lambda: first.run("registry", "set", "Test", "value", "new").returncode == 0)
         self.compare_journals()
+
+
+class PortsDuringRepair(DamageTest):
+    """The empty journal of a node under repair is no new history."""
+
+    def start_watch(self, node, name, *options):
+        """Returns a function that reads what the watch has printed so far."""
+        path = f"{self.folder}/{name}.json"
+        with open(path, "wb") as output:
+            watch = subprocess.Popen(
+                [CLUSPORT, "watch", "--filter", "registry.value,quorum.state", "--format", "json",
+                 *options], stdout=output, env=node.environment)
+        self.addCleanup(watch.wait)
+        self.addCleanup(watch.kill)
+        return lambda: [json.loads(line) for line in read(path).split("\n")[:-1]]
+
+    def watch_empty_journal(self):
+        """Leaves node3 alone with an empty journal, and the others stopped with one more change.
+        Returns a watch that was open before, one with a position, and one with only a revision."""
+        first, second, third = self.nodes
+        self.start_all()
+        self.store_value()
+        position = f"{self.folder}/position"
+        third.run("watch", "--position", position, "--timeout", "0")
+        stored = read(position)
+        watches = [self.start_watch(third, "open", "--position", write(position + "2", stored))]
+        until(lambda: "registry.value" in third.run("ports").stdout)
+        self.damage_value(third)
+        until(lambda: first.set_value("away"))
+        first.kill()
+        second.kill()
+        third.start()
+        third.await_away()
+        self.assertEqual(third.run("watch", "--position", position, "--timeout", "1s").returncode,
+                         124)
+        self.assertEqual(read(position), stored)
+        watches += [self.start_watch(third, "new", "--position", position),
+                    self.start_watch(third, "revision", "--since", stored.split()[0])]
+        for watch in watches:
+            until(lambda: "port.quorum-lost" in (event["kind"] for event in watch()))
+        return watches
+
+    def seen_until(self, watch, value):
+        """Returns the values and the losses up to this value."""
+        def seen():
+            return [event.get("new") or event["kind"] for event in watch()
+                    if event["kind"] in ("registry.value", "port.lost")]
+        return until(lambda: value in seen() and seen(), lambda: f"'{value}' after {watch()}")
+
+    def test_position_is_kept(self):
+        watches = self.watch_empty_journal()
+        self.start_all()
+        until(lambda: self.nodes[0].set_value("back"))
+        for watch in watches:
+            self.assertEqual(self.seen_until(watch, "back"), ["away", "back"])
+
+    def test_new_history_is_reported(self):
+        watches = self.watch_empty_journal()
+        third = self.nodes[2]
+        until(lambda: third.run("recover", "--yes").returncode == 0)
+        for watch in watches[:2]:
+            self.seen_until(watch, "port.lost")
+        until(lambda: third.set_value("new"))
+        for watch in watches[:2]:
+            self.assertEqual(self.seen_until(watch, "new"), ["port.lost", "new"])
 
 
 class DamagedLeader(DamageTest):
