@@ -132,7 +132,7 @@ void agent_runner_shut_down(struct agent_runner *r);
  * AGENT_START_PATIENCE_MS. The start or poll of an address ends with AGENT_NOT_RUN when its link has had no carrier for
  * AGENT_CARRIER_PATIENCE_MS. A restart does not wait for that again.
  *
- * timeout_choose() gives the time limit. A wait of up to task->wait_ms does not count towards it. */
+ * timeout_choose() gives the time limit. A wait of up to task->wait_ms comes on top. */
 #define AGENT_START_PATIENCE_MS 2000
 #define AGENT_CARRIER_PATIENCE_MS 3000
 #define AGENT_CHECK_TIMEOUT_MS 20000

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: MIT */
-#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <systemd/sd-bus.h>
 #include <systemd/sd-daemon.h>
 
@@ -12,6 +10,7 @@
 #include "agent/operation.h"
 #include "agent/shutdown_watch.h"
 #include "agent/unit_facts.h"
+#include "agent/unit_file.h"
 #include "agent/unit_order.h"
 #include "agent/watch.h"
 #include "base/clock.h"
@@ -670,15 +669,6 @@ void systemd_shut_down(struct systemd_link *l)
                                      "ignore-dependencies");
 }
 
-/* Returns whether the name is valid. It becomes part of a path. */
-static bool can_be_unit(const char *name)
-{
-    const char *c = name;
-    while (isalnum((unsigned char)*c) || (*c && strchr(":-_.\\@", *c)))
-        c++;
-    return *name && !*c && c - name <= 255;
-}
-
 static void link_add_operation(struct systemd_link *l, struct unit_operation *u)
 {
     u->next = l->operations;
@@ -708,7 +698,7 @@ static int systemd_start(struct operation *o)
         operation_retry(o, "no unit is named");
         return 0;
     }
-    if (!can_be_unit(name)) {
+    if (!unit_name_is_valid(name)) {
         snprintf(detail, sizeof(detail), "no unit can have the name '%s'", name);
         operation_retry(o, detail);
         return 0;
@@ -759,43 +749,10 @@ static void systemd_fini(struct operation *o)
     free(u->job);
 }
 
-static bool unit_exists(const char *name)
+static int systemd_find(_unused_ const char *ocf_path, const char *spec, _unused_ char **ret_path,
+                        _unused_ char **ret_obstacle)
 {
-    static const char *const folders[] = {
-        "/etc/systemd/system",           "/run/systemd/system",     "/run/systemd/generator",
-        "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",
-    };
-    struct stat st;
-
-    for (size_t i = 0; i < ARRAY_SIZE(folders); i++) {
-        _cleanup_free_ char *path = text_format("%s/%s", folders[i], name);
-
-        if (path && stat(path, &st) == 0)
-            return true;
-    }
-    return false;
-}
-
-/* An instance is found by its template: a@b.service by a@.service. */
-static int systemd_find(const char *ocf_path, const char *spec, char **ret_path,
-                        char **ret_obstacle)
-{
-    _cleanup_free_ char *unit = systemd_unit_name(spec), *template = NULL;
-    const char *at, *suffix;
-
-    (void)ocf_path, (void)ret_path, (void)ret_obstacle;
-    if (!can_be_unit(spec))
-        return -EINVAL;
-    if (!unit)
-        return -ENOMEM;
-    if (unit_exists(unit))
-        return 0;
-    at = strchr(unit, '@');
-    suffix = strrchr(unit, '.');
-    if (!at || suffix < at)
-        return -ENOENT;
-    template = text_format("%.*s@%s", (int)(at - unit), unit, suffix);
-    return !template ? -ENOMEM : unit_exists(template) ? 0 : -ENOENT;
+    return unit_file_find(spec);
 }
 
 const struct agent_class agent_class_systemd = {

@@ -51,7 +51,7 @@ static uint32_t restart_delay(const struct failover *f, const struct managed_res
         return NEVER;
     if (m->has_prerequisite_back)
         return 0;
-    /* systemd paces the attempts of a unit that loops, and it cannot try while the unit is stopped. */
+    /* systemd paces the attempts of a unit that loops, and cannot try while it is stopped. */
     if (m->reason != REASON_ENGINE && restart_uses_backoff(&m->r->o))
         return backoff_delay(m->setback == SETBACK_LOOP ? 0 : count_earlier_restarts(f, m));
     if (has_restart_left(f, m))
