@@ -11,6 +11,7 @@ foreach name, more : {
   'search': [],
   'systemd': [frozen_clock_dep, log_record_dep, declare_dependency(sources: 'systemd_fixture.c')],
   'texts': [log_record_dep, no_memory_dep],
+  'unit_course': [],
   'watch': [],
   'watch_steps': [frozen_clock_dep, no_memory_dep,
     declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],

@@ -1,0 +1,354 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""A resource's unit is shared with apt, with a real systemd, and with an administrator."""
+
+import fcntl
+import glob
+import os
+import signal
+import subprocess
+from typing import IO
+
+import machine
+from commands import CliTest, run
+from files import read, write, write_script
+from harness import BUILD, CLUSPORTD, LIMIT, SOURCE, main, until
+
+OVERRIDE = f"""[Service]
+ExecStart=
+ExecStart={CLUSPORTD} --types {SOURCE}/agents/types --networks '' \\
+    --ocf-path {BUILD}/agents:/usr/lib/ocf/resource.d
+"""
+SERVER = "echo {version} >>/srv/runs; exec sleep infinity"
+# `/srv/gate NAME` notes that it runs, and ends when the test lets it.
+GATE = 'touch "/srv/$1.waits"; until [ -e "/srv/$1.open" ]; do sleep 0.05; done'
+WAITS_FOR_APT = "it waits for apt or dpkg"
+LOG = "; for its log: journalctl -u server.service"
+
+
+class UnitTest(CliTest):
+    """The resource `app` has the unit `server`, which runs /srv/server. `front` depends on it."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        for unit in "clusportd.service", "clusportd.socket":
+            machine.write_unit(unit, read(f"{BUILD}/packaging/{unit}"))
+        machine.write_unit("clusportd.service.d/test.conf", OVERRIDE)
+        write_script("/srv/gate", GATE)
+
+    def boot(self) -> None:
+        self.machine = machine.Machine()
+        self.machine.boot()
+        self.machine.start("clusportd")
+
+    def setUp(self) -> None:
+        for path in glob.glob("/srv/*.open") + glob.glob("/srv/*.waits"):
+            os.remove(path)
+        write("/srv/runs", "")
+        write_script("/srv/server", SERVER.format(version=1))
+        self.boot()
+        self.addCleanup(lambda: self.machine.shut_down())
+        self.group = self.id().rsplit(".test_")[-1]
+        self.do(f"group create {self.group}",
+                f"resource create app --group {self.group} --type 'Generic Service'"
+                " ServiceName=server",
+                f"resource create front --group {self.group} --type ocf:heartbeat:Dummy",
+                "resource depend front app",
+                "resource set app --common LooksAlivePollInterval=200ms")
+        self.addCleanup(self.done, "group", "delete", self.group, "--recursive")
+
+    def define(self, *lines: str, unit: str = "") -> None:
+        start = [] if any(x.startswith("ExecStart=") for x in lines) else ["ExecStart=/srv/server"]
+        machine.write_unit("server.service",
+                           "\n".join(["[Unit]", unit, "[Service]", *start, *lines, ""]))
+        self.systemctl("daemon-reload")
+
+    def serve(self, *lines: str, unit: str = "") -> None:
+        self.define(*lines, unit=unit)
+        self.done("group", "online", self.group, "--wait")
+        until(self.runs, "the server")
+        self.since = self.revision()
+
+    def systemctl(self, *arguments: str) -> str:
+        result = machine.systemctl(*arguments)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return result.stdout.strip()
+
+    def unit_property(self, name: str) -> str:
+        return self.systemctl("show", "--value", "--property", name, "server")
+
+    def runs(self) -> list[str]:
+        return read("/srv/runs").split()
+
+    def states(self, name: str = "app") -> list[str]:
+        events = self.history("--filter", "resource.state", since=self.since)
+        return [e["new"] for e in events if e["name"] == name]
+
+    def incidents(self) -> list[bool]:
+        """Returns whether each incident of the group was planned."""
+        return [i["planned"] for i in self.json("history", self.group)["incidents"]]
+
+    def await_note(self, text: str) -> None:
+        until(lambda: text in self.done("resource", "show", "app"),
+              lambda: f"{text!r} in {self.done('resource', 'show', 'app')}")
+
+    def await_recovery(self) -> None:
+        until(lambda: self.states("front")[-1:] == ["Online"], self.states_and_status)
+
+    def states_and_status(self) -> str:
+        return f"the recovery: {self.states()}\n{self.done('status')}"
+
+    def await_gate(self, name: str) -> None:
+        until(lambda: os.path.exists(f"/srv/{name}.waits"), name)
+
+    def open_gate(self, name: str) -> None:
+        write(f"/srv/{name}.open", "")
+
+    def crash(self) -> None:
+        os.kill(int(self.unit_property("MainPID")), signal.SIGKILL)
+
+
+class Upgrades(UnitTest):
+    def lock_dpkg(self) -> IO[str]:
+        """Locks the copy of the file that only this test sees."""
+        os.makedirs("/var/lib/dpkg", exist_ok=True)
+        lock = open("/var/lib/dpkg/lock-frontend", "w")
+        self.addCleanup(lock.close)
+        fcntl.lockf(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        return lock
+
+    def stop_for_upgrade(self) -> IO[str]:
+        lock = self.lock_dpkg()
+        self.systemctl("stop", "server")
+        self.await_note(WAITS_FOR_APT)
+        return lock
+
+    def test_package_starts_its_new_version(self) -> None:
+        self.serve()
+        self.stop_for_upgrade()
+        self.assertEqual([self.show(name)["state"] for name in ("app", "front")],
+                         ["OnlinePending"] * 2)
+        self.systemctl("restart", "clusportd")  # as when it is upgraded too
+        self.await_note(WAITS_FOR_APT)
+        write_script("/srv/server", SERVER.format(version=2))
+        self.systemctl("start", "server")
+        self.await_recovery()
+        self.assertEqual(self.runs(), ["1", "2"])
+
+    def test_server_that_exits_with_an_error_when_stopped(self) -> None:
+        write_script("/srv/server", "trap 'exit 143' TERM; echo 1 >>/srv/runs; sleep 9999 & wait")
+        self.serve()
+        lock = self.stop_for_upgrade()
+        self.assertEqual((self.unit_property("ActiveState"), self.runs()), ("failed", ["1"]))
+        write_script("/srv/server", SERVER.format(version=2))
+        lock.close()
+        self.await_recovery()
+        self.assertEqual(self.runs(), ["1", "2"])
+
+    def test_cleanup_leaves_the_start_of_the_package_alone(self) -> None:
+        """A dependent stops so slowly that the package has started the unit again by then."""
+        machine.write_unit("slow.service",
+                           "[Service]\nExecStart=sleep infinity\nExecStop=/srv/gate slow\n")
+        self.do(f"resource create slow --group {self.group} --type 'Generic Service'"
+                " ServiceName=slow", "resource depend slow app")
+        self.serve()
+        self.lock_dpkg()
+        self.systemctl("stop", "server")
+        self.await_gate("slow")
+        self.systemctl("start", "server")
+        pid = self.unit_property("MainPID")
+        self.open_gate("slow")
+        self.await_recovery()
+        self.assertEqual(self.unit_property("MainPID"), pid)
+
+    def test_wait_has_a_limit(self) -> None:
+        self.serve()
+        self.do("resource set app --common PendingTimeout=3s")
+        self.stop_for_upgrade()
+        self.await_recovery()
+        self.assertEqual(self.states(), ["Failed", "OnlinePending", "Online"])
+
+    def test_requests_end_the_wait(self) -> None:
+        self.serve()
+        self.stop_for_upgrade()
+        self.do("resource offline app --wait --timeout 30s",
+                "resource online app --wait --timeout 30s")
+
+    def test_other_failures_do_not_wait(self) -> None:
+        """A wait would last three minutes."""
+        self.serve()
+        with self.lock_dpkg():
+            self.crash()
+            self.await_recovery()
+        self.since = self.revision()
+        self.systemctl("stop", "server")
+        self.await_recovery()
+
+    def test_boot_does_not_wait(self) -> None:
+        self.serve()
+        self.lock_dpkg()
+        self.machine.shut_down()
+        self.boot()
+        self.await_state("online", "front")
+
+
+class Loops(UnitTest):
+    RESTARTS = "Restart=always", "RestartSec=1"
+
+    def serve_badly(self, script: str) -> None:
+        self.serve(*self.RESTARTS, unit="StartLimitIntervalSec=0")
+        write_script("/srv/server", f"echo bad >>/srv/runs; sleep 1; {script}")
+        self.crash()
+
+    def assert_left_to_systemd(self) -> None:
+        until(lambda: len(self.runs()) > 9, "restarts for more than ten seconds")
+        self.assertEqual((self.states(), self.incidents()), ([], []))
+
+    def test_loop_is_one_incident(self) -> None:
+        self.do("resource set app --common PendingTimeout=3s")
+        self.serve_badly("exit 3")
+        until(lambda: self.states().count("Failed") >= 2, self.states_and_status)
+        self.assertNotIn("Online", self.states())
+        self.assertIn("server.service keeps failing, and systemd keeps restarting it"
+                      f" (result 'exit-code', exited with status 3){LOG}",
+                      self.done("history", self.group, "--format", "json"))
+        write_script("/srv/server", SERVER.format(version=2))
+        self.await_recovery()
+        self.assertEqual((self.states().count("Online"), self.incidents()), (1, [False]))
+
+    def test_exits_with_0_are_no_loop(self) -> None:
+        self.serve_badly("exit 0")
+        self.assert_left_to_systemd()
+
+    def test_own_restart_settings_leave_a_loop_to_systemd(self) -> None:
+        self.do("resource set app --common RestartThreshold=1")
+        self.serve_badly("exit 3")
+        self.assert_left_to_systemd()
+
+
+class Shutdowns(UnitTest):
+    def begin_shutdown(self) -> None:
+        """systemd stops `server`, and then waits for another unit before it stops the service."""
+        after = "After=clusportd.service"
+        machine.write_unit("other.service", f"[Unit]\n{after}\n[Service]\n"
+                           "ExecStart=sleep infinity\nExecStop=/srv/gate other\n")
+        # The stop of this dependent would wait for that of the service.
+        machine.write_unit("early.service", "[Service]\nExecStart=sleep infinity\n")
+        self.do(f"resource create early --group {self.group} --type 'Generic Service'"
+                " ServiceName=early", "resource depend early app")
+        self.serve(unit=after)
+        self.systemctl("start", "other")
+        self.systemctl("start", "--no-block", "--job-mode=replace-irreversibly", "exit.target")
+        self.await_gate("other")
+        until(lambda: self.states()[-1:] == ["Offline"], self.states_and_status)
+        for name in "app", "front", "early":
+            self.assertEqual(self.states(name), ["OfflinePending", "Offline"])
+
+    def test_stop_at_shutdown_is_planned(self) -> None:
+        self.begin_shutdown()
+        self.open_gate("other")
+        self.machine.systemd.wait(LIMIT)
+        self.boot()
+        self.await_recovery()
+        self.assertEqual(self.states(), ["OfflinePending", "Offline", "OnlinePending", "Online"])
+        self.assertEqual(self.incidents(), [True])
+
+    def test_cancelled_shutdown(self) -> None:
+        self.begin_shutdown()
+        self.systemctl("cancel")
+        self.await_recovery()
+        self.open_gate("other")
+        self.assertEqual(self.states(), ["OfflinePending", "Offline", "OnlinePending", "Online"])
+
+
+class Jobs(UnitTest):
+    def restart_slowly(self) -> "subprocess.Popen[str]":
+        self.addCleanup(self.open_gate, "job")
+        self.do("resource set app --common DeadlockTimeout=1s")
+        restart = self.spawn_program("systemctl", "--user", "restart", "server")
+        self.await_gate("job")
+        return restart
+
+    def assert_job_is_awaited(self, job: "subprocess.Popen[str]") -> None:
+        """The job lasts until that of another unit has taken several times a check's limit."""
+        machine.write_unit("pause.service", "[Service]\nType=oneshot\nExecStart=sleep 3\n")
+        self.systemctl("start", "pause")
+        self.open_gate("job")
+        self.assertEqual(job.wait(LIMIT), 0)
+        until(lambda: len(self.runs()) == 2, "the new server")
+        self.assertEqual(self.states(), [])
+
+    def test_check_waits_for_a_restart(self) -> None:
+        self.serve("ExecStop=/srv/gate job")
+        self.assert_job_is_awaited(self.restart_slowly())
+
+    def test_probe_waits_for_a_restart(self) -> None:
+        self.serve(unit="After=clusportd.service")
+        self.define("ExecStartPre=/srv/gate job", unit="After=clusportd.service")
+        restart = self.restart_slowly()
+        self.systemctl("restart", "clusportd")
+        self.assert_job_is_awaited(restart)
+
+    def test_job_has_a_limit(self) -> None:
+        self.serve("ExecStop=/srv/gate job")
+        self.do("resource set app --common PendingTimeout=3s")
+        self.restart_slowly()
+        self.await_note(f"its check has failed: server.service is deactivating{LOG}")
+        self.assertEqual(self.states(), ["Failed"])
+
+    def test_hung_automatic_restart_is_not_awaited(self) -> None:
+        """A wait would last three minutes."""
+        self.serve("Restart=always")
+        self.define("Restart=always", "ExecStartPre=/srv/gate job")
+        self.addCleanup(self.open_gate, "job")
+        self.do("resource set app --common DeadlockTimeout=1s")
+        self.crash()
+        until(lambda: "Failed" in self.states(), self.states_and_status)
+
+    def test_slow_stop_is_named(self) -> None:
+        self.serve("ExecStop=/srv/gate stop")
+        self.addCleanup(self.open_gate, "stop")
+        self.do("resource fail app")
+        self.await_gate("stop")
+        self.await_note("it is still being stopped; it starts again afterwards")
+        self.open_gate("stop")
+        self.await_recovery()
+
+
+class Reasons(UnitTest):
+    def test_failed_starts(self) -> None:
+        machine.write_unit("broken.service", "[Service]\nType=oneshot\nExecStart=false\n")
+        self.do("resource set app --common RestartAction=0")
+        failed = "server.service failed (result "
+        for lines, unit, reason in (
+                (["Type=exec", "ExecStart=/no/such"], "",
+                 failed + "'exit-code', exited with status 203)"),
+                (["ExecStartPre=-false", "ExecStartPre=sh -c 'echo s3cret; exit 6'"], "",
+                 failed + "'exit-code', exited with status 6)"),
+                (["ExecStartPost=sh -c 'exit 4'"], "",
+                 failed + "'exit-code', exited with status 4)"),
+                (["Type=forking", "ExecStart=sh -c 'exit 5'"], "",
+                 failed + "'exit-code', exited with status 5)"),
+                (["Type=notify", "ExecStart=sh -c 'kill -KILL $$$$'"], "",
+                 failed + "'signal', killed by SIGKILL)"),
+                (["Type=notify", "TimeoutStartSec=200ms"], "",
+                 failed + "'timeout', killed by SIGTERM)"),
+                ([], "Requires=broken.service\nAfter=broken.service",
+                 "the start job of server.service ended: dependency")):
+            with self.subTest(lines):
+                self.define(*lines, unit="StartLimitIntervalSec=0\n" + unit)
+                said = run("resource", "online", "app", "--wait").stderr
+                self.assertIn(f"it did not start: {reason}{LOG}", said)
+                self.assertNotIn("s3cret", said)
+                self.do("resource offline app --wait")
+
+    def test_crash(self) -> None:
+        self.serve()
+        self.do("resource set app --common RestartAction=0")
+        self.crash()
+        self.await_note(f"server.service is failed (result 'signal', killed by SIGKILL){LOG}")
+
+
+if __name__ == "__main__":
+    machine.enter()
+    main()
