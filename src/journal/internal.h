@@ -152,8 +152,6 @@ int journal_execute(struct journal *j, const char *sql);
  * that result. */
 int journal_begin_snapshot(struct journal *j);
 void journal_end_snapshot(struct journal *j, int began);
-/* Syncs the folder of the file. */
-int journal_sync_folder(const char *path);
 /* Runs a query that is not prepared, and returns its one number. Returns -ENODATA if it has no row. */
 int journal_query_number(struct journal *j, const char *sql, uint64_t *ret);
 /* Lets the statements of a new connection use ends_scan(). */

@@ -146,6 +146,8 @@ bool journal_is_foreign_file(const char *path);
 /* Removes the other files of a journal that no process uses, because SQLite would add an old log to a new file. Returns 0 or
  * -errno. */
 int journal_remove_others(const char *path);
+/* Syncs the folder of the file. Returns 0 or -errno. */
+int journal_sync_folder(const char *path);
 /* Moves the whole content of a journal into its main file, which may then be renamed, and closes it, also on
  * failure. */
 int journal_close_alone(struct journal *j);

@@ -127,8 +127,10 @@ static void on_pipeline_restart(void *context, bool empty)
 {
     struct service *s = context;
     s->must_restart = !s->is_stopping;
-    if (empty)
+    if (empty) {
         s->aside_prefix = ASIDE_SOUND;
+        set_aside_note_intent(s->options->state_dir);
+    }
     sd_event_exit(s->loop, EXIT_SUCCESS);
 }
 
@@ -373,6 +375,8 @@ static int open_pipeline(struct service *s)
     _cleanup_free_ char *error = NULL;
     if (!path)
         return report_start_error(NULL, -ENOMEM);
+    if (o->use_pacemaker && !set_aside_resume(o->state_dir))
+        return report_start_error("the journal cannot be set aside", -EIO);
     const struct pipeline_options options = {
         .loop = s->loop,
         .create_engine = o->use_pacemaker ? engine_pacemaker_create : engine_embedded_create,

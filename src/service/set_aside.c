@@ -3,6 +3,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,6 +16,8 @@
 #include "journal/journal.h"
 #include "service/state_folder.h"
 
+#define INTENT_FILE "clusport.db-to-set-aside"
+
 static bool move_journal_file(const char *journal, const char *aside, const char *ending,
                               int (*move)(const char *old, const char *new))
 {
@@ -23,6 +26,25 @@ static bool move_journal_file(const char *journal, const char *aside, const char
     if (old && new && (move(old, new) == 0 || errno == ENOENT))
         return true;
     log_error("not_set_aside path=%s error=%s", log_quote(old), log_quote(strerror(errno)));
+    return false;
+}
+
+static bool sync_journal_names(const char *journal)
+{
+    const int r = journal_sync_folder(journal);
+    if (r < 0)
+        log_error("not_set_aside path=%s error=%s", log_quote(journal), log_quote(strerror(-r)));
+    return r == 0;
+}
+
+/* The intent must not outlive the journal that it is about. */
+static bool forget_set_aside_intent(const char *state_dir)
+{
+    _cleanup_close_ int folder = open(state_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (folder >= 0 &&
+        (unlinkat(folder, INTENT_FILE, 0) < 0 ? errno == ENOENT : fsync(folder) == 0))
+        return true;
+    log_error("not_set_aside path=%s error=%s", log_quote(state_dir), log_quote(strerror(errno)));
     return false;
 }
 
@@ -56,12 +78,40 @@ bool set_journal_aside(const char *state_dir, const char *prefix, bool installs_
         !move_journal_file(journal, aside, "", installs_restored ? link : rename))
         return false;
     if (!installs_restored)
-        return move_journal_file(journal, aside, "-lock", rename);
+        return move_journal_file(journal, aside, "-lock", rename) && sync_journal_names(journal) &&
+               forget_set_aside_intent(state_dir);
+    /* No power cut may leave the old log beside the new journal, or lose the old journal. */
+    if (!sync_journal_names(journal))
+        return false;
     journal_forget_mark(journal);
     if (rename(restored, journal) == 0)
-        return true;
+        return sync_journal_names(journal);
     log_error("not_restored error=%s", log_quote(strerror(errno)));
     return false;
+}
+
+void set_aside_note_intent(const char *state_dir)
+{
+    _cleanup_free_ char *path = text_format("%s/" INTENT_FILE, state_dir);
+    _cleanup_close_ int fd =
+        path ? open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
+    const int r = fd < 0 || fsync(fd) < 0 ? -errno : journal_sync_folder(path);
+    if (r < 0)
+        log_warning("set_aside_not_noted error=%s", log_quote(strerror(-r)));
+}
+
+bool set_aside_resume(const char *state_dir)
+{
+    _cleanup_free_ char *path = text_format("%s/" INTENT_FILE, state_dir);
+    _cleanup_free_ char *journal = text_format("%s/" STATE_JOURNAL, state_dir);
+    if (!path || !journal)
+        return false;
+    if (access(path, F_OK) < 0)
+        return true;
+    _cleanup_close_ int lock = journal_lock(journal);
+    if (lock < 0)
+        return true; /* the journal then fails to open, and says why */
+    return set_journal_aside(state_dir, ASIDE_SOUND, false);
 }
 
 bool has_damaged_journal_aside(const char *state_dir)
