@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "service/conditions.h"
 
+#include <errno.h>
 #include <sys/statvfs.h>
 
 #include "base/macro.h"
 #include "base/text.h"
 #include "incident/record.h"
+#include "service/node/disk.h"
 
 #define LEAST_FREE_BYTES (256 << 10) /* the journal grows in such steps */
 
@@ -23,6 +25,9 @@ int conditions_append(json_t *list, struct service_condition c)
 static enum storage_state probe_storage(const char *directory)
 {
     struct statvfs disk;
+    const int fault = disk_find_fault(directory);
+    if (fault < 0)
+        return fault == -EROFS ? STORAGE_READ_ONLY : STORAGE_FAILS;
     if (statvfs(directory, &disk) < 0)
         return STORAGE_WORKS;
     if (disk.f_flag & ST_RDONLY)

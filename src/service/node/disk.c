@@ -20,6 +20,9 @@
 #include "base/text.h"
 #include "service/node/disk_internal.h"
 
+/* After an error, newer kernels mark an ext4 only with this option, and not for statvfs(). */
+#define EMERGENCY_READ_ONLY "emergency_ro"
+
 /* CLUSPROP_SYNTAX_* */
 #define VALUE_SIGNATURE 0x00050002u
 #define VALUE_SCSI_ADDRESS 0x00060002u
@@ -108,6 +111,30 @@ static uint32_t find_mount(uint64_t id, struct mount *ret)
             code = ERR_SUCCESS;
     fclose(f);
     return code;
+}
+
+/* Finds any option of the superblock but the first, which is "rw" or "ro". */
+static bool has_superblock_option(const struct mount *m, const char *option)
+{
+    for (const char *at = m->options; at && (at = strchr(at, ',')); at++)
+        if (strcspn(at + 1, ",") == strlen(option) && strncmp(at + 1, option, strlen(option)) == 0)
+            return true;
+    return false;
+}
+
+int disk_find_fault(const char *path)
+{
+    struct mount m = {0};
+    struct statx at;
+    int r = 0;
+    if (statx(AT_FDCWD, path, AT_STATX_DONT_SYNC, STATX_MNT_ID, &at) < 0)
+        return errno == EIO ? -EIO : 0; /* XFS answers so after its shutdown */
+    if (find_mount(at.stx_mnt_id, &m) == ERR_SUCCESS)
+        r = has_superblock_option(&m, EMERGENCY_READ_ONLY) ? -EROFS
+            : has_superblock_option(&m, "shutdown")        ? -EIO
+                                                           : 0;
+    free(m.line);
+    return r;
 }
 
 /* ---- the block device of a mount ---- */
@@ -199,7 +226,8 @@ static uint32_t file_system_flags(const struct mount *m, const struct statvfs *f
 {
     const bool is_dos = strcmp(m->type, "vfat") == 0 || strcmp(m->type, "exfat") == 0;
     return CASE_PRESERVED | UNICODE | (is_dos ? 0 : CASE_SENSITIVE) |
-           (fs->f_flag & ST_RDONLY ? READ_ONLY : 0);
+           ((fs->f_flag & ST_RDONLY) || has_superblock_option(m, EMERGENCY_READ_ONLY) ? READ_ONLY
+                                                                                      : 0);
 }
 
 /* The file system of a partition, or of a disk without partitions. */

@@ -41,6 +41,10 @@ uint32_t path_disk_id(const struct node_question *q, struct buffer *answer);
 uint32_t path_is_program(const struct node_question *q, struct buffer *answer);
 uint32_t path_is_directory(const struct node_question *q, struct buffer *answer);
 
+/* Finds what statvfs() does not show. Returns -EROFS if the kernel has made the path's file system
+ * read-only after an error, -EIO if it has shut it down, and otherwise 0. */
+int disk_find_fault(const char *path);
+
 /* Returns the part of a path below the directory, "." for the directory itself, or NULL for a path outside it. */
 const char *path_within(const char *path, const char *directory);
 
