@@ -21,6 +21,7 @@
 #define TICK_ACCURACY_US 20000
 #define IDLE_MS 10000
 #define ALERT_MS 60000
+#define SINGLE_MACHINE_MS 60000
 #define WRITE_MS 2000 /* a write that is due is usually on the disk within this time */
 #define END_PATIENCE_S 1
 #define LEAST_FREE_BYTES 65536
@@ -47,7 +48,7 @@ struct node_recorder {
     struct node_record record;
     sd_event_source *tick;
     int64_t ticked_ms, worked_ms; /* the time and the thread's CPU time at the last tick */
-    int64_t written_ms, alerted_ms;
+    int64_t written_ms, alerted_ms, quiet_until_ms;
     int memory_pressure, io_pressure; /* the kernel's files, or -1 */
     struct worker *worker;            /* NULL without a file */
     struct record_job *job;
@@ -129,9 +130,12 @@ static void write_record_if_due(struct node_recorder *r, bool is_tick)
     const bool is_alert = r->alerted_ms > 0 && now_ms - r->alerted_ms < ALERT_MS;
     const bool is_due = is_tick && (is_alert || r->job->record.next_ms < IDLE_MS ||
                                     now_ms - r->written_ms >= IDLE_MS);
-    if (!r->has_news && !is_due)
+    const struct model *model = r->options.model;
+    if (model ? now_ms - r->written_ms < SINGLE_MACHINE_MS : !r->has_news && !is_due)
         return;
-    prepare_record_write(r, (is_alert ? TICK_MS : IDLE_MS) + WRITE_MS);
+    /* A single machine promises no next write, because it does not mark its clean stop. */
+    prepare_record_write(r, model ? 0 : (is_alert ? TICK_MS : IDLE_MS) + WRITE_MS);
+    r->job->record.revision = model ? (int64_t)model_revision(model) : 0;
     r->written_ms = now_ms;
     r->is_busy = true;
     r->has_news = false;
@@ -268,6 +272,11 @@ static int on_node_recorder_tick(_unused_ sd_event_source *source, _unused_ uint
     return 0;
 }
 
+int64_t node_recorder_quiet_until_ns(const struct node_recorder *r)
+{
+    return r ? r->quiet_until_ms * NS_PER_MS : 0;
+}
+
 const struct node_record *node_recorder_read(struct node_recorder *r)
 {
     if (!r || !r->is_loaded)
@@ -277,6 +286,19 @@ const struct node_record *node_recorder_read(struct node_recorder *r)
 }
 
 /* ---- beginning and end ---- */
+
+/* Reads the file at once, because the engine's first transaction needs the time. With another
+ * revision the journal has changed since, or has lost what the engine had seen by then. */
+static void read_quiet_time(struct node_recorder *r)
+{
+    const struct node_record *stored = &r->job->record;
+    run_record_read(&r->job->work);
+    r->is_loaded = true;
+    r->written_ms = clock_now_ms(CLOCK_BOOTTIME);
+    if (r->job->result == 0 && stored->revision > 0 && stored->alive_ms <= r->record.alive_ms &&
+        (uint64_t)stored->revision == model_revision(r->options.model))
+        r->quiet_until_ms = stored->alive_ms;
+}
 
 static int start_record_file(struct node_recorder *r)
 {
@@ -290,6 +312,10 @@ static int start_record_file(struct node_recorder *r)
         return result;
     snprintf(r->job->directory, sizeof(r->job->directory), "%s", r->options.state_dir);
     r->job->owner = r;
+    if (r->options.model) {
+        read_quiet_time(r);
+        return 0;
+    }
     r->job->work = (struct worker_job){.run = run_record_read, .done = on_record_read};
     r->is_busy = true;
     worker_submit(r->worker, &r->job->work);
@@ -337,7 +363,7 @@ static bool end_record_file(struct node_recorder *r)
     r->job->owner = NULL;
     if (!worker_abandon(r->worker, END_PATIENCE_S))
         return false;
-    if (!r->is_loaded)
+    if (!r->is_loaded || r->options.model) /* the engine also ends when the journal has failed */
         return true;
     r->record.serial += r->is_busy; /* that write may have happened */
     prepare_record_write(r, 0);

@@ -111,6 +111,12 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     }
 }
 
+void incidents_note_quiet_time(struct incidents *t, int64_t until_ns)
+{
+    /* The engine may not have noticed a failure just before. And a shorter gap would be dropped. */
+    t->last_change_ns = MAX(t->last_change_ns, until_ns - tracker_notice_ms(t) * NS_PER_MS);
+}
+
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns)
 {
     if (t->term.transaction)

@@ -126,6 +126,9 @@ void incidents_set_time(struct incidents *t, int64_t now_ms);
 void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
 void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms,
                          bool is_stopping);
+/* Notes before incidents_resume() that the last engine has seen no further change until this time
+ * of the wall clock. A gap then begins some seconds before that time. */
+void incidents_note_quiet_time(struct incidents *t, int64_t until_ns);
 /* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
  * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
  * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */

@@ -119,7 +119,8 @@ int node_record_encode(const struct node_record *r, struct buffer *out)
         (json_int_t)r->boot_ms, "serial", (json_int_t)r->serial, "run", (json_int_t)r->run,
         "alive_ms", (json_int_t)r->alive_ms, "next_ms", (json_int_t)r->next_ms, "earlier",
         (int)r->earlier_count, "crashed", r->follows_crash ? json_true() : NULL, "facts");
-    if (!json)
+    if (!json ||
+        (r->revision > 0 && json_object_set_new(json, "revision", json_integer(r->revision)) < 0))
         return -ENOMEM;
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++) {
         json_t *fact = json_pack("[s, I, I, b, s, i]", fact_names[f->kind], (json_int_t)f->from_ms,
@@ -174,6 +175,7 @@ int node_record_decode(const char *text, size_t size, struct node_record *ret)
     r.run = read_limited(json_object_get(json, "run"), 0, LATEST_MS, &is_valid);
     r.alive_ms = read_limited(json_object_get(json, "alive_ms"), 0, LATEST_MS, &is_valid);
     r.next_ms = read_limited(json_object_get(json, "next_ms"), 0, LONGEST_NEXT_MS, &is_valid);
+    r.revision = json_integer_value(json_object_get(json, "revision"));
     const size_t earlier =
         (size_t)read_limited(json_object_get(json, "earlier"), 0, NODE_RECORD_FACTS, &is_valid);
     for (size_t k = 0; is_valid && k < json_array_size(facts); k++) {

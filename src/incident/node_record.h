@@ -10,7 +10,8 @@
  * node's clock. The node's file and the message to the leader have the same JSON:
  *
  *   {"boot": NAME, "boot_ms": N, "serial": N, "run": N, "alive_ms": N, "next_ms": N, "earlier": N,
- *    "crashed": true if `follows_crash`, "facts": [[KIND, from_ms, until_ms, lasts, NAME, value], ...]}
+ *    "crashed": true if `follows_crash`, "revision": N unless 0,
+ *    "facts": [[KIND, from_ms, until_ms, lasts, NAME, value], ...]}
  *
  * A reader ignores other members, and facts of other kinds. */
 
@@ -52,6 +53,7 @@ struct node_record {
     int64_t run;     /* identifies the run of the service */
     int64_t alive_ms;
     int64_t next_ms;             /* the next write is due within this time; 0 after a clean stop */
+    int64_t revision;            /* a single machine's revision at `alive_ms`, otherwise 0 */
     bool follows_crash;          /* the boot before this one ended without a shutdown */
     size_t count, earlier_count; /* the first facts are those of earlier boots */
     struct node_fact facts[NODE_RECORD_FACTS];

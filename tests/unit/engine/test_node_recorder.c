@@ -164,6 +164,40 @@ static void it_writes_seldom_unless_something_happens(_unused_ void **state)
     assert_int_equal(the.syncs, 72 + 10);
 }
 
+/* Replaces the recorder by that of a single machine, and returns its quiet time since START_MS. */
+static int64_t restart_single_machine(struct model *m, uint64_t revision)
+{
+    const struct node_recorder_options o = {.loop = the.loop, .state_dir = ".", .model = m};
+    end_recorder(true);
+    assert_int_equal(model_follow(m, NULL, 0, revision, 0), 0);
+    assert_int_equal(node_recorder_create(&o, &the.recorder), 0);
+    const int64_t until_ns = node_recorder_quiet_until_ns(the.recorder);
+    return until_ns > 0 ? until_ns / NS_PER_MS - START_MS : 0;
+}
+
+static void a_single_machine_notes_its_quiet_time_once_a_minute(_unused_ void **state)
+{
+    struct model *m = model_create();
+    assert_int_equal(restart_single_machine(m, 7), 0);
+    the.syncs = 0;
+    node_recorder_set(the.recorder, FACT_PRESSURE, "I/O", true, 0);
+    run_for_seconds(150);
+    assert_int_equal(the.syncs, 2);
+    /* Engines that end soon, as on a journal that keeps failing, add no time. */
+    for (int k = 0; k < 3; k++) {
+        assert_int_equal(restart_single_machine(m, 7), 120000);
+        run_for_seconds(59);
+    }
+    assert_int_equal(restart_single_machine(m, 8), 0);
+    run_for_seconds(60);
+    assert_int_equal(restart_single_machine(m, 7), 0); /* the journal has lost a change */
+    assert_int_not_equal(restart_single_machine(m, 8), 0);
+    clock_freeze_system(START_MS * NS_PER_MS, 100 * NS_PER_S);
+    assert_int_equal(restart_single_machine(m, 8), 0); /* the record is from the future */
+    end_recorder(true);
+    model_destroy(m);
+}
+
 /* Returns the number of syncs that the report causes at once. */
 static unsigned count_syncs_of_report(struct own_record *o, bool is_whole, const char *detail,
                                       const char *load)
@@ -296,6 +330,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(it_writes_seldom_unless_something_happens),
+        TEST(a_single_machine_notes_its_quiet_time_once_a_minute),
         TEST(a_node_attribute_alone_is_no_reason_to_write),
         TEST(only_the_own_shutdown_is_a_fact),
         TEST(only_a_boot_without_a_clean_stop_is_a_fact),
