@@ -1,5 +1,5 @@
 attend_sources = files('attend/check.c', 'attend/lines.c', 'attend/log.c', 'attend/main.c', 'attend/processes.c',
-  'attend/shell_line.c', '../src/agent/error_line.c')
+  'attend/limit_output.c', 'attend/shell_line.c', '../src/agent/error_line.c', '../src/agent/output.c')
 disk_sources = files('disk/block.c', 'disk/lookup.c', 'disk/main.c', 'disk/monitor.c',
   'disk/mounts.c', 'disk/note.c', 'disk/parameters.c', 'disk/start.c', 'disk/stop.c',
   'disk/unmount.c', 'disk/users.c', 'disk/util.c', 'disk/containers.c',

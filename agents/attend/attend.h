@@ -15,6 +15,7 @@
  *
  *   attend PID_FILE END_FILE          is the parent of the application: main.c
  *   attend --check LIMIT_MS FILE...   runs the check command once: check.c
+ *   attend --limit-output             serves clusportd instead: limit_output.c
  *
  * It adopts the processes that a command leaves behind, also those with sessions of their own. A control group would
  * hold them together too. But its place in the tree belongs to systemd or to a container's manager, and the agent
@@ -87,5 +88,10 @@ void lines_describe_end(const struct lines *l, int status, char *ret, size_t siz
 /* Runs the check command, and kills whatever remains of it. Gives up after limit_ms, or when one of the files exists;
  * NULL ends their list. Prints the reason of a failure. Returns the exit code for `attend`. */
 int check_command_run(int64_t limit_ms, char *const files[]);
+
+/* ---- limit_output.c ---- */
+
+/* Leaves a process that limits the agents' output in this directory. Returns the exit code. */
+int limit_output_run(const char *scratch);
 
 #endif

@@ -90,10 +90,12 @@ int main(int argc, char *argv[])
 
     if (argc >= 3 && strcmp(argv[1], "--check") == 0)
         return check_command_run(strtoll(argv[2], NULL, 10), argv + 3);
+    if (argc == 2 && strcmp(argv[1], "--limit-output") == 0 && getenv("HA_RSCTMP"))
+        return limit_output_run(getenv("HA_RSCTMP"));
     if (argc != 3) {
         fprintf(stderr,
                 "attend PID_FILE END_FILE, or attend --check LIMIT_MS FILE...: for the agent "
-                "generic-application\n");
+                "generic-application\nattend --limit-output: for clusportd\n");
         return EXIT_FAILURE;
     }
     snprintf(scratch, sizeof(scratch), "%s", argv[1]);

@@ -19,8 +19,6 @@
 #define MAX_READ ((size_t)256 << 10)
 #define MAX_LINES 200 /* lines logged for one operation; the rest is only counted */
 #define EXIT_REASON "ocf-exit-reason:"
-/* packaging/selinux/clusport.cil labels a directory of this name, and its files inherit the label. */
-#define OUTPUT_DIRECTORY "agent-output"
 #define FORMER_PREFIX "output-"
 
 static char *output_path(const char *scratch, const char *resource, const char *operation)
@@ -75,24 +73,32 @@ static int keep_end_of_file(const char *path, off_t size)
     ssize_t n = fd < 0 ? -1 : pread(fd, end, sizeof(end), MAX(size - (off_t)sizeof(end), (off_t)0));
     const char *line = n > 0 ? memchr(end, '\n', (size_t)n) : NULL;
 
+    if (n == 0) /* another process has just cut it */
+        return 0;
     if (n < 0 || ftruncate(fd, 0) < 0)
         return -errno;
     const size_t left = line ? (size_t)(end + n - line - 1) : 0;
     return write(fd, end + n - left, left) < 0 ? -errno : 0;
 }
 
-uint64_t output_limit(const char *scratch, const char *resource, const char *operation)
+uint64_t output_limit_file(const char *path)
 {
-    _cleanup_free_ char *path = output_path(scratch, resource, operation);
     struct stat st = {0};
 
-    if (!path || stat(path, &st) < 0)
+    if (stat(path, &st) < 0)
         return 0;
     int r = st.st_size > MAX_FILE ? keep_end_of_file(path, st.st_size) : 0;
     if (r < 0)
         log_warning("output_not_emptied path=%s error=%s", log_quote(path),
                     log_quote(strerror(-r)));
     return (uint64_t)st.st_size;
+}
+
+uint64_t output_limit(const char *scratch, const char *resource, const char *operation)
+{
+    _cleanup_free_ char *path = output_path(scratch, resource, operation);
+
+    return path ? output_limit_file(path) : 0;
 }
 
 int output_read(const char *scratch, const char *resource, const char *operation,

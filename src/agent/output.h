@@ -13,6 +13,8 @@
  * for years. */
 
 #define OUTPUT_LINE_SIZE 512
+/* packaging/selinux/clusport.cil labels this directory, and its files inherit the label. */
+#define OUTPUT_DIRECTORY "agent-output"
 
 /* Creates the directory, and moves into it the files that older releases kept in the scratch folder itself. Running
  * applications still write to those, so they must still be limited. A failure loses only output. */
@@ -22,6 +24,7 @@ int output_open(const char *scratch, const char *resource, const char *operation
 /* Cuts a file that has grown too large down to its last lines. Writers continue behind them. Returns the size that
  * it had. */
 uint64_t output_limit(const char *scratch, const char *resource, const char *operation);
+uint64_t output_limit_file(const char *path);
 /* Reads the end of the file as a text that ends with a NUL. The text is "" if the file cannot be read. Returns 0 or
  * -ENOMEM. */
 int output_read(const char *scratch, const char *resource, const char *operation,

@@ -7,6 +7,7 @@
 #include <fnmatch.h>
 #include <inttypes.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -14,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <systemd/sd-id128.h>
 #include <unistd.h>
 
@@ -26,6 +28,7 @@
 #define KERNEL_BOOT_ID_LENGTH 36
 #define SUFFIX_SIZE 22
 #define BOOT_ID_SIZE (KERNEL_BOOT_ID_LENGTH + SUFFIX_SIZE)
+#define BOOT_ID_LAST_GROUP 24 /* offset of the last 12 digits */
 #define MAX_DEPTH 16
 #define MEMORY_FOLDER "/run/clusport-agents"
 
@@ -86,15 +89,17 @@ const char *scratch_boot_name(const char *state_dir, char name[SCRATCH_BOOT_NAME
 }
 
 /* Creates a folder. It may be in a place where others can write, such as /tmp, so one that they have prepared is
- * refused. */
+ * refused. It looks first, because mkdir() waits for a frozen disk even if the folder exists. */
 static int make_trusted_folder(const char *path)
 {
     struct stat st;
 
-    if (mkdir(path, 0755) == 0)
-        return 0;
-    if (errno != EEXIST || lstat(path, &st) < 0)
-        return -errno;
+    if (lstat(path, &st) < 0) {
+        if (mkdir(path, 0755) == 0)
+            return 0;
+        if (errno != EEXIST || lstat(path, &st) < 0)
+            return -errno;
+    }
     if (!S_ISDIR(st.st_mode))
         return -ENOTDIR;
     return st.st_uid == geteuid() && !(st.st_mode & (S_IWGRP | S_IWOTH)) ? 0 : -EPERM;
@@ -115,6 +120,13 @@ static char *path_in_memory(const char *state, const char *boot_id)
     return buffer_append(&name, "", 1) < 0 ? NULL : strdup((const char *)name.data);
 }
 
+static int make_folder_in_memory(const char *folder)
+{
+    const int r = folder ? make_trusted_folder(MEMORY_FOLDER) : -ENOMEM;
+
+    return r < 0 ? r : make_trusted_folder(folder);
+}
+
 /* Creates the folder, or a link to one in memory. If a full disk has no room for the link, *scratch becomes the
  * folder in memory. */
 static int make_scratch(const char *state, const char *boot_id, char **scratch)
@@ -125,11 +137,8 @@ static int make_scratch(const char *state, const char *boot_id, char **scratch)
     if (is_there || geteuid() != 0 || disk_writes_in_place(state) || !disk_writes_in_place("/run"))
         return make_trusted_folder(*scratch);
     _cleanup_free_ char *folder = path_in_memory(state, boot_id);
-    int r = folder ? make_trusted_folder(MEMORY_FOLDER) : -ENOMEM;
 
-    if (r == 0)
-        r = make_trusted_folder(folder);
-    if (r < 0)
+    if (make_folder_in_memory(folder) < 0)
         return make_trusted_folder(*scratch);
     unlink(*scratch); /* a link whose folder is gone */
     if (symlink(folder, *scratch) < 0) {
@@ -245,45 +254,117 @@ static void begin_removal(const char *folder, const char *boot_id)
     free(r);
 }
 
-int scratch_prepare(const char *state_dir, char **ret)
-{
-    _cleanup_free_ char *state = realpath(state_dir, NULL);
-    _cleanup_free_ char *former = NULL, *former_scratch = NULL, *agents = NULL, *scratch = NULL;
+/* The places where the folder of this boot can be. */
+struct scratch_places {
     char boot_id[BOOT_ID_SIZE];
-    int r = state ? scratch_read_boot_id(boot_id) : -errno;
+    char *state;
+    char *agents, *scratch;        /* beside the state folder */
+    char *former, *former_scratch; /* in it */
+    char *memory; /* It is shorter than `scratch`, because agents put sockets there. */
+};
+
+static void scratch_places_fini(struct scratch_places *p)
+{
+    free(p->state);
+    free(p->agents);
+    free(p->scratch);
+    free(p->former);
+    free(p->former_scratch);
+    free(p->memory);
+}
+
+static int scratch_places_init(struct scratch_places *p, const char *state_dir)
+{
+    p->state = realpath(state_dir, NULL);
+    const int r = p->state ? scratch_read_boot_id(p->boot_id) : -errno;
 
     if (r < 0)
         return r;
-    scratch_boot_suffix(state, boot_id + KERNEL_BOOT_ID_LENGTH);
-    former = text_format("%s/agents", state);
-    former_scratch = text_format("%s/agents/%s", state, boot_id);
-    agents = text_format("%s.agents", state);
-    scratch = text_format("%s.agents/%s", state, boot_id);
-    if (!former || !former_scratch || !agents || !scratch)
-        return -ENOMEM;
-    bool has_link = readlink(former, (char[1]){0}, 1) > 0;
-    /* A directory "agents" without this boot may be the user's own. */
-    const bool is_former_in_use =
-        access(former_scratch, F_OK) == 0 || has_scratch_without_suffix(state, "/agents");
+    scratch_boot_suffix(p->state, p->boot_id + KERNEL_BOOT_ID_LENGTH);
+    p->agents = text_format("%s.agents", p->state);
+    p->scratch = text_format("%s.agents/%s", p->state, p->boot_id);
+    p->former = text_format("%s/agents", p->state);
+    p->former_scratch = text_format("%s/agents/%s", p->state, p->boot_id);
+    p->memory = path_in_memory(p->state, p->boot_id + BOOT_ID_LAST_GROUP);
+    return p->agents && p->scratch && p->former && p->former_scratch && p->memory ? 0 : -ENOMEM;
+}
+
+/* A directory "agents" without this boot may be the user's own. */
+static bool is_former_scratch_in_use(const struct scratch_places *p)
+{
+    return access(p->former_scratch, F_OK) == 0 || has_scratch_without_suffix(p->state, "/agents");
+}
+
+/* Returns whether scratch_choose_memory() has chosen. A full disk has no link that says so. */
+static bool is_memory_chosen(const struct scratch_places *p)
+{
+    char target[PATH_MAX] = "";
+
+    if (readlink(p->scratch, target, sizeof(target) - 1) > 0 && strcmp(target, p->memory) == 0)
+        return true;
+    return access(p->scratch, F_OK) < 0 && access(p->memory, F_OK) == 0;
+}
+
+int scratch_choose_memory(const char *state_dir)
+{
+    _cleanup_(scratch_places_fini) struct scratch_places p = {0};
+    struct statfs run;
+    const int r = scratch_places_init(&p, state_dir);
+
+    if (r < 0 || access(p.scratch, F_OK) == 0 || is_former_scratch_in_use(&p))
+        return r;
+    if (statfs("/run", &run) < 0 || run.f_type != TMPFS_MAGIC)
+        return 0;
+    return make_folder_in_memory(p.memory);
+}
+
+/* Links the folder in memory, for people and for an older release after a downgrade. */
+static void link_scratch_in_memory(const struct scratch_places *p)
+{
+    if (access(p->scratch, F_OK) == 0)
+        return;
+    unlink(p->scratch); /* a link whose folder is gone */
+    if (symlink(p->memory, p->scratch) < 0)
+        log_debug("no_link_to_agents error=%s", log_quote(strerror(errno)));
+}
+
+static int report_unusable_scratch(const char *path, int error)
+{
+    log_error("agents_folder_unusable path=%s error=%s", log_quote(path),
+              log_quote(error == -EPERM ? "it belongs to another user, or others can write to it"
+                                        : strerror(-error)));
+    return error;
+}
+
+int scratch_prepare(const char *state_dir, char **ret)
+{
+    _cleanup_(scratch_places_fini) struct scratch_places p = {0};
+    int r = scratch_places_init(&p, state_dir);
+
+    if (r < 0)
+        return r;
+    const bool has_link = readlink(p.former, (char[1]){0}, 1) > 0;
     /* The state folder may be a disk of its own: then it is used until the next boot. */
-    if (!has_link && is_former_in_use && rename(former, agents) < 0 && errno == EXDEV &&
-        access(former_scratch, W_OK) == 0) {
-        *ret = TAKE_PTR(former_scratch);
+    if (!has_link && is_former_scratch_in_use(&p) && rename(p.former, p.agents) < 0 &&
+        errno == EXDEV && access(p.former_scratch, W_OK) == 0) {
+        *ret = TAKE_PTR(p.former_scratch);
         return 0;
     }
-    r = make_trusted_folder(agents);
-    if (r == 0)
-        r = make_scratch(state, boot_id, &scratch);
-    if (r < 0) {
-        log_error("agents_folder_unusable path=%s error=%s", log_quote(agents),
-                  log_quote(r == -EPERM ? "it belongs to another user, or others can write to it"
-                                        : strerror(-r)));
-        return r;
-    }
-    if (!has_link && symlink(agents, former) < 0) /* people look for it there */
+    const bool is_in_memory = is_memory_chosen(&p);
+    if (is_in_memory && (r = make_folder_in_memory(p.memory)) < 0)
+        return report_unusable_scratch(p.memory, r);
+    r = make_trusted_folder(p.agents);
+    if (r == 0 && is_in_memory)
+        link_scratch_in_memory(&p);
+    else if (r == 0)
+        r = make_scratch(p.state, p.boot_id, &p.scratch);
+    if (r < 0 && !is_in_memory)
+        return report_unusable_scratch(p.agents, r);
+    if (r == 0 && !has_link && symlink(p.agents, p.former) < 0) /* people look for it there */
         log_debug("no_link_to_agents error=%s", log_quote(strerror(errno)));
-    begin_removal(agents, boot_id);
-    *ret = TAKE_PTR(scratch);
+    if (r == 0)
+        begin_removal(p.agents, p.boot_id);
+    *ret = is_in_memory ? TAKE_PTR(p.memory) : TAKE_PTR(p.scratch);
     return 0;
 }
 

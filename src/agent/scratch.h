@@ -16,6 +16,12 @@
  * *ret is malloc'ed. Returns 0 or -errno; -EPERM if another user owns the folder or can write to it. */
 int scratch_prepare(const char *state_dir, char **ret);
 
+/* Lets scratch_prepare() return a folder in /run for the rest of this boot, in any process. Then
+ * agents need nothing of the state folder's disk, and BOOT is only a link for people. Changes
+ * nothing if /run is not in memory, or if this boot has its folder already: that has the pid files
+ * of running resources. Returns 0 or -errno. */
+int scratch_choose_memory(const char *state_dir);
+
 /* Writes a name that changes when the machine or its container starts again, and returns it. Returns NULL if it is unknown. */
 #define SCRATCH_BOOT_NAME_SIZE 64
 const char *scratch_boot_name(const char *state_dir, char name[SCRATCH_BOOT_NAME_SIZE]);

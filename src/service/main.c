@@ -458,7 +458,13 @@ static int service_open(struct service *s)
         r = open_socket(s);
     if (r == 0)
         r = open_rpc(s);
-    return r < 0 ? r : open_pipeline(s);
+    if (r < 0)
+        return r;
+    agent_setup_directory(s->options);
+    r = open_pipeline(s);
+    if (r == 0)
+        agent_setup_limiter(s->options, s->loop);
+    return r;
 }
 
 #define PATIENCE_S 3 /* time to wait for a thread whose directory service or disk does not answer */

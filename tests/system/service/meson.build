@@ -8,3 +8,5 @@ endforeach
 test('service-machine', files('test_machine.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, lone_group], suite: 'plain', timeout: 240)
 test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
+test('service-sick_disks', files('test_sick_disks.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 240)
