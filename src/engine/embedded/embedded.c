@@ -512,8 +512,13 @@ static int embedded_open_parts(struct embedded *m)
     if (r >= 0)
         r = recorder_open(&m->recorder, options);
     if (r >= 0 && options->keeps_record)
-        r = node_recorder_create(&(struct node_recorder_options){.loop = options->loop},
+        r = node_recorder_create(&(struct node_recorder_options){.loop = options->loop,
+                                                                 .state_dir = options->state_dir,
+                                                                 .model = options->model},
                                  &m->node_recorder);
+    if (r >= 0)
+        incidents_note_quiet_time(m->recorder.tracker,
+                                  node_recorder_quiet_until_ns(m->node_recorder));
     if (r >= 0)
         r = agent_runner_create(options->loop, &m->agents, on_agent_result, m, &m->runner);
     return r;
