@@ -74,6 +74,16 @@ static bool is_anything_awaited_in(const struct object *o)
     return o->is_awaited;
 }
 
+/* The adapter takes a resource for stopped that Pacemaker has yet to probe. */
+static bool may_run_unprobed(const struct object *o)
+{
+    const struct group *g = o->type == OBJECT_GROUP ? (const struct group *)o : NULL;
+    for (size_t i = 0; g && i < g->resources.count; i++)
+        if (may_run_unprobed(g->resources.items[i]))
+            return true;
+    return !g && ((const struct resource *)o)->is_unprobed;
+}
+
 uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in, uint32_t code)
 {
     const struct object *o = find_switched_object(p->options->model, in);
@@ -83,6 +93,8 @@ uint32_t awaited_take_answer(struct pacemaker *p, const struct model_command *in
     /* The request has reversed an earlier one, whose operation may be on its way. */
     if (code == ERR_SUCCESS && is_anything_awaited_in(o))
         return ERR_IO_PENDING;
+    if (code == ERR_SUCCESS && may_run_unprobed(o))
+        code = ERR_IO_PENDING;
     if (code != ERR_IO_PENDING)
         return code;
     pacemaker_begin(p, &in->actor, &out);

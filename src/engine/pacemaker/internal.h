@@ -37,7 +37,7 @@ struct pacemaker {
     bool leads;
     /* Reports that are under way describe differences from an older model. */
     bool awaits_whole_report;
-    bool is_probing; /* Pacemaker has started here, and has yet to learn what runs */
+    bool is_probing; /* Pacemaker has started here, and the nodes have yet to join a DC */
     bool is_blind;   /* that, or absent nodes may have the quorum */
     bool adapter_lags;
     bool has_adapter_reported; /* the current adapter process has sent a report */

@@ -111,8 +111,8 @@ static void record_doubt(struct pacemaker *p, const char *note)
 }
 
 /* The journal counts nodes and not votes, so a leader can be cut off from the quorum. It then keeps
- * the last states, like a node without a leader. So it does while its Pacemaker has yet to learn
- * what runs. Returns whether the report is to be skipped. */
+ * the last states, like a node without a leader. So it does while its Pacemaker waits for the nodes
+ * to join a DC. Returns whether the report is to be skipped. */
 static bool skip_while_blind(struct pacemaker *p, const json_t *line)
 {
     const bool was_blind = p->is_blind;

@@ -103,6 +103,20 @@ static void a_leader_keeps_the_last_states_until_its_pacemaker_knows_them(void *
     assert_int_equal(count_changes(f, CHANGE_RESOURCE_STATE), events);
 }
 
+static void the_stop_of_an_unprobed_resource_is_pending(void **state)
+{
+    struct engine_fixture *f = *state;
+    start_leading(f);
+    report_and_wait(
+        f, "{'report':'state'," SITE_IS("Online") ",'node':'1'}]}\n"
+                                                  "{'report':'state'," SITE_IS(
+                                                      "Offline") ",'unprobed_on':{'1':1}}]}\n");
+    assert_int_equal(ASK(f, .kind = COMMAND_OFFLINE_GROUP, .object_id = "web"),
+                     ENGINE_ANSWERS_LATER);
+    expect_command_with("offline");
+    expect_answers(f, ANSWER(1, 0), 1, ERR_IO_PENDING);
+}
+
 static void the_next_adapter_continues_a_request(void **state)
 {
     struct engine_fixture *f = *state;
@@ -183,6 +197,7 @@ int main(void)
         TEST(the_next_leader_continues_a_request),
         TEST(a_request_waits_for_the_cib_of_the_cluster),
         TEST(a_leader_keeps_the_last_states_until_its_pacemaker_knows_them),
+        TEST(the_stop_of_an_unprobed_resource_is_pending),
         TEST(the_next_adapter_continues_a_request),
         TEST(a_lost_write_is_handed_back_after_a_second),
         TEST(a_request_is_finished_after_its_caller_has_gone),
