@@ -8,7 +8,7 @@ if has_adapter and has_corosync
       'Watch.test_what_only_monitors_find'],
     'installers': 'Installers', 'why': 'Short', 'preview': 'Previews', 'site': 'Site',
     'check': 'ThreeNodes.test_old_failure_and_forgotten_ban', 'listening': 'Short',
-    'on_call': 'Short', 'hangs': 'TwoNodes.test_service_of_leader',
+    'on_call': 'Short', 'probes': 'Probes', 'hangs': 'TwoNodes.test_service_of_leader',
     'one_history': 'TwoNodes.test_node_is_fenced'}
   foreach name, tests : cases
     test('cluster' + (name == 'cluster' ? '' : '-' + name.replace('_', '-')), files('test_' + name + '.py'),
