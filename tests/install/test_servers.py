@@ -1,9 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """Debian's common servers run by their obvious names, and so does the container of
-docs/FIRST-STEPS.md, each on a machine of its own: tests/install/test_servers.py BUILD
+docs/FIRST-STEPS.md. They get through restarts, upgrades and reboots, each on a machine of its own:
+tests/install/test_servers.py BUILD
 `test_servers.py --prepare` first installs them into a fresh Debian, which needs the network."""
 
+import glob
+import itertools
 import json
 import os
 import re
@@ -28,6 +31,7 @@ SERVERS = {
     "smbd": ("samba", "smbclient --no-pass --list localhost"),
     "mosquitto": ("mosquitto", "mosquitto_pub --topic a --message b --qos 1"),
 }
+REINSTALLED = ("postgresql", "nginx")
 TOOLS = "systemd-sysv dbus runc busybox-static curl socat smbclient mosquitto-clients"
 PACKAGES = " ".join(package for package, _ in SERVERS.values())
 # Only podman comes with what it recommends, since its options need some of that.
@@ -35,7 +39,10 @@ APT = f"""export DEBIAN_FRONTEND=noninteractive
 apt-get install -y -qq $options --no-install-recommends {TOOLS} {PACKAGES}
 apt-get install -y -qq $options podman
 """
-DOWNLOAD = f"apt-get update -qq; options=--download-only; {APT}"
+DOWNLOAD = f"""apt-get update -qq; options=--download-only; {APT}
+mkdir -p /var/packages; cd /var/packages; rm -f ./*.deb; chown _apt .
+apt-get download -qq nginx "$(apt-cache depends postgresql | grep -o 'postgresql-[0-9][0-9]*')"
+"""
 # The first steps tell users to disable the server's unit. The other units would count as its
 # processes. Sockets stay as the packages leave them.
 INSTALL = f"""printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d
@@ -48,7 +55,7 @@ systemctl --quiet disable nmbd samba-ad-dc logd podman podman-restart podman-aut
 # This prints the server's processes, oldest first: all that are not the machine's or the test's.
 PROCESSES = r"""ps -e --no-headers --sort pid -o pid,stat,cgroup:200,args | tr -s ' ' | awk '
     $2 ~ /^Z/ || $3 ~ /0::.(login|init.scope)$|mount$/ { next }
-    $3 !~ /\/(systemd-[a-z-]*|dbus|clusportd).service$/ || $4 ~ /(podman|conmon)$/'"""
+    $3 !~ /\/(systemd-[a-z-]*|dbus|clusportd|clusport-notify@mail).service$/ || $4 ~ /(podman|conmon)$/'"""
 # A neighbour of the server notes what it finds when it has to stop. The client takes its time, so
 # that a server which does not wait for it is gone by then.
 NEIGHBOUR = """stop() {
@@ -82,6 +89,11 @@ printf '#!/bin/sh\\nhttpd -f -h /bin\\nexit 1\\n' >bin/serve
 chmod +x bin/serve
 tar -cf ../image.tar .
 podman import --change ENV=PATH=/bin --change CMD=serve ../image.tar """
+# The notifier mails to a directory.
+SENDMAIL = 'mail=$(mktemp); cat >"$mail"; mv "$mail" /var/log/mails'
+NOTIFIER = """mkdir -p /var/log/mails
+(umask 077; echo MAIL=root >/etc/default/clusport-notify)
+systemctl enable --now clusport-notify@mail"""
 CLEAN_STOP = ["client: the server answers, the disk is mounted",
               "base: the server is gone, the disk is mounted"]
 
@@ -165,6 +177,47 @@ class Servers(unittest.TestCase):
         self.machine.boot()
         self.await_server()
 
+    def take_mails(self):
+        """Returns the mails since the last call. A new group fails, so that the notifier has
+        certainly told of all earlier events when it has told of that."""
+        def mails():
+            return [read(path) for path in glob.glob(f"{self.machine.root}/var/log/mails/*")]
+        name = f"canary{next(self.canaries)}"
+        self.done(f"""clusport group create {name}
+            clusport resource create {name} --group {name} --type ocf:heartbeat:Dummy
+            clusport group online {name} --wait
+            clusport resource fail {name}""")
+        self.wait_for(lambda: name in "".join(mails()),
+                      f"the mail about {name}")
+        found = mails()
+        self.done("rm /var/log/mails/*")
+        return found
+
+    def check_renewal(self, command):
+        old = set(self.pids())
+        self.done(command)
+        self.wait_for(lambda: old.isdisjoint(self.pids()), f"a new server after {command}")
+        self.await_server()
+
+    def check_routine(self, name, unit):
+        """The administrator restarts the server, apt replaces it, and the machine reboots."""
+        self.canaries = itertools.count(1)
+        self.install("sendmail", SENDMAIL)
+        self.done(NOTIFIER)
+        self.check_renewal(f"systemctl restart {unit}")
+        if name in REINSTALLED:
+            self.check_renewal("DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall "
+                               f"/var/packages/{name}*.deb")
+            program = self.done(f"readlink /proc/{self.pids()[0]}/exe")
+            self.assertNotIn("deleted", program, "the server runs its former binary")
+        self.take_mails()
+        self.machine.shut_down()
+        self.machine.boot()
+        self.await_server()
+        for mail in self.take_mails():
+            self.assertRegex(mail, "Subject: .*canary")
+            self.assertNotRegex(mail, rf"\b({self.group}|{self.server})\b")
+
     def check_kill(self, pid):
         old = set(self.pids())
         self.done(f"kill -KILL {pid}")
@@ -189,6 +242,7 @@ class Servers(unittest.TestCase):
         self.done(f"clusport resource set {self.server} ServiceName={real}")
         self.start()
         self.assertFalse(self.note())
+        return real
 
     def try_server(self, unit):
         self.group, self.server = "g", "server"
@@ -201,9 +255,11 @@ class Servers(unittest.TestCase):
         self.assertEqual(self.processes(), [])
         said = self.start()
         self.check_stops()
+        real = unit
         if self.note():
-            self.follow_warning(unit, said)
+            real = self.follow_warning(unit, said)
             self.check_stops()
+        self.check_routine(unit, real)
         self.check_kill(self.pids()[0])
         self.stop()
         self.assertEqual(self.processes(), [])
