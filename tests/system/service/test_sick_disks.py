@@ -21,7 +21,8 @@ from harness import CLUSPORTD, main, need, until
 from namespaces import enter_namespaces
 from service import reap_orphans
 
-OWN_SOCKET = "/run/clusport/clusport.sock"
+DISK = "/var/lib"  # only this test's mount namespace has its disk there
+OWN_STATE, OWN_SOCKET = f"{DISK}/clusport", "/run/clusport/clusport.sock"
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 FREEZE, THAW, SHUT_DOWN = 0xC0045877, 0xC0045878, 0x8004587D
 DROP_UNSYNCED = 2
@@ -56,19 +57,18 @@ class Machine(CliTest):
 
     def setUp(self) -> None:
         self.service = self.new_service()
-        self.private_socket = self.service.socket
-        self.use_socket(OWN_SOCKET)
-        self.folder, self.disk = self.service.folder, f"{self.service.folder}/disk"
-        self.service.state = f"{self.disk}/state"
-        shell(f"mkdir {self.disk}; mkfs.ext4 -q -b 4096 {self.disk}.img 64M")
-        if subprocess.run(["mount", "-o", "loop", f"{self.disk}.img", self.disk]).returncode != 0:
-            self.skipTest("no loop device can be mounted here")
-        self.addCleanup(shell, f"umount --lazy {self.disk}")
+        self.service.state = OWN_STATE
+        self.folder = self.service.folder
+        self.image = f"{self.folder}/ext4.img"
+        shell(f"mkfs.ext4 -q -b 4096 {self.image} 64M")
+        self.mount_disk(self.image)
         self.power_on()
         self.addCleanup(self.power_off)
 
-    def use_socket(self, path: str) -> None:
-        self.service.socket = os.environ["CLUSPORT_SOCKET"] = path
+    def mount_disk(self, image: str) -> None:
+        if subprocess.run(["mount", "-o", "loop", image, DISK]).returncode != 0:
+            self.skipTest(f"{image} cannot be mounted here")
+        self.addCleanup(shell, f"umount --lazy {DISK}")
 
     def power_on(self) -> None:
         boot_id = write(f"{self.folder}/boot_id", f"{uuid.uuid4()}\n")
@@ -85,8 +85,9 @@ class Machine(CliTest):
         shell(f"umount --lazy /run {BOOT_ID}")
 
     def control_disk(self, request: int, flags: int = 0) -> None:
-        self.assertTrue(os.path.ismount(self.disk))
-        fd = os.open(self.disk, os.O_RDONLY)
+        backing = shell(f"losetup -nO BACK-FILE $(findmnt -no SOURCE {DISK} | tail -n 1)")
+        self.assertEqual(os.path.dirname(backing), self.folder)
+        fd = os.open(DISK, os.O_RDONLY)
         try:
             fcntl.ioctl(fd, request, struct.pack("I", flags))
         finally:
@@ -119,19 +120,22 @@ class AgentsDirectory(Machine):
         self.run_application()
         self.service.stop()
         self.power_off()
-        shell(f"""cd {self.disk}; rm -r state.agents; for size in 1M 4k; do
+        shell(f"""cd {DISK}; rm -r clusport.agents; for size in 1M 4k; do
             dd if=/dev/zero of=filler bs=$size oflag=append conv=notrunc || sync -f .; done""")
         self.power_on()
         self.service.start()
         self.await_state("online", "app")
         application = until(applications)
-        os.unlink(f"{self.disk}/filler")
+        os.unlink(f"{DISK}/filler")
         self.restart_and_expect(application)
         link, = glob.glob(f"{self.service.state}.agents/*")
         self.assertEqual(os.readlink(link), self.agents_directory())
         self.assertIn("kill", shell(f"{CLUSPORTD} --state {self.service.state} --what-runs"))
 
     def test_checks_go_on_while_the_disk_is_frozen(self) -> None:
+        """No other test has the default socket: the history checker tells journals apart by it."""
+        self.service.state = f"{DISK}/another"
+        self.service.socket = os.environ["CLUSPORT_SOCKET"] = OWN_SOCKET
         checks = write(f"{self.folder}/checks")
         self.service.start()
         application = self.run_application(f"CheckCommand=echo >>{checks}")
@@ -143,12 +147,11 @@ class AgentsDirectory(Machine):
         self.assertEqual(applications(), application)
 
     def test_running_resources_keep_their_directory_until_the_next_boot(self) -> None:
-        """A private service has it where release 1.5.0 had that of every service."""
-        self.use_socket(self.private_socket)
+        """Without a tmpfs in /run, the service has it where release 1.5.0 had it."""
+        shell("mount -t ramfs run /run")
         self.service.start()
         application = self.run_application()
-        self.assertEqual((glob.glob("/run/*"), limiters()), ([], []))
-        self.use_socket(OWN_SOCKET)
+        shell("umount --lazy /run")
         self.restart_and_expect(application)
         self.do("group offline shop --wait", "group online shop --wait")
         self.assertEqual(os.path.dirname(self.agents_directory()), f"{self.service.state}.agents")
@@ -159,8 +162,15 @@ class AgentsDirectory(Machine):
         self.assertEqual(os.path.dirname(self.agents_directory()), "/run/clusport-agents")
         until(lambda: len(glob.glob(f"{self.service.state}.agents/*")) == 1)
 
+    def test_a_private_service_keeps_it_beside_its_state(self) -> None:
+        self.service.state = f"{DISK}/private"
+        self.expect_directory_on_disk()
+
     def test_the_command_of_a_container_keeps_it_on_its_volume(self) -> None:
         self.service.prefix = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"]
+        self.expect_directory_on_disk()
+
+    def expect_directory_on_disk(self) -> None:
         self.service.start()
         self.run_application()
         self.assertEqual(os.path.dirname(self.agents_directory()), f"{self.service.state}.agents")
@@ -215,15 +225,13 @@ class Journal(Machine):
     def test_an_idle_service_reports_a_disk_that_has_become_read_only(self) -> None:
         self.service.start()
         self.assertEqual(self.json("status")["problems"], [])
-        shell(f"mount -o remount,errors=remount-ro,abort {self.disk}")
+        shell(f"mount -o remount,errors=remount-ro,abort {DISK}")
         self.expect_failed_disk("read-only")
 
     def test_an_idle_service_reports_a_file_system_that_has_shut_down(self) -> None:
         image = f"{self.folder}/xfs.img"
         shell(f"truncate -s 300M {image}; mkfs.xfs -q {image}")
-        if subprocess.run(["mount", "-o", "loop", image, self.disk]).returncode != 0:
-            self.skipTest("this kernel has no XFS")
-        self.addCleanup(shell, f"umount --lazy {self.disk}")
+        self.mount_disk(image)
         self.service.start()
         self.control_disk(SHUT_DOWN, DROP_UNSYNCED)
         self.expect_failed_disk("cannot be written")
@@ -235,10 +243,10 @@ class Journal(Machine):
         with sqlite3.connect(f"{self.service.state}/clusport.db") as journal:
             journal.execute("UPDATE meta SET value = value + 1 WHERE key = 'history'")
         journal.close()
-        shell(f"sync -f {self.disk}; {CLUSPORTD} --state {self.service.state} --recover")
+        shell(f"sync -f {DISK}; {CLUSPORTD} --state {self.service.state} --recover")
         self.control_disk(SHUT_DOWN, DROP_UNSYNCED)
         self.power_off()
-        shell(f"umount {self.disk}; mount -o loop {self.disk}.img {self.disk}")
+        shell(f"umount {DISK}; mount -o loop {self.image} {DISK}")
         self.power_on()
         self.service.start()
         self.done("group", "show", "shop")
