@@ -7,7 +7,7 @@ import subprocess
 import sys
 import uuid
 
-from files import write
+from files import read, write
 from harness import LIMIT, until
 from namespaces import enter_namespaces
 
@@ -32,11 +32,24 @@ def enter():
     """The test continues in namespaces, or is skipped."""
     enter_namespaces("--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc")
     os.environ.pop("PYTHONPATH", None)  # Programs of the machine must find only an installed Python package.
+    enter_own_cgroup()
     mount("--make-rprivate", "/")
     mount("-t", "tmpfs", "run", SCRATCH)
     for folder in "/usr", "/etc", "/var", "/srv", "/opt":
         keep_changes(folder)
     prepare()
+
+
+def enter_own_cgroup() -> None:
+    """systemd manages the cgroups below its own. Tests that run at once would otherwise remove each
+    other's, because their units have the same names. The next run uses the empty cgroup again."""
+    mounts = subprocess.run(["findmnt", "--noheadings", "--types", "cgroup2", "--output", "TARGET"],
+                            capture_output=True, text=True, check=False).stdout.split()
+    parent = mounts[0] + read("/proc/self/cgroup").split("0::")[-1].strip() if mounts else ""
+    if os.access(parent, os.W_OK):
+        own = f"{parent}/clusport-{os.path.basename(sys.argv[0])}"
+        os.makedirs(own, exist_ok=True)
+        write(f"{own}/cgroup.procs", "0")
 
 
 def prepare():
