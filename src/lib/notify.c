@@ -101,7 +101,8 @@ DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwNotifyKey, LPDWORD
     }
     *lpdwNotifyKey = (DWORD_PTR)n.key;
     *lpdwFilterType = n.v1_flag;
-    error = notify_name_copy(n.name, lpszName, lpcchName);
+    error = notify_name_copy(n.name, lpszName, lpcchName, p->is_name_refused);
+    p->is_name_refused = error == ERR_MORE_DATA;
     notify_port_unlock(p, error == 0);
     return error;
 }

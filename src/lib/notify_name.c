@@ -68,7 +68,7 @@ static struct size_note *keep_size_note(const DWORD *size, const WCHAR *buffer)
     return n;
 }
 
-/* Returns the variable's note, and how many characters this call may write. */
+/* Returns the variable's note, and the capacity that the program has stated for the buffer. */
 static struct size_note *read_capacity_locked(const WCHAR *buffer, const DWORD *size, DWORD *ret)
 {
     if (current_count >= TABLE_SIZE / 2) {
@@ -91,8 +91,7 @@ static struct size_note *read_capacity_locked(const WCHAR *buffer, const DWORD *
         room->value = *size;
         room->origin = SIZE_STATED;
     }
-    /* A smaller one at the same address may too, so only ERROR_MORE_DATA brings back more room. */
-    *ret = variable->origin == SIZE_LACKING ? room->value : MIN(room->value, *size);
+    *ret = room->value;
     return variable;
 }
 
@@ -105,13 +104,17 @@ void notify_name_note(const WCHAR *buffer, const DWORD *size)
     pthread_mutex_unlock(&notes_lock);
 }
 
-DWORD notify_name_copy(const char *name, WCHAR *buffer, DWORD *size)
+DWORD notify_name_copy(const char *name, WCHAR *buffer, DWORD *size, bool was_refused)
 {
     DWORD capacity, length = 0, error = ERR_SUCCESS;
     if (!size)
         return ERR_SUCCESS;
     pthread_mutex_lock(&notes_lock);
     struct size_note *variable = read_capacity_locked(buffer, size, &capacity);
+    /* A smaller buffer may have the same address by now, and a capacity that equals the returned
+     * length. So only the repetition of an ERROR_MORE_DATA gets more room than it passes. */
+    if (variable->origin != SIZE_LACKING || !was_refused)
+        capacity = MIN(capacity, *size);
     if (buffer && variable->origin == SIZE_LACKING) {
         error = wide_copy_to_caller(name, NULL, &length);
         if (error == 0 && length >= capacity)
