@@ -310,7 +310,9 @@ CLUSAPI_FUNCTION DWORD WINAPI RegisterClusterNotify(HCHANGE hChange, DWORD dwFil
  * that variable. A call that repeats an ERROR_MORE_DATA with the returned length uses that
  * capacity; if the name does not fit there, it writes no character and returns ERROR_MORE_DATA.
  * State the capacity whenever one of the two pointers is new. The library remembers at least the
- * last 8000 pairs of them. Do not rely on this in new code.
+ * last 8000 pairs of them. A smaller buffer at the same address keeps the old capacity if its own
+ * equals the length that was last returned, so such a loop can overrun it. Do not rely on this in
+ * new code.
  *
  * An event says that the object has changed, not what its state is: it may have changed again since. */
 CLUSAPI_FUNCTION DWORD WINAPI GetClusterNotify(HCHANGE hChange, DWORD_PTR *lpdwNotifyKey,
