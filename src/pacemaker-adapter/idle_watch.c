@@ -38,7 +38,8 @@ static void postpone_idle_check(struct idle_watch *w)
 static void note_current_work(struct idle_watch *w, const struct transition *t)
 {
     RESOURCES_FOREACH (r, w->snapshot) {
-        if (r->pending_operation)
+        /* The scheduler plans a stop only after the probe has found the resource running. */
+        if (r->pending_operation || (!r->wanted && cluster_snapshot_is_unprobed(w->snapshot, r)))
             g_hash_table_add(w->worked_on, g_strdup(r->id));
     }
     for (guint i = 0; t && i < t->actions->len; i++) {

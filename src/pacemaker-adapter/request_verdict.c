@@ -59,12 +59,25 @@ struct request_verdict request_judge_failure(const struct adapter_request *r)
                        "Pacemaker does not show the failure; it can lose one while it elects a DC");
 }
 
+bool request_awaits_probe(const struct adapter_request *r)
+{
+    const struct cluster_snapshot *s = r->runner->snapshot;
+    const json_t *id;
+    size_t i;
+    json_array_foreach (json_object_get(r->in, "objects"), i, id) {
+        const struct cib_object *o = cluster_snapshot_find(s, json_string_value(id));
+        if (o && o->resource && cluster_snapshot_is_unprobed(s, o->resource))
+            return true;
+    }
+    return false;
+}
+
 struct request_verdict request_judge_stop(const struct adapter_request *r)
 {
     struct plan now = {.snapshot = r->runner->snapshot, .in = r->in};
     struct request_verdict v = verdict_wait;
     cib_edit_begin(&now.edit, r->runner->snapshot->tree);
-    if (plan_has_stopped(&now))
+    if (plan_has_stopped(&now) && !request_awaits_probe(r))
         v = verdict_continue;
     else if (now.edit.code)
         v = verdict_end(now.edit.code, now.edit.reason);

@@ -24,6 +24,8 @@ struct request_verdict {
 void request_verdict_fini(struct request_verdict *v);
 
 struct request_verdict request_judge_cleanup(const struct adapter_request *r);
+/* Returns whether one of the resources may run on a node that has yet to probe it. */
+bool request_awaits_probe(const struct adapter_request *r);
 struct request_verdict request_judge_stop(const struct adapter_request *r);
 /* Judges a move or drain. With `is_last` Pacemaker has nothing left to do, so the verdict is not to wait. */
 struct request_verdict request_judge_move(const struct adapter_request *r, bool is_last);

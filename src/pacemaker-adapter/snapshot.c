@@ -23,6 +23,12 @@ bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
     return objects_recovers(snapshot->objects, snapshot->state, r);
 }
 
+bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
+                                  const struct cib_resource *r)
+{
+    return objects_may_run_unprobed(snapshot->objects, snapshot->state, r);
+}
+
 static void forget_cib_state(struct cluster_snapshot *snapshot)
 {
     cib_state_destroy(snapshot->state);

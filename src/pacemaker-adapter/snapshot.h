@@ -29,6 +29,9 @@ const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *sn
 /* Returns whether the resource has failed and Pacemaker may be about to restart it. */
 bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
                                const struct cib_resource *r);
+/* Returns whether the resource looks stopped, but may run on a node that has yet to probe it. */
+bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
+                                  const struct cib_resource *r);
 
 /* The following functions are for the owner of the snapshot. */
 

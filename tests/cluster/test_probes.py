@@ -6,7 +6,7 @@ import json
 import time
 
 from gated import AGENT, Gate, install_agent
-from harness import until
+from harness import CLUSPORT, LIMIT, until
 from nodes import Nodes, lab, main, primitive
 
 
@@ -58,6 +58,43 @@ class Probes(Nodes):
         self.first("node1", "group/dies", "incident.began")
         history = json.loads(self.clusport("node1", "history", "dies", "--format", "json"))
         self.assertGreaterEqual(history["incidents"][-1]["max_downtime_ms"], down_ms, history)
+
+    def test_requests_for_unprobed_resources(self) -> None:
+        """They run, but a refresh has erased that, and no new adapter knows their last state."""
+        names = "stopped", "restarted"
+        for name in names:
+            self.create(primitive(name, AGENT), "primitive")
+            self.wait(self.nodes, "state=online", "resource", name)
+        self.settle()
+        host = self.owner("node1", "restarted")
+        self.inside(host, "sh", "-c", "echo first >/run/gated-restarted")
+
+        with Gate("stopped", "monitor") as one, Gate("restarted", "monitor") as other:
+            self.inside("node1", "crm_resource", "--refresh")
+            one.await_arrivals(2)
+            other.await_arrivals(2)
+            for node in self.nodes:
+                self.stop_daemon(node, "clusportd")
+            lab("on", *self.nodes, check=True)
+            until(lambda: all(self.attempt(node, "status").returncode == 0 for node in self.nodes))
+            self.await_detail("restarted", "yet to probe")
+            self.since = self.revision()
+            self.assertIn("cannot tell yet: stopped", self.clusport("node1", "check", "stopped"))
+            self.assertIn("yet to probe", self.refused("node1", "group", "move", "stopped"))
+            restart = self.spawn(["node1"], CLUSPORT, "resource", "restart", "restarted")
+            until(lambda: 'target-role" value="stopped' in self.inside("node1", "cibadmin", "-Q"))
+            self.clusport("node1", "group", "offline", "stopped")
+            # The service asks several times meanwhile whether Pacemaker still has work for it.
+            self.clusport("node1", "wait", "--for", "state=online", "resource", "stopped",
+                          "--timeout", "12s", codes=(124,))
+
+        self.assertEqual(restart.wait(LIMIT), 0)
+        self.wait(self.nodes, "state=online", "resource", "restarted")
+        self.assertEqual(self.inside(host, "cat", "/run/gated-restarted", check=False), "")
+        self.wait(self.nodes, "state=offline", "resource", "stopped")
+        self.assertEqual(self.states("node1", "resource/stopped"), ["OfflinePending", "Offline"])
+        self.first("node1", "group/stopped", "incident.began")
+        self.assertIn("taken offline by", self.clusport("node1", "history", "stopped"))
 
 
 if __name__ == "__main__":

@@ -82,7 +82,8 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
         found.before.position == found.after.position || found.before.time == found.after.time;
     if (is_sole_difference && has_stop && evidence_find_direct(c, NULL))
         return excuse_return(c, v, conclusion_draw(c, NULL));
-    return conclusion_give_up("no change explains it");
+    /* The scheduler acts on a request for an unprobed resource only when the probe has answered. */
+    return own_request_explain_without_replay(past, cache, d, goal, "no change explains it");
 }
 
 /* While the CIB stays as it is, several rules can turn and failures expire. */

@@ -215,6 +215,14 @@ void plan_move(struct plan *p)
         return;
     }
     const struct cib_node *from = config_shown_owner(p->snapshot->state, g);
+    RESOURCES_FOREACH (r, p->snapshot) {
+        if (!from && r->in == g && cluster_snapshot_is_unprobed(p->snapshot, r)) {
+            cib_edit_refuse(&p->edit, ERR_GROUP_NOT_ONLINE,
+                            "Pacemaker has yet to probe %s; try again after that",
+                            obstacle_resource_name(r));
+            return;
+        }
+    }
     if (!from) {
         cib_edit_refuse(
             &p->edit, ERR_GROUP_NOT_ONLINE,

@@ -159,6 +159,17 @@ void report_follow_first_probes(struct report_builder *b)
     all->missing_probes = json_object_size(missing) > 0 ? json_incref(missing) : NULL;
 }
 
+bool objects_may_run_unprobed(const struct reported_objects *all, const struct cluster_state *s,
+                              const struct cib_resource *r)
+{
+    if (r->role != CIB_STOPPED)
+        return false;
+    const struct reported_object *e =
+        g_hash_table_lookup(all->by_id, objects_resource_id(all, s, r));
+    return json_object_get(all->missing_probes, r->id) ||
+           (e && json_is_true(json_object_get(e->last, "unprobed")));
+}
+
 bool report_is_unprobed_node(const struct report_builder *b, const struct cib_node *n)
 {
     return n && n->kind != CIB_NODE_MEMBER && json_object_get(b->all->missing_probes, n->name);

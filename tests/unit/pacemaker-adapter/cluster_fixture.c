@@ -158,6 +158,14 @@ bool cluster_snapshot_recovers(const struct cluster_snapshot *snapshot,
     return false;
 }
 
+bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
+                                  const struct cib_resource *r)
+{
+    (void)snapshot;
+    (void)r;
+    return false;
+}
+
 const struct cib_object *cluster_snapshot_find(const struct cluster_snapshot *snapshot,
                                                const char *id)
 {
