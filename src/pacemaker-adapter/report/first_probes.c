@@ -75,7 +75,10 @@ static void look_for_resources(const struct probe_search *p)
 {
     const struct cluster_state *s = p->b->state;
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
-        if (!r->in || is_anonymous_instance(r) ||
+        /* Once a resource is found, its later stop is real, whichever nodes have yet to answer. */
+        const bool is_found = r->owner && r->owner->kind == CIB_NODE_MEMBER && !r->is_instance &&
+                              r->role != CIB_STOPPED;
+        if (is_found || !r->in || is_anonymous_instance(r) ||
             (r->part != CIB_PART_RESOURCE && r->part != CIB_PART_CONTAINER))
             continue;
         const bool is_container = cib_is(r->in->xml, "bundle") && !r->xml;
