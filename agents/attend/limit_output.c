@@ -41,7 +41,7 @@ static bool limit_all_output(void)
     for (const struct dirent *e; (e = readdir(d));) {
         if (e->d_name[0] == '.')
             continue;
-        output_limit_file(e->d_name);
+        output_free_start(e->d_name);
         has_writer = has_writer || has_output_writer(e->d_name);
     }
     closedir(d);
@@ -57,7 +57,7 @@ static void limit_changed_output(int changes)
         const struct inotify_event *e = (const void *)(events + at);
 
         if (e->len > 0)
-            output_limit_file(e->name);
+            output_free_start(e->name);
         else /* events were lost */
             limit_all_output();
         at += (ssize_t)(sizeof(*e) + e->len);

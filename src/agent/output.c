@@ -81,7 +81,7 @@ static int keep_end_of_file(const char *path, off_t size)
     return write(fd, end + n - left, left) < 0 ? -errno : 0;
 }
 
-uint64_t output_limit_file(const char *path)
+static uint64_t output_limit_file(const char *path)
 {
     struct stat st = {0};
 
@@ -99,6 +99,17 @@ uint64_t output_limit(const char *scratch, const char *resource, const char *ope
     _cleanup_free_ char *path = output_path(scratch, resource, operation);
 
     return path ? output_limit_file(path) : 0;
+}
+
+void output_free_start(const char *path)
+{
+    _cleanup_close_ int fd = open(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    const off_t start = fd < 0 ? -1 : lseek(fd, 0, SEEK_DATA);
+    const off_t size = start < 0 ? -1 : lseek(fd, 0, SEEK_END);
+
+    if (size - start > MAX_FILE &&
+        fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - (off_t)MAX_READ) < 0)
+        output_limit_file(path);
 }
 
 int output_read(const char *scratch, const char *resource, const char *operation,

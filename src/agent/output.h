@@ -24,7 +24,9 @@ int output_open(const char *scratch, const char *resource, const char *operation
 /* Cuts a file that has grown too large down to its last lines. Writers continue behind them. Returns the size that
  * it had. */
 uint64_t output_limit(const char *scratch, const char *resource, const char *operation);
-uint64_t output_limit_file(const char *path);
+/* Frees the space of a large file, except for what output_read() reads. Unlike a cut, this loses
+ * nothing that is written meanwhile, such as the reason of a failure. The file keeps its size. */
+void output_free_start(const char *path);
 /* Reads the end of the file as a text that ends with a NUL. The text is "" if the file cannot be read. Returns 0 or
  * -ENOMEM. */
 int output_read(const char *scratch, const char *resource, const char *operation,

@@ -192,7 +192,13 @@ class ChattyDaemon(Machine):
             written = write(f"{self.folder}/written")
             write(f"{self.folder}/go", "\n")
             until(lambda: read(written), "the daemon's output")
-            until(lambda: os.path.getsize(output) <= MEBIBYTE, "a cut of the output")
+            until(lambda: os.stat(output).st_blocks * 512 <= MEBIBYTE, "freed space")
+
+    def test_the_end_of_its_output_stays_whole(self) -> None:
+        self.service.stop()
+        self.chatter()
+        output, = glob.glob("/run/clusport-agents/*/agent-output/*-start")
+        self.assertEqual(read(output)[-MEBIBYTE // 4:].count("chatter\n"), MEBIBYTE // 32)
 
     def test_its_output_is_limited_without_the_service(self) -> None:
         self.service.kill()
