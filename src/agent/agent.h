@@ -50,7 +50,7 @@ struct agent_task {
     uint32_t timeout_ms; /* the result of timeout_setting() */
     uint32_t wait_ms;    /* the same for a start; it limits a wait for systemd or a package */
     bool is_restart;     /* a start that follows a failure */
-    bool reports_loop;   /* a check may end with AGENT_LOOPING */
+    bool reports_loop;   /* a check or probe may end with AGENT_LOOPING */
     enum unit_care care;
     char *resource_id, *resource_name;
     struct property_table properties; /* private properties, with their defaults filled in */

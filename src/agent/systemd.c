@@ -253,17 +253,23 @@ static void finish_with_looping_unit(struct unit_operation *u, const struct unit
     finish_with_explanation(u, AGENT_LOOPING, failure, what);
 }
 
+static bool is_unit_steady(const struct unit_state *s)
+{
+    const int64_t since_ms = (int64_t)(s->active_since_us / 1000);
+
+    return unit_state_runs(s) && clock_now_ms(CLOCK_MONOTONIC) - since_ms >= UNIT_STEADY_MS;
+}
+
 /* systemd goes on restarting the unit meanwhile. A run that has begun in time may prove itself. */
 static void await_steady_unit(struct unit_operation *u)
 {
     const bool runs = unit_state_runs(&u->state);
-    const int64_t since_ms = (int64_t)(u->state.active_since_us / 1000);
     char reason[DETAIL_SIZE];
 
     snprintf(reason, sizeof(reason), "%s has not stayed up for %d seconds yet", u->unit,
              UNIT_STEADY_MS / 1000);
-    u->o.has_started = true;
-    if (runs && clock_now_ms(CLOCK_MONOTONIC) - since_ms >= UNIT_STEADY_MS)
+    u->o.has_started = u->o.kind == OPERATION_START;
+    if (is_unit_steady(&u->state))
         report_running_unit(u);
     else if (!operation_wait(&u->o, u->o.wait_ms + (runs ? 2ull * UNIT_STEADY_MS : 0), reason))
         finish_with_looping_unit(u, &u->state);
@@ -483,6 +489,28 @@ static bool is_unit_looping(const struct unit_operation *u)
            unit_course_is_loop(course_of_unit(u), clock_now_ms(CLOCK_MONOTONIC));
 }
 
+/* The service's last run may have been waiting for the end of a loop. Only systemd remembers it. */
+static bool may_continue_loop(const struct unit_operation *u)
+{
+    return u->o.kind == OPERATION_PROBE && u->o.reports_loop;
+}
+
+static bool is_unit_unproven(const struct unit_state *s)
+{
+    return unit_state_awaits_restart(s) ||
+           (s->restarts > 0 && unit_state_runs(s) && !is_unit_steady(s));
+}
+
+/* With a RestartSec= beyond a check's time limit, we restart the unit before its third failure. */
+static bool may_loop_slowly(const struct unit_operation *u)
+{
+    const struct unit_state *s = &u->state;
+
+    return u->o.reports_loop && unit_state_awaits_restart(s) && unit_state_has_failure(s) &&
+           s->main.at_us >= s->active_since_us &&
+           s->main.at_us - s->active_since_us < UNIT_STEADY_MS * 1000ull;
+}
+
 static bool is_unit_failed(const struct unit_operation *u)
 {
     return strcmp(u->state.active, "failed") == 0;
@@ -511,9 +539,13 @@ static void report_stopped_unit(struct unit_operation *u)
     if (has_foreign_job(u)) { /* the stop after a failed check would cancel the job */
         if (!operation_wait(&u->o, u->o.wait_ms, what))
             finish_with_explanation(u, AGENT_NOT_RUN, &u->state, what);
+    } else if (may_loop_slowly(u)) {
+        if (!operation_wait(&u->o, u->o.timeout_ms, what))
+            finish_with_looping_unit(u, &u->state);
     } else if (!unit_state_is_down(&u->state)) {
         operation_retry(&u->o, what);
-    } else if (!has_unit_crashed(u) && dpkg_lock_is_held()) {
+    } else if (!has_unit_crashed(u) && !unit_course_has_died(course_of_unit(u)) &&
+               dpkg_lock_is_held()) {
         snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
         operation_done(&u->o, AGENT_UPGRADING, what);
     } else if (is_unit_failed(u)) {
@@ -542,6 +574,8 @@ static void judge_checked_unit(struct unit_operation *u)
 
     if (is_unit_looping(u) && !unit_state_is_down(&u->state) && !has_foreign_job(u))
         finish_with_looping_unit(u, &course_of_unit(u)->last_failure);
+    else if (may_continue_loop(u) && is_unit_unproven(&u->state))
+        await_steady_unit(u);
     else if (unit_state_runs(&u->state) && is_probe && order_unit(u))
         return; /* the service has not started the unit itself */
     else if (unit_state_runs(&u->state))
@@ -593,7 +627,7 @@ static void handle_active_state(struct unit_operation *u, const char *state)
         operation_done(&u->o, AGENT_OK, "");
     else if (u->o.care == CARE_UPGRADE)
         start_after_upgrade(u);
-    else if (unit_state_runs(&u->state) && !u->o.has_started)
+    else if (unit_state_runs(&u->state) && !u->o.has_started && !may_continue_loop(u))
         judge_checked_unit(u);
     else if (ask_for_unit_state(u, on_whole_state) < 0)
         operation_retry(&u->o, BROKEN);

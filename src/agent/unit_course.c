@@ -25,6 +25,7 @@ static void count_unit_exit(struct unit_course *c, const struct unit_state *s, i
 void unit_course_follow(struct unit_course *c, const struct unit_state *s, int64_t now_ms)
 {
     const bool runs = unit_state_runs(s), awaits_restart = unit_state_awaits_restart(s);
+    const bool is_active = strcmp(s->active, "active") == 0;
 
     if (has_stayed_up(c, now_ms))
         c->failures = 0;
@@ -33,12 +34,19 @@ void unit_course_follow(struct unit_course *c, const struct unit_state *s, int64
     if (runs && !c->runs)
         c->running_since_ms = now_ms;
     c->runs = runs;
+    c->had_job = s->job != 0 || (c->had_job && !is_active);
+    c->was_active = c->was_active || is_active;
     c->awaits_restart = awaits_restart;
     c->is_recovering = awaits_restart || (c->is_recovering && !runs);
     if (runs || strcmp(s->active, "activating") == 0)
         c->is_stopped_by_job = false;
     else if (strcmp(s->active, "deactivating") == 0 && s->job != 0 && !c->is_recovering)
         c->is_stopped_by_job = true;
+}
+
+bool unit_course_has_died(const struct unit_course *c)
+{
+    return c->was_active && !c->runs && !c->had_job;
 }
 
 /* A shorter burst of failures heals before a report could help, or ends at systemd's own limit. */

@@ -18,10 +18,15 @@ struct unit_course {
     bool runs, awaits_restart; /* as in its last state */
     bool is_recovering;        /* Restart= has acted, and the unit has not run since */
     bool is_stopped_by_job;    /* a job has stopped it, perhaps with an error, or is doing so */
+    bool had_job;              /* a job has run since it was last active without one */
+    bool was_active;
 };
 
 void unit_course_follow(struct unit_course *c, const struct unit_state *s, int64_t now_ms);
 /* Returns whether systemd keeps restarting the unit after failures. */
 bool unit_course_is_loop(const struct unit_course *c, int64_t now_ms);
+
+/* Returns whether the unit's run was seen to end without a job, whatever its exit status. */
+bool unit_course_has_died(const struct unit_course *c);
 
 #endif

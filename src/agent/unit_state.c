@@ -83,6 +83,8 @@ static int read_state_property(struct unit_state *s, const char *name, sd_bus_me
         return read_unmet_condition(m, s->unmet_condition, sizeof(s->unmet_condition));
     if (strcmp(name, "Job") == 0)
         return sd_bus_message_read(m, "v", "(uo)", &s->job, NULL);
+    if (strcmp(name, "NRestarts") == 0)
+        return sd_bus_message_read(m, "v", "u", &s->restarts);
     if (strcmp(name, "ActiveEnterTimestampMonotonic") == 0)
         return sd_bus_message_read(m, "v", "t", &s->active_since_us);
     if (strcmp(name, "ExecMainCode") == 0)

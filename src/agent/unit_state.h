@@ -19,6 +19,7 @@ struct unit_state {
     char active[32], sub[48], result[32];
     char unmet_condition[192]; /* the first one, as the unit's file has it */
     uint32_t job;              /* id of the unit's job, or 0 */
+    uint32_t restarts;         /* by Restart=, since it was last started otherwise */
     uint64_t active_since_us;  /* by CLOCK_MONOTONIC */
     struct unit_process_end main;
     struct unit_process_end command; /* the first command of the start that has failed */

@@ -23,8 +23,6 @@ struct watched_unit {
     struct unit_state state;
     struct unit_course course;
     bool is_reported;
-    bool was_active;
-    bool had_job; /* a job has run since the unit was last active without one */
     void (*changed)(void *context, enum watched_change change);
     void *context;
 };
@@ -37,11 +35,9 @@ static void report_unit_change(struct watched_unit *u)
     const bool restarts = unit_state_awaits_restart(&u->state);
 
     unit_course_follow(&u->course, &u->state, clock_now_ms(CLOCK_MONOTONIC));
-    u->had_job = u->state.job != 0 || (u->had_job && !is_active);
-    u->was_active = u->was_active || is_active;
     if (u->state.job != 0 || restarts || (!is_down && !is_active) || is_down == u->is_reported)
         return;
-    const bool is_orderly = u->had_job || !u->was_active;
+    const bool is_orderly = !unit_course_has_died(&u->course);
     u->is_reported = is_down;
     u->changed(u->context, is_active ? WATCHED_BACK : is_orderly ? WATCHED_STOPPED : WATCHED_DIED);
 }

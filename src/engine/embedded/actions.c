@@ -70,6 +70,15 @@ static enum unit_care choose_unit_care(const struct managed_resource *m, enum op
     return cleans_up && m->setback == SETBACK_UPGRADE ? CARE_UPGRADE : CARE_NONE;
 }
 
+/* Unless we keep trying, the stop after a loop could end a unit that systemd would have healed. A
+ * probe looks for a loop only in place of a start that the service's restart has interrupted. */
+static bool should_report_loop(const struct failover *f, const struct managed_resource *m,
+                               enum operation_kind kind)
+{
+    const bool was_starting = managed_state(m) == RESOURCE_ONLINE_PENDING && !f->has_booted;
+    return managed_keeps_trying(m) && (kind != OPERATION_PROBE || was_starting);
+}
+
 void managed_begin_operation(struct failover *f, struct managed_resource *m,
                              enum operation_kind kind)
 {
@@ -87,8 +96,7 @@ void managed_begin_operation(struct failover *f, struct managed_resource *m,
     a->operation.is_restart = kind == OPERATION_START && m->reason == REASON_FAILOVER;
     a->operation.timeout_ms = timeout_setting(m->r, agent_timeout_kind(kind));
     a->operation.wait_ms = timeout_setting(m->r, TIMEOUT_START);
-    /* Otherwise the stop after a loop could end a unit for good that systemd would have healed. */
-    a->operation.reports_loop = managed_keeps_trying(m);
+    a->operation.reports_loop = should_report_loop(f, m, kind);
     a->operation.care = choose_unit_care(m, kind);
     a->operation.resource_id = strdup(m->r->o.id);
     a->operation.resource_name = strdup(m->r->o.name);

@@ -184,6 +184,19 @@ class Upgrades(UnitTest):
         self.systemctl("stop", "server")
         self.await_recovery()
 
+    def test_exit_that_systemd_calls_a_success_does_not_wait(self) -> None:
+        self.do("resource set app --common LooksAlivePollInterval=60s")
+        self.serve()
+        self.lock_dpkg()
+        os.kill(int(self.unit_property("MainPID")), signal.SIGTERM)
+        self.await_recovery()
+        self.assertNotIn("apt or dpkg", self.done("resource", "show", "app"))
+
+    def test_unit_without_a_process_waits(self) -> None:
+        """Its stop passes through no other state."""
+        self.serve("Type=oneshot", "RemainAfterExit=yes", "ExecStart=sh -c 'echo 1 >>/srv/runs'")
+        self.stop_for_upgrade()
+
     def test_boot_does_not_wait(self) -> None:
         self.serve()
         self.lock_dpkg()
@@ -215,6 +228,26 @@ class Loops(UnitTest):
         write_script("/srv/server", SERVER.format(version=2))
         self.await_recovery()
         self.assertEqual((self.states().count("Online"), self.incidents()), (1, [False]))
+
+    def test_loop_outlasts_a_restart_of_the_service(self) -> None:
+        self.serve_badly("exit 3")
+        self.await_note("has not stayed up")
+        runs = len(self.runs())
+        until(lambda: len(self.runs()) > runs + 1, "a restart by systemd")
+        self.systemctl("restart", "clusportd")
+        until(lambda: len(self.runs()) > runs + 4, "further restarts")
+        self.assertNotIn("Online", self.states())
+        write_script("/srv/server", SERVER.format(version=2))
+        self.await_recovery()
+        self.assertEqual(self.incidents(), [False])
+
+    def test_pause_that_outlasts_a_check(self) -> None:
+        self.do("resource set app --common DeadlockTimeout=1s")
+        self.serve("Restart=always", "RestartSec=1h")
+        write_script("/srv/server", "sleep 1; exit 3")
+        self.crash()
+        self.await_note("has not stayed up")
+        self.assertEqual(self.incidents(), [False])
 
     def test_exits_with_0_are_no_loop(self) -> None:
         self.serve_badly("exit 0")
