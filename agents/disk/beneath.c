@@ -71,10 +71,19 @@ static const struct mount *find_own_copy(const struct mounts *own, const struct 
     return NULL;
 }
 
-/* Returns whether the namespace has only inherited the mount, as each `unshare --mount` does. A
- * volume also brings copies of our mounts, so those above count too, unless ours lacks the disk. */
-static bool is_copy_of_own_mount(const struct beneath_search *s, const struct mounts *all,
-                                 const struct mount *m)
+/* Monitoring containers have such a volume, as with `-v /:/rootfs:ro`. One of the disk's own
+ * directory is different: that container is there to read the disk's files. */
+static bool is_read_only_parent(const struct beneath_search *s, const struct mount *m)
+{
+    return !mount_is_writable(m) &&
+           (m->filesystem != s->beneath.filesystem || !is_at_or_below(m->root, s->beneath.path));
+}
+
+/* Returns whether the namespace has only inherited the mount, as each `unshare --mount` does, or
+ * has it by a read-only volume of a parent. A volume also brings copies of our mounts, so those
+ * above count too, unless ours lacks the disk. */
+static bool is_harmless_view(const struct beneath_search *s, const struct mounts *all,
+                             const struct mount *m)
 {
     struct mount_place place;
 
@@ -82,6 +91,8 @@ static bool is_copy_of_own_mount(const struct beneath_search *s, const struct mo
         return !is_at_or_below(m->root, s->beneath.path);
     for (ptrdiff_t left = all->end - all->items; left > 0 && mount_find_place(all, m, &place);
          left--, m = mounts_find_id(all, m->parent_id)) {
+        if (is_read_only_parent(s, m))
+            return true;
         const struct mount *ours = find_own_copy(s->own, m, &place);
         if (!ours || shows_directory_beneath(s, s->own, ours))
             return ours != NULL;
@@ -96,7 +107,7 @@ static void on_namespace_beneath(const struct mount_namespace *n, void *search)
     if (n->id == mount_namespace_of(1))
         return;
     for (const struct mount *m = n->mounts->items; m != n->mounts->end; m++) {
-        if (!shows_directory_beneath(s, n->mounts, m) || is_copy_of_own_mount(s, n->mounts, m))
+        if (!shows_directory_beneath(s, n->mounts, m) || is_harmless_view(s, n->mounts, m))
             continue;
         if (s->count < MAX_NAMED_CONTAINERS) {
             _cleanup_free_ char *name = container_name(n, s->own);

@@ -318,6 +318,29 @@ class Beneath(DiskTest):
         self.expect("start")
         self.expect_beneath(container)
 
+    def test_read_only_view_of_a_parent(self):
+        self.program("mount --rbind -o ro . other", PRIVATE)
+        self.expect("start")
+        self.expect("poll")
+
+    def test_read_only_view_has_another_mount_above_the_disk(self):
+        shell("mkdir srv; mount -t tmpfs none srv; mkdir srv/data")
+        self.parameters["directory"] = f"{self.folder}/srv/data"
+        self.program("mount --rbind -o ro . other", PRIVATE)  # the mount within stays writable
+        self.expect("start")
+        self.expect("poll")
+
+    def test_other_read_only_volumes_are_reported(self):
+        shell("mkdir other/inner")
+        for mounts in ("mount --bind -o ro data other", "mount --bind -o ro data/a other",
+                       "mount --bind -o ro other other; mount --bind . other/inner"):
+            with self.subTest(mounts):
+                container = self.program(mounts, PRIVATE)
+                self.expect("start")
+                self.expect_beneath(container)
+                container.communicate(b"\n")
+                self.expect_stop()
+
     def test_namespaces_that_miss_nothing(self):
         shell("mount --bind data/a bin")
         self.program(":", PRIVATE)  # it has only inherited that bind
