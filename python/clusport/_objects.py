@@ -20,6 +20,7 @@ from ._values import Value
 from ._watch import snapshot
 
 _CHECK_AGAIN = 0.1  # seconds between reads of a state, because a check that confirms it produces no event
+_BETWEEN = ("Offline", "PartialOnline")  # a group can be so between two operations of a move
 
 
 @dataclass(frozen=True)
@@ -105,8 +106,9 @@ class _Object:
         return []
 
     def _wait(self, is_reached: Callable[[str, str], bool], what: str, timeout: Optional[float],
-              failure_ends: bool = True) -> None:
-        """Waits until is_reached(state, owner). Failed ends the wait only if the cluster does not restart the object."""
+              failure_ends: bool = True, polled: tuple[str, ...] = ()) -> None:
+        """Waits until is_reached(state, owner). Failed ends the wait only if the cluster does not restart the object.
+        In the states `polled` the answer can change without an event of the object."""
         end = None if timeout is None else time.monotonic() + timeout
         with self._cluster.watch(f"{self._kind}.*", objects=[self]) as events:
             while True:
@@ -126,7 +128,7 @@ class _Object:
                 if left is not None and left <= 0:
                     known = "last known as" if now.stale else "is"
                     raise Timeout(f"{self._kind} '{self.name}' {known} {now.state}, not {what} in time", 0, self._why())
-                must_poll = reached or failed or now.stale
+                must_poll = reached or failed or now.stale or now.state in polled
                 event = events.next(min(_CHECK_AGAIN, left or _CHECK_AGAIN) if must_poll else left)
                 if event and event.kind.endswith(".state") and is_reached(str(event.new), event.node):
                     return
@@ -256,7 +258,8 @@ class Group(_Configured):
         """Moves the group to that node, or to one of the cluster's choice. Online resources come online there.
 
         The call waits up to a minute (CLUSPORT_CALL_TIMEOUT), whatever `timeout` is. A slower move continues after it has
-        returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails, or Timeout."""
+        returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails or is
+        overtaken, or Timeout. While a resource should be online and has not failed, the wait for it continues."""
         began, before = time.monotonic(), self.info
         target = Node(self._cluster, node) if node else None
         with self._opened() as handle:
@@ -277,8 +280,9 @@ class Group(_Configured):
 
         def has_arrived(state: str, owner: str) -> bool:
             nonlocal has_begun
-            has_begun = has_begun or state == "Pending"
-            if state in ("Pending", "Failed"):
+            is_moving = state == "Pending" or (state in _BETWEEN and self._is_on_its_way(state, owner))
+            has_begun = has_begun or is_moving
+            if is_moving or state == "Failed":
                 return False
             is_there = owner == node if node else owner != before.owner
             if has_begun and not is_there:
@@ -286,7 +290,15 @@ class Group(_Configured):
                             self._why())
             return is_there
 
-        self._wait(has_arrived, what, timeout)
+        self._wait(has_arrived, what, timeout, polled=_BETWEEN)
+
+    def _is_on_its_way(self, state: str, owner: str) -> bool:
+        """Returns whether a resource has yet to start, or the group has left that state since."""
+        if self.common["PersistentState"] and any(
+                r.common["PersistentState"] and r.state != "Online" for r in self.resources):
+            return True
+        now = self.info
+        return (now.state, now.owner) != (state, owner)
 
     def delete(self) -> None:
         """Deletes the group, which must be empty."""

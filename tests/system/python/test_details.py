@@ -361,6 +361,41 @@ class SeveralNodes(PacemakerTest):
         self.effects["pause"] = lambda _: 5023
         self.assertRaisesRegex(clusport.Error, "cannot pause node 'node1'.*5023", self.cluster.nodes["node1"].pause)
 
+    def test_a_slow_move_pauses_between_its_operations(self):
+        def report(state, node, wanted=True):
+            page = "Offline" if state == "PartialOnline" else state
+            self.report(groups=[group("web", state, node, wanted=wanted or state != "Offline")],
+                        resources=[resource("page", "web", page, node, wanted=wanted)])
+
+        def reach(*step):
+            """Returns when the move has judged the step, and waits again or has ended."""
+            report(*step)
+            until(lambda: (self.web.state, self.web.owner) == (step[0], f"node{step[1]}"))
+            calls = waits.call_count
+            until(lambda: waits.call_count > calls + 1 or move.done())
+
+        self.effects["move"] = lambda _: self.report_web("OfflinePending") or ERROR_IO_PENDING
+        pauses = ("PartialOnline", "1"), ("Offline", "1"), ("Offline", "2"), ("PartialOnline", "2")
+        for count, end, error in ((4, ("Online", "2"), None), (4, ("Failed", "2"), "failed"),
+                                  (2, ("Online", "1"), "has left it on node1"),
+                                  (2, ("Offline", "1", False), "has left it on node1"),
+                                  (1, ("PartialOnline", "1", False), "has left it on node1")):
+            report("Online", "1")
+            self.web.wait("Online", LIMIT)
+            spy = mock.patch.object(clusport.Watch, "next", autospec=True,
+                                    side_effect=clusport.Watch.next)
+            with concurrent.futures.ThreadPoolExecutor() as pool, spy as waits:
+                move = pool.submit(self.web.move, "node2", wait=True, timeout=LIMIT)
+                until(lambda: self.web.state == "Pending")
+                for pause in pauses[:count]:
+                    reach(*pause)
+                    self.assertFalse(move.done(), pause)
+                report(*end)
+                if error:
+                    self.assertRaisesRegex(clusport.Error, error, move.result)
+                else:
+                    move.result()
+
     def test_the_wait_for_a_slow_move_ends_with_the_move(self):
         self.effects["move"] = lambda _: self.report_web("OfflinePending") or ERROR_IO_PENDING
         for state, node, error in ("Online", "1", "has left it on node1"), ("Online", "2", None), ("Failed", "2", "failed"):
