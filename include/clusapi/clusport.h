@@ -430,6 +430,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
 /* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource that should be online
  * starts. The read-only property FailCounts has them, as strings "NODE=COUNT"; COUNT is a number or INFINITY.
  * On Pacemaker its group can then move back to a node that it prefers.
+ * ERROR_SHARING_VIOLATION: a disk that waits for the resource would be mounted on two nodes.
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource);
 

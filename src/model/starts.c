@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/starts.h"
 
+#include "model/colocation.h"
+#include "model/disk.h"
+
 const struct group *command_find_started_group(const struct model *m,
                                                const struct model_command *in)
 {
@@ -32,14 +35,29 @@ static int starts_add_earlier_groups(struct starts *s, const struct model *m, co
     return e;
 }
 
-/* Adds a resource that should run and does not. Accepts NULL. */
+/* Adds a resource that should run and does not. */
 static int starts_add_if_down(struct starts *s, const struct resource *r)
 {
-    if (!r || !r->want_online)
+    if (!r->want_online)
         return 0;
     if (r->o.state != RESOURCE_OFFLINE && r->o.state != RESOURCE_FAILED)
         return 0;
     return list_append_once(&s->resources, (void *)r);
+}
+
+/* Adds the disks that may start once Pacemaker has forgotten a failure in the group. A resource's
+ * dependents are all in its group. */
+static int starts_add_waiting_disks(struct starts *s, const struct model *m, const struct group *g)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    const struct group *root = colocation_find_root(m, g);
+    int e = 0;
+    for (const struct map_entry *i = map_first(all); i && e == 0; i = map_next(all, i)) {
+        const struct resource *r = i->value;
+        if (resource_is_mount(r) && colocation_find_root(m, r->group) == root)
+            e = starts_add_if_down(s, r);
+    }
+    return e;
 }
 
 /* Pacemaker forgets failures after a cleanup, a move, or a change of parameters. */
@@ -48,8 +66,14 @@ static int starts_add_retries(struct starts *s, const struct model *m,
 {
     const bool sets_parameters =
         in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE;
-    if (in->kind == COMMAND_CLEAN_UP_RESOURCE || sets_parameters)
-        return starts_add_if_down(s, model_resource(m, in->object_id));
+    const bool cleans_up = in->kind == COMMAND_CLEAN_UP_RESOURCE;
+    const struct resource *r =
+        cleans_up || sets_parameters ? model_resource(m, in->object_id) : NULL;
+    if (r) {
+        const int e = starts_add_if_down(s, r);
+        const bool has_failed = r->want_online && r->o.state == RESOURCE_FAILED;
+        return e == 0 && (cleans_up || has_failed) ? starts_add_waiting_disks(s, m, r->group) : e;
+    }
     const struct group *g = in->kind == COMMAND_MOVE_GROUP ? model_group(m, in->object_id) : NULL;
     int e = 0;
     for (size_t i = 0; g && i < g->resources.count && e == 0; i++)

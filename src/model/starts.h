@@ -18,7 +18,8 @@ const struct group *command_find_started_group(const struct model *m,
  * wanted. */
 bool command_lifts_hold(const struct model_command *in);
 /* Lists what the command brings online, with providers and earlier groups, or what it gives
- * another attempt. Returns 0 or -ENOMEM; the caller calls starts_fini() in both cases. */
+ * another attempt, with the disks that wait for that. Returns 0 or -ENOMEM; the caller calls
+ * starts_fini() in both cases. */
 int command_list_starts(const struct model *m, const struct model_command *in, struct starts *ret);
 void starts_fini(struct starts *s);
 

@@ -202,6 +202,23 @@ class Owners(Nodes):
         self.clusport("node1", "group", "online", "first", "--wait")
         self.wait(self.nodes, "state=online", "resource", "after")
 
+    def test_retry_of_a_failed_provider(self):
+        device = self.share_disk("lun")
+        self.own_group("san", "lun", "Physical Disk", f"Device={device}", "Directory=/run/lun")
+        self.clusport("node1", "resource", "create", "login", "--group", "san",
+                      "--type", "Generic Application", "CommandLine=/run/no-login")
+        self.clusport("node1", "resource", "depend", "lun", "login")
+        self.clusport("node1", "group", "online", "san")
+        self.wait(self.nodes, "state=failed", "resource", "login")
+        self.settle()
+        self.inside("node2", "mount", device, "/run/lun")
+        repair = "resource", "set", "login", "CommandLine=/bin/sleep infinity"
+        for line in ("resource", "cleanup", "login"), repair:
+            self.assertIn("node2 has mounted it outside", self.refused("node1", *line))
+        self.inside("node2", "umount", "/run/lun")
+        self.clusport("node1", *repair)  # this alone starts the disk
+        until(lambda: self.state("node1", "resource", "lun") == "Online", "the start")
+
     def test_mount_in_another_namespace_is_not_adopted(self):
         device = self.stopped_filesystem("boxed")
         self.inside("node1", "setsid", "-f", "unshare", "--mount", "sh", "-c",

@@ -125,16 +125,18 @@ static int apply_to_claims(const struct model *m, const struct model_command *in
         return 0;
     if (all->count == 0 && disk_claims_list(m, all) < 0)
         return -ENOMEM;
-    if (in->kind == COMMAND_SET_PRIVATE_PROPERTIES)
-        return claim_changed_device(m, in, &starts, all);
+    const struct resource *changed =
+        in->kind == COMMAND_SET_PRIVATE_PROPERTIES ? model_resource(m, in->object_id) : NULL;
     DISK_CLAIM_FOREACH (c, all) {
+        if (c->resource == changed) /* only its new device counts */
+            continue;
         if (list_contains(&edited, c->resource) && apply_edit_to_claim(m, in, c) < 0)
             return -ENOMEM;
         if (list_contains(&starts.resources, c->resource) && !c->is_of_directory)
             c->is_requested |= c->resource->o.state != RESOURCE_ONLINE || command_lifts_hold(in);
         c->may_mount |= c->is_requested || list_contains(&interrupted, c->resource);
     }
-    return 0;
+    return changed && resource_is_mount(changed) ? claim_changed_device(m, in, &starts, all) : 0;
 }
 
 static int list_claims_after(const struct model *m, const struct model_command *commands,
@@ -200,9 +202,11 @@ static bool is_adopted_by_probe(const struct disk_guard *g, const struct disk_cl
         return true;
     if (r->o.state != RESOURCE_FAILED || !has_fail_count_on(r, m->node))
         return false;
-    return g->commands->kind == COMMAND_CLEAN_UP_RESOURCE
-               ? !is_cleanup_with_node_down(g)
-               : command_find_started_group(request_model(g->request), g->commands) != NULL;
+    const struct model *model = request_model(g->request);
+    if (g->commands->kind != COMMAND_CLEAN_UP_RESOURCE)
+        return command_find_started_group(model, g->commands) != NULL;
+    /* The cleanup of another resource need not probe this one. */
+    return model_resource(model, g->commands->object_id) == r && !is_cleanup_with_node_down(g);
 }
 
 /* A device that is too busy to show its identity is taken for a shared one. */

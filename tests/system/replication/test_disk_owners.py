@@ -8,9 +8,11 @@ import json
 import os
 import shlex
 import shutil
+import signal
 import subprocess
 import uuid
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 from harness import BUILD, SOURCE, main, until
 from loops import hanging
@@ -38,6 +40,10 @@ def disk(name, device, on=None, of=None, owners="123", **parameters):
                     excluded=sorted(set("123") - set(owners)),
                     parameters={"device": device, "directory": f"/no/{name}", "fstype": "ext4",
                                 **parameters})
+
+
+def service(name, of, on=None):
+    return resource(name, of, "Online" if on else "Offline", on, wanted=bool(on), group_name=of)
 
 
 def failed(stopped):
@@ -113,16 +119,19 @@ class Owners(ClusterTest):
             self.assertEqual(result.returncode, 1, line)
             self.assertIn(reason, result.stderr, line)
 
-    def restart(self, name):
-        """Uses the API, because the command would wait for the result."""
+    def call(self, function, name, *arguments):
         os.environ["CLUSPORT_SOCKET"] = self.nodes[1].socket
         lib = library()
         cluster = lib.OpenCluster(None)
         handle = lib.OpenClusterResource(cluster, name)
-        code = lib.RestartClusterResource(ctypes.c_void_p(handle), 0)
+        code = getattr(lib, function)(ctypes.c_void_p(handle), *arguments)
         lib.CloseClusterResource(handle)
         lib.CloseCluster(cluster)
         return code
+
+    def restart(self, name):
+        """Uses the API, because the command would wait for the result."""
+        return self.call("RestartClusterResource", name, 0)
 
     def check(self):
         """Returns the exit code, and the beginnings of the warnings."""
@@ -164,6 +173,48 @@ class Owners(ClusterTest):
                      "resource cleanup c", "group move Gc --node node2",
                      "resource set c options=noatime")
         self.granted("group move Gb --node node2", "resource offline c")
+
+    def start_with_waiting_disk(self):
+        """The disk "data" is mounted by hand, and waits for "vol", which has failed."""
+        device = self.create()
+        self.mount(device)
+        self.start(failed(service("vol", "G")), service("mate", "G", "1"),
+                   {**disk("data", device, of="G"), "wanted": True, "depends": [guid("vol")]},
+                   failed(service("app", "Gi")),
+                   disk("idle", self.create(), of="Gi"),
+                   failed(service("web", "Gr")), disk("run", self.create(), "1", "Gr"),
+                   {**failed(service("fence", "Gf")), "agent": "stonith:fence_dummy"})
+
+    def test_retry_that_a_disk_waits_for(self):
+        self.start_with_waiting_disk()
+        self.granted("resource set mate fake=1", "resource set app fake=1")
+        self.refused("resource cleanup vol", "resource cleanup vol --dry-run",
+                     "resource cleanup mate", "resource set vol fake=1",
+                     reason="'data' cannot use its disk")
+        self.assertEqual(self.call("ClusportCleanUpResource", "vol"), SHARING_VIOLATION)
+
+    def test_other_cleanups_ask_no_node(self):
+        self.start_with_waiting_disk()
+        silent = self.nodes[2].process
+        silent.send_signal(signal.SIGSTOP)
+        self.addCleanup(silent.send_signal, signal.SIGCONT)
+        # A request that asks the silent node waits longer than this.
+        with mock.patch.dict(os.environ, CLUSPORT_CALL_TIMEOUT="9"):
+            for name in "fence", "app", "web", "run":
+                self.assertEqual(self.call("ClusportCleanUpResource", name), 0, name)
+
+    def test_cleanup_beside_a_silent_node(self):
+        shared = self.create()
+        self.start(disk("a", shared, "1"), failed(service("vol", "Gb")),
+                   {**disk("b", shared), "wanted": True}, failed(service("app", "Gown")),
+                   {**disk("own", self.create()), "wanted": True})
+        silent = self.nodes[2].process
+        silent.send_signal(signal.SIGSTOP)
+        self.addCleanup(silent.send_signal, signal.SIGCONT)
+        with ThreadPoolExecutor() as threads:
+            refusal = threads.submit(self.refused, "resource cleanup vol")
+            self.assertEqual(self.call("ClusportCleanUpResource", "app"), 0)
+            refusal.result()
 
     def test_mount_by_hand(self):
         free, read, gfs, filled = (self.create() for _ in range(4))
