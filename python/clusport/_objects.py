@@ -258,8 +258,9 @@ class Group(_Configured):
         """Moves the group to that node, or to one of the cluster's choice. Online resources come online there.
 
         The call waits up to a minute (CLUSPORT_CALL_TIMEOUT), whatever `timeout` is. A slower move continues after it has
-        returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails or is
-        overtaken, or Timeout. While a resource should be online and has not failed, the wait for it continues."""
+        returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails, or Timeout.
+        An overtaken move raises Error too. The wait continues while a resource should be online and
+        has not failed."""
         began, before = time.monotonic(), self.info
         target = Node(self._cluster, node) if node else None
         with self._opened() as handle:
@@ -280,7 +281,8 @@ class Group(_Configured):
 
         def has_arrived(state: str, owner: str) -> bool:
             nonlocal has_begun
-            is_moving = state == "Pending" or (state in _BETWEEN and self._is_on_its_way(state, owner))
+            is_paused = state in _BETWEEN and self._is_on_its_way(state, owner)
+            is_moving = is_paused or state == "Pending"
             has_begun = has_begun or is_moving
             if is_moving or state == "Failed":
                 return False
