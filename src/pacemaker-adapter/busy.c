@@ -38,7 +38,7 @@ static void add_waiting_groups(const struct scope *s, GHashTable *worked_on, GHa
     for (const struct cib_group *g = groups; g < end; g++) {
         if (g->condition == CIB_ONLINE || !(g->wanted || g->awaits_instances))
             continue;
-        if (g_hash_table_contains(roots, g->id) || scope_find_tie(s, g->id, all, roots).group)
+        if (g_hash_table_contains(roots, g->id) || scope_find_tie(s, NULL, g->id, all, roots).group)
             g_hash_table_add(set, (char *)g->id);
     }
 }

@@ -80,12 +80,12 @@ static bool was_disturbed_before(const struct recollection *past, const char *gr
            (!other->is_over || other->ended_ms >= d->began_ms);
 }
 
-static json_t *explain_by_tie(const struct comparison *c, const char *group, GHashTable *affected,
-                              GHashTable *roots)
+static json_t *explain_by_tie(const struct comparison *c, const struct replay *v, const char *group,
+                              GHashTable *affected, GHashTable *roots)
 {
     /* A new constraint exists only afterwards, and a failed guest node only before. */
-    struct tie tie = scope_find_tie(c->after, group, affected, roots);
-    tie = tie.group ? tie : scope_find_tie(c->before, group, affected, roots);
+    struct tie tie = scope_find_tie(c->after, v, group, affected, roots);
+    tie = tie.group ? tie : scope_find_tie(c->before, v, group, affected, roots);
     if (!tie.group)
         return NULL;
     const char *name = conclusion_find_group_name(c->after, tie.group);
@@ -96,32 +96,44 @@ static json_t *explain_by_tie(const struct comparison *c, const char *group, GHa
     return complete_dependency(c, answer, tie);
 }
 
-/* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
- * doubt which one it is. */
-static json_t *explain_by_rival(const struct comparison *c, const struct replay *v,
-                                const char *group, GHashTable *roots)
+/* Returns the only one of `candidates` that is placed anew and competes with the group, or NULL. */
+static const char *find_sole_rival(const struct scope *s, const char *group, GHashTable *candidates,
+                                   GHashTable *placed)
 {
-    const bool needs_capacity = scope_needs_capacity(c->after, group);
-    g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
-    g_autoptr(GList) groups = g_hash_table_get_keys(roots);
+    const bool needs_capacity = scope_needs_capacity(s, group);
+    g_autoptr(GList) groups = g_hash_table_get_keys(candidates);
     const char *rival = NULL;
-    for (guint i = 0; i < c->findings->len; i++)
-        if (evidence_may_concern(c->findings->pdata[i], group))
-            return NULL;
     for (const GList *g = groups; g; g = g->next) {
-        if (!g_hash_table_contains(placed, g->data) ||
-            (needs_capacity && !scope_needs_capacity(c->after, g->data)))
+        if (!g_hash_table_contains(placed, g->data) || strcmp(g->data, group) == 0 ||
+            (needs_capacity && !scope_needs_capacity(s, g->data)))
             continue;
         if (rival)
             return NULL;
         rival = g->data;
     }
-    if (!rival)
+    return rival;
+}
+
+/* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
+ * doubt which one it is. */
+static json_t *explain_by_rival(const struct comparison *c, const struct replay *v,
+                                const char *group, GHashTable *affected, GHashTable *roots)
+{
+    const bool needs_capacity = scope_needs_capacity(c->after, group);
+    g_autoptr(GHashTable) placed = list_affected_groups(c->after, v, TIMELINE_START);
+    for (guint i = 0; i < c->findings->len; i++)
+        if (evidence_may_concern(c->findings->pdata[i], group))
+            return NULL;
+    const char *rival = find_sole_rival(c->after, group, roots, placed), *root = rival;
+    /* The rival may only follow what the cause has struck, such as its storage. */
+    if (!rival && needs_capacity && (rival = find_sole_rival(c->after, group, placed, placed)))
+        root = scope_find_tie(c->after, v, rival, affected, roots).root;
+    if (!root)
         return NULL;
     json_t *answer = cause_answer_create(CAUSE_DEPENDENCY, "gave way to %s%s",
                                          conclusion_find_group_name(c->after, rival),
                                          needs_capacity ? " for lack of capacity" : "");
-    return complete_dependency(c, answer, (struct tie){.group = rival, .root = rival});
+    return complete_dependency(c, answer, (struct tie){.group = rival, .root = root});
 }
 
 json_t *dependency_explain(const struct comparison *c, const struct replay *v,
@@ -146,9 +158,10 @@ json_t *dependency_explain(const struct comparison *c, const struct replay *v,
         if (is_root && strcmp(g->data, d->group) != 0)
             g_hash_table_add(roots, g->data);
     }
-    json_t *answer = explain_by_tie(c, d->group, affected, roots);
-    return answer || !first || is_return || !has_stop ? answer
-                                                      : explain_by_rival(c, v, d->group, roots);
+    json_t *answer = explain_by_tie(c, v, d->group, affected, roots);
+    return answer || !first || is_return || !has_stop
+               ? answer
+               : explain_by_rival(c, v, d->group, affected, roots);
 }
 
 json_t *dependency_explain_by_changed_group(const struct comparison *c, const char *group)
@@ -161,7 +174,7 @@ json_t *dependency_explain_by_changed_group(const struct comparison *c, const ch
         if (evidence_find_direct(c, s->groups[i].id))
             g_hash_table_add(changed, (char *)s->groups[i].id);
     }
-    return explain_by_tie(c, group, all, changed);
+    return explain_by_tie(c, NULL, group, all, changed);
 }
 
 /* ---- deaths that a cleanup reveals ---- */
@@ -197,7 +210,7 @@ json_t *dependency_explain_by_death(const struct recollection *past, struct inqu
             continue;
         g_autoptr(GHashTable) affected =
             list_affected_groups(c->after, v, TIMELINE_STOP | TIMELINE_START);
-        json_t *answer = explain_by_tie(c, group, affected, death->groups);
+        json_t *answer = explain_by_tie(c, NULL, group, affected, death->groups);
         if (answer)
             return answer;
     }

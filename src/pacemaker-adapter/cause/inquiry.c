@@ -199,7 +199,7 @@ static struct inquiry_result conclude_with_dependents(const struct comparison *c
     json_auto_t *ids = json_must(json_array());
     g_hash_table_add(failed, (char *)group);
     for (const GList *g = groups; g; g = g->next)
-        if (scope_find_tie(c->after, g->data, disturbed, failed).group)
+        if (scope_find_tie(c->after, NULL, g->data, disturbed, failed).group)
             json_array_append_new(
                 ids, json_string(disturbances_find_group_id(c->past->disturbances, g->data)));
     if (json_array_size(ids) > 0)

@@ -191,9 +191,50 @@ void scope_add_located(const struct scope *s, GHashTable *set)
 /* ---- ties ---- */
 
 struct tie_search {
+    const struct scope *scope;
+    const struct replay *replay; /* may be NULL */
     GHashTable *affected, *seen;
     GArray *chains; /* of struct tie, the shortest first */
 };
+
+static bool has_planned_stop(const struct replay *v, const struct cib_resource *r)
+{
+    g_autofree char *id = g_strndup(r->id, strcspn(r->id, ":"));
+    return r->owner && replay_has_stop_on(v, id, r->owner->name);
+}
+
+/* An unpromoted instance does not count, because its neighbors may need the primary elsewhere. */
+static bool stops_only_elsewhere(const struct tie_search *search, const char *clone,
+                                 const struct cib_node *host)
+{
+    bool serves = false, stops = false;
+    SCOPE_FOREACH_RESOURCE (r, search->scope) {
+        if (!r->is_instance || r->part != CIB_PART_RESOURCE || strcmp(r->group, clone) != 0)
+            continue;
+        const bool has_stop = has_planned_stop(search->replay, r);
+        if (r->owner == host &&
+            (has_stop || r->condition != CIB_ONLINE || r->role == CIB_UNPROMOTED))
+            return false;
+        serves |= r->owner == host;
+        stops |= has_stop;
+    }
+    return serves && stops;
+}
+
+/* A plain resource needs only the instance on its own node. Another clone may need all of them. */
+static bool is_spared_by_clone(const struct tie_search *search, const char *group,
+                               const char *clone)
+{
+    bool is_spared = false;
+    SCOPE_FOREACH_RESOURCE (r, search->scope) {
+        if (!r->owner || r->role == CIB_STOPPED || strcmp(r->group, group) != 0)
+            continue;
+        if (r->is_instance || !stops_only_elsewhere(search, clone, r->owner))
+            return false;
+        is_spared = true;
+    }
+    return is_spared;
+}
 
 static void extend_chain(struct tie_search *search, struct tie chain, GHashTable *next,
                          const char *constraint)
@@ -201,8 +242,10 @@ static void extend_chain(struct tie_search *search, struct tie chain, GHashTable
     g_autoptr(GList) groups = g_hash_table_get_keys(next);
     for (const GList *g = groups; g; g = g->next) {
         if (!g_hash_table_contains(search->affected, g->data) ||
-            !g_hash_table_add(search->seen, g->data))
+            g_hash_table_contains(search->seen, g->data) ||
+            (search->replay && is_spared_by_clone(search, chain.root, g->data)))
             continue;
+        g_hash_table_add(search->seen, g->data);
         const struct tie longer = {.group = chain.group ? chain.group : g->data,
                                    .constraint = chain.group ? chain.constraint : constraint,
                                    .root = g->data};
@@ -243,12 +286,12 @@ static void extend_by_guest_nodes(const struct scope *s, struct tie_search *sear
     extend_chain(search, chain, hosts, NULL);
 }
 
-struct tie scope_find_tie(const struct scope *s, const char *group, GHashTable *affected,
-                          GHashTable *roots)
+struct tie scope_find_tie(const struct scope *s, const struct replay *v, const char *group,
+                          GHashTable *affected, GHashTable *roots)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GArray) chains = g_array_new(FALSE, FALSE, sizeof(struct tie));
-    struct tie_search search = {affected, seen, chains};
+    struct tie_search search = {s, v, affected, seen, chains};
     const struct tie start = {.root = group};
     g_hash_table_add(seen, (char *)group);
     g_array_append_val(chains, start);

@@ -46,9 +46,10 @@ struct tie {
     const char *root;       /* the last group of the chain */
 };
 
-/* Returns the shortest chain from a group to one of `roots` that leads only through the groups in `affected`. */
-struct tie scope_find_tie(const struct scope *s, const char *group, GHashTable *affected,
-                          GHashTable *roots);
+/* Returns the shortest chain from a group to one of `roots` that leads only through the groups in `affected`.
+ * With a replay, which may be NULL, no link leads to a clone that stops only on other nodes. */
+struct tie scope_find_tie(const struct scope *s, const struct replay *v, const char *group,
+                          GHashTable *affected, GHashTable *roots);
 /* Returns whether the scheduler considers capacity, and the group needs some. */
 bool scope_needs_capacity(const struct scope *s, const char *group);
 
