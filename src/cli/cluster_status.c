@@ -330,8 +330,13 @@ static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecas
                 *causes = read_first_causes(cluster, json_object_get(history, "incidents")),
                 *properties = is_hurt || has_note ? read_status_properties(cluster) : NULL;
     date_by_superseded(cluster, json_object_get(history, "incidents"));
-    const struct problem_facts facts = {status, forecast,   history,
-                                        causes, properties, read_ns / NS_PER_MS};
+    const struct problem_facts facts = {status,
+                                        forecast,
+                                        history,
+                                        causes,
+                                        properties,
+                                        read_ns / NS_PER_MS,
+                                        reconstruction() != NULL};
     json_put(status, "problems", problems_derive(&facts));
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/problems/roots.h"
 
+#include "base/quote.h"
+
 /* This file adds each group that is down, degraded or at risk to the problem of its root. */
 
 static void add_affected_group(struct problem *p, const struct view_group *g, enum effect effect,
@@ -199,7 +201,13 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
     /* The cluster takes no request now, and the reason for that has its own advice. */
     if (v->staleness != STALE_NO && v->staleness != STALE_COROSYNC_WAITS)
         return;
-    if (d->group->is_blocked && d->is_stuck) {
+    /* A fence device has neither a forecast nor incidents, which advise the other groups. */
+    if (d->is_fence_device && d->failed && d->failed->state == STATE_FAILED && !v->is_from_files) {
+        char *cleanup =
+            formatted_text("clusport resource cleanup %s", shell_escaped_name(d->failed->name));
+        problem_add_line(p, &p->advice, REPAIR_BEFORE_CLEANUP);
+        problem_add_line(p, &p->advice, view_keep(v, cleanup));
+    } else if (d->group->is_blocked && d->is_stuck) {
         advise_starting_nodes(v, p, d->group);
         add_forecast_reasons(v, p, d->group, &p->why);
     } else if (i && d->origin && i->id == d->origin->id && d->root.type == ROOT_GROUP) {

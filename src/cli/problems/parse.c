@@ -378,6 +378,7 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .has_health = json_object_get(f->forecast, "health"),
         .has_properties = json_object_size(f->properties) > 0,
         .is_in_maintenance = json_is_set(f->status, "maintenance"),
+        .is_from_files = f->is_from_files,
         .down_node = "",
         .strings = or_exit(json_array()),
     };

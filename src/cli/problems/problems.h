@@ -25,6 +25,7 @@ struct problem_facts {
     const json_t *causes;  /* for the name of a group, the incident that has caused its open one */
     const json_t *properties; /* PersistentState and StatusInformation, by the objects' ids */
     int64_t now_ms;
+    bool is_from_files; /* clusport would act on another cluster, so no advice may run it */
 };
 
 json_t *problems_derive(const struct problem_facts *facts);

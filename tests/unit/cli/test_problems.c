@@ -36,8 +36,13 @@ static json_t *derive_sketch(const char *sketch)
         *quote = '"';
     json_auto_t *all = json_loads(text, 0, NULL);
     assert_non_null(all);
-    struct problem_facts facts = {
-        all, all, all, json_object_get(all, "causes"), json_object_get(all, "properties"), 0};
+    struct problem_facts facts = {all,
+                                  all,
+                                  all,
+                                  json_object_get(all, "causes"),
+                                  json_object_get(all, "properties"),
+                                  0,
+                                  json_is_set(all, "from_files")};
     assert_true(parse_json_time("2026-01-01T00:01:00.000Z", &facts.now_ms));
     return problems_derive(&facts);
 }
@@ -386,6 +391,23 @@ static void test_a_later_failure_that_is_over_is_no_cause(_unused_ void **state)
     expect_field(LATER_FAILURE("Online"), "cause", "r: start failed");
 }
 
+#define FAILED_DEVICE                                                                              \
+    "'resources':[{'name':'ipmi','group':'ipmi','type':'stonith:x','state':'Failed',"              \
+    "'owner':'n2'}],'groups':[{'name':'ipmi','state':'Failed','health':'down'}]"
+
+static void test_a_failed_fence_device_gets_its_cleanup(_unused_ void **state)
+{
+    expect_field(NODES("Up", "Up") FAILED_DEVICE, "key", "group:ipmi");
+    expect_field(NODES("Up", "Up") FAILED_DEVICE, "advice",
+                 "Repair the cause of the failure before the cleanup.\n"
+                 "clusport resource cleanup ipmi");
+    expect_field("'from_files':true," NODES("Up", "Up") FAILED_DEVICE, "advice", "");
+    /* A cleanup does not reach a node that is down. */
+    json_auto_t *problems = derive_sketch(NODES("Down", "Up") FAILED_DEVICE);
+    assert_int_equal(json_array_size(problems), 1);
+    assert_null(strstr(json_text_field(json_array_get(problems, 0), "advice"), "cleanup"));
+}
+
 #define BARRED(remedy)                                                                             \
     NODES("Up", "Up")                                                                              \
     "'conditions':[{'kind':'barred','subject':'r','node':'n1','group':'db','text':'r is "          \
@@ -517,6 +539,7 @@ int main(void)
         cmocka_unit_test(test_fields_prevail_over_phrases),
         cmocka_unit_test(test_an_older_failure_is_no_cause),
         cmocka_unit_test(test_a_later_failure_that_is_over_is_no_cause),
+        cmocka_unit_test(test_a_failed_fence_device_gets_its_cleanup),
         cmocka_unit_test(test_a_barred_node_is_told_once),
         cmocka_unit_test(test_a_missing_node_comes_first),
         cmocka_unit_test(test_unknown_is_not_well),
