@@ -44,7 +44,7 @@ struct forecast_entry {
 struct assessment {
     const struct risk_question *q;
     struct risk_view view;
-    const struct risk_group *groups;
+    struct risk_group *groups;
     size_t group_count;
     struct forecast_entry *entries; /* one for each group */
     json_t *warnings;
@@ -443,15 +443,19 @@ static void add_down_entry(const struct assessment *a, const struct risk_group *
 static bool assess_missing(const struct assessment *a, const xmlNode *base)
 {
     struct risk_view settled = {0};
+    g_autoptr(GArray) later = NULL;
     bool is_known = true;
-    GROUPS_FOREACH (g, a) {
+    for (size_t i = 0; i < a->group_count; i++) {
+        struct risk_group *g = &a->groups[i];
         if (g->missing->len > 0 && !settled.cib) {
             settled = begin_simulation(a, base);
             is_known = follow_transitions(a, &settled, NULL);
         }
         const struct obstacle_need *stuck =
             is_known ? risk_group_find_stuck(g, &a->view, settled.state) : NULL;
-        if (stuck)
+        if (stuck && !later)
+            later = risk_groups_find(&settled);
+        if (stuck && !risk_group_adopt_design(g, later))
             add_down_entry(a, g, stuck);
     }
     end_simulation(&settled);

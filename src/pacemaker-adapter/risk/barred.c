@@ -25,12 +25,14 @@ static const xmlNode *find_failure_record(const xmlNode *history)
 static char *describe_failure_record(const xmlNode *op, const struct cib_node *n)
 {
     const char *reason = cib_attribute(op, "exit-reason");
-    return text_of_failure(
-        &(struct cib_resource){.failed_operation = cib_attribute(op, "operation"),
-                               .failed_reason = reason ? reason : "",
-                               .failed_result = (int)cib_number(cib_attribute(op, "rc-code"), 0),
-                               .failed_status = (int)cib_number(cib_attribute(op, "op-status"), 0),
-                               .failed_node = n});
+    const struct cib_resource failed = {
+        .failed_operation = cib_attribute(op, "operation"),
+        .failed_reason = reason ? reason : "",
+        .failed_result = (int)cib_number(cib_attribute(op, "rc-code"), 0),
+        .failed_status = (int)cib_number(cib_attribute(op, "op-status"), 0),
+        .failed_node = n};
+    /* Immediate recovery reports a real crash with the same record as a test does. */
+    return failure_is_simulated(&failed) ? g_strdup("") : text_of_failure(&failed);
 }
 
 /* Returns the resource, if it exists, and then its partners. */

@@ -18,11 +18,12 @@ static const xmlNode *find_simulated_primitive(const struct risk_view *after,
     return r->xml ? cib_find_primitive(resources, cib_attribute(r->xml, "id")) : NULL;
 }
 
+/* A node of NULL stands for any. */
 static bool has_instance_on(const struct cluster_state *s, const struct cib_resource *like,
                             const struct cib_node *n)
 {
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
-        if (r->xml == like->xml && r->owner == n && r->role != CIB_STOPPED)
+        if (r->xml == like->xml && (!n || r->owner == n) && r->role != CIB_STOPPED)
             return true;
     return false;
 }
@@ -265,7 +266,9 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     if (!has_other_node)
         reason_add(reasons, (struct risk_reason){.kind = "down"}, "there is no other node");
     NEEDS_FOREACH (need, needs) {
-        const bool is_open = json_array_size(reasons) == 0 && need->resource.role == CIB_STOPPED;
+        /* A need for a clone has no role, even while the clone runs. */
+        const bool is_open =
+            json_array_size(reasons) == 0 && !has_instance_on(s, &need->resource, NULL);
         _cleanup_free_ char *text =
             is_open ? obstacle_explain(s, after->cib, &need->resource) : NULL;
         if (text)

@@ -99,6 +99,23 @@ const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
     return NULL;
 }
 
+/* Dependents stop first, so what was disabled can still run while they are missing. */
+bool risk_group_adopt_design(struct risk_group *g, const GArray *settled)
+{
+    for (guint i = 0; i < settled->len; i++) {
+        const struct risk_group *later = &g_array_index(settled, struct risk_group, i);
+        if (strcmp(later->group->id, g->group->id) != 0 || later->missing->len > 0 ||
+            !(later->is_stopped_by_design || later->is_unpromoted_by_design))
+            continue;
+        g->is_stopped_by_design = later->is_stopped_by_design;
+        NEEDS_FOREACH (need, g->missing) {
+            g->is_unpromoted_by_design |= need->is_promoted;
+        }
+        return true;
+    }
+    return false;
+}
+
 /* Says what a node is to the missing resources of a group. A later value prevails. */
 enum node_fitness { FITNESS_SOUND, FITNESS_FAULTY, FITNESS_EXCLUDED };
 

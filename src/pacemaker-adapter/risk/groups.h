@@ -37,6 +37,9 @@ const struct cib_resource *risk_group_find_lost(const struct risk_group *g,
 const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
                                                   const struct risk_view *now,
                                                   const struct cluster_state *settled);
+/* Returns whether the design keeps the group from running once Pacemaker has done all that it
+ * plans, and then records that in `g`. `settled` has the groups of that state. */
+bool risk_group_adopt_design(struct risk_group *g, const GArray *settled);
 /* Returns a drained node on which all that is missing could run, or NULL. It is also NULL if a
  * failure or the loss of a node may be what keeps the group stopped. */
 const struct cib_node *risk_group_find_drained_node(const struct risk_group *g,

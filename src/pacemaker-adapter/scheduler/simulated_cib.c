@@ -245,12 +245,11 @@ void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const 
 
 /* ---- attributes ---- */
 
-void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const char *name,
-                                 const char *value)
+static void set_transient_attribute(xmlNode *state, const char *node_id, const char *name,
+                                    const char *value)
 {
     static unsigned count; /* makes the ids unique */
-    xmlNode *sets = ensure_simulated_element(find_simulated_state(copy, n->id, n->name),
-                                             "transient_attributes", NULL);
+    xmlNode *sets = ensure_simulated_element(state, "transient_attributes", NULL);
     CIB_FOREACH (set, sets, "instance_attributes") {
         CIB_FOREACH (pair, set, "nvpair") {
             if (!cib_has(pair, "name", name))
@@ -263,9 +262,15 @@ void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const c
     g_autofree char *pair_id = g_strdup_printf(OWN_ID "-%u", ++count);
     xmlNode *pair = add_simulated_element(
         add_simulated_element(sets, "instance_attributes", set_id), "nvpair", pair_id);
-    set_simulated_attribute(sets, "id", n->id);
+    set_simulated_attribute(sets, "id", node_id);
     set_simulated_attribute(pair, "name", name);
     set_simulated_attribute(pair, "value", value);
+}
+
+void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const char *name,
+                                 const char *value)
+{
+    set_transient_attribute(find_simulated_state(copy, n->id, n->name), n->id, name, value);
 }
 
 /* ---- transitions ---- */
@@ -355,7 +360,8 @@ static int record_simulated_action(xmlNode *state, const struct transition_actio
     case ACTION_FENCE:
         record_simulated_fencing(state);
         return 1;
-    case ACTION_UNFENCE: /* the next transition repeats it, which changes no placement */
+    case ACTION_UNFENCE: /* a repetition would restart all that has started on the node */
+        set_transient_attribute(state, a->node_id, "#node-unfenced", "1");
         break;
     case ACTION_DEMOTE:
         record_simulated_operation(state, a, "demote", now);

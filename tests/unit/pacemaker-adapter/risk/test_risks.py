@@ -42,6 +42,7 @@ DATABASE = (f"resources(clone(all promotable=true primitive(db {STATEFUL})) ip) 
             "constraints(rsc_colocation(c rsc=ip with-rsc=all with-rsc-role=Promoted score=INFINITY)) ")
 REPLICAS = f"db@1,2,3(probe=7 start=0 {STATEFUL}) "
 PAUSED_3 = "db@3() permanent(3 standby=on) "
+NO_PARAMETERS = "f2317cad3d54cec5d7d7aa7d0bf35cf8"  # their digest; any other restarts the resource
 WITNESS_3 = "db@3() constraints(location(no3 all node3)) "
 
 
@@ -142,6 +143,13 @@ class Risks(unittest.TestCase):
         ]:
             with self.subTest(sketch):
                 self.assertEqual(reasons({"reasons": assess(sketch).get("notes", [])}), expected)
+
+    def test_a_barred_node_calls_no_crash_simulated(self):
+        """Immediate recovery leaves the same record as crm_resource --fail."""
+        notes = assess("resources(primitive(app migration-threshold=3)) app@1(runs) transient(2 fail-count-app#asyncmon_0=3) "
+                       "app@2(asyncmon=1,id=app_last_failure_0 stop=0) "
+                       """set("lrm_rsc_op[@operation='asyncmon']" exit-reason="Simulated failure")""")["notes"]
+        self.assertEqual([each["text"] for each in notes], ["app failed 3 times, and is barred from this node"])
 
     def test_each_obstacle_of_a_node_is_named(self):
         self.check([
@@ -322,6 +330,21 @@ class Risks(unittest.TestCase):
     def test_unfencing_is_no_fencing(self):
         self.check([(FENCED + device(meta="provides=unfencing"), "node2")])
 
+    def test_a_node_is_unfenced_only_once(self):
+        """A second unfencing would restart the clone, and that waits in a circle with the stop of ip."""
+        self.outcomes([(TWO + "options(stonith-enabled=true) " + device(meta="provides=unfencing") +
+                        f"resources(clone(all app) ip) app,ip@1(start=0,op-digest={NO_PARAMETERS}) transient(1 #node-unfenced=1) "
+                        "constraints(rsc_colocation(c rsc=ip with-rsc=all score=INFINITY) location(home ip node1 score=100) "
+                        "rsc_order(o first=all then=ip then-action=stop kind=Optional symmetrical=false))", {"all": "moves", "ip": "moves"})])
+
+    def test_a_stuck_first_transition_counts(self):
+        """The move of db waits for a stop that never comes, and app waits for db."""
+        sketch = (FENCED + device(meta="provides=unfencing") + "transient(1,3 #node-unfenced=1) "
+                  "resources(group(web db primitive(late is-managed=%s))) db,late@1(runs) permanent(1 standby=on) "
+                  "constraints(rsc_order(o first=db then=app)) app@1()")
+        self.assertEqual(forecast(sketch % "false")["app"]["outcome"], "down")
+        self.assertNotIn("app", forecast(sketch % "true"))
+
     def test_a_history_with_only_a_pending_start(self):
         self.check([(APP + ONLY_2 + "resources(slow) slow@2(start=p)", "node2")])
 
@@ -441,6 +464,29 @@ class Risks(unittest.TestCase):
         for sketch, count in (("resources(app) " + ticket, 1), ("resources(group(web ip app)) ip@1(runs) " + ticket, 1), ("resources(app)", 0),
                               (APP, 0), ("resources(group(web ip app)) transient(1,2,3 fail-count-ip#start_0=INFINITY) " + ticket, 0)):
             self.assertEqual(len(assess(sketch)["stopped_by_design"]), count, sketch)
+
+    def test_a_disabled_dependency_excuses_a_stop_while_it_still_runs(self):
+        order, colocation = "rsc_order(o first=all then=app)", "rsc_colocation(c rsc=app with-rsc=all score=INFINITY)"
+        disabled = "resources(clone(all target-role=Stopped disk) app) disk@1,2,3(runs) "
+        for more in (f"constraints({order})", f"constraints({colocation})", f"constraints({order} {colocation})",
+                     "resources(db) db@1(runs) constraints(rsc_order(o first=all then=db) rsc_order(p first=db then=app))"):
+            with self.subTest(more):
+                answer = assess(disabled + more)
+                self.assertNotIn("app", [group["name"] for group in answer["groups"]])
+                self.assertEqual(len(answer["stopped_by_design"]), 1)
+        # This db keeps running, so the failures are all that stops app.
+        self.assertEqual(forecast(disabled + f"resources(db) db@1(start=0,op-digest={NO_PARAMETERS}) "
+                                  "transient(1,2,3 fail-count-app#start_0=INFINITY) constraints("
+                                  "location(home db node1 score=100) rsc_order(o first=all then=db symmetrical=false) "
+                                  "rsc_order(p first=db then=app))")["app"]["outcome"], "down")
+
+    def test_a_clone_that_runs_lacks_no_capacity(self):
+        """Orders in a circle keep app stopped, which no obstacle explains."""
+        group = forecast("resources(clone(all disk) app ip) disk@1,2,3(runs) constraints(rsc_colocation(c rsc=app with-rsc=all score=INFINITY) "
+                         "rsc_order(o first=ip then=app first-action=stop then-action=start) rsc_order(p first=app then=ip then-action=stop) "
+                         "location(no ip node1)) ip@1(runs)")["app"]
+        self.assertEqual(group["outcome"], "down")
+        self.assertNotIn("clone-node-max", str(reasons(group)))
 
     def test_a_group_that_only_waits_for_its_drained_node(self):
         two = "resources(app) " + ONLY_2
