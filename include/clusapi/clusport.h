@@ -298,6 +298,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * clusport-status(1) describes. A service of release 1.0 does not report it. A group with SingleNode
  * whose node is drained is stopped by design, and its entry names that node in "waits_for_node".
  * "actual_state" is there if the group is Pending only for a request, or only partly Failed.
+ * "migrating" is there, and true, if the group serves while a resource migrates live.
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
  *                   Otherwise the nodes get 3 more seconds to check files, SBD devices and clocks, which may add warnings of the
  *                   kinds "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock"

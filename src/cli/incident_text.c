@@ -30,9 +30,12 @@ char *incident_when(const json_t *incident)
 
 void incident_note_health(json_t *incident, const json_t *health_by_id)
 {
-    const char *health = json_text_field(health_by_id, json_text_field(incident, "group_id"));
-    if (json_is_null(json_object_get(incident, "ended")) && strcmp(health, "degraded") == 0)
+    const json_t *group = json_object_get(health_by_id, json_text_field(incident, "group_id"));
+    if (!json_is_null(json_object_get(incident, "ended")))
+        return;
+    if (json_has_text(group, "health", "degraded"))
         json_object_set_new(incident, "is_serving", json_true());
+    json_object_set(incident, "is_migrating", json_object_get(group, "migrating"));
 }
 
 bool incident_is_serving(const json_t *incident)
@@ -45,6 +48,8 @@ static char *describe_outcome(const json_t *incident)
     const char *outcome = json_text_field(incident, "outcome");
     const char *from = json_text_field(incident, "from"), *to = json_text_field(incident, "to");
     const bool has_two_nodes = *from && *to && strcmp(from, to) != 0;
+    if (json_is_set(incident, "is_migrating"))
+        return or_exit(strdup("migrating"));
     if (strcmp(outcome, "ongoing") == 0)
         return or_exit(strdup(incident_is_serving(incident) ? "DEGRADED" : "ONGOING"));
     if (strcmp(outcome, "moved") == 0 && has_two_nodes)
@@ -110,6 +115,10 @@ char *incident_length(const json_t *incident, bool is_last_known)
     const bool may_be_down = incident_max_downtime_ms(incident) >= duration_ms &&
                              json_number_field(incident, "downtime_ms") == 0 &&
                              json_has_text(incident, "cause", "resource-failed");
+    if (json_is_set(incident, "is_migrating"))
+        return json_number_field(incident, "downtime_ms") > 0
+                   ? formatted_text("migrating live after %s of downtime", downtime)
+                   : formatted_text("migrating live for %s%s", duration, until);
     if (incident_is_serving(incident) && was_down && !may_be_down)
         return formatted_text("serving again after %s of downtime", downtime);
     if (!was_down && (incident_is_serving(incident) || duration_ms > 0))

@@ -149,7 +149,8 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
     }
     if (status != 0)
         cib_edit_refuse(&p->edit, is_certain ? ERR_GEN_FAILURE : ERR_RPC_S_CALL_FAILED,
-                        "%s failed: %s", p->evicts ? "pcs" : "crm_resource", error);
+                        "%s failed: %s",
+                        json_string_value(json_array_get(json_array_get(p->tools, 0), 0)), error);
     json_array_remove(p->tools, 0);
     end_running_step(s, status == 0 ? STEP_DONE : STEP_FAILED, warnings);
 }

@@ -39,6 +39,26 @@ class Requests(Nodes):
         self.inside(self.place("db"), "rm", "/run/Dummy-db.state")
         self.first("node1", "resource/db", "blocked")
 
+    def test_a_cleanup_does_not_restart_what_has_migrated(self):
+        calls = Path(FOLDER, "guest-calls")
+        os.mkdir(f"{FOLDER}/agents/guest")
+        write_script(f"{FOLDER}/agents/guest/Dummy", 'echo "$1" >>/run/lab/guest-calls\n'
+                     'exec /usr/lib/ocf/resource.d/pacemaker/Dummy "$@"')
+        self.create(primitive("vm", "ocf:guest:Dummy", meta={"allow-migrate": "true"}), "primitive")
+        self.wait(self.nodes, "state=online", "group", "vm")
+        for migrations in 1, 2:  # after two, each node is a source and a target
+            for _ in range(migrations):
+                target = self.others(self.place("vm"))[0]
+                self.clusport("node1", "group", "move", "vm", target, "--wait")
+            self.assertIn("migrate_from", calls.read_text().split())
+            self.settle()
+            self.clusport("node1", "resource", "fail", "vm")
+            self.assertEqual(self.place("vm"), target)
+            calls.write_text("")
+            self.clusport("node1", "resource", "cleanup", "vm", "--safe")
+            self.assertEqual(self.place("vm"), target)
+            self.assertEqual(set(calls.read_text().split()) - {"meta-data"}, {"monitor"})
+
     def test_values_come_back_or_are_refused(self):
         self.dummy("texts")
         self.assertTrue(self.is_set("texts", "--unchecked", "Admin User=x"))

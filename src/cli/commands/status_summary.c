@@ -16,18 +16,31 @@
 #define MAX_EFFECTS 3
 #define MAX_CONDITIONS 5
 
+/* The API has no state for a live migration, so only the note tells it from a start. */
+static const char *state_to_count(const json_t *resource)
+{
+    static const char note[] = "migrating live";
+    return strncmp(json_text_field(resource, "detail"), note, strlen(note)) == 0
+               ? "Migrating"
+               : json_text_field(resource, "state");
+}
+
 char *status_counts(const json_t *status)
 {
-    static const char *const states[][2] = {
-        {"Failed", "failed"},   {"OnlinePending", "starting"},    {"OfflinePending", "stopping"},
-        {"Pending", "pending"}, {"Initializing", "initializing"}, {"Offline", "offline"},
-        {"Online", "online"}};
+    static const char *const states[][2] = {{"Failed", "failed"},
+                                            {"OnlinePending", "starting"},
+                                            {"OfflinePending", "stopping"},
+                                            {"Pending", "pending"},
+                                            {"Initializing", "initializing"},
+                                            {"Offline", "offline"},
+                                            {"Migrating", "migrating"},
+                                            {"Online", "online"}};
     char *text = or_exit(strdup(""));
     for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
         size_t i, count = 0;
         json_t *row;
         json_array_foreach (json_object_get(status, "resources"), i, row)
-            count += json_has_text(row, "state", states[k][0]);
+            count += strcmp(state_to_count(row), states[k][0]) == 0;
         char *piece = formatted_text("%zu %s", count, states[k][1]);
         if (count > 0)
             append_piece(&text, ", ", piece);

@@ -329,7 +329,8 @@ static json_t *read_incident_rows(HCLUSTER cluster)
     json_array_foreach (ongoing_rows, i, each) {
         /* The downtime so far would be wrong a second later. */
         json_object_del(each, "down");
-        json_object_set_new(each, "is_ongoing", json_true());
+        json_object_set_new(each, "is_trouble",
+                            json_boolean(!json_has_text(each, "what", "migrating")));
         json_array_append(rows, each);
     }
     return rows;
@@ -352,8 +353,7 @@ static void add_incidents(const struct top *t, struct picture *p, size_t max)
         add_line(p, "", t->incidents ? "none is recorded" : "they cannot be read");
     for (size_t i = first; i < count; i++) {
         const json_t *row = json_array_get(t->incidents, i);
-        const char *color =
-            json_object_get(row, "is_ongoing") ? color_of_state(t->cli, "Failed") : "";
+        const char *color = json_is_set(row, "is_trouble") ? color_of_state(t->cli, "Failed") : "";
         begin_line(p);
         for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
             const int width =

@@ -5,6 +5,7 @@
 #include "base/quote.h"
 #include "pacemaker-adapter/cause/finding.h"
 #include "pacemaker-adapter/cib/failures.h"
+#include "pacemaker-adapter/cib/migrations.h"
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
@@ -32,6 +33,7 @@ static const struct cib_resource *find_failed_instance(const struct scope *s, co
 static void advise_cleanup(json_t *answer, const struct scope *s, const struct cib_resource *r,
                            const struct cib_node *n)
 {
+    _cleanup_free_ char *cleanup = cib_cleanup_command(r, obstacle_resource_name(r), n->name);
     if (obstacle_is_replica(r->state, s->cib, r))
         cause_answer_set(answer, "advice",
                          "The failure keeps %s away from %s. Repair it; " OBSTACLE_REPLICA_CAUTION
@@ -39,10 +41,8 @@ static void advise_cleanup(json_t *answer, const struct scope *s, const struct c
                          obstacle_resource_name(r), n->name);
     else if (r->failure_timeout_ms == 0)
         cause_answer_set(answer, "advice",
-                         "The failure keeps %s away from %s. When its reason is gone, run "
-                         "'crm_resource --cleanup --resource %s --node %s'.",
-                         obstacle_resource_name(r), n->name, shell_escaped(r->id),
-                         shell_escaped(n->name));
+                         "The failure keeps %s away from %s. When its reason is gone, run '%s'.",
+                         obstacle_resource_name(r), n->name, cleanup);
 }
 
 /* `count` includes this failure. */

@@ -10,6 +10,7 @@
 #include "base/quote.h"
 #include "base/text.h"
 #include "pacemaker-adapter/cib/apply.h"
+#include "pacemaker-adapter/cib/migrations.h"
 #include "pacemaker-adapter/cib/version.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/first_start.h"
@@ -91,14 +92,16 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
                            "'pcs constraint location %s prefers %s=0' does",
                            name, shell_escaped(o->resource ? o->resource : r->group),
                            shell_escaped(name));
-    case OBSTACLE_FAILURES:
-        return text_format("%s failed too often on %s; when the cause is gone, run "
-                           "'crm_resource --cleanup --resource %s --node %s'",
-                           r->name, name, shell_escaped(r->id), shell_escaped(name));
-    case OBSTACLE_AGENT:
-        return text_format("%s cannot run on %s: %s; when the cause is gone, run "
-                           "'crm_resource --cleanup --resource %s --node %s'",
-                           r->name, name, subject, shell_escaped(r->id), shell_escaped(name));
+    case OBSTACLE_FAILURES: {
+        _cleanup_free_ char *cleanup = cib_cleanup_command(r, obstacle_resource_name(r), name);
+        return text_format("%s failed too often on %s; when the cause is gone, run '%s'", r->name,
+                           name, cleanup);
+    }
+    case OBSTACLE_AGENT: {
+        _cleanup_free_ char *cleanup = cib_cleanup_command(r, obstacle_resource_name(r), name);
+        return text_format("%s cannot run on %s: %s; when the cause is gone, run '%s'", r->name,
+                           name, subject, cleanup);
+    }
     case OBSTACLE_APART:
         return text_format("%s must not run with %s, which is on %s", r->name, subject, name);
     case OBSTACLE_AWAY:

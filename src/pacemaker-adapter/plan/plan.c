@@ -213,7 +213,7 @@ const char *plan_next_cleanup(const struct plan *p)
 
 bool plan_prepares_start(const struct plan *p)
 {
-    return plan_next_cleanup(p) && !p->must_clean_up;
+    return json_array_size(p->tools) > 0 && !p->must_clean_up && !p->fails && !p->evicts;
 }
 
 /* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes' later. */

@@ -43,7 +43,7 @@ void plan_fini(struct plan *p);
 void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node);
 /* Returns the id of the resource that the next program cleans up, or NULL if it does something else. PRE: there is one. */
 const char *plan_next_cleanup(const struct plan *p);
-/* Returns whether the next program is a cleanup that is not the purpose of the request. PRE: there is one. */
+/* Returns whether the next program belongs to a cleanup that is not the purpose of the request. */
 bool plan_prepares_start(const struct plan *p);
 /* Returns whether this node has quorum. Otherwise it sets the error. */
 bool plan_has_quorum(struct plan *p);

@@ -82,7 +82,8 @@ static void add_harmless_cleanups(struct plan *p, const char *id, const char *no
 
 bool plan_keep_failures_of_replicas(struct plan *p)
 {
-    if (json_array_size(p->tools) == 0 || !(plan_prepares_start(p) || p->named_node))
+    if (json_array_size(p->tools) == 0 || !plan_next_cleanup(p) ||
+        !(plan_prepares_start(p) || p->named_node))
         return false;
     json_auto_t *planned = TAKE_PTR(p->tools);
     const json_t *run; /* crm_resource --cleanup --resource ID [--node NAME] */

@@ -56,6 +56,15 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
         self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
 
+    def test_a_live_migration_fails_only_a_strict_check(self):
+        self.report(groups=[group("web", "Pending")],
+                    resources=[resource("app", "web", "OnlinePending", migrating=True)])
+        self.forecast(groups=[fate("web", "node2", "node3")])
+        code, text, _ = outcome("check", "web")
+        self.assertEqual(code, 0)
+        self.assertIn("\nmigrating now: web;", text)
+        self.assertEqual(outcome("check", "web", "--strict", "--wait", "--timeout", "1s")[0], 124)
+
     def test_a_risk_has_the_error_of_its_agent(self):
         self.report(resources=[resource("app", "web", private={"password": "swordfish"},
                                         failure="start on node2 failed: swordfish is wrong",

@@ -273,6 +273,21 @@ class Pacemaker(PacemakerTest):
         self.report(groups=[group(f"g{i}", "Failed") for i in range(9)])
         self.assertIn("\nand 2 more\nat revision", until(lambda: "g8" in (text := self.done("status")) and text))
 
+    def test_a_live_migration_is_no_outage(self):
+        def report(**members):
+            self.report(groups=[group("web", "Pending")], resources=[resource("page", "web", "OnlinePending", **members)])
+
+        self.start(**WEB)
+        report(migrating=True, detail="migrating live to node2")
+        status = until(lambda: "migrating" in (text := self.done("status")) and text)
+        self.assertEqual(status.splitlines()[0], "Cluster prod: 1 migrating")
+        why = self.done("why", "web")
+        self.assertRegex(why, r"web, migrating .*\n.*\n.*migrating live for ")
+        self.assertNotRegex(status + why + self.done("top", "-1"), "DOWN|down for|starting|ONGOING")
+        self.assertIn('clusport_group_health{group="web",health="whole"} 1', self.metrics())
+        report(migrating=False)  # the target is lost
+        until(lambda: "web is DOWN" in self.done("status"))
+
     def test_failures_and_restarts_are_counted(self):
         self.start(**WEB)
         serve = self.spawn("serve", "--listen", "127.0.0.1:0")

@@ -76,13 +76,20 @@ static void test_only_a_group_that_is_down_is_said_to_be(void **state)
          "serving again after 12 s of downtime"},
         {"{'group_id':'2','ended':null,'duration_ms':23000,'downtime_ms':23000}",
          "down for 23 s so far"},
+        {"{'group_id':'3','ended':null,'duration_ms':23000,'max_downtime_ms':23000}",
+         "migrating live for 23 s so far"},
+        {"{'group_id':'3','ended':null,'duration_ms':23000,'downtime_ms':12000}",
+         "migrating live after 12 s of downtime"},
+        {"{'group_id':'3','ended':'then','duration_ms':23000,'downtime_ms':12000}",
+         "down for 12 s"},
         {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':12000}",
          "down for 12 s"},
         {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0}",
          "23 s, without downtime"},
         {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0,'has_gap':true}",
          "down for 0 s?"}};
-    json_t *health = parse_quoted("{'1':'degraded','2':'down'}");
+    json_t *health = parse_quoted("{'1':{'health':'degraded'},'2':{'health':'down'},"
+                                  "'3':{'health':'whole','migrating':true}}");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         json_t *incident = parse_quoted(cases[i][0]);
         incident_note_health(incident, health);

@@ -96,6 +96,24 @@ class Failures(Cluster):
         self.end(failback)
         self.assert_sent("info: web runs on node1 again after 4.0 s: app failed")
 
+    def begin_migration(self):
+        self.set("web", "whole", state="Pending", migrating=True)
+        return self.record("incidents", group="web", cause="health", summary="node2 is unhealthy", downtime_ms=0)
+
+    def test_a_live_migration_is_told_when_it_is_over(self):
+        incident = self.begin_migration()
+        self.assert_silent(3 * QUIET)
+        self.assertEqual(self.pager.firing(), set())
+        self.end(incident)
+        self.assert_sent("info: web kept running: node2 is unhealthy", within=3 * QUIET)
+
+    def test_a_live_migration_fails(self):
+        incident = self.begin_migration()
+        self.assert_silent(60)
+        self.set("web", "down")
+        self.problem("group:web", "app did not migrate", "web", incidents=[incident["id"]])
+        self.assert_sent("critical: web is DOWN: app did not migrate")
+
     def test_a_failback_fails(self):
         self.begin("web", cause="rebalance")
         self.assert_silent(60)

@@ -14,18 +14,20 @@ const maxDowntimeOf = i => Math.max(i.max_downtime_ms ?? 0, i.downtime_ms);
 const downtimeOf = i => downtimeText(i.downtime_ms, maxDowntimeOf(i)) + (i.has_gap ? "?" : "");
 const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
 
-let degradedGroups = new Set(); // their ids
-const isServing = i => !i.ended && degradedGroups.has(i.group_id);
+let servingGroups = new Map(); // by id, the word for a group that serves during an incident
+const isServing = i => !i.ended && servingGroups.has(i.group_id);
+const isMigrating = i => isServing(i) && servingGroups.get(i.group_id) === "migrating";
 
-function noteDegradedGroups(status) {
-    degradedGroups = new Set(status.groups.filter(g => g.health === "degraded").map(g => g.id));
+function noteServingGroups(status) {
+    servingGroups = new Map(status.groups.filter(g => g.migrating || g.health === "degraded")
+        .map(g => [g.id, g.migrating ? "migrating" : "degraded"]));
 }
 
 function whatOf(i) {
     if (i.kind === "outage")
         return i.ended ? "node was down" : "node is down";
     const way = i.from && i.to && i.from !== i.to && `${i.from} → ${i.to}`;
-    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? "degraded" : i.outcome);
+    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? servingGroups.get(i.group_id) : i.outcome);
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
@@ -37,7 +39,7 @@ function incidentElement(i) {
     return element("li", "", incidentLink(i, "entry",
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
         element("b", "", nameOf(i)),
-        element("span", i.ended ? "" : "state bad", whatOf(i)),
+        element("span", i.ended ? "" : isMigrating(i) ? "state busy" : "state bad", whatOf(i)),
         weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && `${downtimeOf(i)} down`),
         element("span", "name", whyOf(i))));
 }

@@ -38,7 +38,7 @@ function describeCluster() {
 function showAll() {
     if (!record)
         return;
-    noteDegradedGroups(lastStatus);
+    noteServingGroups(lastStatus);
     const cluster = describeCluster();
     showSummary(lastStatus, isConnected);
     showProblems(lastStatus.problems);
