@@ -35,8 +35,8 @@ char *downtime_text(int64_t least_ms, int64_t most_ms);
 char *incident_length(const json_t *incident, bool is_last_known);
 /* Returns "44 s down", or "down: db 41 s, ip 40 s". Groups are often down at the same time, so there is no sum of all. */
 char *describe_total_downtime(const json_t *incidents);
-/* Marks an ongoing incident whose group is only degraded now, or migrates live, for the texts above.
- * `health_by_id` has the entries of the forecast's "health", or is NULL. */
+/* Marks an ongoing incident whose group is only degraded now, or migrates live, for the texts
+ * above. `health_by_id` has the entries of the forecast's "health", or is NULL. */
 void incident_note_health(json_t *incident, const json_t *health_by_id);
 bool incident_is_serving(const json_t *incident);
 /* Returns the warning for a gap that has not ended. */

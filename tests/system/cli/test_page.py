@@ -319,6 +319,13 @@ class Cluster(ClusterInBrowser):
         report_replica("Online")
         self.browser.wait_for_text("summary", "No problems")
 
+    def test_a_live_migration_is_named(self):
+        self.start(groups=[group("web")], resources=[resource("vm", "web")])
+        self.report(groups=[group("web", "Pending")],
+                    resources=[resource("vm", "web", "OnlinePending", migrating=True)])
+        self.open()
+        self.browser.wait_for_text("incident-list", "migrating")
+
     def test_lone_resources_with_one_cause_are_one_card(self):
         names = [f"rsc_application_{n}" for n in range(9)]
         self.start(groups=[group(name) for name in ("disk", *names)], resources=[resource(f"{name}-r", name) for name in ("disk", *names)])
