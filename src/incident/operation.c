@@ -110,8 +110,9 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         i->sign_ago_ms = MAX(i->sign_ago_ms, t->clock.now_ms - began_ms);
     if (!is_way_down(step.kind))
         i->started_in = t->transaction;
-    /* The resource serves during most of a live migration, although its state is pending. */
-    if (o->fact.is_migration)
+    /* The resource serves during most of a live migration, although its state is pending. That
+     * does not make up for a member that has stopped. */
+    if (o->fact.is_migration && !steps_last(i, STEPS(STOP), NULL))
         spans_add(&i->spans, SPAN_UNSEEN, began_ms - LONGEST_AGO_MS, t->clock.now_ms + REPORT_MS);
     steps_add(t, i, step, "%s %s", r->o.name,
               o->fact.is_migration ? "was migrated" : words[step.kind]);
