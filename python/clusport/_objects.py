@@ -259,8 +259,7 @@ class Group(_Configured):
 
         The call waits up to a minute (CLUSPORT_CALL_TIMEOUT), whatever `timeout` is. A slower move continues after it has
         returned. With `wait` it returns only when the group has arrived, and raises Error if the move fails, or Timeout.
-        An overtaken move raises Error too. The wait continues while a resource should be online and
-        has not failed."""
+        A move also fails if it is overtaken, or the cluster settles with a resource missing."""
         began, before = time.monotonic(), self.info
         target = Node(self._cluster, node) if node else None
         with self._opened() as handle:
@@ -290,15 +289,23 @@ class Group(_Configured):
             if has_begun and not is_there:
                 raise Error(f"group '{self.name}' is not {what}: a later request or a failure has left it on {owner}", 0,
                             self._why())
+            if is_there and state in _BETWEEN and state != before.state and self._lacks_resource():
+                raise Error(f"group '{self.name}' has stayed {state} on {owner}", 0, self._why())
             return is_there
 
         self._wait(has_arrived, what, timeout, polled=_BETWEEN)
 
+    def _lacks_resource(self) -> bool:
+        """Returns whether a resource should be online, and is not."""
+        return bool(self.common["PersistentState"]) and any(
+            r.common["PersistentState"] and r.state != "Online" for r in self.resources)
+
     def _is_on_its_way(self, state: str, owner: str) -> bool:
-        """Returns whether a resource has yet to start, or the group has left that state since."""
-        if self.common["PersistentState"] and any(
-                r.common["PersistentState"] and r.state != "Online" for r in self.resources):
-            return True
+        """Returns whether a resource may yet start, or the group has left that state since."""
+        if self._lacks_resource():
+            forecast = self._cluster.check(0)
+            if forecast.state != "current" or forecast.detail:  # the cluster has not settled
+                return True
         now = self.info
         return (now.state, now.owner) != (state, owner)
 

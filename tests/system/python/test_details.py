@@ -379,7 +379,11 @@ class SeveralNodes(PacemakerTest):
         for count, end, error in ((4, ("Online", "2"), None), (4, ("Failed", "2"), "failed"),
                                   (2, ("Online", "1"), "has left it on node1"),
                                   (2, ("Offline", "1", False), "has left it on node1"),
-                                  (1, ("PartialOnline", "1", False), "has left it on node1")):
+                                  (1, ("PartialOnline", "1", False), "has left it on node1"),
+                                  (2, None, "has left it on node1"),
+                                  (3, None, "has stayed Offline on node2"),
+                                  (4, None, "has stayed PartialOnline on node2")):
+            self.forecast(state="current", detail="the cluster had not settled")
             report("Online", "1")
             self.web.wait("Online", LIMIT)
             spy = mock.patch.object(clusport.Watch, "next", autospec=True,
@@ -390,11 +394,24 @@ class SeveralNodes(PacemakerTest):
                 for pause in pauses[:count]:
                     reach(*pause)
                     self.assertFalse(move.done(), pause)
-                report(*end)
+                if end:
+                    report(*end)
+                else:  # nothing more will start, as after a ban
+                    self.forecast(detail="")
                 if error:
                     self.assertRaisesRegex(clusport.Error, error, move.result)
                 else:
                     move.result()
+
+    def test_a_slow_move_of_a_group_that_was_already_incomplete(self):
+        def report(node):
+            self.report(groups=[group("web", "PartialOnline", node, wanted=True)],
+                        resources=[resource("page", "web", "Offline", node, wanted=True)])
+
+        report("1")
+        self.web.wait("PartialOnline", LIMIT)
+        self.effects["move"] = lambda _: report("2") or ERROR_IO_PENDING
+        self.web.move("node2", wait=True, timeout=LIMIT)
 
     def test_the_wait_for_a_slow_move_ends_with_the_move(self):
         self.effects["move"] = lambda _: self.report_web("OfflinePending") or ERROR_IO_PENDING
