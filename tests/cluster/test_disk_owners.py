@@ -219,6 +219,35 @@ class Owners(Nodes):
         self.clusport("node1", *repair)  # this alone starts the disk
         until(lambda: self.state("node1", "resource", "lun") == "Online", "the start")
 
+    def test_retry_of_a_provider_in_another_group(self):
+        device = self.share_disk("tied")
+        self.own_group("store", "tied", "Physical Disk", f"Device={device}", "Directory=/run/tied")
+        self.addCleanup(self.inside, "node2", "umount", "/run/tied", check=False)
+        for name in "session", "other":  # each start fails without the folder
+            xml = nodes.primitive(name, "ocf:heartbeat:Dummy", state=f"/run/{name}/state")
+            if name == "session":
+                self.create(f'<clone id="sessions">{xml}</clone>', "clone")
+            else:
+                self.create(xml, "primitive")
+        self.configure("constraints", '<rsc_order id="tie" first="sessions" then="tied"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
+                        '<rsc_order id="tie"/>')
+        self.clusport("node1", "group", "online", "store", "--node", "node1")
+        self.settle()
+        for name in "session@node1", "other":
+            self.wait(self.nodes, "state=failed", "resource", name)
+        for node in self.nodes:
+            self.inside(node, "mkdir", "/run/session", "/run/other")
+        self.inside("node2", "mount", device, "/run/tied")
+        cleanup = "resource", "cleanup", "session@node1"
+        self.assertIn("node2 has mounted it outside", self.refused("node1", *cleanup))
+        self.clusport("node1", "resource", "cleanup", "other")
+        self.settle()
+        self.assertEqual(self.hosts("/run/tied"), ["node2"])
+        self.inside("node2", "umount", "/run/tied")
+        self.clusport("node1", *cleanup)
+        self.wait(self.nodes, "state=online", "resource", "tied")
+
     def test_mount_in_another_namespace_is_not_adopted(self):
         device = self.stopped_filesystem("boxed")
         self.inside("node1", "setsid", "-f", "unshare", "--mount", "sh", "-c",

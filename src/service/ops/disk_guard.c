@@ -31,6 +31,42 @@ static int list_edited_resources(const struct model *m, const struct model_comma
     return resource_holds_disk(r) ? list_append(ret, (void *)r) : 0;
 }
 
+/* Returns whether the command lets Pacemaker try a resource again that a disk could depend on. */
+static bool retries_possible_provider(const struct model *m, const struct model_command *in)
+{
+    const bool cleans_up = in->kind == COMMAND_CLEAN_UP_RESOURCE;
+    const bool sets_parameters =
+        in->kind == COMMAND_SET_PRIVATE_PROPERTIES && in->object_type == OBJECT_RESOURCE;
+    const struct resource *r =
+        cleans_up || sets_parameters ? model_resource(m, in->object_id) : NULL;
+    if (!r || strncmp(r->resource_type->agent, "stonith:", strlen("stonith:")) == 0)
+        return false;
+    if (r->o.state == RESOURCE_FAILED)
+        return true;
+    return cleans_up && (r->is_instance || (r->want_online && r->o.state == RESOURCE_OFFLINE));
+}
+
+/* Lists the disks that should run and do not, although none of their own providers has failed.
+ * They may wait for any resource, because of a constraint that only Pacemaker knows. */
+static int list_disks_held_from_outside(const struct model *m, struct pointer_list *ret)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
+        _cleanup_(list_fini) struct pointer_list providers = {0};
+        const struct resource *r = e->value;
+        if (!resource_is_mount(r) || !r->want_online || r->o.state != RESOURCE_OFFLINE)
+            continue;
+        if (dependency_closure(r, PROVIDERS, &providers) < 0)
+            return -ENOMEM;
+        bool has_failed = false;
+        for (size_t i = 0; i < providers.count; i++)
+            has_failed |= ((const struct object *)providers.items[i])->state == RESOURCE_FAILED;
+        if (!has_failed && list_append(ret, e->value) < 0)
+            return -ENOMEM;
+    }
+    return 0;
+}
+
 /* Lists the resources that a restart or a move may stop and start again. After a start, any
  * resource that is waiting may follow, because of a constraint that only Pacemaker knows. */
 static int list_interrupted_resources(const struct model *m, const struct model_command *in,
@@ -39,6 +75,8 @@ static int list_interrupted_resources(const struct model *m, const struct model_
     const struct map *all = model_objects(m, OBJECT_RESOURCE);
     if (in->kind == COMMAND_RESTART_RESOURCE && model_resource(m, in->object_id))
         return dependency_closure(model_resource(m, in->object_id), DEPENDENTS, ret);
+    if (retries_possible_provider(m, in))
+        return list_disks_held_from_outside(m, ret);
     const bool starts = in->kind == COMMAND_ONLINE_GROUP || in->kind == COMMAND_ONLINE_RESOURCE;
     const bool moves =
         in->kind == COMMAND_MOVE_GROUP || (in->kind == COMMAND_ONLINE_GROUP && in->parent_id);
@@ -237,8 +275,8 @@ static bool is_refused_at_once(const struct disk_guard *g, const struct disk_cla
     const bool is_online = r->o.state == RESOURCE_ONLINE;
     if (command_lifts_hold(g->commands))
         return is_online && resource_node(r) == n && !node_mounts_find_own(mounts, r);
-    return is_cleanup_with_node_down(g) ||
-           (resource_is_physical_disk(r) && c->is_requested && !is_online);
+    return c->is_requested &&
+           (is_cleanup_with_node_down(g) || (resource_is_physical_disk(r) && !is_online));
 }
 
 static uint32_t bar_starts_of_claim(const struct survey *s, const struct disk_claim *c,

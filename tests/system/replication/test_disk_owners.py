@@ -193,6 +193,17 @@ class Owners(ClusterTest):
                      reason="'data' cannot use its disk")
         self.assertEqual(self.call("ClusportCleanUpResource", "vol"), SHARING_VIOLATION)
 
+    def test_retry_beside_a_disk_that_a_constraint_holds(self):
+        device = self.create()
+        self.mount(device)
+        self.start({**disk("data", device), "wanted": True}, service("web", "Gw", "1"),
+                   {**failed(service("fence", "Gf")), "agent": "stonith:fence_dummy"},
+                   failed(service("vol", "Gv")))
+        self.refused("resource cleanup vol", "resource set vol fake=1",
+                     reason="'data' cannot use its disk")
+        for name in "fence", "web":
+            self.assertEqual(self.call("ClusportCleanUpResource", name), 0, name)
+
     def test_other_cleanups_ask_no_node(self):
         self.start_with_waiting_disk()
         silent = self.nodes[2].process
