@@ -363,7 +363,7 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names, bool sho
     json_t *old_json = value_for_people(n->pszObject, n->dwOldState, &n->OldValue),
            *new_json = value_for_people(n->pszObject, n->dwNewState, &n->NewValue);
     size_t max_names = SIZE_MAX; /* lists of nodes are short, and their order can matter */
-    if (shortens && strcmp(n->pszKind, "resource.dependents") == 0) {
+    if (strcmp(n->pszKind, "resource.dependents") == 0) {
         max_names = FEW_NAMES;
         put_changed_ids_first(old_json, new_json);
         put_changed_ids_first(new_json, old_json);

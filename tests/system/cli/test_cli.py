@@ -71,10 +71,8 @@ class CommandLine(CommandTest):
         base = self.dummy("base")
         for name in "abcdefghij":
             self.done("resource", "depend", self.dummy(name), base)
-        only = "--filter", "resource.dependents"
         self.assertIn("h and 1 more → j, a, b, c, d, e, f, g and 2 more",
-                      self.on_terminal("watch", "--since", "0", "--timeout", "0", *only))
-        self.assertIn("h, i → a, b, c, d, e, f, g, h, i, j", self.history_text(*only))
+                      self.history_text("--filter", "resource.dependents"))
 
     def test_a_problem_says_its_cause_once(self):
         self.scripted("broken", "[ $1 != Online ]")
