@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#include "model/size_limits.h"
+
 #define MODEL_COMMAND(symbol, name) [COMMAND_##symbol] = {#name, handle_##name},
 #define ENGINE_COMMAND(symbol, name) [COMMAND_##symbol] = {#name, NULL},
 static const struct {
@@ -10,7 +12,6 @@ static const struct {
     uint32_t (*handler)(struct model *m, const struct model_command *in);
 } commands[COMMAND_KIND_COUNT] = {
 #include "model/commands.def"
-#include "model/size_limits.h"
 };
 #undef MODEL_COMMAND
 #undef ENGINE_COMMAND
