@@ -203,7 +203,7 @@ class Verdict(unittest.TestCase):
         subprocess.run(["meson", "setup", f"{self.stage}/real", f"{SOURCE}/tests/release"],
                        check=True)
         tests = json.loads(read(f"{self.stage}/real/meson-info/intro-tests.json"))
-        releases = read(f"{SOURCE}/CONTRIBUTING.md").partition("### The verdict")[2]
+        releases = read(f"{SOURCE}/docs/internals/RELEASING.md").partition("## The verdict")[2]
         self.assertEqual(re.findall(r"^\| `([\w-]+)` \|", releases, re.M),
                          list(dict.fromkeys(test["name"].split(".")[0] for test in tests)))
         core = [test["name"] for test in tests if "checks:extended" not in test["suite"]]
