@@ -106,7 +106,7 @@ static char *advise_starting_absent_nodes(const struct corosync_replication *c,
         return NULL;
     return text_format("start the cluster on %s; if it runs there already, it may be working "
                        "without this node, so check the network and 'clusport status' there; for "
-                       "nodes that are permanently lost, see 'man clusport'",
+                       "nodes that are permanently lost, see 'man clusport-recover'",
                        *names.data ? (const char *)names.data : "the other nodes");
 }
 
@@ -145,7 +145,7 @@ static char *advise_beside_working_pacemaker(const struct corosync_replication *
     const bool is_minority = 2 * c->membership.member_count < c->membership.configured_count;
     return text_format("start the missing nodes, which may have newer changes (one may be enough); "
                        "if they are switched off and permanently lost, %s",
-                       is_minority ? "see 'man clusport'"
+                       is_minority ? "see 'man clusport-recover'"
                                    : "'clusport recover' continues without those changes");
 }
 
@@ -267,7 +267,7 @@ static struct absence find_own_absence(const struct corosync_replication *c)
                         "which half of the nodes cannot continue",
                         names, configured_node_name(c, info.old_member)),
             text_format("start one of the missing nodes, and upgrade %s afterwards; for nodes that "
-                        "are permanently lost, see 'man clusport'",
+                        "are permanently lost, see 'man clusport-recover'",
                         configured_node_name(c, info.old_member))};
     if (would_fencing_help(c, &info))
         return explain_awaited_fencing(c, &info);

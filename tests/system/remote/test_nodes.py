@@ -139,7 +139,9 @@ class Nodes(unittest.TestCase):
         self.see_loss_of_quorum(watches)
         self.assert_follows_majority(clusters, watches, since)
         self.wait_for_status(1, "waits for node2 and node3")
-        self.assertNotIn("recover", self.nodes[0].clusport("status"))
+        status = self.nodes[0].clusport("status")
+        self.assertNotIn("clusport recover", status)
+        self.assertIn("clusport-recover", status)
 
     def test_a_port_stays_until_another_node_is_better(self):
         clusters, watches = self.watch_each_way()

@@ -99,7 +99,7 @@ static bool suggests_recovery(const char *nodes, bool misses_journal)
     info.misses_journal = misses_journal;
     _cleanup_free_ char *text = corosync_explain_no_leader(&c);
     assert_beginning(text, "this node waits for");
-    return strstr(text, "recover");
+    return strstr(text, "clusport recover");
 }
 
 static void test_no_recovery_is_suggested_beside_a_majority(void **state)
