@@ -121,6 +121,28 @@ static void failures_have_their_exit_code_and_node(void **state)
         {"migrate_from on node2 failed", "db migrate_from node2 1 4"},
         {"stop on node2 is pending", "db start node1 1 4"},
         {"stop on node2 failed; monitor on node3 timed out", "db stop node2 1 4"},
+        {"cannot run on node3: no disk; stop on node2 failed: a: b (exit code 5)",
+         "db stop node2 5 4"},
+        {"start on node2 failed: exit code 3: no port", "db start node2 3 4"},
+        {"it did not start: it was not ready within PendingTimeout: CheckCommand failed with exit "
+         "code 4: no answer",
+         "db start node1 4 4"},
+        /* What the application has printed decides nothing. */
+        {"it did not start: it ended with exit code 3: stop on db7 timed out",
+         "db start node1 3 4"},
+        {"it did not start: it ended with exit code 3: a; stop on db7 failed (exit code 9)",
+         "db start node1 3 4"},
+        {"it did not start: it ended by signal 9: a child ended with exit code 3",
+         "db start node1 1 4"},
+        {"monitor on node2 failed: it ended by signal 9: a child is gone (exit code 3)",
+         "db monitor node2 7 4"},
+        {"monitor on node2 failed: it ended by signal 9 (exit code 7)", "db monitor node2 7 4"},
+        {"it did not start: start did not finish within 9 ms; last output: retry (exit code 3)",
+         "db start node1 1 4"},
+        {"it did not start: its program exited immediately: bad (exit code 3)",
+         "db start node1 1 4"},
+        {"start on node2 timed out: a child ended with exit code 3", "db start node2 1 2"},
+        {"start on node2 failed: retry after exit code 3 (exit code 5)", "db start node2 5 4"},
     };
     struct alert a = {0};
     char event[512];
