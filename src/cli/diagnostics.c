@@ -144,7 +144,8 @@ static const struct missing {
     {ERROR_CLUSTER_NETWORK_NOT_FOUND, "Try 'clusport network list'.", CLUSTER_ENUM_NETWORK},
     {ERROR_CLUSTER_NETINTERFACE_NOT_FOUND, "Try 'clusport network list'.",
      CLUSTER_ENUM_NETINTERFACE},
-    {ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, NULL /* the service's reason has the hint */,
+    {ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND,
+     "If a file defines this type, the log says what is wrong: journalctl -u clusportd",
      CLUSTER_ENUM_RESTYPE},
 };
 

@@ -9,11 +9,14 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "base/macro.h"
+#include "base/quote.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
 #include "cli/enums.h"
 #include "cli/suggest.h"
 #include "cli/text.h"
+#include "cli/utf8.h"
 
 /* Finds the installed agent that was meant by "ocf:heartbeat:ngnix" or "nginx". */
 static void suggest_agent(struct suggestion *s)
@@ -51,10 +54,67 @@ static char *suggest_name(struct cli *cli, DWORD type, const char *given)
     return suggestion_text(&s);
 }
 
+static const struct named_kind {
+    DWORD type; /* CLUSTER_ENUM_* */
+    const char *command;
+} named_kinds[] = {{CLUSTER_ENUM_GROUP, "group"},
+                   {CLUSTER_ENUM_RESOURCE, "resource"},
+                   {CLUSTER_ENUM_NODE, "node"},
+                   {CLUSTER_ENUM_NETWORK, "network"}};
+
+static bool has_object_named(struct cli *cli, DWORD type, const char *name)
+{
+    json_auto_t *names = cluster_names(cli, type);
+    _cleanup_free_ WCHAR *given = wide_from_text(name);
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        _cleanup_free_ WCHAR *each = wide_from_text(json_string_value(json_array_get(names, i)));
+        if (lstrcmpiW(given, each) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Returns whether the user has mixed up a group and a resource, with a verb that means the same
+ * for both. */
+static bool does_verb_fit_both(const struct cli *cli, DWORD missing, DWORD found)
+{
+    static const char *const verbs[] = {"online", "offline", "delete",  "rename",
+                                        "set",    "depend",  "undepend"};
+    if (!cli->verb || (missing | found) != (CLUSTER_ENUM_GROUP | CLUSTER_ENUM_RESOURCE))
+        return false;
+    for (size_t i = 0; i < ARRAY_SIZE(verbs); i++)
+        if (strcmp(cli->verb->name, verbs[i]) == 0)
+            return true;
+    return false;
+}
+
+char *describe_other_kind(struct cli *cli, DWORD error, const char *name)
+{
+    const DWORD missing = missing_object_type(error);
+    if (!missing || missing == CLUSTER_ENUM_RESTYPE || !cli->cluster)
+        return or_exit(strdup(""));
+    for (const struct named_kind *k = named_kinds; k < named_kinds + ARRAY_SIZE(named_kinds); k++) {
+        if (k->type == missing || !has_object_named(cli, k->type, name))
+            continue;
+        if (cli->files) /* the other commands would ask the live cluster */
+            return formatted_text("; '%s' is a %s", name, k->command);
+        if (does_verb_fit_both(cli, missing, k->type))
+            return formatted_text("; '%s' is a %s: use `clusport %s %s`", name, k->command,
+                                  k->command, cli->verb->name);
+        return formatted_text("; '%s' is a %s: see `clusport %s show %s`", name, k->command,
+                              k->command, shell_name(name, ""));
+    }
+    return or_exit(strdup(""));
+}
+
 int cli_last_error(struct cli *cli, const char *what, const char *name)
 {
     const DWORD error = GetLastError();
-    char *why = error_text(error), *suggested = suggest_name(cli, missing_object_type(error), name);
+    char *why = error_text(error), *suggested = describe_other_kind(cli, error, name);
+    if (!*suggested) {
+        free(suggested);
+        suggested = suggest_name(cli, missing_object_type(error), name);
+    }
     char *whole = formatted_text("%s '%s': %s%s", what, name, why, suggested);
     cli_print_error(cli, error, whole);
     free(whole);

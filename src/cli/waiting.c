@@ -12,6 +12,7 @@
 #include "cli/answer.h"
 #include "cli/deadline.h"
 #include "cli/diagnostics.h"
+#include "cli/last_error.h"
 #include "cli/names.h"
 #include "cli/outages.h"
 #include "cli/output.h"
@@ -242,6 +243,13 @@ static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeou
     return verdict;
 }
 
+static void report_missing_target(struct cli *cli, const struct target *t)
+{
+    _cleanup_free_ char *other = describe_other_kind(cli, types[t->type].not_found, t->name);
+    cli_fail(cli, ERROR_SUCCESS, "%s '%s' does not exist%s", object_type_word(t->type), t->name,
+             other);
+}
+
 static int report_wait_result(struct cli *cli, const struct target *t, int verdict)
 {
     const char *reached = t->goal == GOAL_STATE    ? t->state
@@ -274,7 +282,7 @@ static int report_wait_result(struct cli *cli, const struct target *t, int verdi
     if (is_gone && t->request)
         report_overtaken(cli, t, "delete it");
     else if (is_gone)
-        cli_fail(cli, ERROR_SUCCESS, "%s '%s' does not exist", object_type_word(t->type), t->name);
+        report_missing_target(cli, t);
     else if (verdict == EXIT_FALSE &&
              !print_failure_reasons(cli, t->type, t->name)) /* the object was restarted meanwhile */
         cli_fail(cli, ERROR_SUCCESS, "%s '%s' failed", object_type_word(t->type), t->name);

@@ -12,15 +12,26 @@
 #include "cli/output.h"
 #include "cli/text.h"
 
-static json_t *port_to_json(const CLUSPORT_PORT *p)
+/* Returns "*" for a list of all kinds, and otherwise the list, which names each kind only once. */
+static const char *abbreviate_kinds(const char *kinds)
 {
+    DWORD count = *kinds ? 1 : 0;
+    CLUSPORT_KIND next;
+    for (const char *at = kinds; *at; at++)
+        count += *at == ',';
+    return ClusportEnumKinds(count, &next) == ERROR_NO_MORE_ITEMS ? "*" : kinds;
+}
+
+static json_t *port_to_json(const CLUSPORT_PORT *p, bool is_for_table)
+{
+    const char *kinds = is_for_table ? abbreviate_kinds(p->pszKinds) : p->pszKinds;
     return or_exit(json_pack("{s:I, s:s, s:I, s:I, s:s, s:I, s:I, s:I, s:I, s:I, s:I}", "pid",
                              (json_int_t)p->dwPid, "program", p->pszProgram, "uid",
                              (json_int_t)p->dwUid, "version", (json_int_t)p->dwVersion, "kinds",
-                             p->pszKinds, "registrations", (json_int_t)p->dwRegistrations,
-                             "waiting", (json_int_t)p->dwWaiting, "position",
-                             (json_int_t)p->ullPosition, "lag", (json_int_t)p->ullLag, "delivered",
-                             (json_int_t)p->ullDelivered, "lost", (json_int_t)p->ullLost));
+                             kinds, "registrations", (json_int_t)p->dwRegistrations, "waiting",
+                             (json_int_t)p->dwWaiting, "position", (json_int_t)p->ullPosition,
+                             "lag", (json_int_t)p->ullLag, "delivered", (json_int_t)p->ullDelivered,
+                             "lost", (json_int_t)p->ullLost));
 }
 
 static int verb_ports(struct cli *cli, int argc, char **argv)
@@ -36,7 +47,7 @@ static int verb_ports(struct cli *cli, int argc, char **argv)
         return cli_fail(cli, r, "cannot list the ports");
     json_t *rows = or_exit(json_array());
     for (DWORD i = 0; i < count; i++)
-        json_array_append_new(rows, port_to_json(&ports[i]));
+        json_array_append_new(rows, port_to_json(&ports[i], !cli->json));
     ClusportFreePorts(ports);
     char *node = answering_node(cli);
     if (node)

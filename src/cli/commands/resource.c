@@ -417,10 +417,10 @@ static int verb_resource_move(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, name);
     if (!o.handle)
         return EXIT_ERROR;
+    _cleanup_free_ char *what = formatted_text("cannot move resource '%s' to group", name);
     _cleanup_object_ struct cli_object group = cli_object_find(cli->cluster, CLI_GROUP, group_name);
     if (!group.handle)
-        return cli_fail(cli, GetLastError(), "cannot move resource '%s' to group '%s'", name,
-                        group_name);
+        return cli_last_error(cli, what, group_name);
     const CLUSPORT_CHANGE change = {
         .dwKind = ClusportChangeGroup, .phOthers = &group.handle, .cOthers = 1};
     const int verdict = preview_change(cli, o.handle, change);

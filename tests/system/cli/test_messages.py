@@ -222,6 +222,25 @@ class Messages(CliTest):
         self.assertTrue(self.refused(1, "--format", "text", "group", "show", "x", "--format", "json").startswith("{"))
         self.assertTrue(self.refused(2, "--format", "JSON", "--socket").startswith("{"))
 
+    def test_a_name_of_another_kind(self):
+        for line, advice in {"resource start g": "'g' is a group: use `clusport group online`",
+                             "resource delete G": "'G' is a group: use `clusport group delete`",
+                             "group offline r": "'r' is a resource: use `clusport resource offline`",
+                             "resource restart g": "'g' is a group: see `clusport group show 'g'`",
+                             "group online g --node r": "'r' is a resource: see `clusport resource show 'r'`",
+                             "group offline node1": "'node1' is a node: see `clusport node show 'node1'`",
+                             "resource move r --group node1": "'node1' is a node: see `clusport node show 'node1'`",
+                             "resource owners r g": "'g' is a group: see `clusport group show 'g'`",
+                             "node pause g": "'g' is a group: see `clusport group show 'g'`",
+                             "network show r": "'r' is a resource: see `clusport resource show 'r'`"}.items():
+            self.assertIn(f"; {advice}\n", self.refused(1, *line.split()))
+        self.assertIn("; 'g' is a group", self.refused(3, "wait", "--for", "state=Online", "resource", "g"))
+        self.assertNotIn(" is a ", self.refused(1, "resource", "start", "none"))
+
+    def test_an_unknown_type_points_to_the_log(self):
+        for line in "type show none", "resource create x --group g --type none":
+            self.assertIn("journalctl -u clusportd", self.refused(1, *line.split()))
+
     def test_missing_objects(self):
         before = self.revision()
         for line in MISSING.strip().replace("\n", "; ").split("; "):
@@ -404,6 +423,13 @@ class Messages(CliTest):
         self.assertRegex(self.do("ports"), r"^PID +PROGRAM +VERSION +WAITING +POSITION +LAG +DELIVERED +LOST +KINDS\n(.*\n)?"
                          rf"{watch.pid} +clusport +3 +1 +{port['position']} +{port['lag']} +1 +0 +group.added\n")
         self.assertEqual(outcome("ports")[2], "")
+
+    def test_ports_abbreviates_all_kinds(self):
+        kinds = self.do("watch --kinds").split()
+        for options, listed, shown in ((), kinds, "*"), (("--filter", ",".join(kinds[1:])), kinds[1:], ",".join(kinds[1:])):
+            watch = self.spawn("watch", *options)
+            until(lambda: (watch.pid, ",".join(listed)) in [(p["pid"], p["kinds"]) for p in self.json("ports")["ports"]])
+            self.assertRegex(self.do("ports"), rf"\n{watch.pid} .* {re.escape(shown)}\n")
 
     def test_a_watch_reports_an_outage_and_lost_changes(self):
         watch = self.spawn("watch", "--filter", "group.added")

@@ -486,6 +486,7 @@ class Pacemaker(PacemakerTest):
                    interfaces=[{"id": guid("if"), "name": "eth", "network": guid("net"), "node": "1", "address": "10.0.0.1",
                                 "state": "Unreachable"}], **WEB)
         self.assertEqual(self.done("network", "list"), "KIND       NAME  STATE\nnetwork    lan   Partitioned\ninterface  eth   Unreachable\n")
+        self.assertIn("; 'lan' is a network: see `clusport network show ", self.refused(1, "node", "show", "lan"))
         network, interface = self.json("network", "show", "LAN"), self.json("network", "show", "eth")
         self.assertEqual((network["name"], network["id"], network["common"]["IPv4PrefixLengths"]), ("lan", guid("net"), ["24"]))
         self.assertEqual((interface["kind"], interface["common"]["Address"]), ("interface", "10.0.0.1"))
