@@ -3,10 +3,10 @@ cli_sources = command_sources + files(
   'event_selection.c', 'from.c', 'group_details.c', 'host.c', 'incident_text.c', 'known_names.c', 'last_error.c', 'listing.c', 'look_alike.c', 'names.c', 'object.c',
   'object_verbs.c', 'options.c', 'outages.c', 'output.c', 'overtaken.c', 'own_program.c', 'properties.c', 'property_scope.c', 'quantity.c',
   'reasons.c', 'reconstruction.c', 'registry_value.c', 'request_options.c', 'resource_details.c', 'risks.c', 'silence.c', 'suggest.c', 'supervision.c', 'text.c', 'times.c',
-  'type_definition.c', 'utf8.c', 'waiting.c', 'workroom.c',
+  'type_definition.c', 'unbroken.c', 'utf8.c', 'waiting.c', 'workroom.c',
   'commands/check_answer.c', 'commands/check_recovery.c', 'commands/check_wait.c', 'commands/export_values.c', 'commands/history_names.c', 'commands/node_drain.c',
   'commands/status_summary.c', 'commands/watch_alert.c', 'commands/watch_hook.c', 'commands/watch_position.c', 'commands/watch_program.c',
-  'commands/watch_stored_events.c', 'commands/why_logs.c', 'commands/why_lookup.c')
+  'commands/watch_stored_events.c', 'commands/why_logs.c', 'commands/why_lookup.c', 'commands/why_repeats.c')
 cli_sources += files('serve/metrics.c', 'serve/metrics_cluster.c', 'serve/metrics_deleted.c',
   'serve/metrics_events.c', 'serve/metrics_format.c', 'serve/metrics_incidents.c')
 cli_sources += files('problems/conditions.c', 'problems/groups.c', 'problems/list.c',

@@ -15,6 +15,7 @@
 #include "cli/quantity.h"
 #include "cli/text.h"
 #include "cli/times.h"
+#include "cli/unbroken.h"
 #include "cli/utf8.h"
 
 #define ROOM_FOR_TEXT 30 /* with fewer columns left, a row's last cell wraps to the left edge */
@@ -135,9 +136,11 @@ int terminal_width(void)
 int print_wrapped(const char *text, int column, int indent)
 {
     const int end = terminal_width();
-    char *copy = or_exit(strdup(text)), *rest = copy, *word;
-    for (bool first = true; (word = strsep(&rest, " ")); first = false) {
-        int width = text_width(word);
+    const size_t length = strlen(text);
+    for (size_t at = 0; at <= length;) {
+        const bool first = at == 0;
+        char *word = or_exit(strndup(text + at, unbroken_length(text, at)));
+        const int width = text_width(word);
         if (!first && column + 1 + width > end && column > indent) {
             printf("\n%*s", indent, "");
             column = indent;
@@ -147,8 +150,9 @@ int print_wrapped(const char *text, int column, int indent)
         }
         fputs(word, stdout);
         column += width;
+        at += strlen(word) + 1;
+        free(word);
     }
-    free(copy);
     return column;
 }
 

@@ -21,8 +21,8 @@ int flush_output(void);
 int character_width(wchar_t c);   /* columns of a character; 1 if the locale does not know it */
 int text_width(const char *text); /* columns of a printable text; many Asian letters take two */
 int terminal_width(void);         /* INT_MAX if the output is not a terminal */
-/* Prints the text from `column` on, and breaks it between words at the terminal's edge. Further lines begin at `indent`.
- * Returns the column after the text. */
+/* Prints the text from `column` on, and breaks it between words at the terminal's edge. A command
+ * stays on one line. Further lines begin at `indent`. Returns the column after the text. */
 int print_wrapped(const char *text, int column, int indent);
 int print_padded(const char *text, int width); /* returns the printed width */
 /* The next three take text with control characters. */

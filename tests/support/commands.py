@@ -108,8 +108,8 @@ class CliTest(unittest.TestCase):
     def spawn(self, *arguments, **options):
         return self.spawn_program(CLUSPORT, *arguments, **options)
 
-    def on_terminal(self, *arguments: str) -> str:
-        """Returns the words that a command prints on a terminal, joined by single spaces."""
+    def terminal_lines(self, *arguments: str) -> list[str]:
+        """Returns the lines that a command prints on a terminal, which counts as 80 columns wide."""
         master, slave = os.openpty()
         self.addCleanup(os.close, master)
         self.spawn(*arguments, stdout=slave)
@@ -118,7 +118,11 @@ class CliTest(unittest.TestCase):
         with contextlib.suppress(OSError):  # the terminal has no program left
             while piece := os.read(master, 65536):
                 output += piece
-        return " ".join(output.decode().split())
+        return output.decode().splitlines()
+
+    def on_terminal(self, *arguments: str) -> str:
+        """Returns the words that a command prints on a terminal, joined by single spaces."""
+        return " ".join(" ".join(self.terminal_lines(*arguments)).split())
 
     def await_port(self, process):
         """Returns when the process has a notification port."""

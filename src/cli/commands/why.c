@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "cli/commands/history_names.h"
 #include "cli/commands/why_logs.h"
 #include "cli/commands/why_lookup.h"
+#include "cli/commands/why_repeats.h"
 #include "cli/connection.h"
 #include "cli/diagnostics.h"
 #include "cli/from.h"
@@ -101,9 +103,11 @@ static void print_incident_steps(struct cli *cli, const json_t *incident)
 {
     const long long left_out = json_number_field(incident, "steps_left_out");
     if (json_array_size(json_object_get(incident, "steps")) > 0) {
+        json_auto_t *rows = incident_timeline(incident);
+        const bool is_terminal = terminal_width() < INT_MAX;
         putchar('\n');
         print_list(
-            cli, "steps", incident_timeline(incident),
+            cli, "steps", is_terminal ? fold_repeated_steps(rows) : json_incref(rows),
             (struct column[]){{"TIME", "time"}, {"TOOK", "took"}, {"STEP", "text"}, {NULL, NULL}});
     }
     if (left_out > 0)
@@ -112,26 +116,30 @@ static void print_incident_steps(struct cli *cli, const json_t *incident)
         puts("A part of this time has no record, so the downtime is uncertain.");
 }
 
-/* The advice of an open incident is mostly "RESOURCE: its state". It is not wrapped, because people paste its command. */
-static void print_incident_advice(const json_t *incident)
-{
-    _cleanup_free_ char *local = with_local_times(json_text_field(incident, "advice")),
-                        *advice = escape_controls(local, "");
-    const char *blank = strchr(advice, ' ');
-    if (*json_text_field(incident, "ended"))
-        printf("\nAdvice at that time: %s\n", advice);
-    else if (blank && blank > advice && blank[-1] == ':')
-        printf("\nLast known state of %s\n", advice);
-    else
-        printf("\nWhen the files end: %s\n", advice);
-}
-
-static void print_advice_line(const char *label, const char *text, size_t length)
+static void print_advice_line(const char *label, const char *text, size_t length, int indent)
 {
     _cleanup_free_ char *line = or_exit(strndup(text, length));
     _cleanup_free_ char *local = with_local_times(line);
-    _cleanup_free_ char *harmless = escape_controls(local, "");
-    printf("%s%s\n", label, harmless);
+    print_sentence(local, printf("%s", label), indent);
+}
+
+static void print_advice_paragraph(const char *label, const char *text)
+{
+    putchar('\n');
+    print_advice_line(label, text, strlen(text), 2);
+}
+
+/* The advice of an open incident is mostly "RESOURCE: its state". */
+static void print_incident_advice(const json_t *incident)
+{
+    const char *advice = json_text_field(incident, "advice");
+    const char *blank = strchr(advice, ' ');
+    if (*json_text_field(incident, "ended"))
+        print_advice_paragraph("Advice at that time: ", advice);
+    else if (blank && blank > advice && blank[-1] == ':')
+        print_advice_paragraph("Last known state of ", advice);
+    else
+        print_advice_paragraph("When the files end: ", advice);
 }
 
 /* Prints what an open incident waits for, and then the advice that `status` gives. */
@@ -141,12 +149,14 @@ static void print_current_advice(HCLUSTER cluster, const json_t *incident)
                                      ? or_exit(strdup(json_text_field(incident, "detail")))
                                      : state_in_advice(json_text_field(incident, "advice"));
     if (*state)
-        print_advice_line("\nState of ", state, strlen(state));
+        print_advice_paragraph("State of ", state);
     _cleanup_free_ char *advice = read_current_advice(cluster, incident);
-    const char *label = "\nWhat to do: ";
+    const char *label = "What to do: ";
+    if (*advice)
+        putchar('\n');
     for (const char *line = advice; *line; line += strspn(line, "\n")) {
         const size_t length = strcspn(line, "\n");
-        print_advice_line(label, line, length);
+        print_advice_line(label, line, length, (int)strlen(label));
         label = "            ";
         line += length;
     }
@@ -184,7 +194,8 @@ static void print_explanation(struct cli *cli, const struct explanation *e, cons
                                      {NULL, NULL}});
     }
     if (e->is_about_node && !json_object_get(e->incident, "affected"))
-        puts("\nThe service is too old to name the affected groups: see `clusport history NODE`.");
+        print_advice_paragraph(
+            "", "The service is too old to name the affected groups: see `clusport history NODE`.");
     if (!reconstruction() && !*json_text_field(e->incident, "ended"))
         print_current_advice(cli->cluster, e->incident);
     else if (*json_text_field(e->incident, "advice"))

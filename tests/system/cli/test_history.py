@@ -66,6 +66,29 @@ class OneMachine(CommandTest):
         self.done("group", "online", self.group)
         self.assertIn("absent", until(lambda: self.json("why", self.group)["incident"])["summary"])
 
+    def test_a_terminal_folds_repeated_attempts(self):
+        """The fifth of six attempts has another exit code, and each error has another time."""
+        error = "cannot open the configuration, because the folder that should hold it is not mounted"
+        self.scripted("my shop", f"""[ $1 = Online ] || exit 0
+            echo >>"$0.tries"; n=$(($(wc -l <"$0.tries")))
+            echo "10:00:0$n {error}" >&2; exit $((n == 5 ? 2 : 1))""")
+        self.done("resource", "set", "my shop", "--common", "RestartThreshold=5", "RestartDelay=10")
+        self.done("group", "online", self.group)
+        until(lambda: "failed too often" in self.done("why", self.group))
+        piped = self.done("why", self.group)
+        self.assertEqual(len(re.findall(rf"(?m)^\d.* {error}$", piped)), 6, piped)
+        self.assertRegex(piped, rf"\nState of my shop: .*{error}.* online 'my shop'\n")
+
+        lines = self.terminal_lines("why", self.group)
+        self.assertLessEqual(max(map(len, lines)), 80, lines)
+        self.assertIn("clusport resource online 'my shop'", lines[-1])
+        times = re.findall(r"(?m)^(\S+) .* my shop did not start", piped.partition("STEP")[2])
+        self.assertRegex(self.on_terminal("why", self.group),
+                         rf"STEP {times[0]} [^(]*code 1: 10:00:01 {error} [^(]* "
+                         rf"{times[1]} \(the 2 steps above, 3 more times, last at {times[3]}\) "
+                         rf"{times[4]} [^(]*code 2: 10:00:05 {error} [^(]* "
+                         rf"{times[5]} [^(]*Online gave\.\.\. \(as at {times[0]}\) State of ")
+
     def test_events(self):
         since = self.revision()
         incident = self.stop_with_reason("hooks")
@@ -118,6 +141,22 @@ class Pacemaker(PacemakerTest):
     def bring_node2_back(self):
         self.report(nodes=[NODES[1]])
         until(lambda: all(outage["ended"] for outage in self.json("history")["outages"]))
+
+    def test_a_terminal_keeps_commands_on_one_line(self):
+        commands = ("'pcs resource ban 'my web' node2'", "`clusport check --timeout 60s`",
+                    "crm_resource --cleanup --resource 'a; b' --node node1;",
+                    "journalctl -u " + "long-" * 14 + "name --since today")
+        advice = "{0} Run {1}, {0} or {2} {0} then: {3} {0} its log: {4}".format("and so on " * 5 + "until", *commands)
+        self.start(groups=[group("web")], resources=[resource("web-r", "web")])
+        self.causes = {guid("web"): {"cause": "resource-failed", "planned": False, "summary": "it broke", "advice": advice}}
+        self.report_groups(["web"], "Offline", "1")
+        self.report_groups(["web"], "Online", "2")
+        until(lambda: f"\nAdvice at that time: {advice}\n" in self.done("why", "web"))
+        self.assertIn(advice, self.on_terminal("why", "web"))
+        lines = self.terminal_lines("why", "web")
+        for command in commands:
+            self.assertIn(command, "\n".join(lines))
+        self.assertEqual([line.strip() for line in lines if len(line) > 80], [commands[-1]])
 
     def test_outages_of_a_passive_node(self):
         self.start()
