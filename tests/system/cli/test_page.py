@@ -104,6 +104,14 @@ class Page(unittest.TestCase):
         self.browser.wait_for_text("summary", "1 problem")
         self.browser.wait_for_text("event-list", "Online gave exit code 1")
 
+    def test_the_core_group_counts_only_with_resources(self):
+        done("group", "create", "web")
+        self.assertNotIn("Cluster Group", self.browser.wait_for_text("group-list", "web"))
+        self.assertIn("0 of 1 group online", self.browser.text("counts"))
+        done("resource", "create", "app", "--group", "Cluster Group", "--type", "ocf:heartbeat:Dummy")
+        self.browser.wait_for_text("group-list", "Cluster Group")
+        self.assertIn("0 of 2 groups online", self.browser.text("counts"))
+
     def test_more_tabs_than_a_browser_has_connections(self):
         tabs = [self.browser.session]
         for _ in range(7):
@@ -265,6 +273,13 @@ class Cluster(ClusterInBrowser):
             return document.elementsFromPoint(r.right - r.width * %f, r.y + 5).find(e => e.matches(".layer")).matches(".is-%s");
         })([...document.querySelectorAll("li.lane")].find(e => e.querySelector("b").innerText === "%s"))""" % (minutes_ago / 60, look, name))
 
+    def red_summary(self) -> str:
+        """Returns the part of the summary that has the colour of a critical problem."""
+        return self.browser.run("""[$("summary"), ...$("summary").children]
+            .filter(e => !e.children.length && getComputedStyle(e).color ===
+                getComputedStyle(document.querySelector("#problem-list .bad")).color)
+            .map(e => e.textContent).join("")""")
+
     def test_a_lost_node(self):
         names = "web", "db"
         self.start(groups=[group(name, owner="2") for name in names], resources=[resource(f"{name}-r", name, node="2") for name in names])
@@ -278,6 +293,7 @@ class Cluster(ClusterInBrowser):
         self.assertRegex(self.browser.wait_for_text("problem-list", "Open outage"),
                          r"(?s)^✕ Critical\s+Since .*are DOWN: node2 was lost.*Affects: .*Open outage 1$")
         self.assertIn("1 problem · Quorum OK", self.browser.text("summary"))
+        self.assertEqual(self.red_summary(), "✕ 1 problem")
         self.send(report="fenced", id="f1", node="node2", action="reboot", succeeded=True, error="", reason="it is gone", executor="node1",
                   origin="node3", client="pacemaker-controld", ago_ms=0, duration_ms=10)
         self.report_groups(names, "Online", "3")
@@ -388,6 +404,7 @@ class Cluster(ClusterInBrowser):
         self.report(quorate=False)
         self.browser.wait_for_text("group-list", "Online?")
         self.assertIn("quorum", self.browser.text("problem-list"))
+        self.assertIn("No quorum", self.red_summary())
         self.browser.run(f"location.hash = 'range=hour'; now = () => Date.now() + {10 * MINUTE_MS}")
         self.wait_for_look("web", 5, "gap")
 

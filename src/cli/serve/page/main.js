@@ -6,6 +6,7 @@ const PAUSE = 200, RETRY = 2 * SECOND, CHECK = 10 * SECOND;
 const REST = 5; // the pause after a refresh is this many times its duration, so a large cluster leaves the CPU idle
 const SHORTEST_PERIOD = 2 * MINUTE;
 const MARGIN = 1.03; // a bar begins a little before the record, to show that nothing is cut off
+const CORE_GROUP = "Cluster Group";
 
 let lastStatus = null, record = null, isConnected = false;
 let lastAnswer = null, lastTrusted = null; // times of the last status, and of the last one with quorum
@@ -75,6 +76,12 @@ function updateRecord(mustStartOver) {
     record.update();
 }
 
+/* Like `clusport status`, the page hides the core group while it is empty, and so always Offline. */
+function withoutEmptyCoreGroup(status) {
+    const isUsed = status.resources.some(r => r.group === CORE_GROUP);
+    return {...status, groups: status.groups.filter(g => isUsed || g.name !== CORE_GROUP)};
+}
+
 async function refresh() {
     const began = performance.now();
     isReading = true;
@@ -82,7 +89,7 @@ async function refresh() {
     try {
         const status = await readJson("status", {}, 5 * SECOND);
         const isOther = status.revision < lastStatus?.revision || status.cluster !== lastStatus?.cluster;
-        lastStatus = status;
+        lastStatus = withoutEmptyCoreGroup(status);
         lastAnswer = now();
         lastTrusted = status.stale ? lastTrusted : lastAnswer;
         isConnected = true;

@@ -46,8 +46,10 @@ function showSummary(status, isConnected) {
     if (isConnected)
         document.title = `${verdict} – ${status.cluster}`;
     setText("cluster", status.cluster);
-    setText("summary", `${verdict} · ${quorum}${isConnected ? "" : " (last known)"}`);
-    $("summary").className = `state ${look}`;
+    setText("verdict", verdict);
+    $("verdict").className = look;
+    setText("quorum", ` · ${quorum}${isConnected ? "" : " (last known)"}`);
+    $("quorum").className = status.quorate && !status.corosync_wait ? "" : look;
     setText("counts", `${share(status.nodes, "Up", "node")} · ${share(status.groups, "Online", "group")}${status.stale ? " (last known)" : ""}`);
     setText("silence", silence ? `⚠ Messages are silenced until ${timeText(Date.parse(silence.until))}, by ${silence.by}` +
         `${silence.reason ? ` ("${silence.reason}")` : ""}. To end that: clusport-notify silence off` : "");
