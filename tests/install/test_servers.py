@@ -62,8 +62,8 @@ NEIGHBOUR = """stop() {
     trap '' TERM
     rm /run/$1
     [ "$1" = base ] || sleep 2
-    server='is gone'
-    [ -z "$(processes)" ] || server='has processes'
+    server='is gone' left=$(processes)
+    [ -z "$left" ] || server="has processes ($left)"
     ! answers >/dev/null 2>&1 || server=answers
     mountpoint -q /srv/data && disk=mounted || disk=gone
     echo "$1: the server $server, the disk is $disk" >>/var/log/stops
