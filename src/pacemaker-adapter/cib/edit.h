@@ -27,7 +27,7 @@ struct cib_edit {
 void cib_edit_begin(struct cib_edit *e, const xmlNode *cib);
 void cib_edit_fini(struct cib_edit *e);
 bool cib_edit_has_update(const struct cib_edit *e);
-/* Returns whether an element of the update is a change. One with only an id merely leads to others, unless it is a reference. */
+/* Returns whether an element of the update is itself a change. An element with no attribute but its id is only the path to changed descendants, unless it is a <resource_ref>. */
 bool cib_edit_changes_element(const xmlNode *n);
 /* Returns the elements of a <cib> that the edit removes, or NULL if out of memory. PRE: `remove` is not empty. */
 xmlXPathObject *cib_edit_find_removed(const struct cib_edit *e, const xmlNode *cib);
@@ -37,7 +37,7 @@ void cib_edit_refuse(struct cib_edit *e, uint32_t code, const char *reason, ...)
 
 #define META "meta_attributes"
 #define PARAMETERS "instance_attributes"
-/* Refusals name these tools for templates, references and rules. */
+/* Refusals recommend these tools for changing templates, references and rules. */
 #define CIB_EDITORS "'pcs cluster edit' or 'crm configure edit'"
 
 /* Returns the primitive, group, clone or bundle with this id at any depth, or NULL. */
@@ -47,17 +47,14 @@ const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n);
 const xmlNode *cib_template_of(const xmlNode *resource); /* NULL if it has none */
 /* Returns whether an id-ref at any depth below `within` names this id. */
 bool cib_is_referred_to(const xmlNode *within, const char *id);
-/* Returns whether an <op> has this name and is for a resource that simply runs. A monitor for the role Stopped or Promoted is not,
- * and does not replace such a monitor of the template. */
+/* Returns whether an <op> has this name and applies to a resource in its ordinary running role. A monitor for the role Stopped or Promoted does not count, and does not replace the template's ordinary monitor. */
 bool cib_is_usual_operation(const xmlNode *op, const char *name);
 /* Returns what rules can test of a resource now. */
 struct cib_subject cib_edit_subject(const xmlNode *resource);
 
-/* Returns the value of an option in the sets without a rule that an object or its template has, or NULL. `set` is META or
- * PARAMETERS. */
+/* Returns the value of an option of an object or its template, or NULL. It ignores policies and sets that have a rule. `set` is META or PARAMETERS. */
 const char *cib_option_xml(const xmlNode *owner, const char *set, const char *name);
-/* Returns the value that stays when cib_edit_option() removes an option: that of a template, a shared set, a rule that holds now,
- * or rsc_defaults. Returns NULL if there is none. Parents do not count. */
+/* Returns the value that an option would have after cib_edit_option() removed it from the resource, or NULL if it would have none. That value comes from a template, a shared set, a rule that holds now, or rsc_defaults. The options of parent resources are ignored. */
 const char *cib_given_option(const struct cib_edit *e, const xmlNode *resource, const char *set,
                              const char *name);
 

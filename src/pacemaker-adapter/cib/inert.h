@@ -6,10 +6,9 @@
 
 #include <libxml/tree.h>
 
-/* Some agents write a node attribute with each monitor operation, and an idle cluster is to cost nothing. */
+/* Recognizes changes that can be ignored. Some agents write a node attribute in every monitor operation, and that must not cause work in an idle cluster. */
 
-/* Returns whether no state and no decision can depend on a <change>, which is not applied to `cib` yet. That holds for the counters
- * of <cib>, and for a new value of a node attribute that nothing reads. */
+/* Returns whether a <change> cannot affect any state or decision. That is true of the counters of <cib>, and of a new value for a node attribute that nothing reads. PRE: the change is not applied to `cib` yet. */
 bool cib_change_is_inert(const xmlNode *change, const xmlNode *cib);
 
 #endif

@@ -7,11 +7,11 @@
 
 #include <libxml/tree.h>
 
-/* Finds the resources that are at rest on a node and may run there, and their monitors, in the node's history in the CIB. */
+/* Reads a node's history in the CIB to find the resources that may be running there, and their monitors. A resource is skipped while it is being started, stopped, promoted, demoted or migrated. */
 
 struct running_resource {
     const char *id; /* the executor's name: "web", or "web:1" in a unique clone */
-    /* These describe the most frequent recurring monitor whose last result is that the resource runs. All are 0 if there is none. */
+    /* These fields describe the recurring monitor with the shortest interval among those that last found the resource running. All are 0 if there is no such monitor. */
     int64_t interval_ms;
     int64_t monitor_ms; /* time that the monitor took */
     int monitor_call;   /* the executor's call id for it */

@@ -11,7 +11,7 @@
  * score wins, then the last. `ids` is as for cib_resolve(). */
 const char *cib_option(const xmlNode *parent, const char *set, const char *name,
                        const struct cib_table *ids, const struct cib_subject *about);
-/* Does the same for a resource. The sets of its template compete with its own, as if they came first. */
+/* Works like cib_option(), but also reads the sets of the resource's template. With equal scores the resource's own sets win. */
 const char *cib_option_with_template(const xmlNode *parent, const xmlNode *template_,
                                      const char *set, const char *name, const struct cib_table *ids,
                                      const struct cib_subject *about);

@@ -4,11 +4,9 @@
 
 #include "pacemaker-adapter/cib/state.h"
 
-/* Immediate recovery lets `crm_resource --force-check` confirm a crash, and reports it by `crm_resource --fail`. For some
- * configurations these two do not have the effect of a failed monitor. */
+/* Immediate recovery confirms a crash with `crm_resource --force-check`, and reports it to Pacemaker with `crm_resource --fail`. In some configurations these two commands do not have the same effect as a failed monitor. */
 
-/* Returns why the resource is left to its regular monitor, for people, or NULL if it is not. `interval_ms` is that of its most
- * frequent monitor that runs, or 0. */
+/* Returns a message that says why the resource cannot be recovered immediately and is left to its regular monitor, or NULL if it can. `interval_ms` is the shortest interval of its running monitors, or 0 if none runs. */
 const char *cib_recovery_obstacle(const struct cluster_state *s, const struct cib_resource *r,
                                   int64_t interval_ms);
 

@@ -16,7 +16,7 @@ struct cib_subject {
     const char *operation;                 /* NULL unless the subject is an operation */
     int64_t interval_ms;
     const char *node_id, *node_name; /* NULL without a node: no node expression holds */
-    /* If set, this decides expressions about a node from all its attributes, instead of only its name and id. */
+    /* If this callback is set, it evaluates node expressions, using all attributes of `node`. Otherwise only the node's name and id can be tested. */
     bool (*node_holds)(const xmlNode *expression, const void *node);
     const void *node;
     bool ignores_dates;    /* no date expression holds */

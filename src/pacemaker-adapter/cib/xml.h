@@ -48,7 +48,7 @@ const xmlNode *cib_find_primitive(const xmlNode *parent, const char *id);
 #define CIB_FOREACH(child, parent, name)                                                           \
     for (xmlNode *child = cib_first(parent, name); child; child = cib_next(child, name))
 
-/* Returns whether a report has put this value in the place of a secret. Accepts NULL. */
+/* Returns whether the value is a mask, such as "****", with which a support report has replaced a secret. Accepts NULL. */
 bool cib_is_mask(const char *s);
 bool cib_true(const char *s, bool otherwise); /* returns `otherwise` for NULL */
 #define CIB_INFINITY 1000000                  /* the score INFINITY */
@@ -61,7 +61,7 @@ int64_t cib_number(const char *s, int64_t otherwise);
 #define CIB_NOT_OWNER "clusapi-not-"   /* excludes a possible owner */
 #define CIB_NEW "clusapi-new-"         /* parks a resource: plan/parking.h */
 #define CIB_JOINING "clusapi-joining-" /* ties a new member to its <group>: plan/joining.h */
-/* This meta attribute of such a member has the id of the <group>. */
+/* This meta attribute of a joining member has the id of the <group> that it joins. */
 #define CIB_JOINS "clusapi-joins"
 /* This meta attribute of an anchor marks an unplaced group: plan/new_group.h. */
 #define CIB_CREATED_ON "clusapi-created-on"
