@@ -15,18 +15,20 @@ struct external_state {
     bool is_quorate;              /* valid only if `cluster` is set */
     struct cluster_timing timing; /* only Corosync's times; objects_timing() has all */
     bool has_knet;                /* other transports show every link as up */
-    /* The keys of this object are the ids of the members. One that has joined while this node had quorum has the time of that. */
-    json_t *members;    /* NULL if unknown */
-    int64_t joined_ms;  /* when one of them was last new, by adapter_now_ms() */
-    bool are_most_new;  /* the majority was new then, so this node is the one that was away */
+    /* The keys of this object are the ids of Corosync's members. If a member joined while this node had quorum, its value is the time at which it joined; otherwise it is true. */
+    json_t *members;   /* NULL if unknown */
+    int64_t joined_ms; /* when a member last joined, by adapter_now_ms() */
+    /* Most members were new at `joined_ms`, so it is this node that was away. */
+    bool are_most_new;
     int64_t woke_ms;    /* end of this node's last pause that cost it its membership, or 0 */
-    json_t *configured; /* like `members`, for the nodes of corosync.conf */
+    json_t *configured; /* keys are the ids of the nodes in corosync.conf; may be NULL */
     json_t *networks;   /* array of reported networks, without states; NULL if unknown */
     json_t *interfaces; /* like `networks`, for interfaces */
     json_t *author;     /* author of the last change; NULL if <cib> names it */
     json_t *fenced;     /* object: name of a node → outcome of its last fencing */
-    json_t *is_off;     /* object: name of a node → whether that was a success; may be NULL */
-    /* This object maps the name of a node to the error of a fencing, or to "", until a device has fenced the node. */
+    /* This object maps the name of a node to whether its last fencing succeeded. It may be NULL. */
+    json_t *is_off;
+    /* This object maps the name of each node whose fencing has failed to the error, or to "" if the error is unknown. The entry stays until a device has fenced the node, or the fencing history is cleared. */
     json_t *fencing_errors;
     char *isolating_agent; /* a configured fence agent that may leave a node running, or NULL */
     /* The keys of this object are the ids of nodes that have changed their history since they came back. */

@@ -16,8 +16,7 @@ char *text_of_failure(const struct cib_resource *r);
 char *text_of_overlooked_failure(const struct cib_resource *r);
 /* Returns whether the last failure was reported to Pacemaker, and not found by an operation. */
 bool failure_is_simulated(const struct cib_resource *r);
-/* Returns what the state does not say, such as "promoted; blocked", or "". `absence` says why a wanted resource does not run,
- * and may be "". The failure is named if the resource is shown as failed, or if Pacemaker's response to it lasts. */
+/* Returns details that complement the resource's state, such as "promoted; blocked", or "". `absence` says why a wanted resource does not run, and may be "". The details name the failure if the resource is shown as failed, or if Pacemaker's response to the failure is still in effect. */
 char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence);
 
 /* Returns the failure that has put a node in standby or has it fenced, or "". */
@@ -25,7 +24,7 @@ char *text_of_node_failure(const struct cib_node *n);
 
 bool resource_is_promoted(const struct cib_resource *r);
 
-/* Adds that an unmanaged resource ran on the node when Pacemaker was stopped there. */
+/* Adds a note that an unmanaged resource was left running when Pacemaker was stopped on the node. */
 void note_left_running(GString *notes, const struct cib_node *n);
 void add_note(GString *notes, const char *note); /* separates notes with semicolons */
 
