@@ -6,9 +6,7 @@
 
 #include <glib.h>
 
-/* Returns the groups and resources for which Pacemaker can still do something, with their reported
- * ids as keys. `worked_on` has the XML ids of the resources with a running or planned operation.
- * Their agents may set scores and attributes, so a start that depends on these can follow too. */
+/* Returns the groups and resources that Pacemaker may still act on, as a JSON object whose keys are their reported ids. `worked_on` has the XML ids of the resources with a running or planned operation. The agents of those resources may set scores and node attributes, so objects whose start depends on such values are included too. */
 json_t *busy_list_objects(const struct cluster_snapshot *snapshot, GHashTable *worked_on);
 
 #endif

@@ -11,10 +11,10 @@ struct cause_watch;
 
 struct cause_surroundings {
     void (*report)(void *context, json_t *line); /* takes the reference */
-    /* Returns how long a node had been silent when Corosync gave it up, with a link to it shown as up or not; 0 if that is unknown. */
+    /* Returns how long a node had been silent when Corosync declared it lost, or 0 if that is unknown. `had_link` says whether a link to the node was still shown as up at that time. */
     int64_t (*estimate_silence_ms)(void *context, bool had_link);
     void *context;
-    /* Unless it is NULL, this runs the scheduler and waits for it. It may change the CIB. */
+    /* This optional callback runs the scheduler synchronously, and may modify `cib`. If it is NULL, the scheduler runs in the background. */
     struct transition *(*schedule)(void *context, xmlNode *cib, struct scheduler_options options);
 };
 
@@ -26,7 +26,7 @@ void cause_watch_destroy(struct cause_watch *w);
 void cause_watch_lead(struct cause_watch *w, const json_t *command);
 void cause_watch_ask(struct cause_watch *w, const json_t *command);
 
-/* These follow struct cib_events and struct fencer_events. */
+/* These functions handle the events of struct cib_events and struct fencer_events. */
 void cause_watch_reread(struct cause_watch *w);
 void cause_watch_patch(struct cause_watch *w, const xmlNode *patch);
 void cause_watch_report(struct cause_watch *w, json_t **report);

@@ -13,7 +13,7 @@ struct cib_connection;
 struct cib_events {
     void (*read)(void *context);                        /* the whole CIB was read */
     void (*patch)(void *context, const xmlNode *patch); /* the patch is about to be applied */
-    /* The state was derived, and this report is about to be sent. It is NULL if nothing differs, and may be completed or created. */
+    /* The state was derived, and *report is about to be sent. *report is NULL if nothing has changed. The callback may add to the report, or create one. */
     void (*report)(void *context, json_t **report);
     /* The state was derived and reported, or the snapshot has no tree because Pacemaker has become unavailable. */
     void (*state)(void *context);
@@ -25,7 +25,7 @@ struct cib_connection *cib_connection_create(struct cluster_snapshot *snapshot,
                                              struct report_output *output, unsigned protocol,
                                              const struct cib_events *events);
 void cib_connection_start(struct cib_connection *c);
-/* Calls done() of each write that is left. Accepts NULL. */
+/* Calls done() for each unfinished write. Accepts NULL. */
 void cib_connection_destroy(struct cib_connection *c);
 
 /* Returns a sentence that says why the snapshot has no tree. */
@@ -33,13 +33,11 @@ const char *cib_connection_trouble(const struct cib_connection *c);
 
 /* Schedules a report after a change outside the CIB. */
 void cib_connection_refresh(struct cib_connection *c);
-/* Schedules a whole report, or repeats that Pacemaker does not answer. */
+/* Schedules a report of all objects. If Pacemaker is unavailable, it reports that again instead. */
 void cib_connection_repeat(struct cib_connection *c);
-/* Derives and reports the state if patches have come since the last report. Until then the objects may point into a state that
- * has ended, so a callback of the loop calls this before it reads them. */
+/* Derives and reports the state if patches have arrived since the last report. Until then the objects may point into a freed state, so a main loop callback must call this function before it reads them. */
 void cib_connection_update(struct cib_connection *c);
-/* Asks Pacemaker for a sign of life. Returns false if the last call is still without one,
- * or if Pacemaker has failed to learn what runs: changes may then be missing. */
+/* Pings Pacemaker. Returns false if neither an answer nor a patch has arrived since the previous call, or if Pacemaker is overdue in finding out which resources run after its start. In both cases the reports may be missing changes. */
 bool cib_connection_ping(struct cib_connection *c);
 /* Returns whether the objects may be read without cib_connection_update(). */
 bool cib_connection_is_current(const struct cib_connection *c);

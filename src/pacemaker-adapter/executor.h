@@ -14,7 +14,7 @@ struct executor;
 
 enum monitor_fate { MONITOR_SUCCEEDS, MONITOR_FAILS, MONITOR_CANCELLED };
 
-/* Receives the first result of a recurring monitor, each different one, and its end. `call` is its call id in the CIB. */
+/* This callback is called for the first result of a recurring monitor, whenever the result changes, and when the monitor is cancelled. `call` is the monitor's call id in the CIB. */
 typedef void executor_event(void *context, const char *id, int call, enum monitor_fate fate);
 
 struct executor *executor_create(executor_event *event, void *context);

@@ -13,9 +13,10 @@ struct fencing_event {
     const char *action; /* "off", "reboot" or "on" */
     /* These are "" if the fencer does not name them. */
     const char *id;
-    const char *executor, *origin; /* nodes that have carried it out, and asked for it */
-    const char *client;            /* program that has asked for it */
-    const char *error;             /* reason for a failure */
+    /* `executor` is the node that performed the fencing, `origin` the node that requested it. */
+    const char *executor, *origin;
+    const char *client; /* program that requested the fencing */
+    const char *error;  /* reason for a failure */
     bool has_succeeded;
     bool is_manual; /* the administrator has confirmed that the node is off */
 };
@@ -23,7 +24,7 @@ struct fencing_event {
 struct fencer;
 
 struct fencer_events {
-    /* This gets the fencer when it is connected, perhaps before fencer_create() returns, and NULL when the connection broke. */
+    /* This callback receives the fencer once it is connected, possibly before fencer_create() returns. It receives NULL when the connection is lost. */
     void (*connected)(void *context, struct fencer *f);
     void (*fencing)(void *context, const struct fencing_event *e);
     /* A fencing may have begun. `pending` maps the name of each node that is being fenced to the client that has asked. */
@@ -40,7 +41,7 @@ void fencer_destroy(struct fencer *f);
 
 /* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
 char *fencer_read_metadata(struct fencer *f, const char *agent);
-/* Returns whether a fencing of the node has not had its event yet, or whether that is unknown. */
+/* Returns whether a fencing of the node is in progress, or has succeeded and its event is still to come. Also returns true if the fencer's history cannot be read. */
 bool fencer_may_be_fencing(struct fencer *f, const char *node);
 
 #endif

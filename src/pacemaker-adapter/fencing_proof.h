@@ -18,12 +18,12 @@ struct fencing_proofs *fencing_proofs_create(struct cluster_snapshot *snapshot,
                                              void (*changed)(void *context), void *context);
 void fencing_proofs_destroy(struct fencing_proofs *all); /* accepts NULL */
 
-/* Forgets what was known about a node whose service has joined, and marks it again. The reports repeat `number`. */
+/* Discards what was known about a node whose service has just joined, and marks the node again, so that only a later fencing counts as proof. The reports return `number` in their field "mark". */
 void fencing_proofs_mark(struct fencing_proofs *all, const char *node, json_int_t number);
 
 /* Tells the module that the fencer is connected, or with NULL that the connection broke. */
 void fencing_proofs_connected(struct fencing_proofs *all, struct fencer *fencer);
 void fencing_proofs_event(struct fencing_proofs *all, const struct fencing_event *e);
-void fencing_proofs_state(struct fencing_proofs *all); /* follows struct cib_events */
+void fencing_proofs_state(struct fencing_proofs *all); /* handles cib_events.state */
 
 #endif

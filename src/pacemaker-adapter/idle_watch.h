@@ -5,16 +5,14 @@
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/output.h"
 
-/* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what it is busy
- * with. Silence proves nothing, because the CIB shows no transition, notification or fencing. So the
- * scheduler is asked, and the controller if nothing comes of its plan. */
+/* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what Pacemaker is busy with. An unchanged CIB does not prove that Pacemaker is idle, because the CIB shows no transitions, notifications or fencings. So this module runs the scheduler. If the scheduler plans actions and nothing happens, it also asks the controller whether it is idle. */
 struct idle_watch;
 
 struct idle_watch *idle_watch_create(const struct cluster_snapshot *snapshot,
                                      const struct cib_connection *connection,
                                      struct report_output *output);
 void idle_watch_destroy(struct idle_watch *w);
-/* Replaces the last question. */
+/* Starts to answer the `await-idle` with the number `question`, and drops any earlier one. */
 void idle_watch_ask(struct idle_watch *w, int64_t question);
 void idle_watch_state(struct idle_watch *w); /* the snapshot has changed */
 

@@ -5,8 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Decides what follows when the service has seen that something is gone on which a running resource relies: whether and when
- * that is reported, and whether the resource is recovered at once. Every decision is made in loss_advance(), from current facts. */
+/* Handles a loss: the service has seen that something a running resource relies on, such as its process, is gone. This module decides whether and when the loss is reported, and whether the resource is recovered at once. loss_advance() makes every decision, from the current facts. */
 
 struct loss;
 
@@ -17,8 +16,8 @@ struct loss_facts {
     bool is_busy;                /* Pacemaker works on the resource, and may have caused the loss */
     bool may_be_busy;            /* a stop could be under way that is not in the CIB yet */
     bool is_recoverable;
-    bool
-        is_unit; /* systemd has confirmed the loss, and Pacemaker's monitor would only ask it too */
+    /* The resource is a systemd unit. systemd has confirmed the loss, and Pacemaker's monitor would only ask systemd again. */
+    bool is_unit;
 };
 
 struct loss_events {
@@ -27,7 +26,7 @@ struct loss_events {
     void *context;
 };
 
-/* `what` and `brief`, which may be NULL, are those of struct watch_loss. */
+/* `what` and `brief` describe the loss, as in struct watch_loss. `brief` may be NULL. */
 struct loss *loss_create(const char *what, const char *brief, bool wants_recovery,
                          const struct loss_events *events);
 void loss_destroy(struct loss *l); /* accepts NULL */

@@ -14,7 +14,7 @@ struct preview_runner *preview_runner_create(const struct cluster_snapshot *snap
 /* Drops the previews that have no answer yet. */
 void preview_runner_destroy(struct preview_runner *runner);
 
-/* Handles a request `preview`, which has a number. */
+/* Handles a `preview` request. PRE: its field "request" has the request number. */
 void preview_runner_handle(struct preview_runner *runner, const json_t *in);
 
 #endif

@@ -13,7 +13,7 @@
 #define STICKINESS "1000"
 /* The colocation score of groups that share a class name. It outweighs every preferred owner, but not the stickiness. */
 #define APART_SCORE "-950"
-/* The resource-stickiness of an anchor with class names: the group also stays beside one that it should be apart from. */
+/* This is the resource-stickiness of an anchor whose group has AntiAffinityClassNames. It keeps the group in place even on a node that runs another group of the same class. */
 #define STICKINESS_APART "2000"
 
 /* The meta attributes that store properties have these prefixes. */
@@ -23,7 +23,7 @@
 /* A resource in no group is also shown as a group. Its element keeps the private properties of that group apart from its own. */
 #define LONE_GROUP_PREFIX "clusapi-group-private-"
 
-/* An anchor's meta attribute: the id of the node from which failures do not move its group. */
+/* This meta attribute of an anchor has the id of the node on which the group is held: failures do not move the group away from that node. */
 #define META_HELD "clusapi-held"
 /* This meta attribute keeps a target-role such as "Unpromoted" while a request has replaced it by "Stopped". */
 #define META_ROLE "clusapi-target-role"
@@ -31,11 +31,9 @@
 /* Adds to a request the fields "meta", "operations" and "failback" that express its properties. Only a group with an anchor has
  * a priority, a stickiness and a failback window. */
 void properties_translate_request(json_t *request, bool has_anchor);
-/* Makes the names that the agent does not read private properties, whose change restarts nothing.
- * Those that the resource has as `parameters` stay that, because their removal would restart it.
- * `parameters` is NULL for a new resource. Call it before the function above. */
+/* Turns the request's parameters that the agent does not read (the field "unread") into private properties, because changing those restarts nothing. A name that is among the resource's current `parameters` remains a parameter, because removing it would restart the resource. `parameters` is NULL for a new resource. Call this before properties_translate_request(). */
 void properties_place_unread(json_t *request, const json_t *parameters);
-/* Translates the private properties in a request for the group of a lone resource. Call it first too. */
+/* Translates the private properties in a request for the group of a lone resource. Call this before properties_translate_request(). */
 void properties_translate_for_lone_group(json_t *request);
 
 /* Puts "common", "private", "type", "held" and "settings" into the report of a group or resource, from the meta attributes
@@ -46,7 +44,7 @@ void properties_report_lone_group(json_t *object, const xmlNode *xml);
 /* Adds the common properties of a resource that follow from Pacemaker's own limits. PRE: properties_report() has run. */
 void properties_report_limits(json_t *object, const xmlNode *cib, const struct cib_resource *r);
 
-/* Returns the time limit of an <op>, or for NULL that of the cluster's defaults. */
+/* Returns the timeout of an <op>. If `op` is NULL or has no timeout, it returns the one from op_defaults, or else Pacemaker's default. */
 int64_t properties_read_timeout_ms(const xmlNode *configuration, const xmlNode *op,
                                    const struct cib_subject *about);
 

@@ -10,12 +10,13 @@
 struct recovery_step;
 
 enum recovery_outcome {
-    RECOVERY_DONE,    /* the agent says that the resource does not run; or Pacemaker was told */
+    /* The check found the resource stopped, or recovery_fail() has reported the failure. */
+    RECOVERY_DONE,
     RECOVERY_RUNS,    /* the agent says that the resource runs */
     RECOVERY_UNCLEAR, /* the agent or crm_resource ended with another code */
 };
 
-/* Receives the end of a step, which is freed afterwards. `reason` has the agent's words, or says what is unclear; it may be "". */
+/* This callback is called when a step has ended; the step is freed afterwards. `reason` is the agent's exit reason, or explains RECOVERY_UNCLEAR. It may be "". */
 typedef void recovery_ended(void *context, enum recovery_outcome outcome, const char *reason);
 
 /* Runs the agent's monitor on this node, outside Pacemaker. Returns NULL if the program cannot be started. */
@@ -24,7 +25,7 @@ struct recovery_step *recovery_check(const char *id, const char *node, int64_t i
 /* Tells Pacemaker that the resource has failed. Returns NULL if the program cannot be started. */
 struct recovery_step *recovery_fail(const char *id, const char *node, recovery_ended *ended,
                                     void *context);
-/* Gives a step up, and ended() is not called. Accepts NULL. */
+/* Cancels a step, so that ended() is not called. Accepts NULL. */
 void recovery_cancel(struct recovery_step *step);
 /* Returns whether another step may begin. Each reads the whole CIB, and hundreds at once would starve Pacemaker. */
 bool recovery_has_capacity(void);

@@ -10,8 +10,7 @@
 
 #define EFFECT_MS 10000 /* longest wait for the effect of crm_resource, while Corosync works */
 
-/* A request returns to WAIT_NONE after each wait, but its answer follows the last two. In WAIT_NONE a write, a program or the
- * scheduler is at work for it, and will call it back. */
+/* After a wait, a request is either answered or returns to WAIT_NONE. WAIT_FAILURE and WAIT_EVICTION always end with the answer. In WAIT_NONE a write, a program or the scheduler is running for the request, and its callback continues the request. */
 enum request_wait {
     WAIT_NONE,
     WAIT_TURN,     /* an earlier request switches the same objects */
@@ -30,13 +29,14 @@ enum request_wait {
  *       ▲                                        │
  *       └────── it leads again, and names it ────┘
  *
- * Only an attached request can begin a step. A dropped one is freed when it is called back. */
+ * A service that leads again names the requests that are still open. Only an attached request can begin a step. A dropped request is freed when its running write, program or scheduler calls back. */
 enum request_attachment { REQUEST_ATTACHED, REQUEST_DETACHED, REQUEST_DROPPED };
 
 struct adapter_request {
     struct request_runner *runner;
     int64_t number;
-    char *attempt; /* random id that this adapter's intents for the request have */
+    /* This random id marks the intents that this adapter creates for the request. */
+    char *attempt;
     enum request_attachment attachment;
     json_t *in;
     struct request_progress progress;
@@ -46,11 +46,12 @@ struct adapter_request {
     json_t *inherited; /* a step of another adapter that may still happen, or NULL */
     enum request_wait wait;
     guint timer;
-    int64_t paused_ms;               /* beginning of its first WAIT_PACING, or 0 */
-    struct request_inquiry *inquiry; /* runs while it waits for a stop or move, or NULL */
-    json_t *cleaned;                 /* cleanups whose effect is awaited, or NULL */
-    bool is_effect_overdue;          /* the wait for the effect of a program has ended */
-    char *warnings;                  /* parts that pcs could not reach or clean up, or NULL */
+    int64_t paused_ms; /* beginning of its first WAIT_PACING, or 0 */
+    /* The inquiry runs while the request waits for a stop or move; otherwise this is NULL. */
+    struct request_inquiry *inquiry;
+    json_t *cleaned;        /* cleanups whose effect is awaited, or NULL */
+    bool is_effect_overdue; /* the wait for the effect of a program has ended */
+    char *warnings;         /* pcs's warnings from an eviction, or NULL */
     struct adapter_request *next;
 };
 

@@ -27,9 +27,9 @@ struct request_verdict request_judge_cleanup(const struct adapter_request *r);
 /* Returns whether one of the resources may run on a node that has yet to probe it. */
 bool request_awaits_probe(const struct adapter_request *r);
 struct request_verdict request_judge_stop(const struct adapter_request *r);
-/* Judges a move or drain. With `is_last` Pacemaker has nothing left to do, so the verdict is not to wait. */
+/* Judges a move or drain. `is_last` means that Pacemaker has nothing left to do, so the verdict is never VERDICT_WAIT. */
 struct request_verdict request_judge_move(const struct adapter_request *r, bool is_last);
-/* No step follows these two, so the verdict is to wait or to end. */
+/* These two functions judge the last step of a request, so they never return VERDICT_CONTINUE. */
 struct request_verdict request_judge_failure(const struct adapter_request *r);
 struct request_verdict request_judge_eviction(const struct adapter_request *r);
 /* Returns the code of a request that has taken all its steps: a start or stop may still be pending. */

@@ -16,7 +16,7 @@ void risk_watch_destroy(struct risk_watch *w);
 void risk_watch_lead(struct risk_watch *w, const json_t *command);
 void risk_watch_await(struct risk_watch *w, const json_t *request);
 
-/* These follow struct cib_events. */
+/* These functions handle the events of struct cib_events. */
 void risk_watch_reread(struct risk_watch *w);
 void risk_watch_patch(struct risk_watch *w, const xmlNode *patch);
 void risk_watch_state(struct risk_watch *w);

@@ -4,8 +4,7 @@
 
 #include "pacemaker-adapter/cib_connection.h"
 
-/* Reports the resources that run on this node. The service watches what each relies on (a process, a unit, an address, a
- * mount) and says when that is gone. loss.h decides what follows, from the facts that this file keeps. */
+/* Reports the resources that run on this node. The service watches what each resource relies on (a process, a unit, an address, a mount), and sends `lost` when one of these disappears. loss.h then decides what to do, from the facts that this module keeps. */
 
 struct running;
 

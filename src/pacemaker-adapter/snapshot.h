@@ -11,11 +11,10 @@
  * of files; a write goes through cib_connection_write(). */
 struct cluster_snapshot {
     xmlNode *tree;                    /* <cib>; NULL while not connected to Pacemaker */
-    struct cluster_state *state;      /* derived from the tree; NULL if the tree is */
+    struct cluster_state *state;      /* derived from `tree`; NULL if `tree` is NULL */
     struct reported_objects *objects; /* objects as they were last reported */
     struct external_state external;
-    /* Maps the id of a clone to the names of the nodes where it was last promoted, as keys. It has none if it never was, and null
-     * if that is unknown. The CIB cannot tell: a stop replaces the record of a promotion, and a fencing erases it. */
+    /* This object maps the id of a clone to an object whose keys are the names of the nodes where the clone was last promoted. The value is empty if the clone was never promoted, and JSON null if the nodes are unknown. The CIB cannot tell: a stop replaces the record of a promotion, and a fencing erases it. */
     json_t *last_primaries;
 };
 
@@ -35,7 +34,7 @@ bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
 
 /* The following functions are for the owner of the snapshot. */
 
-/* Frees the tree, with its state and its author. */
+/* Frees the tree, the state derived from it, `last_primaries`, and the author of the last change. */
 void cluster_snapshot_forget(struct cluster_snapshot *snapshot);
 /* Notes the nodes whose history a patch is about to change. Returns whether all objects must then be compared. */
 bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNode *patch);

@@ -6,16 +6,16 @@
 #include "pacemaker-adapter/cib_connection.h"
 #include "pacemaker-adapter/plan/plan.h"
 
-/* Takes the next step of a plan: runs its first program, or else writes its update, or else its removal. */
+/* Takes the next step of a plan. The step is the first of these that the plan still has: a program to run, an update to write, or elements to remove from the CIB. */
 
 enum step_outcome {
-    STEP_DONE,     /* the plan no longer has the step */
+    STEP_DONE,     /* the step has succeeded, and was removed from the plan */
     STEP_OUTDATED, /* the configuration has another version, so Pacemaker has ignored the write */
     STEP_FAILED,   /* the plan has the error */
     STEP_LOST,     /* Pacemaker has not answered, and the write may have happened */
 };
 
-/* `warnings` says which parts pcs could not reach or clean up, or is NULL. */
+/* `warnings` has the warnings of pcs about what it could not reach or clean up in an eviction, or is NULL. */
 typedef void step_done(enum step_outcome outcome, const char *warnings, void *context);
 
 /* A write happens only if the configuration still has this version. done() is always called, perhaps at once, and the snapshot is

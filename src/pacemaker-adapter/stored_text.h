@@ -4,9 +4,9 @@
 
 #include <libxml/tree.h>
 
-/* Pacemaker changes or misreads some strings in its configuration. ClusPort encodes those that only it reads, and refuses others. */
+/* Pacemaker changes or misreads some strings in its configuration. ClusPort encodes such a string if only ClusPort reads it, and refuses it otherwise. */
 
-/* Returns what the Pacemaker of this <cib> would not keep in a string, as words that follow "has". Returns NULL if it keeps all. */
+/* Returns the part of `text` that the Pacemaker version of this <cib> would not preserve, as a phrase that can follow "has" in a message: "a control character, which ...". Returns NULL if Pacemaker preserves the whole string. */
 const char *stored_text_flaw(const xmlNode *cib, const char *text);
 /* Returns why a parameter would not reach its agent although stored_text_flaw() accepts its name and value, or NULL. */
 const char *stored_parameter_flaw(const char *name, const char *value);
