@@ -8,7 +8,7 @@
 /* Lists how two moments differ, as possible causes. It compares the CIBs and does not read the patches, because tools can write
  * the same change in many ways. */
 
-/* All that the adapter remembers. */
+/* The adapter's record of past events. */
 struct recollection {
     struct timeline *timeline;
     struct outages *outages;
@@ -19,8 +19,8 @@ struct finding {
     json_t *answer;
     GHashTable *groups;    /* set of the groups that it concerns directly */
     struct outage *outage; /* the outage from which the answer comes, or NULL */
-    const char *node; /* the name of the node if it is only about an attribute of that, or NULL */
-    bool forces_stop; /* its groups must stop or leave, whatever else the scheduler weighs */
+    const char *node; /* node name if the finding is only a change of a node attribute, else NULL */
+    bool forces_stop; /* its groups must stop or leave their node, regardless of other scores */
 };
 
 struct comparison {
@@ -32,7 +32,7 @@ struct comparison {
     GPtrArray *findings; /* of struct finding, the most telling first */
 };
 
-/* Returns NULL if a moment is forgotten, or if a gap lies between the two. */
+/* Returns NULL if the timeline no longer has one of the moments, or if the positions differ and the entry at `to` follows a gap. */
 struct comparison *comparison_create(const struct recollection *past, struct moment from,
                                      struct moment to);
 void comparison_destroy(struct comparison *c); /* accepts NULL */

@@ -4,7 +4,7 @@
 
 #include "pacemaker-adapter/cause/comparison.h"
 
-/* Turns the findings of a comparison into the result of an inquiry: it chooses the one that leads, and words the summary. */
+/* Turns the findings of a comparison into the result of an inquiry: it chooses the main finding and writes the summary. */
 
 struct inquiry_result {
     json_t *answer; /* NULL if the replay for `needed` must first be in the cache */
@@ -16,7 +16,7 @@ struct inquiry_result {
 
 /* Returns the name that clients know the group by, or else its XML id. */
 const char *conclusion_find_group_name(const struct scope *s, const char *group);
-/* A finding must concern the group directly. With a group of NULL, any finding will do. */
+/* Returns the result for the group. At least one finding must concern the group directly. If `group` is NULL, any finding qualifies. */
 struct inquiry_result conclusion_draw(const struct comparison *c, const char *group);
 struct inquiry_result conclusion_give_up(const char *summary);
 

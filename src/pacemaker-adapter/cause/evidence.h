@@ -26,13 +26,12 @@ const struct finding *evidence_find_direct(const struct comparison *c, const cha
 /* A finding without groups, such as an option of the cluster, can concern any. A group of NULL matches all. */
 bool evidence_may_concern(const struct finding *f, const char *group);
 bool evidence_has_date(const struct comparison *c);
-/* Finds the group's first operation among those that the report covers, and sets the goal from it. Returns the comparison if
- * that was a failure, otherwise NULL. */
+/* Finds the group's first operation in the timeline entries that the disturbance's report covers. If it is a failure, returns the comparison for its entry. Otherwise fills in `goal` from the operation, if there is one, and returns NULL. */
 const struct comparison *evidence_find_first_operation(const struct recollection *past,
                                                        struct inquiry_cache *cache,
                                                        const struct disturbance *d,
                                                        struct search_goal *goal);
-/* Returns the comparison for a death of one of the group's resources that no earlier report has shown, or NULL. */
+/* Returns the comparison for the entry in which a resource of the group died (see timeline.h), or NULL. A death that an earlier report has shown does not count. */
 const struct comparison *evidence_find_own_death(const struct recollection *past,
                                                  struct inquiry_cache *cache,
                                                  const struct disturbance *d);

@@ -23,9 +23,9 @@ void finding_destroy(void *finding);
 bool finding_add_outage(struct comparison *c, const char *node_id);
 /* Returns whether the response was still going on at the time of the comparison. */
 bool finding_is_in_response(const struct comparison *c, struct response r);
-/* Returns whether the node has come back, and its starts are not over. */
+/* Returns whether the node has come back, and Pacemaker is still starting resources on it. */
 bool finding_is_returning(const struct comparison *c, const struct cib_node *n);
-/* Returns the answer if the node has come back or left its standby, and its starts are not over; otherwise NULL. */
+/* Returns an answer if the node has come back or left standby, and Pacemaker is still starting resources on it. Otherwise returns NULL. */
 json_t *finding_describe_arrival(const struct comparison *c, const struct cib_node *n);
 void finding_add_return(struct comparison *c, const struct cib_node *n, const char *what);
 

@@ -5,16 +5,15 @@
 #include "pacemaker-adapter/cause/answer.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* Follows the nodes, and decides why one is down at the moment at which it is reported so. Times in milliseconds are those of
- * adapter_now_ms(), and positions those of the timeline. */
+/* Tracks the nodes, and determines why a node is down as soon as it is reported as down. Times in milliseconds come from adapter_now_ms(), and positions refer to the timeline. */
 
 struct outage {
     json_t *answer;
     char *node;                 /* name */
     int64_t began_ms, ended_ms; /* when it was reported; ended_ms is 0 while it lasts */
     bool has_left_corosync;
-    bool has_rejoined;     /* it was back in Corosync before Pacemaker had missed it */
-    bool is_minority_view; /* this node has lost quorum with it, so the other one may be well */
+    bool has_rejoined;     /* the node rejoined Corosync before Pacemaker noticed its loss */
+    bool is_minority_view; /* the local node lost quorum too, so the lost one may be healthy */
     bool had_link;         /* a link to the node still worked when it left Corosync */
     int64_t unlinked_ms;   /* when its last link went down before it rejoined; 0 if none did */
     int64_t not_before_ms; /* the node was alive at this time; 0 if unknown */
@@ -24,10 +23,10 @@ struct outage {
 /* These facts about a fencing are missing from the fencer's event. */
 struct fencing_facts {
     int64_t began_ms;  /* 0 if unknown */
-    uint64_t position; /* a CIB from which the scheduler has concluded it; 0 if there is none */
+    uint64_t position; /* timeline position of a CIB with the node unclean; 0 if there is none */
 };
 
-/* When a node last became able to take resources. A time is 0 if that was not seen. */
+/* The times when a node last became able to run resources. A time is 0 if the adapter has not seen the event. */
 struct arrival {
     int64_t returned_ms; /* it has joined */
     int64_t resumed_ms;  /* its standby has ended */
@@ -57,8 +56,7 @@ struct arrival outages_find_arrival(const struct outages *all, const char *id);
 struct outage *outage_ref(struct outage *o);
 void outage_unref(struct outage *o); /* accepts NULL */
 
-/* Returns the answer with its steps and `began_ago_ms`. A node that has left Corosync had been silent for
- * `silence_ms`, and at most for `longest_ms`. The CIB has shown the loss at `shown_ms`, which may be 0. */
+/* Returns the outage's answer, with its steps and `began_ago_ms` added. If the node left Corosync, `silence_ms` estimates how long it had been silent by then, and `longest_ms` is the upper limit. `shown_ms` is when the CIB showed the loss, and may be 0. */
 json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t longest_ms,
                         int64_t shown_ms, int64_t now_ms);
 

@@ -7,10 +7,10 @@
 
 /* Recognizes ClusPort's own request as the cause of a disturbance, without searching for the scheduler's turning point. */
 
-/* The answer is NULL unless the request has forced the stop, and no other change can have come first. */
+/* Returns an answer only if the request forced the stop, and no other change can have caused it first. Otherwise the answer is NULL. */
 struct inquiry_result own_request_explain(const struct recollection *past,
                                           struct inquiry_cache *cache, const struct disturbance *d);
-/* Without the scheduler, a request is the cause if it forces the stop or is the only candidate. */
+/* Explains a disturbance without running the scheduler. A request counts as the cause if it forces the stop or is the only candidate. Otherwise the cause is unknown, with `excuse` as the summary. */
 struct inquiry_result own_request_explain_without_replay(const struct recollection *past,
                                                          struct inquiry_cache *cache,
                                                          const struct disturbance *d,

@@ -31,8 +31,7 @@ const xmlNode *scope_find_constraint(const xmlNode *element);
 /* Returns the innermost resource or template that an element is or is in, or NULL. */
 const xmlNode *scope_find_resource(const xmlNode *element);
 
-/* These add groups to a set: those that an id stands for; that an element configures or constrains; that run on a node; whose
- * rules test a node attribute; and that have a location constraint. */
+/* These add groups to a set. In order, they add the groups that an XML id refers to, that an element configures or constrains, that run on a node, whose rules test a node attribute, and that have a location constraint. */
 void scope_add_named(const struct scope *s, const char *id, GHashTable *set);
 void scope_add_configured(const struct scope *s, const xmlNode *element, GHashTable *set);
 void scope_add_hosted(const struct scope *s, const char *node_id, GHashTable *set);
@@ -42,12 +41,11 @@ void scope_add_located(const struct scope *s, GHashTable *set);
 /* The first link of a chain of groups that depend on each other. */
 struct tie {
     const char *group;      /* NULL if there is no chain */
-    const char *constraint; /* NULL if the group runs the other one's guest node */
+    const char *constraint; /* NULL if the link is a guest node that `group` provides */
     const char *root;       /* the last group of the chain */
 };
 
-/* Returns the shortest chain from a group to one of `roots` that leads only through the groups in `affected`.
- * With a replay, which may be NULL, no link leads to a clone that stops only on other nodes. */
+/* Finds the shortest chain from a group to one of `roots` that passes only through groups in `affected`. If the replay `v` is not NULL, the chain skips a clone whose instances stop only on other nodes than those of the dependent group. */
 struct tie scope_find_tie(const struct scope *s, const struct replay *v, const char *group,
                           GHashTable *affected, GHashTable *roots);
 /* Returns whether the scheduler considers capacity, and the group needs some. */

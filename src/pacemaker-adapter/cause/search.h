@@ -4,19 +4,19 @@
 
 #include "pacemaker-adapter/cause/replay.h"
 
-/* Searches the timeline backwards for the moment since which the scheduler has wanted to do something to a group. */
+/* Searches the timeline backwards for the turning point: the moment from which the scheduler has planned a given operation for a group. */
 
 struct search_goal {
     GHashTable *resources; /* the keys are XML ids */
     enum timeline_operation_kind kind;
-    struct moment end; /* the scheduler is believed to want it at this moment */
+    struct moment end; /* a moment at which the scheduler presumably plans the operation */
     bool has_begun;    /* the operation was seen, so the scheduler has wanted it at some time */
-    /* Unless they are NULL, only the stop of this resource on the node of this name counts. */
+    /* If these are set, only the stop of this resource on the node with this name counts. */
     const char *instance, *node;
 };
 
 enum search_outcome {
-    SEARCH_FOUND,        /* the scheduler does not want it `before`, and wants it `after` */
+    SEARCH_FOUND,        /* the scheduler plans the operation at `after`, but not at `before` */
     SEARCH_NEEDS_REPLAY, /* search again when the replay for `after` is in the list */
     SEARCH_UNANSWERED,   /* the scheduler has given no answer for `after` */
     SEARCH_FAILED,
