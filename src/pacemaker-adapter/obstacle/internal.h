@@ -19,10 +19,10 @@ struct obstacle_search {
     const xmlNode *cib, *configuration;
     const struct cib_resource *r;
     const struct cib_node *node; /* NULL while no single node is examined */
-    const GArray *ties;          /* obstacle_find_ties() of `r`, where it is needed */
+    const GArray *ties;          /* result of obstacle_find_ties() for `r`; set only if needed */
     const GArray *lifted;        /* struct obstacle: bans that do not count; may be NULL */
     bool is_for_promotion;       /* bans of the promoted role count too */
-    bool ignores_dates;          /* no date expression of a location holds */
+    bool ignores_dates;          /* date expressions in location constraints count as false */
 };
 
 static inline struct obstacle_search obstacle_search_for(const struct cluster_state *state,
@@ -56,16 +56,16 @@ bool obstacle_has_instances(const xmlNode *element); /* is a clone or bundle */
 void obstacle_expand_name(const struct obstacle_search *s, const char *name, GPtrArray *elements);
 /* Returns whether the resource is the element or a part of it. An anchor stands for its group. */
 bool obstacle_is_within(const struct obstacle_search *s, const xmlNode *element);
-/* Returns whether a location or ticket constraint applies to the resource in other roles than the promoted one. */
+/* Returns whether a location or ticket constraint applies to the resource. A constraint for the promoted role counts only if `is_for_promotion` is set. */
 bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *constraint);
-/* Returns the resource of a <primitive>. For one in a clone that is an instance which does not run. */
+/* Returns the resource for a <primitive>. If the primitive is in a clone, the result is a made-up stopped instance. */
 struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const xmlNode *primitive);
 
 /* ---- location.c ---- */
 
-/* Returns what location constraints and the node's health have against the node. */
+/* Returns the obstacle, if any, with which location constraints or node health keep the resource off the node. */
 struct obstacle obstacle_find_ban(const struct obstacle_search *s);
-/* Returns the ban of a parked resource that has moved to a parent of this resource, or NULL. */
+/* Returns a parking ban that crmsh has moved from a parked resource to the <group> or clone that contains this resource, or NULL. */
 const xmlNode *obstacle_find_stray_ban(const struct obstacle_search *s);
 
 /* ---- tie.c ---- */
@@ -81,9 +81,9 @@ enum tie_kind {
 struct tie {
     enum tie_kind kind;
     const xmlNode *other;   /* element */
-    enum cib_role role;     /* role of the other one that counts; CIB_STARTED if each does */
+    enum cib_role role;     /* role that the other one must have; CIB_STARTED means any */
     const char *shared;     /* node attribute that says which nodes count as the same, or NULL */
-    const xmlNode *choice;  /* one tie of this <resource_set> is enough; NULL if it is needed */
+    const xmlNode *choice;  /* <resource_set> in which one tie is enough; NULL if required */
     int64_t score;          /* of a colocation */
     const char *constraint; /* id of the constraint */
     bool has_influence;     /* Pacemaker moves the other one so that the resource can run */
@@ -98,7 +98,7 @@ struct tie {
 GArray *obstacle_find_ties(const struct obstacle_search *s);
 /* Returns the member of a <group> after which the resource starts, or NULL. */
 const xmlNode *obstacle_predecessor(const struct obstacle_search *s);
-/* Returns how many instances of the other resource have the tie's role on the node, or with NULL anywhere. */
+/* Returns how many instances of the other resource have the tie's role on the node. If `n` is NULL, it counts them on all nodes. */
 size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie *t,
                                const struct cib_node *n);
 
@@ -114,7 +114,7 @@ struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s);
 struct obstacle obstacle_find_failures(const struct obstacle_search *s);
 
 struct obstacle obstacle_find(const struct obstacle_search *s);
-/* Returns whether a part of the element cannot run on the node, wherever other resources run. */
+/* Returns whether some primitive in the element cannot run on the node, regardless of where other resources run. */
 bool obstacle_hinders(const struct obstacle_search *s, const xmlNode *element,
                       const struct cib_node *n);
 /* Returns a ticket that the resource needs and lacks, or NULL. *ret_state is its <ticket_state>, or NULL. */

@@ -31,7 +31,7 @@ struct obstacle {
     const char *subject;    /* points into the CIB or its state; may be NULL */
     const char *resource;   /* id of the resource, parent or anchor that the obstacle concerns */
     bool may_pass;          /* Pacemaker may remove it, for example by moving other resources */
-    bool is_promoted;       /* the subject is the promoted instance of that resource */
+    bool is_promoted;       /* only the promoted instance of `subject` counts */
     bool is_exclusive;      /* the constraint bans nothing, but allows only other nodes */
     const char *shared;     /* node attribute by which a colocation compares nodes, or NULL */
     const char *colocation; /* id of the constraint behind OBSTACLE_APART or OBSTACLE_AWAY */
@@ -50,7 +50,7 @@ struct obstacle obstacle_among_others(const struct cluster_state *s, const xmlNo
 char *obstacle_explain(const struct cluster_state *s, const xmlNode *cib,
                        const struct cib_resource *r);
 
-/* Does the same for a clone's instance on this node, which the state does not list. Returns NULL if it is not wanted. */
+/* Works like obstacle_explain() for a stopped instance of a clone on this node; the state does not list such instances. Returns NULL if the clone is not wanted. */
 char *obstacle_explain_instance(const struct cluster_state *s, const xmlNode *cib,
                                 const struct cib_group *group, const char *id,
                                 const struct cib_node *node);
@@ -63,20 +63,19 @@ bool obstacle_is_wanted(const struct cluster_state *s, const xmlNode *cib,
 char *obstacle_explain_unmanaged(const struct cluster_state *s, const xmlNode *cib,
                                  const struct cib_resource *r);
 
-/* The same in parts. The caller frees both strings. */
+/* The explanation of obstacle_explain_unmanaged(), split into parts. The caller frees `text` and `command`. */
 struct obstacle_advice {
     char *text;         /* "node1 is in maintenance"; NULL if out of memory */
-    char *command;      /* ends that; NULL if the text says what to do */
+    char *command;      /* command that ends this condition; NULL if `text` says what to do */
     bool is_predicate;  /* `text` follows the resource's name, as "is unmanaged" does */
-    const char *effect; /* what the command does, if "ends that" does not fit */
+    const char *effect; /* wording for the command's effect; NULL for the default, "ends that" */
 };
 struct obstacle_advice obstacle_advise_unmanaged(const struct cluster_state *s, const xmlNode *cib,
                                                  const struct cib_resource *r);
 /* Does the same for a node in maintenance. */
 struct obstacle_advice obstacle_advise_node(const struct cluster_state *s, const xmlNode *cib,
                                             const struct cib_node *n);
-/* Returns a node on which Pacemaker does not run or is stopping, and which may still run a resource of the group, or of any group
- * if that is NULL. Once Pacemaker manages that resource again, it fences the node, or without fencing starts a second copy. */
+/* Returns a node on which Pacemaker is down or shutting down, and which may still run a resource of the group `g`, or of any group if `g` is NULL. Once Pacemaker manages that resource again, it fences the node or, without fencing, starts a second copy. */
 const struct cib_node *obstacle_find_absent_host(const struct cluster_state *s,
                                                  const struct cib_group *g);
 
@@ -90,11 +89,11 @@ const char *obstacle_advise_safeguard(const char *constraint);
  * may have old data, and would be promoted if the primary is gone by then, even if Pacemaker has not noticed that yet. */
 bool obstacle_is_replica(const struct cluster_state *s, const xmlNode *cib,
                          const struct cib_resource *r);
-/* Takes the place of that command. */
+/* Advice for a replica shows this text instead of a cleanup command. */
 #define OBSTACLE_REPLICA_CAUTION                                                                   \
     "its data may be old, and a cleanup lets it be promoted: first make sure that a primary "      \
     "really runs, or that this instance has all data"
-/* These follow a command that lets a replica return, and one that may take the primary away. */
+/* The first text follows a command that lets a replica run again. The second follows a command that may stop or move the primary. */
 #define OBSTACLE_RETURN_CAUTION                                                                    \
     " First make sure that a primary runs: otherwise a replica could be promoted with old data."
 #define OBSTACLE_SWITCH_CAUTION "; first make sure that the replica that takes over has all data"
@@ -103,14 +102,12 @@ bool obstacle_is_replica(const struct cluster_state *s, const xmlNode *cib,
 const struct cib_resource *obstacle_blocked_dependent(const struct cluster_state *s,
                                                       const xmlNode *cib,
                                                       const struct cib_resource *r);
-/* Returns an unmanaged or blocked resource that should stop before this one, or NULL. Only the
- * scheduler knows whether it waits for that: it does for the member of a <group>. */
+/* Returns an unmanaged or blocked resource that should stop before this one, or NULL. Only the scheduler knows whether it will wait for that stop. It does wait for a member of a <group>. */
 const struct cib_resource *obstacle_unmanaged_dependent(const struct cluster_state *s,
                                                         const xmlNode *cib,
                                                         const struct cib_resource *r);
 
-/* Adds the scores with which the optional colocations of a resource pull at others. `pulls` maps the ids of outermost primitives
- * and groups to their sums. */
+/* Adds the score of each optional colocation of the resource to the sum for the colocation's other resource. `pulls` maps the ids of outermost primitives and groups to these sums. */
 void obstacle_add_pulls(const struct cluster_state *state, const xmlNode *cib,
                         const struct cib_resource *r, json_t *pulls);
 

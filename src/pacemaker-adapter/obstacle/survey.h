@@ -8,15 +8,15 @@
 
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* Lists all obstacles, where obstacle.h names the first one: an administrator has to remove each of them. */
+/* Lists all obstacles, because an administrator has to remove each of them. obstacle.h returns only the first one. */
 
 /* A resource that has to run so that a group can. */
 struct obstacle_need {
     struct cib_resource resource; /* for a clone, an instance that does not run */
     bool is_promoted;             /* it is needed in the promoted role */
-    /* These are set if another resource needs it, and it would not run. */
+    /* These are set if the resource is not running and another resource needs it. */
     const char *needed_by; /* name of that resource */
-    bool is_order;         /* that one starts after it; otherwise it runs with it */
+    bool is_order;         /* `needed_by` is ordered after it, rather than colocated with it */
 };
 
 #define NEEDS_FOREACH(need, needs)                                                                 \
@@ -26,8 +26,7 @@ struct obstacle_need {
 /* Appends the primitives of an element, which may be NULL, to an array of struct obstacle_need, unless they are there. */
 void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const xmlNode *primitive,
                        bool is_promoted, GArray *needs);
-/* Appends what those in the array need in turn: the resources with which they must run, and the stopped ones after which they
- * start. */
+/* Appends the resources that those in the array need in turn: resources with which they are colocated, and stopped resources after which they are ordered. */
 void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GArray *needs);
 
 /* Returns an array of struct obstacle: the state of the node, each ban, and failures. These do not depend on where other
@@ -38,7 +37,7 @@ GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
 bool obstacle_excludes_node(const struct cluster_state *s, const xmlNode *cib,
                             const struct obstacle_need *need, const struct cib_node *n);
 
-/* The administrator can keep a resource from its role in these ways. A later one excuses more. */
+/* The ways in which the administrator can deliberately keep a resource from running or being promoted. If several apply, the highest value wins. */
 enum obstacle_design {
     DESIGN_NONE,
     DESIGN_SUSPENDED, /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */

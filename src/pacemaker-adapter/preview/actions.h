@@ -10,10 +10,10 @@
 
 struct request_intent {
     const struct cluster_snapshot *snapshot; /* the real cluster */
-    json_t *resources, *groups; /* the keys of these objects are what the request names */
+    json_t *resources, *groups; /* sets of the resources and groups that the request names */
     bool stops;                 /* the request asks to stop them */
-    bool interrupts;            /* it asks for any restart or move that it causes */
-    char *failing_group;        /* id of the group in which a failure asks for those, or NULL */
+    bool interrupts;            /* any restart or move that it causes counts as requested */
+    char *failing_group;        /* id of the group that it makes fail, and so interrupts; or NULL */
     char *drained;              /* name of the node that it drains, or NULL */
 };
 
@@ -21,8 +21,7 @@ void request_intent_init(struct request_intent *intent, const struct cluster_sna
                          const json_t *in);
 void request_intent_fini(struct request_intent *intent);
 
-/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline` is what becomes of the cluster
- * without the request: the request is not blamed for what stops there too. */
+/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline` is the placement that the cluster would reach without the request. The request is not blamed for a resource that stops in the baseline too. */
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
                              const struct placement *after, const struct placement *baseline);
 bool preview_has_unasked(const json_t *actions);
