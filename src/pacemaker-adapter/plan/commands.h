@@ -6,7 +6,7 @@
 
 /* Fills in the plan; an unknown command is an error. */
 void plan_request(struct plan *p);
-/* Adds to a request of the service what its plans need. It is called once, before the first. */
+/* Completes a request from the service with the fields that planning needs. Call it once, before the request's first plan. */
 void plan_prepare_request(const struct cluster_snapshot *snapshot, json_t *in);
 
 #endif

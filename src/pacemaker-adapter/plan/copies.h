@@ -4,12 +4,11 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* A copy of a resource has meta attributes that belong to its original. Reports ignore them, and
- * a request removes them before they would count. */
+/* A <primitive> that was copied from another one still has the original's meta attributes, such as clusapi-id. Reports ignore them, and a request removes them before they would take effect. */
 
-/* Prepares a <primitive> for a name of its own, if it is a copy. */
+/* If the <primitive> is a copy, removes the original's identity from it, so that it can be renamed. */
 void plan_detach_copy(struct plan *p, const xmlNode *primitive);
-/* Keeps the copies of a <primitive> that is deleted from taking its place. */
+/* Detaches all copies of a <primitive> that is being deleted, so that none takes over its identity. */
 void plan_detach_copies_of(struct plan *p, const xmlNode *original);
 
 #endif

@@ -4,15 +4,13 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* An anchor starts before its group has preferred owners or class names, and then sticks to its
- * node. So the first start repeats both as constraints that outweigh the stickiness. Their scores
- * are finite and positive, so they keep the group from no node. They end when it begins to run. */
+/* An anchor starts before its group has preferred owners or anti-affinity class names, and stickiness then keeps it on its node. So the group's first start adds temporary location constraints that express both settings and outweigh the stickiness. Their scores are finite and positive, so they ban the group from no node. They are removed when the group begins to run. */
 
 #define FIRST_START "clusapi-first-"
 
-/* Writes these constraints for an unplaced group, or places it if it needs none. Accepts NULL. */
+/* Writes these constraints for an unplaced group. If the group needs none, marks it as placed. Accepts NULL. */
 void plan_first_start(struct plan *p, const struct cib_group *g);
-/* Removes those that have done their work, in one write: a remaining one would move the group. */
+/* Removes the first-start constraints that are no longer needed. It uses one write, because a constraint that remained would move the group. */
 void first_start_remove_leftovers(const struct cluster_snapshot *snapshot, struct cib_edit *e);
 
 #endif

@@ -22,16 +22,16 @@ enum intent_outcome {
     INTENT_UNKNOWN,  /* the request must not continue */
 };
 
-/* Returns the intent for the plan's first program, or else its update, or else its removal. */
+/* Returns the intent for the plan's next step: its first program if it has one, else the update of its edit, else the removal. */
 json_t *intent_describe(const struct plan *p, const struct request_progress *progress);
 /* Returns the version of the configuration on which the step depends. */
 struct cib_version intent_version(const json_t *intent);
-/* Returns whether the request is too old to begin now. */
+/* Returns whether the request began too long ago to take its first step now. */
 bool intent_is_late(const json_t *intent);
 /* Finds out from the CIB what has become of the step. */
 enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snapshot *snapshot);
 struct request_progress intent_progress(const json_t *intent);
-/* Fills an empty plan with what remains after the step, or before it. An update and programs are not restored. */
+/* Fills an empty plan with the work that remains: the work after the step if `is_done` is set, otherwise the work from the step on. The plan's update and programs are not restored. */
 void intent_restore_plan(const json_t *intent, bool is_done, struct plan *p);
 
 #endif

@@ -4,9 +4,7 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* A new group belongs to the node that was asked, but all groups of one installer should not start
- * there. So Pacemaker places the anchor, and a mark on it names the node that programs see. The
- * group is unplaced until its first start or move, or until it gets a resource that runs. */
+/* Programs expect a new group on the node on which they created it, but an installer's groups should not all start there. So Pacemaker places the anchor, and a meta attribute of the anchor, the "mark", names the node that programs see. The group is "unplaced" until its first start or move, or until it gets a running resource. */
 
 /* Marks a new anchor with the request's node, if it has one. */
 void plan_mark_new_group(struct plan *p, xmlNode *anchor);

@@ -9,8 +9,7 @@
 #include "pacemaker-adapter/properties.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* A plan is what a request becomes: runs of programs, then one change of the CIB. Building it does no I/O; `edit` keeps the
- * error. */
+/* A plan holds the steps that carry out a request: programs to run, then one change of the CIB. Building a plan does no I/O. An error is stored in `edit`. */
 struct plan {
     const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
@@ -19,35 +18,35 @@ struct plan {
     bool evicts;        /* the request is done when the node is gone */
     bool ends_standby;  /* the cleanups in `tools` end the standby of a node */
     bool must_clean_up; /* the cleanups in `tools` are the request's purpose */
-    char *named_node;   /* node of the instance that such a request names, or NULL */
-    json_t *spared;     /* its keys are the nodes whose failures of replicas stay; may be NULL */
-    GString *warning;   /* names those failures, and replicas that may have old data; or NULL */
+    char *named_node;   /* node of the clone instance that a cleanup request names, or NULL */
+    json_t *spared;     /* set of nodes on which replicas' failures are not cleared; may be NULL */
+    GString *warning;   /* warning for the caller, such as about those failures; or NULL */
     char *fails;        /* id of the resource that `tools` make fail, or NULL */
-    struct failure_mark failures; /* its failures before that */
+    struct failure_mark failures; /* that resource's failures before `tools` run */
     char *move;                   /* id of the constraint that moves groups; NULL if none moves */
     char *moves_from;             /* name of the node that the group leaves */
     char *moves_to;               /* name of the node where the forecast puts it */
     bool has_forecast;            /* Pacemaker's scheduler was asked what becomes of the move */
     size_t was_active;            /* number of resources that ran before the move */
     unsigned stage;         /* 0, or 1 in the second half of a request that stops or moves first */
-    bool awaits_stop;       /* stage 1 follows when these resources have stopped */
+    bool awaits_stop;       /* stage 1 begins when the request's resources have stopped */
     bool is_part;           /* the request is planned again after this change */
     bool is_half_written;   /* the edit's update is written, and its removal follows */
     int64_t removal_digest; /* digest of the elements to remove, as the update has left them */
-    /* XML id → the role, or null, that replaces its interim stop if the request fails. May be NULL. */
+    /* Maps an XML id to the target-role to restore if the request fails after its interim stop. A JSON null removes the role. May be NULL. */
     json_t *roles;
 };
 
 void plan_fini(struct plan *p);
 /* Adds a run of crm_resource, unless the plan has it. `node` may be NULL. */
 void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node);
-/* Returns the id of the resource that the next program cleans up, or NULL if it does something else. PRE: there is one. */
+/* Returns the id of the resource that the next program cleans up, or NULL if that program is not a cleanup. The plan must have a program. */
 const char *plan_next_cleanup(const struct plan *p);
 /* Returns whether the next program belongs to a cleanup that is not the purpose of the request. */
 bool plan_prepares_start(const struct plan *p);
 /* Returns whether this node has quorum. Otherwise it sets the error. */
 bool plan_has_quorum(struct plan *p);
-/* Returns whether the removal of a half-written plan is still right. Otherwise it sets the error. */
+/* Returns whether a half-written plan may go on with its removal: the node has quorum, and no other program has changed the elements to remove. Otherwise it sets the error. */
 bool plan_may_complete_write(struct plan *p);
 
 /* ---- what the commands share ---- */
@@ -57,7 +56,7 @@ const struct cib_object *plan_named(const struct plan *p, const json_t *id); /* 
 /* These return the object that a field names, of any kind or of this one. Otherwise they set the error and return NULL. */
 const struct cib_object *plan_any(struct plan *p, const char *field);
 const struct cib_object *plan_object(struct plan *p, const char *field, enum object_type kind);
-/* These return the element of a group or resource in the same way. */
+/* These return the XML element of a group or resource. Otherwise they set the error and return NULL. */
 const xmlNode *plan_xml(struct plan *p, const struct cib_object *o);
 const xmlNode *plan_any_xml(struct plan *p, const char *field);
 const xmlNode *plan_constraints(const struct plan *p);

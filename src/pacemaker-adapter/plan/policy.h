@@ -7,7 +7,7 @@
 #define PREFER "clusapi-prefer-" /* prefix of the constraints for preferred owners */
 #define BEST_PREFERENCE 900      /* below STICKINESS: a preference alone moves no group */
 
-/* Returns the group that a constraint for class names keeps apart from this one, or NULL. */
+/* If the constraint enforces anti-affinity between `group` and another group, returns the other group's id. Otherwise returns NULL. */
 const char *policy_find_group_apart(const xmlNode *constraint, const char *group);
 
 /* Plans the policies that follow from the properties of a group, and the possible owners of a resource. */

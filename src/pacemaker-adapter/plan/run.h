@@ -14,11 +14,11 @@ void plan_bring_online(struct plan *p);
 void plan_take_offline(struct plan *p);
 /* Stops the request's resources as the first of two stages. */
 void plan_interim_stop(struct plan *p);
-/* Returns whether they still have the role from that stage. Otherwise it sets the error. */
+/* Returns whether the request's resources still have the target-role that plan_interim_stop() set. Otherwise it sets the error. */
 bool plan_keeps_interim_stop(struct plan *p);
-/* Writes the request's field "roles" after a failure, except where another tool has changed the role. */
+/* After a failed request, restores the target-roles in its field "roles", except where another tool has changed the role. */
 void plan_end_interim_stop(struct plan *p);
-/* Returns whether the resource should run after that. */
+/* Returns whether the resource will be enabled once those roles are restored. */
 bool plan_will_enable(const struct plan *p, const struct cib_resource *r);
 void plan_restart(struct plan *p);
 /* Returns whether none of the request's resources runs. It sets the error if one of them cannot stop. */
