@@ -7,8 +7,7 @@
 #include "pacemaker-adapter/scheduler/transition.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* Tells for each group the worst that the loss of one node would do to it. The scheduler decides, and this adds what it takes for
- * granted. It does no I/O but through `schedule`. */
+/* Finds for each group the worst effect that the loss of one node would have. The scheduler decides where resources go, and this module checks what the scheduler assumes, such as quorum and fencing. Its only I/O is through `schedule`. */
 
 struct risk_question {
     const struct cluster_snapshot *snapshot;

@@ -4,7 +4,7 @@
 
 #include "pacemaker-adapter/obstacle/survey.h"
 
-/* Words the reasons and warnings of a forecast, with the command that removes one if that is safe. */
+/* Writes the reasons and warnings of a forecast. Each includes a command that fixes the problem, if there is a safe one. */
 
 /* The program with which the administrator edits constraints. */
 enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };
@@ -21,7 +21,7 @@ struct risk_view {
 /* Only `kind` is required. */
 struct risk_reason {
     const char *kind;
-    const char *subject; /* name that tells warnings of one kind and node apart */
+    const char *subject; /* name that distinguishes warnings of the same kind and node */
     const struct cib_node *node;
     int64_t time; /* seconds since 1970 */
     const char *remedy;

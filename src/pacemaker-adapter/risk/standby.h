@@ -39,13 +39,13 @@ const struct cib_resource *standby_find_instance(const struct cluster_state *s,
 const struct stock_agent *standby_find_agent(const struct cib_resource *r);
 /* Returns the promotion score of a running instance, or NULL. */
 const char *standby_read_score(const struct cib_resource *r);
-/* Returns how many instances like `r` would run if no node were down or paused. */
+/* Returns how many instances of the clone of `r` would run if no node were down or paused. */
 unsigned standby_count_configured(const struct cib_resource *r);
 
 /* These are the positions in DRBD's parameter adjust_master_score. */
 enum drbd_data { DRBD_CONSISTENT, DRBD_ONLY_ON_PEER, DRBD_UP_TO_DATE, DRBD_CONNECTED };
 bool standby_has_drbd_data(const struct cib_resource *r, enum drbd_data at_least);
-/* Returns whether DRBD's agent may give the instance a score only when the primary is gone. */
+/* Returns whether the instance lacks a promotion score, and DRBD's agent is configured to withhold it while a peer is primary (remove_master_score_if_peer_primary). */
 bool standby_withholds_drbd_score(const struct cib_resource *r);
 
 #endif

@@ -9,11 +9,11 @@
 
 /* Runs Pacemaker's scheduler, through crm_simulate, on a copy of the CIB. The copy has passwords, so it exists only in memory. */
 
-/* All zero means: the actions, for the present, without a time limit. */
+/* With all fields zero, the scheduler returns the actions, uses the current time, and has no time limit. */
 struct scheduler_options {
-    time_t time;       /* what the scheduler takes for the present */
+    time_t time;       /* time that the scheduler uses as the current time */
     unsigned limit_ms; /* after this time the result is unknown */
-    bool explains;     /* the result has only the decisions, instead of the actions and `after` */
+    bool explains;     /* return only the decisions, instead of the actions and `after` */
 };
 
 /* A field is NULL if it is unknown. Both are freed after the callback, which may keep one by setting its field to NULL. */
@@ -30,10 +30,7 @@ typedef void scheduler_done(struct scheduler_result *result, void *context);
  * call begins. */
 struct scheduler_job *scheduler_run(const xmlDoc *cib, struct scheduler_options options,
                                     scheduler_done *done, void *context);
-/* Asks whether the DC's controller is idle, like scheduler_run(). It can be although the scheduler
- * plans actions: after a transition that got stuck, it asks the scheduler only at the next change or
- * recheck. It also calls itself idle during transition-delay, which is `reaction_ms`, so it is not
- * asked then. */
+/* Asks whether the DC's controller is idle, and calls done() as scheduler_run() does. The controller can be idle although the scheduler would plan actions: after a stuck transition, it runs the scheduler again only at the next change or recheck. It also reports itself as idle during transition-delay, so this returns NULL without asking if that delay, `reaction_ms`, is set. */
 struct scheduler_job *scheduler_ask_controller(const struct cluster_state *s, const xmlNode *cib,
                                                int64_t reaction_ms, scheduler_done *done,
                                                void *context);

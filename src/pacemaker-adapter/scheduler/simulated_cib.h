@@ -7,7 +7,7 @@
 
 /* Records in a copy of the CIB what the controller would record. */
 
-/* Returns a copy of the CIB without what is only passing, and without what only makes the scheduler slow. */
+/* Returns a copy of the CIB for simulation. The copy omits temporary things (pending operations, and the constraints of moves). To speed up the scheduler, it also disables probes and omits those that found a resource other than a clone instance stopped. */
 xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
 
 /* Bans the connections to the remote nodes that are down in `s`, because the scheduler assumes
