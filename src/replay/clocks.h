@@ -4,11 +4,9 @@
 
 #include "replay/inputs.h"
 
-/* Finds by how much the clocks of the nodes differ. The DC dates a file, but each node dates its own operations, which must lie
- * between the file that has planned them and the next one. */
+/* Estimates the clock skew between the nodes. The DC timestamps each scheduler input, but each node timestamps its own operations. An operation must have run between the input that scheduled it and the next input. */
 
-/* Returns a table from the id of a node to the seconds by which its clock is ahead, without the nodes that show no difference.
- * `inputs` are scheduler inputs, sorted by their writer and then in the order of writing. Only those of one era count. */
+/* Returns a table that maps a node id to the number of seconds by which the node's clock is ahead. Nodes without a skew are omitted. `inputs` are scheduler inputs, sorted by the DC that wrote them and then in the order of writing. Only the inputs of `era` are used (see struct input). */
 GHashTable *clocks_compare(const GPtrArray *inputs, unsigned era);
 
 static inline int64_t clocks_read_lead(GHashTable *clocks, const char *node)

@@ -8,7 +8,7 @@
 /* Keeps the CIBs that were found. Their order is known only when all have been read, so each is kept in a form that unpacks
  * quickly, beside the few facts that decide its place. Ids and names are interned strings. */
 
-/* What a CIB says of a node that runs Corosync. */
+/* The state of a Corosync node according to one CIB. */
 struct input_node {
     const char *id, *name;
     bool is_member;
@@ -26,13 +26,14 @@ struct input {
     int64_t number;
     int64_t time, modified; /* in seconds since 1970 */
     bool is_dated;          /* `time` is in the CIB itself */
-    unsigned era; /* how often the clock of a DC had been set back; sequence.c counts that */
+    /* An era ends when the clock of a DC is set back. sequence.c numbers the eras from 0. */
+    unsigned era;
     int64_t admin_epoch, epoch, updates;
     const char *cluster;       /* its name, or NULL */
     const char *dc;            /* id of the node that has written a scheduler input, or NULL */
-    bool has_quorum;           /* it has, or the cluster ignores the lack of it */
+    bool has_quorum;           /* the partition has quorum, or no-quorum-policy is "ignore" */
     const char *quorum_policy; /* no-quorum-policy, or NULL */
-    /* This is equal for CIBs that differ only in their versions and in the values of node attributes that move nothing by their name. */
+    /* This hash of the CIB ignores the attributes of <cib>, such as its version, and the values of all node attributes except standby, maintenance, shutdown and terminate. */
     uint64_t essence;
     struct input_node *nodes;
     size_t node_count;
@@ -41,19 +42,21 @@ struct input {
 };
 
 struct inputs {
-    GPtrArray *all; /* of struct input; each has a status */
+    GPtrArray *all; /* struct input of each CIB that has a status section */
     unsigned scheduler_count, damaged_count;
     char *damaged;        /* name of a damaged file, or NULL */
     char *without_status; /* name of a CIB that has only the configuration, or NULL */
     char *corosync_conf;  /* its text, or NULL */
     GPtrArray *fencings;  /* the texts that can list the fencing history */
     bool has_logs;
-    bool is_live;       /* the files are those of this node, and no report */
-    char *zone;         /* the cluster's, as a value of TZ; NULL if it is unknown */
-    int64_t zone_rank;  /* is higher for a better source of `zone` */
-    char *skipped;      /* why the first file was not read, or NULL */
-    GHashTable *saved;  /* has the hashes of the saved CIBs with their folders */
-    GHashTable *owners; /* has the name of each directory that a pengine is in */
+    bool is_live;      /* the files come from this node, not from a report */
+    char *zone;        /* the cluster's time zone as a value of TZ, or NULL if unknown */
+    int64_t zone_rank; /* is higher for a better source of `zone` */
+    char *skipped;     /* why the first file was not read, or NULL */
+    /* This set detects duplicates. It has a hash of each saved CIB together with its directory. */
+    GHashTable *saved;
+    /* This set has the name of each directory that contains pengine or var/lib/pacemaker/pengine. In a report, these are node names. */
+    GHashTable *owners;
     struct secrets *secrets;
     struct ZSTD_CCtx_s *packer;
     struct ZSTD_DCtx_s *unpacker;

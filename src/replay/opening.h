@@ -4,10 +4,9 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* The scheduler runs because something has happened, so the first input of a report, or of a new DC, already shows that. */
+/* The scheduler runs in response to an event, so the first input of a report, or of a new DC, shows only the state after that event. */
 
-/* Returns the CIB before the losses of nodes, recent failures, standbys and shutdowns on which Pacemaker has not acted yet, or NULL
- * if it shows none. *time is that of the input, in seconds since 1970, and becomes that of the result. */
+/* Reconstructs the CIB as it was before the events that Pacemaker has not acted on yet: node losses, recent failures, standbys and shutdowns. Returns NULL if `cib` shows no such event. *time is in seconds since 1970: the caller passes the time of the input, and receives the time of the returned CIB. */
 xmlDoc *opening_rewind(const xmlNode *cib, int64_t *time);
 
 #endif

@@ -9,18 +9,19 @@
 
 xmlNode *patch_create(void); /* xmlFreeDoc() frees its document */
 bool patch_is_empty(const xmlNode *patch);
-bool patch_changes(const xmlNode *patch, const char *path); /* or anything below that path */
+/* Returns whether the patch changes the element at `path` or anything below it. */
+bool patch_changes(const xmlNode *patch, const char *path);
 void patch_add_child(xmlNode *patch, const xmlNode *old_parent, const xmlNode *new, bool is_deep);
 void patch_add_deletion(xmlNode *patch, const xmlNode *old);
 /* Adds nothing if the attributes are equal. */
 void patch_add_attributes(xmlNode *patch, const xmlNode *old, const xmlNode *new);
-/* Adds all differences, with those in the order of children. */
+/* Adds all differences, including changes in the order of children. */
 void patch_add_differences(xmlNode *patch, const xmlNode *old, const xmlNode *new);
-/* Appends a patch to `patches` for each difference below the two elements. The order of children is none. */
+/* Appends a patch to `patches` for each difference below the two elements. The order of children is ignored. */
 void patch_list_differences(GPtrArray *patches, const xmlNode *old, const xmlNode *new);
 /* Returns whether two <cib> have the same attributes, apart from their versions. */
 bool patch_has_same_head(const xmlNode *old, const xmlNode *new);
-/* Completes a patch for the present version of the CIB. It takes the other attributes of <cib> from `head`, unless that is NULL. */
+/* Adds the version numbers that make the patch apply to `cib`. Unless `head` is NULL, the patch also sets the other attributes of <cib> to those of `head`. */
 void patch_add_version(xmlNode *patch, const xmlNode *cib, const xmlNode *head);
 
 /* Returns the child that has the name and the id of an element, or NULL. Accepts a parent of NULL. */

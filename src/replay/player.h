@@ -8,9 +8,7 @@
 #include "replay/recording.h"
 #include "replay/scrutiny.h"
 
-/* Takes the place of the adapter's connections: it gives dated changes of the CIB to the adapter's code for reports and causes, and
- * their results to a recording. The clock stands while they work. A process has one player at a time. Times are milliseconds
- * since 1970; one that goes back counts as the present. */
+/* The player replaces the adapter's connections to the cluster. It feeds timestamped CIB changes to the adapter code that builds reports and finds causes, and passes the results to a recording. The adapter's clock stands still while that code runs. A process has only one player at a time. Times are milliseconds since 1970, and a time in the past is treated as the player's current time. */
 
 struct player_options {
     const char *cluster; /* the ids of all objects follow from this name */
@@ -18,7 +16,7 @@ struct player_options {
     struct scrutiny *scrutiny;
     struct cluster_timing timing; /* Corosync's times; 0 without its configuration */
     bool lacks_scheduler;
-    bool has_quorum; /* the CIBs have it, or ignore the lack of it */
+    bool has_quorum; /* the first CIB has quorum, or no-quorum-policy is "ignore" */
 };
 
 struct replayed_change {
@@ -28,15 +26,17 @@ struct replayed_change {
     const xmlNode *head;            /* has the new attributes of <cib>, or is NULL */
     bool has_author;                /* `head` names the author of a change of the configuration */
     bool is_inferred;               /* its operation has left no record */
-    bool is_silent;                 /* the next change completes it */
-    int64_t silence_ms; /* for so long at least a node that it shows as lost had been silent */
+    bool is_silent;                 /* no state is reported until the next change */
+    /* A node that this change shows as lost had been silent for at least this long. */
+    int64_t silence_ms;
 };
 
 struct replayed_gap {
     int64_t began_ms;
     const char *text;
-    bool keeps_objects; /* the cluster has gone on, so an instance that is gone has stopped */
-    /* This is why groups have stopped in the gap, unless the summary is NULL. */
+    /* The cluster kept running during the gap, so a clone instance that has disappeared has stopped. */
+    bool keeps_objects;
+    /* These two explain why groups stopped during the gap. They are ignored if `summary` is NULL. */
     enum incident_cause cause;
     const char *summary;
 };
@@ -60,13 +60,12 @@ void player_expect_fencing(struct player *p, const struct fencing_event *e);
 /* Notes a fencing that has ended. `e` is the fencer's record, or NULL for an inferred success. */
 void player_fence(struct player *p, const char *node, const struct fencing_event *e,
                   int64_t began_ms, int64_t ended_ms);
-/* While this is on, what begins may have begun earlier. */
+/* While this is on, new incidents are marked as possibly having begun earlier. */
 void player_doubt_beginnings(struct player *p, bool is_on);
-/* Returns an object for the groups that were wanted but not online in the first CIB, from their names to the times at which that
- * ended, or to null. */
+/* Returns an object with the groups that should have been online in the first CIB, but were not. It maps each group's name to the time when the group came online or was no longer wanted, or to null if neither has happened. */
 const json_t *player_list_unsettled(const struct player *p);
 bool player_has_lost_node(const struct player *p);
-/* Lets time pass, in which failures expire and rules turn. */
+/* Advances the clock. Meanwhile failures can expire, and time-based rules can change their result. */
 void player_wait(struct player *p, int64_t until_ms);
 
 #endif

@@ -5,8 +5,7 @@
 #include "pacemaker-adapter/snapshot.h"
 #include "replay/sequence.h"
 
-/* Finds restarts that no file shows. A restart erases the histories, and so does a refresh. Only after a refresh do the next probes
- * find anything running, or come from the same DC. */
+/* Detects restarts of Pacemaker that no file shows directly. Both a restart and a refresh erase the operation histories, so the next probes decide: it was a refresh if they find a resource running, or if the same run of the DC scheduled them. */
 
 struct neighbours {
     const struct inputs *in;

@@ -19,16 +19,17 @@ struct result {
     enum result_kind kind;
     int64_t at_ms, latest_ms;
     const xmlNode *record; /* <lrm_rsc_op> of the later CIB, or NULL */
-    const char *inferred;  /* the record has replaced that of this operation; or NULL */
-    bool is_silent;        /* the next result is a copy of this one, which marks it as a failure */
+    /* If not NULL, this names an operation that is inferred, because its own record was overwritten or erased. */
+    const char *inferred;
+    bool is_silent; /* the next result is a copy of this one, which marks it as a failure */
     bool is_probe;
-    bool is_first;     /* the earlier CIB has no operation in that history */
+    bool is_first; /* the earlier CIB has no completed operation of this resource on this node */
     bool is_under_way; /* the operation has not ended in the later CIB */
-    bool
-        is_erased; /* the later CIB has lost the whole history, and `record` is of the earlier one */
+    /* The later CIB has lost the resource's whole history on this node, so `record` belongs to the earlier CIB. */
+    bool is_erased;
     const char *node_id;                    /* of a fencing or departure */
     const struct recorded_fencing *fencing; /* NULL if it is inferred */
-    int64_t began_ms;                       /* of the attempt that has succeeded */
+    int64_t began_ms;                       /* start of the successful fencing attempt */
 };
 
 struct results {
@@ -36,7 +37,7 @@ struct results {
     bool has_hole; /* the scheduler has run in between, so a file is missing */
 };
 
-/* The snapshot has the earlier CIB, whose last change was at `since_ms`. `later` is that of the link at `index`. */
+/* Compares two CIBs. `earlier` holds the first one, which last changed at `since_ms`. `later` is the CIB of the link at `index` in the sequence. */
 struct results results_find(const struct cluster_snapshot *earlier, const xmlNode *later,
                             const struct sequence *sequence, guint index, int64_t since_ms);
 

@@ -4,11 +4,9 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* Decides for which questions the scheduler runs, which takes far longer than all else. The incidents that will be shown are known
- * only at the end of a replay. So the first one spares the scheduler, and the next one runs it where that has turned out to matter:
- * for those incidents, and for any whose cause decides how many there are. Ids are then the same for each selection. */
+/* Decides which questions about causes are worth a run of the scheduler, which takes far longer than everything else. It is known only at the end of a replay which incidents will be shown. So the first replay avoids the scheduler, and the next replay runs it where it matters: for the incidents that will be shown, and for any incident whose cause affects the number of incidents. That keeps the incident ids the same for every selection. */
 
-/* The incidents that will be shown. All zero selects all. */
+/* This selects the incidents that will be shown. If all fields are zero, it selects all of them. */
 struct selection {
     int64_t since_ms, until_ms;
     const char *name;
@@ -21,7 +19,7 @@ struct scrutiny;
 struct scrutiny *scrutiny_create(const struct selection *selection);
 void scrutiny_destroy(struct scrutiny *s);
 
-/* Returns the report `cause` with which an earlier replay or a worker has answered the command `why`, or NULL. */
+/* Returns the answer (a `cause` report) that an earlier replay or a worker has found for this `why` command, or NULL. */
 json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question, bool is_admitted);
 /* Returns whether the scheduler may run for the question. */
 bool scrutiny_admits(struct scrutiny *s, const json_t *question);

@@ -10,7 +10,7 @@
 struct secrets {
     GPtrArray *values;  /* interned strings for secret_hide(), in the order of their discovery */
     GHashTable *known;  /* has each of the values */
-    GHashTable *agents; /* has each agent whose marks were read */
+    GHashTable *agents; /* set of the agents whose secret parameters are in `marks` */
     GHashTable *marks;  /* has "AGENT PARAMETER" for each secret parameter */
 };
 

@@ -5,26 +5,27 @@
 #include "replay/fencings.h"
 #include "replay/inputs.h"
 
-/* Puts the files of all nodes into the one order in which the cluster has had them. */
+/* Merges the files of all nodes into one sequence, in the order in which the cluster went through their states. */
 
 struct link {
     struct input *input;
     bool follows_hole;  /* the numbers of the files show that some are missing before it */
-    GHashTable *clocks; /* those of its era */
-    int64_t lead;       /* by so many seconds all of them were ahead of the next era's */
+    GHashTable *clocks; /* clock skews in the input's era: see clocks_compare() */
+    /* This many seconds were subtracted from the input's time, because a clock was set back later. */
+    int64_t lead;
 };
 
 struct sequence {
     GArray *links;      /* of struct link; it has at least one */
-    GHashTable *clocks; /* those of the last era: clocks.h */
-    GPtrArray *eras;    /* has the clocks of each */
+    GHashTable *clocks; /* clock skews in the last era: see clocks_compare() */
+    GPtrArray *eras;    /* table of clock skews for each era */
     GArray *fencings;   /* see fencings_read() */
 };
 
 /* Changes the times of the inputs to those of one clock. PRE: there is an input. */
 void sequence_init(struct sequence *s, const struct inputs *in);
 void sequence_fini(struct sequence *s);
-/* Returns whether nodes have left the writer of a file, and all of them by a shutdown. */
+/* Returns whether the file shows at least one node as absent, and all absent nodes have shut down cleanly. */
 bool sequence_is_left_alone(const struct input *i);
 
 static inline const struct link *sequence_at(const struct sequence *s, guint index)

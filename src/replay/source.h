@@ -4,7 +4,7 @@
 
 #include "replay/replay.h"
 
-/* Returns the object that says what a history rests on, and what it lacks: README.md. */
+/* Returns the JSON object that describes which files the replayed history is based on, and what is missing from them. See README.md. */
 json_t *source_describe(const struct inputs *in, const struct sequence *sequence,
                         const struct replay_result *played, const struct player *player);
 

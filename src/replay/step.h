@@ -5,8 +5,7 @@
 #include "replay/player.h"
 #include "replay/results.h"
 
-/* Plays the way from one file to the next: first what the scheduler has planned for the earlier one, and then what has made it run
- * again. The functions return false if a patch did not fit. */
+/* Replays the changes between two consecutive files: first the results of the transition that the scheduler computed from the earlier file, and then the events that made it run again. The functions return false if a patch failed to apply. */
 
 struct file_step {
     struct player *player;
@@ -17,17 +16,17 @@ struct file_step {
     bool has_new_dc;
     bool is_opening; /* the earlier CIB is made up: opening.h */
     const struct cluster_timing *timing;
-    int64_t
-        most_silence_ms; /* Corosync takes at most this long to give up the nodes that are lost */
-    int64_t
-        unprobed_ms; /* what the first operation in a history finds may have been so since then */
+    /* Corosync needs at most this long to declare the silent nodes lost. */
+    int64_t most_silence_ms;
+    /* After a history was erased, the state that its first operation finds may date back to this time. */
+    int64_t unprobed_ms;
 };
 
 bool step_play_results(const struct file_step *s);
-/* Plays only the ends of shutdowns, for a time in which nothing shows whether their stops were done. */
+/* Replays only the departures of the nodes that were shutting down. This is for a period in which no file shows whether their stop operations completed. */
 void step_play_departures(const struct file_step *s);
 bool step_play_causes(const struct file_step *s);
-/* Returns the earliest time at which a node can have gone that the later file shows as lost. The results must have been played. */
+/* Returns the earliest time at which a node that the later file shows as lost can have gone down. The results must have been played first. */
 int64_t step_find_earliest_loss(const struct file_step *s);
 
 #endif

@@ -8,8 +8,7 @@
 #include <archive.h>
 #include <glib.h>
 
-/* A stream is the bytes of a file, or of what another stream has packed. Each stream removes only one layer of packing, so that the
- * bytes of every layer are counted: libarchive alone would unpack nested layers without a limit. */
+/* A stream yields the bytes of a file, or the unpacked content of another stream. Each stream removes only one layer of compression or archiving, so that the bytes of every layer are counted: libarchive alone would unpack nested layers without a limit. */
 
 #define FREE_UNPACKED_MB 256    /* this much may always be unpacked */
 #define MAX_UNPACKED_RATIO 1000 /* each byte that is read from a file allows this many more */
@@ -24,8 +23,8 @@ struct file_stream {
     unsigned depth;     /* number of streams below */
     int64_t *allowance; /* bytes that may still be unpacked; all streams fail if it is negative */
     char *failure;      /* why the stream has ended early, or NULL */
-    size_t unread;      /* bytes at the start of `block` */
-    size_t line_start;  /* those before it were returned as lines */
+    size_t unread;      /* number of valid bytes in `block` */
+    size_t line_start;  /* offset in `block` of the first byte not yet returned as a line */
     bool is_line_cut;   /* the next bytes are the rest of a long line */
     char block[65536];
 };
@@ -38,9 +37,9 @@ void file_stream_free(struct file_stream *s);
 
 /* Tells from the first bytes of a file or member how it is packed. */
 enum packing file_stream_detect_packing(struct file_stream *s);
-/* Moves to the next member of an archive, which has a path. Returns NULL at the end and after a failure. */
+/* Advances to the next member of an archive. The returned entry always has a path name. Returns NULL at the end and after a failure. */
 struct archive_entry *file_stream_next_member(struct file_stream *s);
-/* Reads past the rest of a member, at most once for each. */
+/* Skips the rest of the current member. Call it at most once per member. */
 void file_stream_skip_member(struct file_stream *s);
 /* Returns the rest of a file or member. It stops when it has more than `limit` bytes. */
 GString *file_stream_read_all(struct file_stream *s, size_t limit);

@@ -17,19 +17,18 @@ enum found_kind {
     FOUND_FOLDER,   /* a directory called pengine, which may be empty; it has no text */
     FOUND_FENCINGS, /* the output of a command that can list the fencing history */
     FOUND_CLOCK,    /* a text that can show the time zone */
-    FOUND_LOG,      /* its text is only its beginning */
+    FOUND_LOG,      /* a log; `text` has only the beginning of the file */
     FOUND_SKIPPED,  /* the text is a message that says why a file was not read */
 };
 
 /* Its strings are valid only during the callback. */
 struct found_file {
     enum found_kind kind;
-    const char *name;   /* for messages, as UTF-8; it begins with the archive's */
+    const char *name;   /* UTF-8 path for messages, including that of any enclosing archive */
     const char *folder; /* is equal for the files of one directory */
     int64_t number;     /* the N of a scheduler input */
     int64_t modified;   /* in seconds since 1970; the present time for a pipe */
-    /* This is unpacked UTF-8 with a final NUL. That of a CIB begins with "<cib", but need not be well-formed. It is NULL for a
-     * scheduler input that is damaged. */
+    /* This is the unpacked content, as NUL-terminated UTF-8. The text of a CIB begins with "<cib", but need not be well-formed. It is NULL for a damaged scheduler input. */
     const char *text;
     size_t size;
 };
@@ -41,7 +40,7 @@ struct found_line {
     const char *name; /* of the file, as in struct found_file */
     int64_t modified;
     int64_t number;   /* in the unpacked file, from 1 */
-    bool is_first;    /* of a file, or of a section of a supportconfig */
+    bool is_first;    /* first line of a file, or of a section of a supportconfig */
     const char *text; /* any bytes, without the newline and without a final NUL; at most 64 KB */
     size_t size;
 };

@@ -20,7 +20,7 @@ bool saved_text_is_corosync_conf(const GString *text);
 /* Returns whether the beginning of a text has the stamped lines of a log, and no CIB. It needs no final NUL. */
 bool saved_text_is_log(const GString *text);
 
-/* Returns what a text without a CIB is, and what to do. It continues a sentence that begins with the name of the file. */
+/* Returns a message for a text that contains no CIB: what kind of text it is, and what the user should do. The message continues a sentence that begins with the file name. */
 const char *saved_text_explain(const GString *text);
 
 #endif

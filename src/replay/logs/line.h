@@ -19,8 +19,9 @@ enum line_severity { LINE_DEBUG, LINE_INFO, LINE_NOTICE, LINE_WARNING, LINE_ERRO
 
 struct log_line {
     struct log_stamp stamp;
-    char host[64]; /* stays as it was if the line has none, as those of agents in pacemaker.log */
-    char program[256];           /* that of an agent is "Filesystem(fs)" */
+    /* `host` keeps its previous value if the line names no host, like the lines that agents write to pacemaker.log. */
+    char host[64];
+    char program[256];           /* for an agent, a name such as "Filesystem(fs)" */
     enum line_severity severity; /* LINE_NOTICE if the line has none */
     const char *message;
 };

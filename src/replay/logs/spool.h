@@ -19,7 +19,7 @@ struct spooled_line {
 
 struct spool_query {
     int64_t from_ms, to_ms;
-    int offset_s;       /* the zone of the lines that have none */
+    int offset_s;       /* UTC offset assumed for lines without a time zone */
     const char *needle; /* a text that the lines must have, or NULL */
 };
 
