@@ -5,8 +5,7 @@
 #include "base/cluster_timing.h"
 #include "incident/node_record.h"
 
-/* Finds in a node's record what lay behind its outage, and puts facts into words. A wrong account is much worse than none, so a
- * fact counts only if its time fits what the other nodes have seen. All times are those of the record. */
+/* Derives the reason for a node's outage (its account) from the node's own record, and formats facts as text. A wrong account is much worse than none, so a fact counts only if its time agrees with what the other nodes saw. All times are in milliseconds since 1970, as in the record. */
 
 #define ACCOUNT_TEXT_SIZE 200
 #define SKEW_MS 1000 /* smaller differences between clocks are not corrected */
@@ -20,8 +19,9 @@
 struct seen_outage {
     struct cluster_timing timing;
     int64_t began_ms;
-    int64_t silence_ms; /* Corosync has lost the node after this time; otherwise 0 */
-    int64_t gap_ms; /* without that, it may have begun in this time before, which has no record */
+    int64_t silence_ms; /* time until Corosync declared the silent node lost, or 0 */
+    /* If `silence_ms` is 0, the outage may have begun in an unrecorded gap of this length before `began_ms`. */
+    int64_t gap_ms;
     bool was_fenced_first; /* a fencing had begun when the node fell silent */
 };
 
@@ -34,7 +34,7 @@ struct account {
 void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret);
 /* Returns the earliest time whose facts concern the outage. */
 int64_t account_earliest_ms(const struct seen_outage *o);
-/* Returns the FACT_STOPPED that fits the outage, an earlier FACT_SHUTDOWN in its gap, or NULL. */
+/* Returns the first fact that is either a FACT_STOPPED that fits the outage, or a FACT_SHUTDOWN in the gap before the outage. Returns NULL if there is none. */
 const struct node_fact *account_find_end(const struct node_record *r, const struct seen_outage *o);
 /* Returns the time by which the node of a FACT_STOPPED had stopped. */
 int64_t account_stopped_by_ms(const struct node_fact *f);

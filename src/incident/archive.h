@@ -4,7 +4,7 @@
 
 #include "incident/record.h"
 
-/* The stored form of incidents. Each has three rows of the type MODEL_ROW_ARCHIVE, which outlive the changes of their time:
+/* The stored form of incidents. Each has three rows of the type MODEL_ROW_ARCHIVE, which outlive the journal's change records:
  *
  *   "incident 00000000000000000017"        its JSON, as programs get it
  *   "incident brief 00000000000000000017"  the same without the steps, because SQLite finds long rows slowly
@@ -12,9 +12,9 @@
  *
  * Outages have the keys "outage ...". A search reads the whole index, and then one row of each match.
  *
- * An incident is removed when ARCHIVE_KEEPS newer ones have begun. For one that has outlasted
- * ARCHIVE_LONG others they count from its end, so an open one stays. Hence all removed incidents
- * were over when the one of archive_find_horizon() began. */
+ * An incident is removed when ARCHIVE_KEEPS newer ones have begun. If ARCHIVE_LONG newer ones began
+ * while it was open, the count starts at its end instead, so an open incident is never removed.
+ * Hence all removed incidents had ended when the incident that archive_find_horizon() finds began. */
 
 #define ARCHIVE_KEEPS 10000
 #define ARCHIVE_LONG 1000
@@ -28,8 +28,7 @@
 void archive_store(struct model *m, const struct incident *i, int64_t last_id);
 /* Removes the incidents that a new one replaces. */
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
-/* Finds the id of the incident since whose beginning nothing is missing, or 0 if none was removed.
- * Returns 0 or -ENOMEM. */
+/* Finds the id of an incident from whose beginning on the archive is complete, or 0 if no incident was removed. Returns 0 or -ENOMEM. */
 int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id);
 /* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
 char *archive_note_key(bool is_outage, int64_t id);
@@ -58,8 +57,7 @@ struct archive_period archive_read_period(const char *index, size_t size);
 /* Removes the steps from the JSON of one incident. */
 void archive_cut_steps(struct buffer *json);
 
-/* Appends the JSON of an open incident. `unknown_ms` is -1, or this node has known nothing for so long: the incident is then as it
- * was, with a gap. Returns 0, -ENOENT if the model has no note of it, or -ENOMEM. */
+/* Appends the JSON of an open incident. `unknown_ms` is how long this node has been without information, or -1 if it is up to date. Unless it is -1, the incident is shown as it was that long ago, and is marked as having a gap. Returns 0, -ENOENT if the model has no note of the incident, or -ENOMEM. */
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
                         const struct incident_clock *clock, int64_t now_ns, int64_t unknown_ms,
                         struct buffer *out);
@@ -70,8 +68,7 @@ struct archive_gap {
     const char *text, *reason, *node;
 };
 struct archive_gap archive_read_gap(const struct json_t *gaps, size_t index);
-/* Appends the array of the gaps that match: the time until `discarded_ns` unless that is 0, the
- * stored ones, and `open` unless it is NULL. Returns 0 or -ENOMEM. */
+/* Appends a JSON array of the gaps that match the filter. The candidates are the discarded period up to `discarded_ns` (unless that is 0), the stored gaps, and `open` (unless it is NULL). Returns 0 or -ENOMEM. */
 int archive_encode_gaps(const struct model *m, const struct archive_filter *f, int64_t discarded_ns,
                         const struct archive_gap *open, struct buffer *out);
 

@@ -17,14 +17,15 @@ struct bounds_input {
     size_t blind_count;
     int64_t notice_ms;                  /* see tracker_notice_ms() */
     const struct incident *host_outage; /* the latest one of the group's node, or NULL */
-    bool needs_proof; /* the engine also shows as down what it has lost track of */
+    /* The engine also shows a group as down when it has only lost track of it, so the lower bound needs evidence from the steps. */
+    bool needs_proof;
     bool is_of_clone, is_from_files;
 };
 
 struct bounds {
     int64_t least_ms, most_ms;
     bool has_gap;
-    struct spans spans; /* those of the incident, with the blind periods that count */
+    struct spans spans; /* the incident's spans, plus the blind periods that affect it */
 };
 
 /* This is a pure function. README.md has its rules. */

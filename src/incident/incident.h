@@ -11,7 +11,7 @@
  * incident.ended, and rows to store, come out through the model. It has no I/O and reads no clock.
  * README.md has the procedure.
  *
- * All functions but the first two belong in a transaction, which fails if they run out of memory. Each transaction begins with
+ * Except for incidents_create(), incidents_destroy() and where noted, the tracker's functions belong in a transaction, which fails if they run out of memory. Each transaction begins with
  * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
 struct incidents;
 
@@ -32,7 +32,7 @@ enum step_kind {
     STEP_PROMOTE,
     STEP_DEMOTE,
     STEP_GAP,
-    STEP_RECORD, /* a fact of a node's own record; it may precede the beginning */
+    STEP_RECORD, /* a fact from a node's own record; it may precede the incident */
 };
 
 /* Why the leader has not followed the cluster for a time. All reasons after the first three make that time a gap. */
@@ -42,7 +42,7 @@ enum blind_reason {
     BLIND_COROSYNC_WAITS,
     BLIND_UNKNOWN,
     BLIND_PAUSE,
-    BLIND_LONG_PAUSE, /* the leader's own, and longer than Corosync tolerates */
+    BLIND_LONG_PAUSE, /* the leader itself was paused for longer than Corosync tolerates */
     BLIND_NO_MAJORITY,
     BLIND_NO_SERVICE,
     BLIND_NO_PACEMAKER,
@@ -68,17 +68,17 @@ struct step_fact {
 struct cause_fact {
     enum incident_cause cause;
     bool is_planned;
-    bool is_own;       /* a request to ClusPort has caused it, which then gives the summary */
+    bool is_own; /* the cause is a request to ClusPort, and the summary describes that request */
     bool may_restart;  /* the tool that has stopped the group may be restarting it */
     bool has_gap;      /* the engine has not seen the beginning */
     bool has_rejoined; /* the lost node was back in Corosync before Pacemaker had missed it */
     const char *summary, *addition, *advice, *by;
     const char *key; /* is equal for the groups that the same cause has affected */
-    /* These name the resource that has failed, the group on which it depends, and the node that was lost, drained or resumed. */
+    /* These identify the failed resource, the group that the affected group depends on, and the node that was lost, drained or resumed. */
     const char *resource_id, *group_id, *node_id;
     int64_t began_ago_ms, ended_ago_ms; /* 0 unless the engine knows an earlier time */
-    int64_t unnoticed_ms;   /* the cause may have lasted this long before that beginning */
-    int64_t decided_ago_ms; /* with `is_own`, the age of the request's change */
+    int64_t unnoticed_ms;               /* how long the cause may have gone unnoticed beforehand */
+    int64_t decided_ago_ms;             /* with `is_own`, the age of the request's change */
     const struct step_fact *steps;
     size_t step_count;
     const struct json_t
@@ -89,7 +89,7 @@ struct fencing_fact {
     const char *id; /* a fencing is recorded once, whichever leaders report it */
     const char *node, *action, *reason, *error, *executor, *origin, *client;
     bool has_succeeded;
-    bool is_estimated;           /* its time is */
+    bool is_estimated;           /* the time of the fencing is an estimate */
     int64_t ago_ms, duration_ms; /* `ago_ms` is the time since it ended */
 };
 
@@ -102,18 +102,19 @@ struct operation_fact {
     bool is_unanswered;          /* it has failed because no result has come from its node */
     bool has_timed_out;
     bool is_migration; /* it is the start that ends a live migration */
-    bool is_repeated;  /* an earlier report had it, so an earlier leader may know it */
+    bool is_repeated;  /* it was reported before, so an earlier leader may have recorded it */
 };
 
 struct incident_question {
     uint64_t number;
     enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
     const char *id;
-    int64_t report;       /* the report that has shown what is asked about; 0 if that is unknown */
-    int64_t sound_ago_ms; /* without a report: what is older than this is recorded; or 0 */
-    int64_t began_ago_ms; /* an earlier leader has seen it begin then; or 0 */
-    bool is_setback;      /* it is about a turn for the worse, and not about the beginning */
-    bool is_failure;      /* it is about the operation that has failed */
+    int64_t report; /* number of the report that showed the event, or 0 if unknown */
+    /* If this is not 0, `report` is 0 and the question covers only this much of the past. Older events are already recorded. */
+    int64_t sound_ago_ms;
+    int64_t began_ago_ms; /* age of the incident if it began under an earlier leader, or 0 */
+    bool is_setback;      /* the question is about a setback or recurrence, not the beginning */
+    bool is_failure;      /* the question is about the failed operation */
 };
 
 /* Creates a tracker that continues the incidents in the model's notes. Returns 0 or -ENOMEM. */
@@ -121,20 +122,15 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
 void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
-/* These tell what a report says of the cluster and of a node, before anything else of that report. The node was last
- * down or joining `away_ago_ms` ago, which is 0 while it is. */
+/* These pass on the cluster's timing and a node's status from a report. Call them before applying the rest of that report. `away_ago_ms` is the time since the node was last down or joining, and 0 if it still is. */
 void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
 void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms,
                          bool is_stopping);
-/* Notes before incidents_resume() that the last engine has seen no further change until this time
- * of the wall clock. A gap then begins some seconds before that time. */
+/* Notes that the previous engine saw no further change until this wall clock time. A gap then begins a few seconds before that time. Call it before incidents_resume(). */
 void incidents_note_quiet_time(struct incidents *t, int64_t until_ns);
-/* Begins to record, before the first changes of the transaction. There has been a record until the given time: 0 if that is
- * unknown, INT64_MAX if another leader has kept it until now. The engine has followed the cluster for `seen_ms`. The
- * tracker ignores the changes of earlier transactions. A further call ends a suspension, and repeats the open questions. */
+/* Starts recording. Call it before the first changes of the transaction; the tracker ignores the changes of earlier transactions. `recorded_until_ns` is when the previous recording ended: 0 if that is unknown, or INT64_MAX if another leader has recorded until now. The engine has been following the cluster for `seen_ms`. Calling it again ends a suspension, and repeats the unanswered questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
-/* Notes just after that call that the engine has seen an outage of a node, which has ended this long ago.
- * With `has_gap` it has not seen the beginning. */
+/* Notes a node outage that the engine has seen, and that ended `ago_ms` ago. Call it just after incidents_resume(). `has_gap` means that the engine did not see the outage begin. */
 void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms,
                            bool has_gap);
 /* Works as incidents_resume() after a gap between two files. */
@@ -142,20 +138,19 @@ void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const cha
 /* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they
  * show going down has done so between these times of the tracker's clock. */
 void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
-/* Notes that the engine does not see the cluster. The time is as for incidents_resume(), if that was not called yet. */
+/* Notes that the engine cannot see the cluster. `recorded_until_ns` has the same meaning as for incidents_resume(), and is used only if that function has not been called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
-/* Does the same while Pacemaker starts. A gap that this only prolongs keeps its reason. */
+/* Works like incidents_suspend(), for the time in which Pacemaker is starting. If the wait only prolongs an existing gap, that gap keeps its reason. */
 void incidents_await_start(struct incidents *t, int64_t recorded_until_ns);
 #define SHORTEST_PAUSE_MS 3000
-/* Notes that this node has not run between these times of the wall clock. It may be told more than once. */
+/* Notes that this node was paused between these wall clock times. The same pause may be reported more than once. */
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,
                           int64_t ended_ns);
-/* These give the number of the engine's report that the transaction applies, and then its operations, in their order. */
+/* The first function sets the number of the engine's report that the transaction applies. The second then adds that report's operations, in order. */
 void incidents_set_report(struct incidents *t, int64_t number);
 void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
-/* Returns whether there is an incident whose cause the engine has not been asked for. Its question gets the number, which is
- * not 0. */
+/* Returns whether there is an incident whose cause the engine has not been asked for yet. If so, *ret is the question to ask, and is identified by `number`, which must not be 0. */
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
@@ -169,13 +164,12 @@ void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
 int64_t incidents_deadline(const struct incidents *t);
 
-/* Returns on any node whether it should send its record. `run` is that of the record. */
+/* Returns whether the node should send its record to the leader. Any node may call this. `run` is the `run` field of the record. */
 bool incidents_want_record(const struct model *m, const char *node, int64_t run);
 
 /* Returns whether a request of this kind can begin an incident. */
 bool incidents_may_follow(enum command_kind kind);
-/* These remember who has made a request and why, and that it has been answered. They need no transaction. The first returns 0 or
- * -ENOMEM. */
+/* incidents_note_request() remembers who made a request and why, and returns 0 or -ENOMEM. incidents_end_request() notes that the request has been answered. Neither needs a transaction. */
 int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
                            const char *user);
 void incidents_end_request(struct incidents *t, uint64_t number);

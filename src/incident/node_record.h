@@ -41,7 +41,7 @@ enum node_fact_kind {
 struct node_fact {
     enum node_fact_kind kind;
     int64_t from_ms, until_ms;
-    bool lasts; /* `until_ms` then follows `alive_ms` of the record */
+    bool lasts; /* the fact still holds, so `until_ms` advances with the record's `alive_ms` */
     char name[24];
     int value;
 };
@@ -59,15 +59,15 @@ struct node_record {
     struct node_fact facts[NODE_RECORD_FACTS];
 };
 
-/* Adds a fact, in place of the oldest one that is over if the record is full. A NULL `name` stands for "". */
+/* Adds a fact. If the record is full, the oldest fact that has ended is dropped. A NULL `name` stands for "". */
 struct node_fact *node_record_add(struct node_record *r, enum node_fact_kind kind, const char *name,
                                   int64_t from_ms);
-/* Returns the fact of this kind and name that lasts, or NULL. */
+/* Returns the fact of this kind and name that still holds, or NULL. */
 struct node_fact *node_record_find_lasting(struct node_record *r, enum node_fact_kind kind,
                                            const char *name);
 /* Notes that the node is alive. If its clock has been set, the facts of this boot get the new time. */
 void node_record_advance(struct node_record *r, int64_t now_ms, int64_t boot_ms);
-/* Puts what the file had before the facts of this run. `stored` is NULL if the file was missing or damaged. */
+/* Inserts the facts from the node's file, `stored`, before the facts of this run. `stored` is NULL if the file was missing or damaged. */
 void node_record_continue(struct node_record *r, const struct node_record *stored);
 /* Converts the times to a clock that is ahead by this much. */
 void node_record_shift(struct node_record *r, int64_t by_ms);

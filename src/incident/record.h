@@ -10,7 +10,7 @@
 
 #define INCIDENT_MAX_STEPS 50
 #define INCIDENT_TIME_SIZE 32
-/* No time of a sound note is larger, so sums of them cannot overflow. */
+/* No time in milliseconds in a valid note is larger, so sums of such times cannot overflow. */
 #define LONGEST_MS (INT64_C(1) << 40)
 #define NEVER_MS (-4 * LONGEST_MS) /* precedes all times */
 #define LATEST_NS (INT64_C(7) << 60)
@@ -26,14 +26,14 @@ enum incident_outcome {
     OUTCOME_SUPERSEDED,
 };
 
-/* What programs have been told, and what the tracker waits for. record.c has the table of successors. */
+/* The phase says which events have been sent for an incident, and what the tracker is waiting for. record.c has the transition table. */
 enum incident_phase {
     PHASE_UNEXPLAINED, /* it awaits its cause, and has no id */
     PHASE_EXPLAINED,   /* incident.began is due */
     PHASE_ANNOUNCED,
-    PHASE_LOOPING,  /* it has recurred before incident.ended, and awaits the cause of that */
+    PHASE_LOOPING,  /* it recurred before incident.ended, and awaits the cause of the recurrence */
     PHASE_ENDED,    /* incident.ended has been sent */
-    PHASE_RECURRED, /* it has recurred after that event, and awaits the cause */
+    PHASE_RECURRED, /* it recurred after incident.ended, and awaits the cause of the recurrence */
 };
 enum incident_trigger { ON_ANSWER, ON_EVENT, ON_RECURRENCE, ON_REOPENING, TRIGGER_COUNT };
 
@@ -56,10 +56,10 @@ struct setback {
     int64_t at_ms;
     char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
     char *from;                  /* name of the node that served, unless the group was down */
-    int64_t gap_ms;              /* see struct incident */
-    unsigned outcome;            /* if the incident had ended before, this is how, */
-    int64_t ended_ms;            /* and this is when */
-    uint64_t transaction;        /* this and `report` are not stored */
+    int64_t gap_ms;              /* see `gap_ms` of struct incident */
+    unsigned outcome;            /* the incident's outcome, if it had ended before the setback */
+    int64_t ended_ms;            /* time of that earlier end */
+    uint64_t transaction;        /* `transaction` and `report` are not stored */
     int64_t report;
 };
 
@@ -69,17 +69,18 @@ struct incident {
     bool is_outage;
     char *name, *object_id; /* the group or node */
     int64_t began_ns, began_ms;
-    int64_t until_ms, downtime_ms, max_downtime_ms; /* these go up to the last update */
+    /* These three are as of the last update. */
+    int64_t until_ms, downtime_ms, max_downtime_ms;
     unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
     bool is_planned, has_gap, is_estimated;
     bool has_old_data; /* a standby that was behind has been promoted */
     char *summary, *from, *to, *by, *reason, *advice;
-    char *account; /* what the node of an outage has told: see account.h */
+    char *account; /* reason for an outage according to the node's record: see account.h */
     int64_t count, cause_id, caused_by, supersedes, steps_left_out, lead_ms;
     struct incident_step *steps; /* in the order of their beginnings */
     size_t step_count;
 
-    /* Only the answer about an open one has these fields: archive_encode_open(). */
+    /* These fields are set only in the answer to a query about an open incident: see archive_encode_open(). */
     char *detail, *remedy; /* the two parts of `advice` */
     char *last_failure, *fencing;
 
@@ -89,47 +90,56 @@ struct incident {
     int64_t updated_ns; /* wall clock time of the last update */
     struct spans spans;
     bool is_down, began_down;
-    bool may_serve; /* although it is down, an instance that Pacemaker has lost track of may run */
-    bool has_abandoned;      /* the node of an outage has left without stopping an instance */
-    bool has_stopped_in_gap; /* by its own record, that node stopped running in the gap before */
-    bool is_repeated;        /* it is a crash loop */
-    char *key;               /* see struct cause_fact */
-    char *resource_id;       /* the resource whose failure is the cause */
-    int64_t failure_ns;      /* time of its last failure that was counted */
-    char *other_group_id;    /* the group on which it depends */
-    char *silent_node;       /* name of the lost node, until that has told for how long it ran on */
-    char *promoted_from;     /* name of the node that had the promoted instance */
-    char *primary;           /* the same for the last one that had it */
-    bool is_unnoticed;       /* the group went down, maybe before the first sign of it */
-    int64_t gap_ms;          /* length of the time without a record in which it began, or 0 */
-    /* Pacemaker ignores the failure that has begun it, so the group may be down while online. */
+    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or is migrating the group live. */
+    bool may_serve;
+    bool has_abandoned; /* the node of an outage has left without stopping an instance */
+    /* The node's own record shows that it stopped running in the gap before the outage. */
+    bool has_stopped_in_gap;
+    bool is_repeated;     /* it is a crash loop */
+    char *key;            /* see struct cause_fact */
+    char *resource_id;    /* the resource whose failure is the cause */
+    int64_t failure_ns;   /* time of its last failure that was counted */
+    char *other_group_id; /* the group on which it depends */
+    /* This is the name of the lost node. It is cleared once the node's record has shown how long the node kept running. */
+    char *silent_node;
+    char *promoted_from; /* name of the node that had the promoted instance */
+    char *primary;       /* name of the node that had it most recently */
+    bool is_unnoticed;   /* the group went down, maybe before the first sign of it */
+    int64_t gap_ms;      /* length of the time without a record in which it began, or 0 */
+    /* Pacemaker ignores the failure that began the incident, so the group may be down although it is shown as online. */
     bool is_failure_ignored;
     bool has_room;
-    int64_t room_ms; /* with `has_room`, the group was sound this long before the beginning */
+    /* If `has_room` is set, the group was healthy this long before `began_ms`, so the incident cannot be backdated further. */
+    int64_t room_ms;
     struct setback setback;
 
     /* These fields are not stored. */
     uint64_t question; /* 0 until the engine has been asked */
     int64_t asked_ms;
-    uint64_t transaction;     /* the transaction in which it began, or began again */
-    int64_t report;           /* see struct incident_question */
-    int64_t shown_ms;         /* the states have shown it since then; its cause may date it back */
-    int64_t fell_ms;          /* the group last went down then */
+    uint64_t transaction; /* the transaction in which it began, or began again */
+    int64_t report;       /* see struct incident_question */
+    /* This is when the states first showed the incident. Its cause may move `began_ms` to an earlier time. */
+    int64_t shown_ms;
+    int64_t fell_ms;          /* when the group last went down */
     int64_t unnoticed_ms;     /* see struct cause_fact */
     bool is_beginning_unseen; /* the engine cannot date it */
-    bool is_dated;            /* this leader's blind periods add nothing to it */
-    int64_t sign_ago_ms;      /* age of the first sign of what this transaction shows */
-    bool has_seen_loss;       /* that sign is the trouble itself */
+    bool is_dated;            /* this leader's blind periods do not widen its bounds */
+    int64_t sign_ago_ms;      /* age of the first sign of the trouble in this transaction */
+    bool has_seen_loss;       /* that sign is the loss itself, so no time passed unnoticed */
     bool lacked_memory;       /* see struct resource_past */
-    int64_t timeout_ms;  /* duration of the last operation that timed out, whose step may be cut */
+    /* This is the full duration of the last operation that timed out. Its step may have been trimmed. */
+    int64_t timeout_ms;
     uint64_t started_in; /* the last transaction that had a start or promotion */
-    bool began_by_failure; /* nothing that was online has changed its state */
-    char *lost_node_id;    /* the same, for the loss of this node */
-    char *departed;        /* whose shutdown has preceded the probe that showed it, or NULL */
-    char *note;            /* key of its note, or NULL if it has none */
-    bool may_reopen;       /* its end may turn out to be none: see begin.c */
-    bool is_row_outdated;  /* what the index has of it has changed */
-    bool is_replaced;      /* it is not the latest of its object, so the commit frees it */
+    /* A failure began the incident, although no online resource changed its state. */
+    bool began_by_failure;
+    /* If not NULL, the loss of this node began the incident, although no online resource changed its state. */
+    char *lost_node_id;
+    /* If a late probe revealed the incident, this names the node, or the majority of the nodes, that had shut down before. It is NULL otherwise. */
+    char *departed;
+    char *note;           /* key of its note, or NULL if it has none */
+    bool may_reopen;      /* it may be reopened after it has ended: see begin.c */
+    bool is_row_outdated; /* a field of its index row in the archive has changed */
+    bool is_replaced;     /* it is not in the tracker's `latest`, so the commit frees it */
 };
 
 void incident_free(struct incident *i); /* accepts NULL */
@@ -147,9 +157,9 @@ void incident_put_text(struct buffer *out, const char *name, const char *text);
 const char *blind_reason_name(enum blind_reason reason);
 void incident_pass(struct incident *i, enum incident_trigger trigger);
 bool incident_needs_cause(const struct incident *i);
-/* Converts the times to this clock. Only if the incident has another one, the wall clock decides. */
+/* Converts the incident's times to this clock. The wall clock time `now_ns` is used only if the incident was recorded with a different clock. */
 void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns);
-/* Lets the durations count up to this time. */
+/* Extends the incident's duration and downtime up to this time. */
 void incident_advance(struct incident *i, int64_t until_ms);
 
 static inline bool blind_is_gap(enum blind_reason reason)
@@ -172,7 +182,7 @@ static inline int64_t incident_end_ns(const struct incident *i)
     return i->began_ns + (i->until_ms - i->began_ms) * 1000000;
 }
 
-/* Returns the time before which it cannot have begun. */
+/* Returns the earliest time at which the incident can have begun, or NEVER_MS if there is no limit. */
 static inline int64_t incident_sound_ms(const struct incident *i)
 {
     return i->has_room ? i->began_ms - i->room_ms : NEVER_MS;
@@ -200,7 +210,7 @@ static inline bool incident_has_recovered(const struct incident *i)
     return i->outcome >= OUTCOME_MOVED && i->outcome <= OUTCOME_PROMOTED;
 }
 
-/* These append the JSON for programs, whose last field is "steps", or that of the note. They return 0 or -ENOMEM. */
+/* incident_encode() appends the public JSON, whose last field is "steps". incident_encode_note() appends the JSON of the incident's note. Both return 0 or -ENOMEM. */
 int incident_encode(const struct incident *i, struct buffer *out);
 int incident_encode_note(const struct incident *i, struct buffer *out);
 /* Returns 0, -EBADMSG or -ENOMEM. */

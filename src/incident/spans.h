@@ -12,8 +12,8 @@
 
 enum span_kind {
     SPAN_DOWN,   /* the states show the group as down */
-    SPAN_DOUBT,  /* it may have been down, whatever they show */
-    SPAN_UNSEEN, /* it may have served, whatever they show */
+    SPAN_DOUBT,  /* the group may have been down, whatever the states show */
+    SPAN_UNSEEN, /* the group may have been serving, whatever the states show */
 };
 
 struct span {
@@ -24,14 +24,15 @@ struct span {
 struct spans {
     struct span all[MAX_SPANS]; /* those of one kind do not touch each other */
     size_t count;
-    int64_t least_ms, most_ms; /* the bounds for the spans that have had to make room */
-    int64_t settled_ms;        /* those have ended by then, if there are any */
+    /* When the array is full, the oldest spans are dropped, and their minimum and maximum downtime is added to these sums. */
+    int64_t least_ms, most_ms;
+    int64_t settled_ms; /* time by which the dropped spans, if any, had ended */
 };
 
 void spans_add(struct spans *s, enum span_kind kind, int64_t from_ms, int64_t until_ms);
 void spans_keep_within(struct spans *s, int64_t from_ms, int64_t until_ms);
 bool spans_touch(const struct spans *s, enum span_kind kind, int64_t from_ms, int64_t until_ms);
-/* These return for how long the group was surely down in that time, and for how long it can have been. */
+/* These return the minimum and the maximum time for which the group was down in the given period. */
 int64_t spans_least(const struct spans *s, int64_t from_ms, int64_t until_ms);
 int64_t spans_most(const struct spans *s, int64_t until_ms);
 
