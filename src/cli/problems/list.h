@@ -4,14 +4,14 @@
 
 #include "cli/problems/view.h"
 
-/* A condition or a state has a weight. Those of a problem add up to its severity. */
+/* Each condition or state has a weight. The combined weights of a problem determine its severity. */
 enum weight {
     WEIGHT_NOTE = 0,
     WEIGHT_PASSING = 1 << 0,   /* planned work, which should not last */
-    WEIGHT_UNDER_WAY = 1 << 1, /* the same, and something does not serve meanwhile */
-    WEIGHT_RISK = 1 << 2,      /* the forecast says that the next fault would hurt */
-    WEIGHT_WEAKNESS = 1 << 3,  /* something is missing, and all still serves */
-    WEIGHT_FAULT = 1 << 4,     /* the same after a failure */
+    WEIGHT_UNDER_WAY = 1 << 1, /* planned work during which something is out of service */
+    WEIGHT_RISK = 1 << 2,      /* the forecast says that the next fault would cause harm */
+    WEIGHT_WEAKNESS = 1 << 3,  /* something is missing, but everything is still in service */
+    WEIGHT_FAULT = 1 << 4,     /* like WEIGHT_WEAKNESS, but caused by a failure */
     WEIGHT_HELD = 1 << 5,      /* planned work has left a group nowhere to run */
     WEIGHT_OUTAGE = 1 << 6,
 };
@@ -55,7 +55,7 @@ struct problem_lines {
     size_t count;
 };
 
-/* Its strings live as long as the view. */
+/* The strings of a problem live as long as the view. */
 struct problem {
     struct root root;
     unsigned weights;
@@ -63,11 +63,12 @@ struct problem {
     const char *since;
     bool is_stale;
     bool is_node_lost;
-    bool has_replica_advice; /* from an incident, so that the forecast need not repeat it */
+    /* An incident has given advice on a failed replica, so the forecast need not repeat it. */
+    bool has_replica_advice;
     enum view_fencing fencing;
     const struct view_record *outage;
     struct problem_lines why;      /* causes */
-    struct problem_lines forecast; /* what a further loss would meet */
+    struct problem_lines forecast; /* obstacles to a failover if another node is lost */
     struct problem_lines advice;   /* actions */
     VECTOR(struct affected) affects;
     VECTOR(struct rated_condition) conditions;
@@ -86,9 +87,9 @@ struct problem_list {
 struct problem *problem_raise(struct problem_list *list, struct root root, unsigned weights);
 /* Returns false, and does nothing, if the problem has a cause already. */
 bool problem_set_cause(struct problem *p, const char *kind, const char *cause);
-/* Adds a line, unless it is empty, or the lines or the problem's cause say that already. */
+/* Appends `text` to `lines`, unless it is empty, is already in `lines`, or is part of the problem's cause. Lines beyond MAX_LINES are dropped. */
 void problem_add_line(const struct problem *p, struct problem_lines *lines, const char *text);
-/* Moves `since` back to a time of the library's JSON, which may be empty. */
+/* Sets p->since to the earlier of itself and `time`, or to `time` if p->since is empty. `time` is a timestamp from the library's JSON; "" is ignored. */
 void problem_note_time(struct problem *p, const char *time);
 void problem_add_incident(struct problem *p, int64_t id);
 void problem_add_affected(struct problem *p, struct affected affected);
@@ -101,7 +102,7 @@ json_t *problems_finish(struct problem_list *list);
 /* ---- conditions.c ---- */
 
 struct problem *raise_condition(struct problem_list *list, struct condition c);
-/* Raises the view's conditions to which a group's trouble can be traced, or the others. */
+/* With `are_roots`, raises the view's conditions that can be the root of a group's problem: those of the cluster and of a node's health. Without it, raises the other conditions. */
 void raise_conditions(struct problem_list *list, bool are_roots);
 
 /* ---- groups.c ---- */

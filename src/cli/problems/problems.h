@@ -7,31 +7,32 @@
 
 #include <jansson.h>
 
-/* Derives what is wrong now, without I/O. A problem is the conditions and states that share a root.
+/* Derives what is wrong now, without I/O. A problem groups the conditions and states that have the same root cause.
  * clusport-status(1) describes the result.
  *
  *   parse.c       reads the JSON into the structs of view.h
- *   sentences.c   reads what a service says only in words
+ *   sentences.c   parses the facts that a service reports only in messages
  *   roots.c       traces a group's trouble to its root
  *   problems.c    raises the problems of the cluster, its nodes and its links
  *   groups.c      raises those of the groups
  *   conditions.c  raises those of the conditions, by the table conditions.def
- *   list.c        rates, words and sorts them */
+ *   list.c        rates, formats and sorts the problems */
 
 /* All but the status may be NULL. */
 struct problem_facts {
     const json_t *status, *forecast;
     const json_t *history; /* the open "incidents", "outages" and "gaps" */
-    const json_t *causes;  /* for the name of a group, the incident that has caused its open one */
+    /* maps a group's name to the first incident with the same cause as its open incident */
+    const json_t *causes;
     const json_t *properties; /* PersistentState and StatusInformation, by the objects' ids */
     int64_t now_ms;
-    bool is_from_files; /* clusport would act on another cluster, so no advice may run it */
+    /* With --from, no advice may suggest running clusport, which would act on another cluster. */
+    bool is_from_files;
 };
 
 json_t *problems_derive(const struct problem_facts *facts);
 
-/* These two are for services up to release 1.3. The first returns the malloc'ed state with which
- * the advice of an open incident begins, which may be "". */
+/* These two functions parse the messages of services up to release 1.3. The advice of an open incident may begin with a resource's state; state_in_advice() returns that part malloc'ed, or "". */
 char *state_in_advice(const char *advice);
 bool note_has_failed_fencing(const char *note);
 

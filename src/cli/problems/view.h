@@ -10,9 +10,7 @@
 #include "cli/problems/problems.h"
 #include "cli/text.h"
 
-/* The view is what this node knows of the cluster. Its strings are borrowed from the JSON, and are
- * "" if they are missing, never NULL. A word that we do not know is the first value of its enum,
- * unless it is a cause. */
+/* The view holds what this node knows about the cluster. Its strings are borrowed from the JSON; a missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum, except for an incident's cause. */
 
 #define VECTOR(type)                                                                               \
     struct {                                                                                       \
@@ -22,7 +20,7 @@
 #define VECTOR_FOREACH(each, vector)                                                               \
     for (typeof(*(vector).items) *(each) = (vector).items;                                         \
          (each) && (each) < (vector).items + (vector).count; (each)++)
-/* This moves the items. Their memory doubles whenever the count is a power of two. */
+/* Appending may move the items in memory. The allocation doubles whenever the count is a power of two. */
 #define VECTOR_APPEND(vector, item)                                                                \
     do {                                                                                           \
         (vector).items = vector_grow((vector).items, (vector).count, sizeof(*(vector).items));     \
@@ -87,25 +85,26 @@ struct condition {
 /* An incident of a group, or an outage of a node. */
 struct view_record {
     int64_t id, cause_id;
-    /* A cause of a later release is CAUSE_COUNT, not CAUSE_UNKNOWN: its summary still explains the record. */
+    /* A cause that only a later release knows becomes CAUSE_COUNT, not CAUSE_UNKNOWN, because `summary` still explains the record. */
     enum incident_cause cause;
     const char *group, *node, *from, *began, *summary, *advice;
-    const char *down_since;   /* beginning of the superseded incident, if that was all downtime */
-    const char *last_failure; /* the latest one during the incident */
-    const char *fencing;      /* what the node of an outage still needs */
+    /* start of the superseded incident, if the group was down throughout it */
+    const char *down_since;
+    const char *last_failure; /* latest failure during the incident */
+    const char *fencing;      /* for an outage, the state of the node's outstanding fencing */
     const char *remedy;       /* NULL if the service has only `advice` */
     bool is_planned, has_tried_fencing;
-    bool is_without_failure;  /* the service says that no resource has failed during it */
+    bool is_without_failure;  /* the service reports no resource failure during the incident */
     VECTOR(int64_t) affected; /* the incidents of an outage */
 };
 
 struct view_node {
     const char *name, *note;
     enum view_state state;
-    enum view_fencing fencing;        /* what it still needs */
+    enum view_fencing fencing;        /* state of the node's outstanding fencing */
     const struct view_record *outage; /* or NULL */
     bool lacks_service;               /* its clusportd keeps no copy of the journal */
-    bool has_diverged;                /* that is because its own journal has another history */
+    bool has_diverged; /* the node lacks the service because its journal has a different history */
 };
 
 struct view_interface {
@@ -118,14 +117,14 @@ struct view_resource {
     enum view_state state;
     bool is_wanted, is_fence_device, is_instance;
     bool is_promoted, is_degraded, needs_restart; /* only while it is online */
-    bool has_crashed;                             /* it is online only until the next monitor */
+    bool has_crashed; /* the process is gone, but no monitor has noticed yet */
 };
 
 /* Why a group cannot run, now or after the loss of its node. */
 struct view_reason {
     enum view_obstacle kind;
     const char *node, *group, *time, *text, *remedy;
-    const char *failure; /* with the agent's words */
+    const char *failure; /* the resource's last failure, as its agent reported it */
     bool is_caution;     /* the text is advice for a failed replica */
 };
 
@@ -136,13 +135,13 @@ struct view_group {
     bool is_wanted;
     VECTOR(struct view_resource) members;
     const struct view_record *incident; /* its open incident, or NULL */
-    struct view_record *origin;         /* the first incident with that cause, or NULL */
+    struct view_record *origin; /* first incident with the same cause as `incident`, or NULL */
 
     /* These come from the forecast. */
     bool is_at_risk, is_stopped_by_design;
     bool is_blocked; /* Pacemaker will not start it, and `blocked_by` says why */
     const char *blocked_by, *forecast;
-    const char *awaited_node; /* it is bound to that node on purpose, which is drained */
+    const char *awaited_node; /* drained node to which the group is deliberately bound */
     VECTOR(struct view_reason) reasons;
 };
 
@@ -160,12 +159,12 @@ struct cluster_view {
     bool has_forecast, is_forecast_current, is_forecast_outdated;
     const char *forecast_state, *forecast_note;
     bool has_health;     /* a service of release 1.0 reports none */
-    bool has_properties; /* without them no object seems to be wanted */
+    bool has_properties; /* properties were read; otherwise every `is_wanted` is false */
     bool is_in_maintenance, is_from_files;
     bool is_busy;          /* a group is starting or stopping */
     const char *down_node; /* any node that is down */
 
-    json_t *strings; /* owns those that are not borrowed */
+    json_t *strings; /* owns the strings that are not borrowed */
 };
 
 /* ---- parse.c ---- */
@@ -183,17 +182,17 @@ enum view_state view_node_state(const struct cluster_view *v, const char *node);
 
 enum view_fencing fencing_from_note(const struct view_node *node);
 bool note_has_shutdown(const char *note);
-/* Tells a resource whose process is gone from a degraded one: both have the same status bit. */
+/* Uses the resource's note to distinguish a crashed resource, whose process is gone, from a degraded one. Both have the same status bit. */
 void read_loss_from_note(struct view_resource *r);
 /* Returns what the advice of the group's open incident says to do, which may be "". */
 const char *action_in_advice(const char *advice, const struct view_group *g);
 /* Returns whether the failure of an incident names a resource that is online again. */
 bool is_failure_over(const char *failure, const struct view_group *g);
-/* Reads "CAUSE; REMEDY", which says why this node cannot continue. */
+/* Splits `away` into v->stale_cause and v->stale_remedy. `away` has the form "CAUSE; REMEDY", and says why this node cannot continue. */
 void view_set_away(struct cluster_view *v, const char *away);
-/* Adds a reported condition, after completing one that has no subject. */
+/* Adds a condition that the service has reported. If it has no subject, one is derived from its text or its group. */
 void view_add_condition(struct cluster_view *v, struct condition c);
-/* Adds a condition for each clause of the status's warning that no other one has said. */
+/* Adds a condition for each clause of the status's warning, unless an existing condition already contains that clause. */
 void view_add_warning(struct cluster_view *v, const char *warning);
 
 #endif
