@@ -5,8 +5,7 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-/* Takes the result of fetch_forecast(), and returns the object that `check --format json` prints, or NULL if `forecast` is.
- * `only` is the name of a group, or NULL. */
+/* Builds the object that `check --format json` prints from `forecast`, the result of fetch_forecast(), and releases `forecast`. Returns NULL if `forecast` is NULL. `only` limits the result to the group with that name, or is NULL. */
 json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only);
 
 #endif

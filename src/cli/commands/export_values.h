@@ -15,7 +15,7 @@ json_t *export_common_values(struct cli *cli, const struct cli_object *o, const 
 /* Appends "PROPERTY of 'RESOURCE'" to `secrets` for each secret among the values. */
 json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
                               json_t *secrets);
-/* Names the settings among an object's private properties that only Pacemaker has. */
+/* Prints a note for each Pacemaker-specific setting among an object's private properties, to say that the export leaves it out. */
 void export_report_settings(struct cli *cli, const char *owner, const json_t *properties);
 
 #endif

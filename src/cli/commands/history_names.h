@@ -10,9 +10,9 @@
  * exit code after printing the error. */
 int check_history_name(struct cli *cli, const char *name);
 
-/* Returns the gap of the time whose records were discarded, or NULL. The caller releases it. */
+/* Returns the gap for the period whose records were discarded, or NULL if there is none. The caller releases it. */
 json_t *fetch_discarded_gap(HCLUSTER cluster, bool is_of_nodes);
-/* Returns a malloc'ed remark on that time, for the end of a sentence. It is "" if there is none. */
+/* Returns a malloc'ed " since TIME (REASON)" to append to a sentence, where TIME is the end of that gap. Returns "" if there is no such gap. */
 char *describe_discarded_time(HCLUSTER cluster, bool is_of_nodes);
 
 #endif

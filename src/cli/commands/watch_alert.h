@@ -6,8 +6,7 @@
 
 /* These functions set the variables that agents for Pacemaker's alerts expect. */
 
-/* An alert tracks which operation has ended with an event. The state alone does not tell: an instance is Online after its
- * start, and again after its promotion. */
+/* An alert tracks which operation an event has completed. The state alone does not show that: an instance is Online after its start, and again after its promotion. */
 struct alert {
     json_t *online;   /* maps the ids of online resources to the names of their nodes */
     json_t *lost;     /* its keys are the names of the nodes that are down */

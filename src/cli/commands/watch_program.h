@@ -4,9 +4,7 @@
 
 #include <stdbool.h>
 
-/* Returns whether the program that a command for sh begins with, or its interpreter, is missing or not executable. The exit
- * codes 126 and 127 do not tell, because a script that lacks a tool has them too. If the program cannot be determined without
- * running the command, the result is false. */
+/* Returns whether the first program in a shell command, or its interpreter, is missing or not executable. The exit codes 126 and 127 do not prove that, because a script also exits with them when it calls a missing tool. Returns false if the program cannot be determined without running the command. */
 bool command_lacks_program(const char *command);
 
 #endif

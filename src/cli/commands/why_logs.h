@@ -8,7 +8,7 @@
 
 /* Returns the object `evidence` of clusport-why(1), or NULL if clusport-replay does not answer. */
 json_t *fetch_evidence(struct cli *cli, const json_t *incident);
-/* Prints the evidence, or with NULL how to get it. */
+/* Prints the evidence. If `evidence` is NULL, prints how to get it instead. */
 void print_evidence(const struct cli *cli, const json_t *incident, const json_t *evidence);
 
 #endif

@@ -4,8 +4,7 @@
 
 #include <jansson.h>
 
-/* Returns the rows of incident_timeline() for a screen. One row stands for the attempts that repeat
- * the steps above it, and a long text that comes again refers to its first time. */
+/* Condenses the rows of incident_timeline() for display. A single row replaces the attempts that repeat the steps above it. A long text that recurs is shortened, and refers to the time of its first occurrence. */
 json_t *fold_repeated_steps(const json_t *rows);
 
 #endif

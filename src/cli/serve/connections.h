@@ -4,24 +4,24 @@
 
 #include <stdbool.h>
 
-/* These functions keep clients that send no request from taking the places of others. Any thread may call them. */
+/* These functions keep clients that send no request from using up the connection slots. Any thread may call them. */
 
 #define REQUEST_IDLE_S 5 /* a client that sends nothing for this long is closed */
 
 struct connection_limits {
     int readers;     /* streams of events, on all listeners together */
-    int connections; /* including those */
+    int connections; /* all connections, including the readers */
 };
 
-/* Raises the limit of open files, and returns what fits into it. It is called once, before the first connection. */
+/* Raises the limit on open files, and returns how many readers and connections it allows. Call it once, before the first connection. */
 struct connection_limits connections_set_limits(void);
 
-/* A client is a connection, from its start to its end. */
+/* An http_client represents one connection for its whole lifetime. */
 struct http_client {
     int socket;
     struct tls_keys *keys; /* NULL without TLS */
     long long began_ms;
-    bool is_waiting; /* it has sent no complete request, and is in the list of those */
+    bool is_waiting; /* the client has sent no complete request yet, and is in the waiting list */
     struct http_client *previous, *next;
 };
 

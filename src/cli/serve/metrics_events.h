@@ -7,7 +7,7 @@
 #include "cli/cli.h"
 #include "cli/serve/metrics_format.h"
 
-/* A thread counts the cluster's events from the start of the program. Any thread may write the counters. */
+/* A thread counts the cluster's events since the program started. Any thread may write the counters to a page. */
 
 /* Starts the thread, which runs until the descriptor `end` is readable. Returns whether it runs. */
 bool metrics_events_start(const struct cli *cli, int end);

@@ -13,7 +13,7 @@
  * port, and when the cluster has a new history. */
 void metrics_incidents_begin(HCLUSTER cluster);
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
-/* The rows are those of cluster_status(). With `is_stale` it is unknown which incidents last, and only counters are written. */
+/* `group_rows` is from cluster_status(). If `is_stale` is set, it is unknown which incidents are ongoing, so only the counters are written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
                            bool is_stale);
 /* Writes which nodes have an ongoing outage that was not planned. */

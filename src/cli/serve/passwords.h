@@ -9,16 +9,15 @@
 enum login_result {
     LOGIN_REFUSED,
     LOGIN_ACCEPTED,
-    LOGIN_BUSY,        /* the password was not checked, because too many others are */
+    LOGIN_BUSY,        /* the password was not checked, because too many checks are in progress */
     LOGIN_UNAVAILABLE, /* the file cannot be read */
 };
 
 /* Checks the file, and requires its passwords from now on. Returns NULL, or a malloc'ed error message. */
 char *passwords_start(const char *path);
-/* Reports unusable lines that the file gets from now on. Returns false if no thread starts. */
+/* Starts a thread that reports unusable lines whenever the file changes. Returns false if the thread cannot be started. */
 bool passwords_watch(void);
-/* Checks the value of an Authorization header, or NULL, of the client at the socket. Without passwords_start() it accepts
- * all. Any thread may call it. */
+/* Checks the Authorization header of the client on `socket`; `authorization` is NULL if there is no such header. Every client is accepted unless passwords_start() was called. Any thread may call this function. */
 enum login_result passwords_check(int socket, const char *authorization);
 
 #endif

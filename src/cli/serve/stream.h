@@ -17,17 +17,18 @@ struct stream_request {
     const char *kinds; /* NULL for all */
     struct value_list objects;
     bool is_initial;
-    bool ends_at_marker;        /* the stream ends after "caught-up" */
-    ULONGLONG since;            /* unless is_initial */
-    CLUSPORT_SERVICE_INFO info; /* the history of `since`, and its last revision */
+    bool ends_at_marker; /* the stream ends after "caught-up" */
+    ULONGLONG since;     /* revision after which the stream begins; unused with is_initial */
+    /* This names the history to which `since` belongs, and its last revision. */
+    CLUSPORT_SERVICE_INFO info;
 };
 
 /* Sets what applies to all streams, before the first one. They end when the descriptor `end` is readable. */
 void streams_configure(int max_readers, int end, bool is_cluster_elsewhere);
-/* Takes one of the limited places for a reader. Returns false if none is free. */
+/* Reserves one of the limited reader slots. Returns false if none is free. */
 bool stream_take_place(void);
 void stream_leave_place(void);
-/* Creates the response, which then owns the cluster and the place. Returns ERROR_SUCCESS or the error of the port. */
+/* Creates the response, which then owns the cluster handle and the reader slot. Returns ERROR_SUCCESS, or the error from creating the port. */
 DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster,
                              const struct stream_request *request, struct MHD_Response **ret);
 
