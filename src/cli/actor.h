@@ -11,7 +11,7 @@
 
 /* These facts about a cluster decide how the origin of its events is worded. */
 struct actor_context {
-    bool is_elsewhere;      /* this machine's accounts say nothing about the cluster's */
+    bool is_elsewhere;      /* the cluster is remote, so local user accounts do not apply */
     bool is_single_machine; /* the cluster has nowhere to fail over to */
 };
 struct actor_context actor_context_of(const struct cli *cli);

@@ -12,8 +12,7 @@ json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
 /* `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
 json_t *fetch_change_preview(HANDLE object, CLUSPORT_CHANGE change, DWORD *ret_error);
-/* Returns the object with "incidents" and "gaps", and with "outages" unless the filter has an id or asks for those alone.
- * `name` may be NULL; it takes the place of filter.pszName. */
+/* Returns an object with "incidents" and "gaps". It also has "outages", unless the filter has an id or CLUSPORT_INCIDENTS_NODES. `name` replaces filter.pszName, and may be NULL. */
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error);
 /* Sets *ret to the same object as a malloc'ed string. Returns a Win32 code. */
@@ -26,9 +25,9 @@ json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const
 json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error);
 /* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
 json_t *fetch_journal_status(HCLUSTER cluster);
-/* Returns a malloc'ed sentence while Corosync is waiting, and otherwise NULL. */
+/* Returns a malloc'ed message while Corosync is waiting for a silent node, and otherwise NULL. */
 char *fetch_corosync_wait(HCLUSTER cluster);
-/* Returns the gap that has not ended, or NULL if this node knows the present. */
+/* Returns the gap in the history that has not ended, or NULL if this node's view is up to date. */
 const json_t *find_open_gap(const json_t *gaps);
 
 #endif

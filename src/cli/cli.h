@@ -43,18 +43,18 @@ struct cli {
 
 enum verb_effect {
     EFFECT_NONE,      /* the verb starts, stops and moves nothing */
-    EFFECT_ACTS,      /* it affects only later starts, and takes --reason */
-    EFFECT_PREVIEWED, /* it may stop or move something, and takes --dry-run and --safe too */
+    EFFECT_ACTS,      /* the verb affects only future starts; it takes --reason */
+    EFFECT_PREVIEWED, /* the verb may stop or move something; it also takes --dry-run and --safe */
 };
 
 /* A verb is the second word of a command, as in `clusport group create NAME`. */
 struct verb {
     const char *name;
-    /* main.c checks the number of arguments unless they include options. "[KEY]" is optional. */
+    /* The arguments as in the usage line, where "[KEY]" is optional. main.c checks the argument count against this string, unless the string contains options. */
     const char *arguments;
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the verb */
     enum verb_effect effect;
-    bool tells_change; /* its result in JSON has cli->has_changed, as "changed" */
+    bool tells_change; /* the JSON result reports cli->has_changed as "changed" */
 };
 
 struct command {

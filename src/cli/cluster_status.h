@@ -7,22 +7,21 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-/* Returns the object that `status --format json` prints; its objects are of one revision. On failure it returns NULL and
- * sets *ret_error. */
+/* Returns the object that `status --format json` prints. All cluster objects in it are from the same revision. On failure it returns NULL and sets *ret_error. */
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
 /* Returns the last known status from the database in the directory `state`, or NULL after printing the error. */
 json_t *stored_cluster_status(const char *state);
-/* Returns PersistentState, LastCheck and StatusInformation of all groups and resources by their ids, or those that can be read. */
+/* Returns an object that maps the id of each group and resource to its PersistentState and, for a resource, its LastCheck and StatusInformation. Objects that cannot be read are omitted. */
 json_t *read_status_properties(HCLUSTER cluster);
-/* Returns the malloc'ed advice of the problem that has this open incident or outage, or "". */
+/* Finds the current problem to which `record`, an open incident or outage, belongs. Returns its advice, or "" if there is none. The string is malloc'ed. */
 char *read_current_advice(HCLUSTER cluster, const json_t *record);
 /* Returns whether a row of "resources" is a fence device. */
 bool status_is_fence_device(const json_t *resource);
-/* Counts the fence devices of a group, or its other resources. */
+/* Counts the group's fence devices if `are_devices` is set, and otherwise its other resources. */
 size_t status_count_members(const json_t *status, const char *group, bool are_devices);
-/* Appends '?' to each state in a status for people, if the states are only the last known ones. */
+/* Appends '?' to each state if the status is stale, that is, has only the last known states. This is for human-readable output. */
 void mark_stale_states(json_t *status);
-/* Returns what a node whose "quorate" is false lacks: Corosync's quorum, or only a leader among the services. */
+/* Returns the warning for a status whose "quorate" is false. It says whether the node lacks Corosync's quorum or only a ClusPort leader. */
 const char *status_name_lack(const json_t *summary);
 
 #endif

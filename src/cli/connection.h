@@ -15,8 +15,7 @@ int cli_open(struct cli *cli);
 bool is_reached_by_tcp(HCLUSTER cluster);
 /* Returns whether the open cluster is reached by TCP or ssh. This machine's files and processes then say nothing about it. */
 bool cli_is_elsewhere(const struct cli *cli);
-/* Returns the answering node as a malloc'ed "node2 (10.0.0.2:12588)", or "node2" if it is one of several hosts. Returns
- * NULL for any other socket. */
+/* Returns the malloc'ed name of the node that answers: "node2 (10.0.0.2:12588)" over TCP, or "node2" if --host names several hosts. Returns NULL for any other connection. */
 char *answering_node(const struct cli *cli);
 
 #define DEFAULT_SOCKET "/run/clusport/clusport.sock"

@@ -10,13 +10,12 @@
 
 #include "cli/cli.h"
 
-/* With --from a command reads a cluster that is reconstructed from Pacemaker's files. clusport-replay makes a journal of them, and
- * clusport-replayd serves it, so the command stays an ordinary client. cli/reconstruction.h tells the user. */
+/* With --from, a command reads a cluster that is reconstructed from Pacemaker's files. clusport-replay converts the files to a journal, and clusport-replayd serves that journal, so the command remains an ordinary client. cli/reconstruction.h has the messages that explain this to the user. */
 
 #define FROM_USAGE "[--from PATH]..."
 #define FROM_COMMANDS "history, why, check and status"
 
-/* This selects what the command will show. Causes are computed only for that. */
+/* A selection describes what the command will show. Causes are computed only for the selected incidents. */
 struct from_selection {
     int64_t since_ns, until_ns; /* 0 is no limit */
     const char *name;
@@ -31,15 +30,15 @@ bool is_from_option(const char *argument);
 int refuse_from_option(const struct cli *cli);
 /* Moves each --from PATH from argv to cli->files, up to "--". Returns 0 or an exit code. */
 int take_from_options(struct cli *cli, int *argc, char **argv);
-/* Returns the first argument of a command that is a file or a directory, if the command could read it and has no --from; or NULL. */
+/* Returns the first argument that names an existing file or directory, if the command supports --from but was called without it. Otherwise returns NULL. */
 const char *find_path_without_from(const struct cli *cli, int argc, char **argv);
-/* Works as cli_open(), after it has reconstructed the cluster if there are files. */
+/* Reconstructs the cluster if --from was given, and then calls cli_open(). */
 int cli_open_selection(struct cli *cli, const struct from_selection *selection);
-/* Returns the evidence that the files have for an incident, or NULL. It works once. */
+/* Asks clusport-replay for the evidence that the files contain about an incident. Returns the answer or NULL. It can be called only once. */
 json_t *ask_replay(const json_t *incident);
-/* Returns the same from this node's logs, or NULL. It may have only a `note` with the obstacle. */
+/* Works as ask_replay(), but searches this node's logs. Returns the evidence or NULL. The result may have only a `note` that says why the logs could not be searched. */
 json_t *ask_for_own_logs(const json_t *incident);
-/* Tells of --from if this machine has inputs of Pacemaker's scheduler. */
+/* Suggests --from if this machine has input files of Pacemaker's scheduler. */
 void mention_own_inputs(const struct cli *cli);
 
 #endif

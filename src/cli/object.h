@@ -8,8 +8,7 @@
 #include "base/macro.h"
 #include "cli/cli.h"
 
-/* The API has one function for groups, one for resources and one for nodes where they do the same. These functions choose the
- * right one, so that commands need to be written only once. */
+/* The API has separate functions for the same operation on groups, resources and nodes. These wrappers call the right one, so that commands need to be written only once. */
 
 struct cli_object {
     enum cli_object_type type;

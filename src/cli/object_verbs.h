@@ -18,7 +18,7 @@ int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
 int verb_resource_restart(struct cli *cli, int argc, char **argv);
-/* Works as preview_request() for the owners of a group or resource. */
+/* Works as preview_request(), for setting the owners of a group or resource to the nodes in `names`. */
 int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names);
 
 #endif

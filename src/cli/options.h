@@ -15,7 +15,7 @@ struct value_list {
     int count;
 };
 
-/* An option has a name and a place for its value. Exactly one of the four pointers to places is set. */
+/* An option has a name and a variable that receives its value. Exactly one of `is_given`, `text`, `duration_ms` and `list` is set. */
 struct option {
     const char *name; /* name with its dashes */
     bool *is_given;   /* for an option without a value */
@@ -26,7 +26,7 @@ struct option {
 };
 
 enum {
-    /* names may begin with one "-", and those of existing groups and resources with two */
+    /* any name may begin with a single "-"; the name of an existing group or resource may begin with "--" */
     ACCEPT_DASH = 1,
     ACCEPT_PROPERTIES = 2,    /* after the first name "--x=1" may be a property */
     ACCEPT_PROPERTY_NAMES = 4 /* after the first name "--x" may be the name of a property */
@@ -42,14 +42,13 @@ int cli_take_options(const struct cli *cli, int *argc, char **argv, const struct
 /* Removes only these options from argv, up to "--", and leaves all else for cli_take_options(). Returns 0 or an exit code. */
 int cli_take_known_options(const struct cli *cli, int *argc, char **argv,
                            const struct option *options);
-/* Works as cli_take_options(), for a command with exactly one name. The error for a missing name calls it `what`. */
+/* Works as cli_take_options(), for a command that takes exactly one name. If the name is missing, the error is "`what` is missing". */
 int cli_take_name(const struct cli *cli, int *argc, char **argv, const struct option *options,
                   unsigned accepted, const char *what, const char **ret);
 
 /* Refuses all options and arguments. Returns 0 or an exit code. */
 int cli_take_no_arguments(const struct cli *cli, int argc, char **argv);
-/* Returns whether the arguments of `registry set` are exactly KEY VALUE DATA [--type TYPE]. The three leave no room for an
- * option, so they may begin with "--". argv[0] is the verb. */
+/* Returns whether the arguments of `registry set` are exactly KEY VALUE DATA [--type TYPE]. All three are required, so none of them can be an option, and they may begin with "--". argv[0] is the verb. */
 bool registry_set_is_positional(int argc, char **argv);
 
 #endif

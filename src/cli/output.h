@@ -25,18 +25,18 @@ int terminal_width(void);         /* INT_MAX if the output is not a terminal */
  * stays on one line. Further lines begin at `indent`. Returns the column after the text. */
 int print_wrapped(const char *text, int column, int indent);
 int print_padded(const char *text, int width); /* returns the printed width */
-/* The next three take text with control characters. */
+/* The next three functions accept strings that contain control characters. */
 /* Prints the text as print_wrapped() does, and ends the line. */
 void print_sentence(const char *text, int column, int indent);
 /* Prints a cell of a table and the space after it. Returns the printed width. */
 int print_cell(const char *text, int width);
-/* Returns the width of a column with this title, for that field of the rows. */
+/* Returns the width that a column needs for its title and for the field `key` of every row. */
 int widest_field(const json_t *rows, const char *key, const char *title);
-/* Adds "changed" to a result if the verb tells that, as print_line() does. Returns `result`. */
+/* Adds "changed" to a result if the verb has `tells_change`, as print_line() does. Returns `result`. */
 json_t *with_changed_field(const struct cli *cli, json_t *result);
 /* Reports a completed action, as a text or as {"done": ..., "name": ...}. Returns an exit code. */
 int print_done(struct cli *cli, const char *done, const char *name);
-/* Works as print_done(), where "NAME DONE" would not be clear to people: they get the name and this text. */
+/* Works as print_done(), but the human-readable output is the name followed by the formatted string. Use it where "NAME DONE" would be unclear. */
 int print_done_as(struct cli *cli, const char *done, const char *name, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 const char *color_of_state(const struct cli *cli, const char *state); /* "" without colour */

@@ -10,7 +10,7 @@
 #include "cli/cli.h"
 
 json_t *properties_to_json(const void *list, DWORD size);
-/* Returns an object with the digits of the 64-bit numbers in the list, or NULL if there are none. */
+/* Returns an object that has each 64-bit number in the list as a string of digits, or NULL if there are none. */
 json_t *digits_of_properties(const void *list, DWORD size);
 /* Returns the malloc'ed answer to a control code without input. `object` is a handle of the kind that the code is for. On
  * failure it returns NULL and sets *ret_error. */
@@ -34,7 +34,7 @@ bool has_property_of(const json_t *properties, const char *item);
 /* Returns a malloc'ed list. A value without data stands for the property's default. */
 BYTE *list_of_one_property(const char *name, DWORD syntax, const void *data, DWORD size,
                            DWORD *ret_size);
-/* NAME=VALUE arguments on their way to the service. */
+/* This holds NAME=VALUE arguments and the property list that encodes them for the service. */
 struct property_arguments {
     char **items;
     int count;
@@ -44,7 +44,7 @@ struct property_arguments {
 };
 /* Makes a->list. Returns 0, or an exit code after a message. */
 int property_arguments_encode(struct cli *cli, struct property_arguments *a);
-/* Prints the hints that suit the outcome of the request, and frees both lists. */
+/* Prints hints about the properties after an error, or warns of suspiciously short times after a success. Then frees `formats` and `list`. */
 void property_arguments_finish(const struct cli *cli, struct property_arguments *a, int exit_code);
 /* A property change applies to a group, a resource or the cluster. */
 struct property_change {
@@ -58,12 +58,10 @@ struct property_change {
  * code. properties_unset() restores the defaults, and removes properties that have none. */
 int properties_set(struct cli *cli, const struct property_change *change, const char *failure);
 int properties_unset(struct cli *cli, const struct property_change *change, const char *failure);
-/* Makes the list that one of the two would send, or none without items. Returns 0, or an exit code
- * after a message. In both cases the caller passes *out to property_arguments_finish(). */
+/* Builds the list that properties_set() would send, or properties_unset() if `unsets` is true. There is no list if the change has no items. Returns 0, or an exit code after printing the error. In both cases the caller passes *out to property_arguments_finish(). */
 int property_change_encode(struct cli *cli, const struct property_change *change, bool unsets,
                            struct property_arguments *out);
-/* Returns one malloc'ed line of standard input without its end, or NULL. A terminal does not echo the line; Ctrl-C restores
- * the echo. */
+/* Reads one line from standard input, and returns it malloc'ed and without the newline, or NULL. On a terminal it prompts with `name` and turns off the echo, which is restored even after Ctrl-C. */
 char *read_hidden_line(const char *name);
 
 #endif

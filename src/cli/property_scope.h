@@ -21,7 +21,7 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
  * Returns an exit code. */
 int change_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
                         bool unsets, const char *failure);
-/* Works as preview_request() for that change of a resource or group. */
+/* Works as preview_request(), for the change that change_scoped_items() would make to a resource or group. */
 int preview_scoped_items(struct cli *cli, void *handle, DWORD object, const struct scoped_items *s,
                          bool unsets);
 

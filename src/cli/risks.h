@@ -9,9 +9,7 @@
 
 /* These functions put the stored forecast into the result of cluster_status(), and read it there. */
 
-/* Adds "forecast" with its "state" and "detail", and "at_risk" and "risk" to each group; "down" says what is missing of one that
- * should run, and "stopped_by_design" marks one whose stopped resources should not.
- * On a single machine, or if the service is too old, it only calls status_add_health(). */
+/* Adds "forecast", with its "state" and "detail", to the status, and "at_risk" and "risk" to each group. A group that should run but is down also gets "down", which says what is missing. A group whose stopped resources are meant to be stopped gets "stopped_by_design". On a single machine, or if the service is too old, this function only calls status_add_health(). */
 void status_add_risks(json_t *status, const json_t *forecast);
 /* Adds "health" to each group. It is "unknown" if the status is stale, or if the forecast is NULL or does not tell. */
 void status_add_health(json_t *status, const json_t *forecast);
@@ -24,8 +22,7 @@ bool forecast_has_outcome(const json_t *group, const char *outcome);
 bool status_has_doubtful_forecast(const json_t *status);
 /* Returns a malloc'ed sentence for a forecast that is not current. */
 char *describe_forecast_doubt(const json_t *forecast);
-/* Returns the state that Pacemaker's operations give a row of the status. A group is also shown as
- * Pending while a request waits for Pacemaker, and as Failed while only some resources are. */
+/* Returns the state of a status row as Pacemaker reports it. This can differ from the displayed "state": a group is displayed as Pending while a request waits for Pacemaker, and as Failed when only some of its resources have failed. */
 const char *status_actual_state(const json_t *row);
 
 #endif

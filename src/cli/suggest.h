@@ -4,7 +4,7 @@
 
 #include <stddef.h>
 
-/* A suggestion collects the known word that is nearest to a mistyped one. The caller sets `given` first. */
+/* A suggestion tracks the known word that is closest to a mistyped word. The caller first sets `given` to the mistyped word. */
 struct suggestion {
     const char *given;
     char best[48]; /* nearest word; "" if none is near */

@@ -16,7 +16,7 @@
 
 char *text_from_wide(const WCHAR *text); /* UTF-8 in any locale, unlike printf's %ls */
 char *join_two(const char *a, const char *between, const char *b);
-/* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it lacks something. */
+/* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it was truncated. */
 char *shortened_text(const char *text, size_t max_size);
 /* Appends `piece` to the malloc'ed *text, after `between` unless *text is empty. */
 void append_piece(char **text, const char *between, const char *piece);

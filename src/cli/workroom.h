@@ -2,12 +2,11 @@
 #ifndef CLI_WORKROOM_H
 #define CLI_WORKROOM_H
 
-/* A workroom is a private folder and the programs that work in it. All of that goes when this program ends, in whatever way. There is
- * at most one. */
+/* A workroom is a private temporary directory and the child processes that work in it. However this program exits, the children are killed and the directory is removed. There is at most one workroom. */
 
-/* Returns the folder, whose path leaves room for that of a socket, or NULL with errno. */
+/* Creates the directory and returns its path, which is short enough for a socket inside it. Returns NULL with errno set on failure. */
 const char *workroom_open(void);
-/* Starts one of at most two programs, with this standard input and output, and with the folder as TMPDIR. Returns 0, or -1 with errno. */
+/* Starts a program with the given standard input and output, and with TMPDIR set to the directory. At most two programs may be started. Returns 0, or -1 with errno set. */
 int workroom_start(char *const argv[], int input, int output);
 
 #endif
