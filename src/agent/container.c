@@ -21,6 +21,13 @@ uint64_t container_start_ticks(void)
     return process_entry_read(1, &first) ? first.start_ticks : 0;
 }
 
+/* The kernel shows this setting only in its first network namespace. */
+bool container_has_host_network(void)
+{
+    return container_start_ticks() != 0 &&
+           access("/proc/sys/net/core/netdev_max_backlog", F_OK) == 0;
+}
+
 /* Returns the oldest child of process 1, or 0. The processes that it adopts come later in the list. */
 static pid_t read_first_child_of_init(void)
 {

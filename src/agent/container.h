@@ -15,4 +15,7 @@ uint64_t container_start_ticks(void);
  * `docker run --init`. */
 bool container_ends_with_service(void);
 
+/* Returns whether this is a container on its host's network, as with `--network=host`. */
+bool container_has_host_network(void);
+
 #endif

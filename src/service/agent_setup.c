@@ -34,10 +34,12 @@ int agent_setup_socket(const struct options *o)
     return path && setenv("CLUSPORT_SOCKET", path, 1) == 0 ? 0 : -ENOMEM;
 }
 
-/* A private service has both a socket and a state directory of its own. */
+/* A private service has both a socket and a state directory of its own. Addresses on the host's
+ * network outlive a container and its /run, and would count as foreign without their notes. */
 static bool runs_applications_of_machine(const struct options *o)
 {
     return !o->use_pacemaker && geteuid() == 0 && !container_ends_with_service() &&
+           !container_has_host_network() &&
            (strcmp(o->socket_path, DEFAULT_SOCKET) == 0 ||
             strcmp(o->state_dir, DEFAULT_STATE_DIR) == 0);
 }

@@ -170,6 +170,13 @@ class AgentsDirectory(Machine):
         self.service.prefix = ["unshare", "--pid", "--fork", "--mount-proc", "--kill-child"]
         self.expect_directory_on_disk()
 
+    def test_a_container_on_the_network_of_its_host_keeps_it_on_its_volume(self) -> None:
+        """Its addresses outlive it, so their notes have to as well."""
+        shell("mount -t tmpfs core /proc/sys/net/core")
+        self.addCleanup(shell, "umount /proc/sys/net/core")
+        write("/proc/sys/net/core/netdev_max_backlog")
+        self.expect_directory_on_disk()
+
     def expect_directory_on_disk(self) -> None:
         self.service.start()
         self.run_application()
