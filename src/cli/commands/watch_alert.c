@@ -98,7 +98,7 @@ static int result_of_failure(const char *failure, const char *task)
         /* After a signal, Pacemaker's monitor finds that the application does not run. */
         if (find_before_colon(part, "by signal "))
             return task && strcmp(task, "monitor") == 0 ? OCF_NOT_RUNNING : OCF_GENERIC_ERROR;
-        if (find_before_colon(part, "; last output") ||
+        if (find_before_colon(part, " did not finish within ") ||
             begins_with_words(part, "its program exited immediately"))
             return OCF_GENERIC_ERROR;
         code = exit_code_before_colon(part);
@@ -111,6 +111,12 @@ static int result_of_failure(const char *failure, const char *task)
     return code > 0 ? code : code == 0 ? OCF_NOT_RUNNING : OCF_GENERIC_ERROR;
 }
 
+static bool is_note_about_nodes(const char *note)
+{
+    return begins_with_words(note, "cannot run on ") ||
+           begins_with_words(note, "waits for a node: ");
+}
+
 /* A detail is a list of notes with "; " between them. The first colon begins the failure's reason,
  * unless it only says why the resource cannot run on some node. */
 static void read_failed_operation(const char *detail, struct failed_operation *ret)
@@ -119,7 +125,7 @@ static void read_failed_operation(const char *detail, struct failed_operation *r
     const char *note = detail;
     while (!read_operation_of_note(note, ret)) {
         const char *end = strstr(note, "; ");
-        if (!end || (!find_before_colon(note, "; ") && !begins_with_words(note, "cannot run on ")))
+        if (!end || (!find_before_colon(note, "; ") && !is_note_about_nodes(note)))
             break;
         note = end + strlen("; ");
     }

@@ -123,11 +123,13 @@ static void failures_have_their_exit_code_and_node(void **state)
         {"stop on node2 failed; monitor on node3 timed out", "db stop node2 1 4"},
         {"cannot run on node3: no disk; stop on node2 failed: a: b (exit code 5)",
          "db stop node2 5 4"},
+        {"waits for a node: failed too often on node2; node3 is down; monitor on node2 timed out",
+         "db monitor node2 1 2"},
         {"start on node2 failed: exit code 3: no port", "db start node2 3 4"},
         {"it did not start: it was not ready within PendingTimeout: CheckCommand failed with exit "
          "code 4: no answer",
          "db start node1 4 4"},
-        /* What the application has printed decides nothing. */
+        /* The application's output decides nothing. */
         {"it did not start: it ended with exit code 3: stop on db7 timed out",
          "db start node1 3 4"},
         {"it did not start: it ended with exit code 3: a; stop on db7 failed (exit code 9)",
@@ -138,6 +140,8 @@ static void failures_have_their_exit_code_and_node(void **state)
          "db monitor node2 7 4"},
         {"monitor on node2 failed: it ended by signal 9 (exit code 7)", "db monitor node2 7 4"},
         {"it did not start: start did not finish within 9 ms; last output: retry (exit code 3)",
+         "db start node1 1 4"},
+        {"its check has failed: CheckCommand did not finish within 9 ms: retry (exit code 3)",
          "db start node1 1 4"},
         {"it did not start: its program exited immediately: bad (exit code 3)",
          "db start node1 1 4"},
