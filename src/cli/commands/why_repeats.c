@@ -12,7 +12,8 @@
 #define KEPT_PREFIX 34 /* this leaves room for the reference in a row of 80 columns */
 
 /* Only these numbers may differ between attempts. Others can be exit codes, or parts of names. */
-#define PID_OR_CLOCK "process [0-9]+|[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
+#define PID "(process |pid[ =]|PID )[0-9]+|\\[[0-9]{4,}]" /* [404] would be a status */
+#define PID_OR_CLOCK PID "|[0-9]{2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?"
 
 /* Returns an array with a text for each row, which is equal for rows that say the same. */
 static json_t *make_step_keys(const json_t *rows)

@@ -67,11 +67,11 @@ class OneMachine(CommandTest):
         self.assertIn("absent", until(lambda: self.json("why", self.group)["incident"])["summary"])
 
     def test_a_terminal_folds_repeated_attempts(self):
-        """The fifth of six attempts has another exit code, and each error has another time."""
+        """The fifth of six attempts has another exit code, and each error has another time and pid."""
         error = "cannot open the configuration, because the folder that should hold it is not mounted"
         self.scripted("my shop", f"""[ $1 = Online ] || exit 0
             echo >>"$0.tries"; n=$(($(wc -l <"$0.tries")))
-            echo "10:00:0$n {error}" >&2; exit $((n == 5 ? 2 : 1))""")
+            echo "10:00:0$n [471$n] pid=471$n {error}" >&2; exit $((n == 5 ? 2 : 1))""")
         self.done("resource", "set", "my shop", "--common", "RestartThreshold=5", "RestartDelay=10")
         self.done("group", "online", self.group)
         until(lambda: "failed too often" in self.done("why", self.group))
@@ -84,9 +84,9 @@ class OneMachine(CommandTest):
         self.assertIn("clusport resource online 'my shop'", lines[-1])
         times = re.findall(r"(?m)^(\S+) .* my shop did not start", piped.partition("STEP")[2])
         self.assertRegex(self.on_terminal("why", self.group),
-                         rf"STEP {times[0]} [^(]*code 1: 10:00:01 {error} [^(]* "
+                         rf"STEP {times[0]} [^(]*code 1: 10:00:01 \[4711\] pid=4711 {error} [^(]* "
                          rf"{times[1]} \(the 2 steps above, 3 more times, last at {times[3]}\) "
-                         rf"{times[4]} [^(]*code 2: 10:00:05 {error} [^(]* "
+                         rf"{times[4]} [^(]*code 2: 10:00:05 \[4715\] pid=4715 {error} [^(]* "
                          rf"{times[5]} [^(]*Online gave\.\.\. \(as at {times[0]}\) State of ")
 
     def test_events(self):
