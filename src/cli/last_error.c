@@ -98,11 +98,15 @@ char *describe_other_kind(struct cli *cli, DWORD error, const char *name)
             continue;
         if (cli->files) /* the other commands would ask the live cluster */
             return formatted_text("; '%s' is a %s", name, k->command);
-        if (does_verb_fit_both(cli, missing, k->type))
-            return formatted_text("; '%s' is a %s: use `clusport %s %s`", name, k->command,
-                                  k->command, cli->verb->name);
-        return formatted_text("; '%s' is a %s: see `clusport %s show %s`", name, k->command,
-                              k->command, shell_name(name, ""));
+        if (!does_verb_fit_both(cli, missing, k->type))
+            return formatted_text("; '%s' is a %s: see `clusport %s show %s`", name, k->command,
+                                  k->command, shell_name(name, ""));
+        /* The other verbs need more arguments, or do too much harm to be pasted. */
+        const char *verb = cli->verb->name;
+        const bool is_complete = strcmp(verb, "online") == 0 || strcmp(verb, "offline") == 0;
+        return formatted_text("; '%s' is a %s: use `clusport %s %s%s%s`", name, k->command,
+                              k->command, verb, is_complete ? " " : "",
+                              is_complete ? shell_name(name, "") : "");
     }
     return or_exit(strdup(""));
 }

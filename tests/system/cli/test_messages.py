@@ -223,9 +223,9 @@ class Messages(CliTest):
         self.assertTrue(self.refused(2, "--format", "JSON", "--socket").startswith("{"))
 
     def test_a_name_of_another_kind(self):
-        for line, advice in {"resource start g": "'g' is a group: use `clusport group online`",
+        for line, advice in {"resource start g": "'g' is a group: use `clusport group online 'g'`",
                              "resource delete G": "'G' is a group: use `clusport group delete`",
-                             "group offline r": "'r' is a resource: use `clusport resource offline`",
+                             "group offline r": "'r' is a resource: use `clusport resource offline 'r'`",
                              "resource restart g": "'g' is a group: see `clusport group show 'g'`",
                              "group online g --node r": "'r' is a resource: see `clusport resource show 'r'`",
                              "group offline node1": "'node1' is a node: see `clusport node show 'node1'`",
