@@ -344,7 +344,7 @@ static void add_maintenance_condition(struct cluster_view *v)
 {
     struct condition c =
         condition_of("maintenance", "maintenance mode: Pacemaker starts, stops and checks nothing");
-    bool is_safe = v->staleness == STALE_NO;
+    bool is_safe = v->staleness == STALE_NO && !v->is_from_files;
     VECTOR_FOREACH (n, v->nodes) {
         if (n->state == STATE_DOWN || n->state == STATE_JOINING || note_has_shutdown(n->note))
             is_safe = false;

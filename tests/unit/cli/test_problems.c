@@ -197,6 +197,8 @@ static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **sta
     assert_advice_lacks(NODES("Up", "Down") "'maintenance':true", "maintenance off");
     assert_advice_lacks(NODES("Up", "Joining") "'maintenance':true", "maintenance off");
     assert_advice_lacks(NO_QUORUM "'maintenance':true", "maintenance off");
+    expect_field(NODES("Up", "Up") "'maintenance':true,'from_files':true", "advice",
+                 "End the maintenance only while Pacemaker runs on all nodes that have resources.");
     expect_field("'nodes':[{'name':'n1','state':'Up','detail':'shutting down'}],'maintenance':true",
                  "advice",
                  "End the maintenance only while Pacemaker runs on all nodes that have resources.");
