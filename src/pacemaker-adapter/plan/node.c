@@ -65,7 +65,10 @@ static bool can_drain(struct plan *p, const struct cib_node *node)
     for (size_t i = 0; i < s->node_count; i++)
         has_other = has_other || (&s->nodes[i] != node && takes_groups(&s->nodes[i]));
     RESOURCES_FOREACH (r, p->snapshot) {
-        if (r->role == CIB_STOPPED || r->owner != node || !r->in ||
+        /* Without another node, what has yet to be probed would stop too, or never start. */
+        const bool may_run = !has_other && takes_groups(node) && r->wanted && r->managed &&
+                             cluster_snapshot_is_unprobed(p->snapshot, r);
+        if ((!may_run && (r->role == CIB_STOPPED || r->owner != node)) || !r->in ||
             g_str_has_prefix(r->type, "stonith:"))
             continue;
         if (plan_is_managed(p, r) && !has_other)
