@@ -36,7 +36,7 @@ struct agent_runner {
     struct operation **waiting_end; /* link at the end of that list */
     sd_event_source *next_turn;     /* launches more operations when the loop has served others */
     bool has_launched; /* one per turn: a launch blocks the loop until the agent's program runs */
-    unsigned running;
+    unsigned running;  /* without those that operation_wait() has accepted */
     struct map *metadata; /* spec of an OCF agent → struct agent_metadata */
     struct orphans *orphans;
     struct systemd_link *systemd;
@@ -379,7 +379,8 @@ void operation_done(struct operation *o, int exit_code, const char *detail)
 {
     struct agent_runner *r = o->runner;
 
-    r->running--;
+    if (!o->has_waited)
+        r->running--;
     operation_finish(o, exit_code, detail);
     launch_waiting_operations(r);
 }
@@ -404,6 +405,10 @@ bool operation_wait(struct operation *o, uint64_t limit_ms, const char *reason)
         return false;
     if (options->said && o->kind == OPERATION_START)
         options->said(options->check_context, o->resource_id, reason);
+    if (!o->has_waited) { /* a wait of minutes must not keep other operations from launching */
+        o->runner->running--;
+        sd_event_source_set_enabled(o->runner->next_turn, SD_EVENT_ONESHOT);
+    }
     o->has_waited = true;
     o->deadline_us = now_us + RETRY_US + o->timeout_ms * 1000ull;
     sd_event_source_set_time(o->deadline, o->deadline_us);

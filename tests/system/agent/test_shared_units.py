@@ -23,6 +23,7 @@ SERVER = "echo {version} >>/srv/runs; exec sleep infinity"
 # `/srv/gate NAME` notes that it runs, and ends when the test lets it.
 GATE = 'touch "/srv/$1.waits"; until [ -e "/srv/$1.open" ]; do sleep 0.05; done'
 WAITS_FOR_APT = "it waits for apt or dpkg"
+OPERATIONS_AT_ONCE = 64  # AGENT_MAX_AT_ONCE
 LOG = "; for its log: journalctl -u server.service"
 
 
@@ -173,6 +174,19 @@ class Upgrades(UnitTest):
         self.stop_for_upgrade()
         self.do("resource offline app --wait --timeout 30s",
                 "resource online app --wait --timeout 30s")
+
+    def test_many_waits_hold_up_no_other_resource(self) -> None:
+        self.serve()
+        for i in range(OPERATIONS_AT_ONCE - 1):
+            self.do(f"resource create app{i} --group {self.group} --type 'Generic Service'"
+                    " ServiceName=server")
+        self.do(f"group online {self.group} --wait",
+                f"resource create other --group {self.group} --type ocf:heartbeat:Dummy")
+        self.stop_for_upgrade()
+        until(lambda: sum(WAITS_FOR_APT in (each["detail"] or "")
+                          for each in self.json("status")["resources"]) >= OPERATIONS_AT_ONCE,
+              "the wait of each resource")
+        self.do("resource online other --wait --timeout 30s")
 
     def test_other_failures_do_not_wait(self) -> None:
         """A wait would last three minutes."""
