@@ -71,6 +71,7 @@ if has_adapter
     'preview/actions.c',
     'preview/placement.c',
     'preview/rehearsal.c',
+    'preview/unprobed.c',
     'properties.c',
     'report/config.c',
     'report/explanations.c',

@@ -8,6 +8,7 @@
 #include "pacemaker-adapter/plan/run.h"
 #include "pacemaker-adapter/preview/actions.h"
 #include "pacemaker-adapter/preview/rehearsal.h"
+#include "pacemaker-adapter/preview/unprobed.h"
 #include "pacemaker-adapter/risk/agents.h"
 #include "pacemaker-adapter/scheduler/run.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
@@ -215,22 +216,6 @@ static void assume_loss_of_drained_node(const struct preview *v, const struct cl
             agents_assume_worst(s, n, DEPARTURE_DRAIN, v->copy);
 }
 
-/* The scheduler takes an unprobed resource for stopped, and so foresees no stop of it. Returns
- * whether the request may stop one, which is then the answer. */
-static bool give_up_for_probe(struct preview *v)
-{
-    RESOURCES_FOREACH (r, v->runner->snapshot) {
-        if (r->part != CIB_PART_RESOURCE || !r->wanted ||
-            !cluster_snapshot_is_unprobed(v->runner->snapshot, r) ||
-            !(v->intent.drained || plan_lists_resource(&v->plan, "objects", r)))
-            continue;
-        g_autofree char *reason = g_strdup_printf("Pacemaker has yet to probe %s", r->name);
-        answer_preview(v, ERR_CAN_NOT_COMPLETE, reason, NULL);
-        return true;
-    }
-    return false;
-}
-
 static void plan_first_part(struct preview *v)
 {
     const struct cluster_snapshot *real = v->runner->snapshot;
@@ -245,8 +230,12 @@ static void plan_first_part(struct preview *v)
     }
 
     request_intent_init(&v->intent, real, v->then ? v->then : v->in);
-    if (give_up_for_probe(v))
+    const char *unprobed = unprobed_find_affected(&v->plan, v->intent.drained != NULL);
+    if (unprobed) {
+        g_autofree char *reason = g_strdup_printf("Pacemaker has yet to probe %s", unprobed);
+        answer_preview(v, ERR_CAN_NOT_COMPLETE, reason, NULL);
         return;
+    }
     v->before = placement_create(real->state);
     if (v->plan.move && json_object_get(v->in, "group")) {
         v->token = plan_move_token(&v->plan);

@@ -92,8 +92,9 @@ static void look_for_resources(const struct probe_search *p)
             !(g_str_has_prefix(r->type, "stonith:") || (!may_host && runs_guest(s, r))))
             look_for_probe(p, r->id, is_container ? r->in->xml : r->xml, r->in->id);
     }
+    /* Pacemaker never probes a clone without instances. */
     for (const struct cib_group *g = s->groups; g < s->groups + s->group_count; g++)
-        if (is_plain_clone(g))
+        if (is_plain_clone(g) && cib_number(cib_plain_meta(g->xml, "clone-max"), 1) != 0)
             look_for_instances(p, g->xml, g->id);
 }
 
@@ -176,6 +177,11 @@ bool objects_may_run_unprobed(const struct reported_objects *all, const struct c
         g_hash_table_lookup(all->by_id, objects_resource_id(all, s, r));
     return json_object_get(all->missing_probes, r->id) ||
            (e && json_is_true(json_object_get(e->last, "unprobed")));
+}
+
+bool objects_has_unprobed_clone(const struct reported_objects *all, const struct cib_group *g)
+{
+    return is_plain_clone(g) && json_object_get(all->missing_probes, g->id);
 }
 
 bool report_is_unprobed_node(const struct report_builder *b, const struct cib_node *n)
