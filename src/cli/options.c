@@ -7,11 +7,11 @@
 
 #include "base/edit_distance.h"
 #include "base/macro.h"
-#include "cli/diagnostics.h"
-#include "cli/from.h"
-#include "cli/object.h"
-#include "cli/quantity.h"
-#include "cli/text.h"
+#include "cli/objects/object.h"
+#include "cli/session/from.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
 
 /* This file separates a command's options from its other arguments. */
 

@@ -7,7 +7,7 @@
 #include <clusapi.h>
 
 #include "cli/cli.h"
-#include "cli/suggest.h"
+#include "cli/text/suggest.h"
 
 #define MAX_VALUES 64
 struct value_list {

@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/answer.h"
-#include "cli/diagnostics.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/text.h"
-#include "cli/utf8.h"
+#include "cli/session/answer.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
 
 #define MAX_NAMED 10 /* --dry-run lists the others */
 /* These are the default and the maximum of CLUSPORT_CALL_TIMEOUT. */

@@ -5,7 +5,7 @@
 #include <clusport.h>
 
 #include "cli/cli.h"
-#include "cli/object.h"
+#include "cli/objects/object.h"
 
 /* This file has the options that requests share: --reason, --dry-run and --safe. A verb's `effect` says which it takes. */
 

@@ -12,14 +12,14 @@
 #include "base/quote.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/connection.h"
-#include "cli/deadline.h"
-#include "cli/diagnostics.h"
-#include "cli/host.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/text.h"
-#include "cli/utf8.h"
+#include "cli/requests/deadline.h"
+#include "cli/session/connection.h"
+#include "cli/session/host.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
 
 #define RESTART_LIMIT_MS 300000
 #define RESTART_REPORT_MS 3000

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
-#include "cli/cluster_status.h"
 #include "cli/commands/check_recovery.h"
-#include "cli/reconstruction.h"
-#include "cli/text.h"
+#include "cli/session/reconstruction.h"
+#include "cli/status/cluster_status.h"
+#include "cli/text/text.h"
 
 /* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`, it has the nodes whose loss
  * concerns that group. */

@@ -6,10 +6,10 @@
 #include <strings.h>
 
 #include "base/shell_words.h"
-#include "cli/cluster_status.h"
-#include "cli/group_details.h"
-#include "cli/object.h"
-#include "cli/text.h"
+#include "cli/objects/group_details.h"
+#include "cli/objects/object.h"
+#include "cli/status/cluster_status.h"
+#include "cli/text/text.h"
 
 /* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1) describes. */
 

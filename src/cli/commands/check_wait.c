@@ -7,9 +7,9 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
-#include "cli/answer.h"
-#include "cli/output.h"
-#include "cli/text.h"
+#include "cli/session/answer.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 #define STEP_MS 1000
 

@@ -7,10 +7,10 @@
 
 #include "base/secret_name.h"
 #include "base/secret_value.h"
-#include "cli/diagnostics.h"
-#include "cli/properties.h"
-#include "cli/text.h"
-#include "cli/type_definition.h"
+#include "cli/objects/properties.h"
+#include "cli/objects/type_definition.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
 
 /* Returns one text of a list, malloc'ed, and quoted if necessary. */
 static char *quoted_word(const char *word)

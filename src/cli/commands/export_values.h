@@ -5,7 +5,7 @@
 #include <jansson.h>
 
 #include "cli/cli.h"
-#include "cli/object.h"
+#include "cli/objects/object.h"
 
 /* These functions choose the properties that `clusport export` writes. They return an array of NAME=VALUE strings, without
  * the values that a new object has anyway. Properties that the script cannot set are named on standard error. */

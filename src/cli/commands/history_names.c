@@ -4,13 +4,13 @@
 #include <stdlib.h>
 
 #include "base/macro.h"
-#include "cli/answer.h"
-#include "cli/diagnostics.h"
-#include "cli/enums.h"
-#include "cli/object.h"
-#include "cli/suggest.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/objects/enums.h"
+#include "cli/objects/object.h"
+#include "cli/session/answer.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/suggest.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 
 #define SUGGESTED_INCIDENTS 1000 /* the groups of this many are candidates for a suggestion */
 

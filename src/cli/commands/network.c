@@ -6,13 +6,13 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/enums.h"
-#include "cli/last_error.h"
-#include "cli/names.h"
-#include "cli/output.h"
-#include "cli/properties.h"
-#include "cli/text.h"
-#include "cli/utf8.h"
+#include "cli/objects/enums.h"
+#include "cli/objects/last_error.h"
+#include "cli/objects/properties.h"
+#include "cli/text/names.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
 
 static json_t *describe_network(struct cli *cli, const char *name)
 {

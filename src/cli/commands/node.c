@@ -9,15 +9,15 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/node_drain.h"
-#include "cli/diagnostics.h"
-#include "cli/listing.h"
-#include "cli/names.h"
-#include "cli/object.h"
+#include "cli/objects/listing.h"
+#include "cli/objects/object.h"
+#include "cli/objects/properties.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/properties.h"
 #include "cli/request_options.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/names.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 static json_t *describe_node(HNODE node)
 {

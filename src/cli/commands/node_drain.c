@@ -8,14 +8,14 @@
 
 #include "base/macro.h"
 #include "base/quote.h"
-#include "cli/cluster_status.h"
-#include "cli/deadline.h"
-#include "cli/diagnostics.h"
-#include "cli/outages.h"
-#include "cli/output.h"
-#include "cli/reasons.h"
-#include "cli/risks.h"
-#include "cli/text.h"
+#include "cli/requests/deadline.h"
+#include "cli/requests/reasons.h"
+#include "cli/session/outages.h"
+#include "cli/status/cluster_status.h"
+#include "cli/status/risks.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 /* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
 

@@ -6,11 +6,11 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/connection.h"
-#include "cli/diagnostics.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/text.h"
+#include "cli/session/connection.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 /* Returns "*" for a list of all kinds, and otherwise the list, which names each kind only once. */
 static const char *abbreviate_kinds(const char *kinds)

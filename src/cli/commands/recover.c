@@ -6,12 +6,12 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/connection.h"
-#include "cli/diagnostics.h"
-#include "cli/host.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/text.h"
+#include "cli/session/connection.h"
+#include "cli/session/host.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 static int verb_recover(struct cli *cli, int argc, char **argv)
 {

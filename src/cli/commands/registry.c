@@ -9,17 +9,17 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/diagnostics.h"
-#include "cli/last_error.h"
-#include "cli/object.h"
+#include "cli/objects/last_error.h"
+#include "cli/objects/object.h"
+#include "cli/objects/properties.h"
+#include "cli/objects/registry_value.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/properties.h"
-#include "cli/quantity.h"
-#include "cli/registry_value.h"
 #include "cli/request_options.h"
-#include "cli/text.h"
-#include "cli/utf8.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
 
 #define MAX_TEXT 16384 /* size of a value's longest name, with its NUL */
 

@@ -9,17 +9,17 @@
 #include <jansson.h>
 
 #include "cli/cli.h"
-#include "cli/cluster_status.h"
 #include "cli/commands.h"
 #include "cli/commands/status_summary.h"
-#include "cli/connection.h"
-#include "cli/diagnostics.h"
-#include "cli/from.h"
-#include "cli/group_details.h"
+#include "cli/objects/group_details.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/reconstruction.h"
-#include "cli/text.h"
+#include "cli/session/connection.h"
+#include "cli/session/from.h"
+#include "cli/session/reconstruction.h"
+#include "cli/status/cluster_status.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 #define DEFAULT_STATE "/var/lib/clusport"
 

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/output.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 
 /* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
 

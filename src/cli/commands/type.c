@@ -6,11 +6,11 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/last_error.h"
-#include "cli/listing.h"
-#include "cli/output.h"
-#include "cli/text.h"
-#include "cli/type_definition.h"
+#include "cli/objects/last_error.h"
+#include "cli/objects/listing.h"
+#include "cli/objects/type_definition.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 #define LONGEST_DEFAULT 24 /* in bytes; a table shortens longer defaults */
 

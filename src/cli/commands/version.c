@@ -5,10 +5,10 @@
 #include "base/release.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/connection.h"
 #include "cli/options.h"
-#include "cli/output.h"
-#include "cli/text.h"
+#include "cli/session/connection.h"
+#include "cli/text/output.h"
+#include "cli/text/text.h"
 
 /* Adds the service's version, and its commit and oldest library unless it is too old to tell them. */
 static void add_service(const struct cli *cli, json_t *versions)

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 /* ---- which operation has ended ---- */
 

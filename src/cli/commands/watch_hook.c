@@ -19,10 +19,10 @@
 #include "base/macro.h"
 #include "base/signals.h"
 #include "cli/commands/watch_program.h"
-#include "cli/deadline.h"
-#include "cli/diagnostics.h"
-#include "cli/quantity.h"
-#include "cli/text.h"
+#include "cli/requests/deadline.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
 
 #define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
 #define TRIES 3              /* attempts per event with --pipe */

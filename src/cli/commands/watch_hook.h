@@ -9,7 +9,7 @@
 
 #include "cli/cli.h"
 #include "cli/commands/watch_alert.h"
-#include "cli/deadline.h"
+#include "cli/requests/deadline.h"
 
 /* A hook is a program of the user's to which `watch` passes each event instead of printing it. */
 

@@ -12,9 +12,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cli/diagnostics.h"
-#include "cli/quantity.h"
-#include "cli/utf8.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
+#include "cli/text/utf8.h"
 
 /* The position file has one line of fixed size: a revision and the name of its history, padded with spaces. It is written in
  * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have

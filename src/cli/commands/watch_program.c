@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include <wordexp.h>
 
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define BLANKS " \t"
 #define FIRST_LINE_SIZE 256 /* Linux reads no more of a script */

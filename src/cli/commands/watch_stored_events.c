@@ -2,7 +2,7 @@
 #include "cli/commands/watch_stored_events.h"
 
 #include "base/clock.h"
-#include "cli/diagnostics.h"
+#include "cli/text/diagnostics.h"
 
 /* This file reads events that are already stored. */
 

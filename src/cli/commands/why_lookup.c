@@ -5,14 +5,14 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "cli/answer.h"
 #include "cli/commands/history_names.h"
-#include "cli/object.h"
-#include "cli/properties.h"
-#include "cli/quantity.h"
-#include "cli/risks.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/objects/object.h"
+#include "cli/objects/properties.h"
+#include "cli/session/answer.h"
+#include "cli/status/risks.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 
 #define FORECAST_WAIT_MS 2000
 

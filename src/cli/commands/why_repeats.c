@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define LONG_TEXT 80   /* a text with more bytes is printed only once */
 #define KEPT_PREFIX 34 /* this leaves room for the reference in a row of 80 columns */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/problems/roots.h"
-#include "cli/times.h"
+#include "cli/text/times.h"
 
 /* This file raises the problems of the cluster, its nodes and its links. They come before the
  * groups, which are traced to them. */

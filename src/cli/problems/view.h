@@ -8,7 +8,7 @@
 #include "base/incident_cause.h"
 #include "base/macro.h"
 #include "cli/problems/problems.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 /* The view holds what this node knows about the cluster. Its strings are borrowed from the JSON; a missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum, except for an incident's cause. */
 

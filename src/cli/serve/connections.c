@@ -9,7 +9,7 @@
 #include "base/clock.h"
 #include "base/fd_limit.h"
 #include "base/macro.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define MAX_READERS 2000
 #define MAX_OTHERS 1000  /* connections beside those of the readers */

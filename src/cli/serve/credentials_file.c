@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define MAX_FILE_SIZE (4 << 20)
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"

@@ -8,15 +8,15 @@
 #include <clusport.h>
 
 #include "base/macro.h"
-#include "cli/answer.h"
-#include "cli/cluster_status.h"
 #include "cli/commands/check_answer.h"
-#include "cli/quantity.h"
 #include "cli/serve/metrics.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/session/answer.h"
+#include "cli/status/cluster_status.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 #include "openapi.h" /* generated from the table of kinds */
 
 #define MAX_WAIT_S 30 /* the server cannot end while a request waits */

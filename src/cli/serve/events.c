@@ -9,13 +9,13 @@
 
 #include "base/macro.h"
 #include "cli/commands/watch_stored_events.h"
-#include "cli/diagnostics.h"
-#include "cli/event_selection.h"
-#include "cli/quantity.h"
+#include "cli/events/event_selection.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
 #include "cli/serve/stream.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
 
 #define EVENT_STREAM "text/event-stream"
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"

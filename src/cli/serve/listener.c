@@ -11,12 +11,12 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "cli/diagnostics.h"
-#include "cli/quantity.h"
 #include "cli/serve/connections.h"
 #include "cli/serve/rebinding.h"
 #include "cli/serve/tls.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
 
 /* The default of 8 MB would exhaust the addresses of a 32-bit process. */
 #define THREAD_STACK_SIZE (512 << 10)

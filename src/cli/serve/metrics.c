@@ -7,10 +7,10 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
-#include "cli/outages.h"
 #include "cli/serve/metrics_cluster.h"
 #include "cli/serve/metrics_events.h"
-#include "cli/text.h"
+#include "cli/session/outages.h"
+#include "cli/text/text.h"
 
 /* This file answers /metrics of `clusport serve` in time. A call to a hung service outlasts a scrape, so another thread reads the
  * cluster, and the scrape stops waiting for it. Each format has at most one such thread: scrapes that arrive during a reading

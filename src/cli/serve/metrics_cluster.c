@@ -9,15 +9,15 @@
 #include <jansson.h>
 
 #include "base/macro.h"
-#include "cli/cluster_status.h"
-#include "cli/connection.h"
-#include "cli/names.h"
-#include "cli/properties.h"
-#include "cli/risks.h"
+#include "cli/objects/properties.h"
 #include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_events.h"
 #include "cli/serve/metrics_incidents.h"
-#include "cli/text.h"
+#include "cli/session/connection.h"
+#include "cli/status/cluster_status.h"
+#include "cli/status/risks.h"
+#include "cli/text/names.h"
+#include "cli/text/text.h"
 
 /* This file reads the cluster's states from the service, and writes them as metrics. */
 

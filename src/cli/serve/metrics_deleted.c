@@ -5,7 +5,7 @@
 #include <pthread.h>
 
 #include "base/macro.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 static pthread_mutex_t deleted_lock = PTHREAD_MUTEX_INITIALIZER;
 static json_t *deleted_ids[2]; /* a set for each format; NULL while no page is being written */

@@ -10,12 +10,12 @@
 
 #include "base/clock.h"
 #include "base/macro.h"
-#include "cli/diagnostics.h"
-#include "cli/names.h"
-#include "cli/outages.h"
 #include "cli/serve/metrics_deleted.h"
 #include "cli/serve/metrics_incidents.h"
-#include "cli/text.h"
+#include "cli/session/outages.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/names.h"
+#include "cli/text/text.h"
 
 #define RETRY_MS 1000 /* pause between attempts to reach the service */
 

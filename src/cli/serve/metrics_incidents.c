@@ -9,11 +9,11 @@
 #include "base/incident_cause.h"
 #include "base/macro.h"
 #include "base/map.h"
-#include "cli/answer.h"
-#include "cli/event.h"
-#include "cli/incident_text.h"
+#include "cli/events/event.h"
 #include "cli/serve/metrics_deleted.h"
-#include "cli/text.h"
+#include "cli/session/answer.h"
+#include "cli/status/incident_text.h"
+#include "cli/text/text.h"
 
 /* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins and ends several times with one
  * id, and each end has its whole downtime. So each group remembers how much of its last incident is counted. */

@@ -12,10 +12,10 @@
 #include <jansson.h>
 
 #include "base/macro.h"
-#include "cli/diagnostics.h"
-#include "cli/outages.h"
 #include "cli/serve/credentials_file.h"
-#include "cli/text.h"
+#include "cli/session/outages.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
 
 /* Only computing a hash tells whether this system supports it, and that is slow on purpose. So a thread checks the file, and no
  * request waits for it. Messages quote no line, which may be a password. */

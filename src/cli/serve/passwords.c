@@ -17,10 +17,10 @@
 #include "base/base64.h"
 #include "base/clock.h"
 #include "base/macro.h"
-#include "cli/diagnostics.h"
 #include "cli/serve/credentials_file.h"
 #include "cli/serve/password_file.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
 
 /* The file is read for each request, so a change applies at once.
  *

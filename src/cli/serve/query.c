@@ -7,8 +7,8 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "cli/serve/response.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 
 struct query {
     const struct query_parameter *parameters;

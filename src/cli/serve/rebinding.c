@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 /* Only names that this machine's administrator has chosen are trusted. DNS is never asked, because the other site answers. */
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/diagnostics.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
 #include "page.h" /* generated from page.html */
 
 enum MHD_Result send_http_response(struct MHD_Connection *connection, unsigned code,

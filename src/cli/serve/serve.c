@@ -11,9 +11,7 @@
 #include "base/macro.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/diagnostics.h"
 #include "cli/options.h"
-#include "cli/output.h"
 #include "cli/serve/connections.h"
 #include "cli/serve/listener.h"
 #include "cli/serve/metrics.h"
@@ -21,6 +19,8 @@
 #include "cli/serve/shared_names.h"
 #include "cli/serve/stream.h"
 #include "cli/serve/tls.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/output.h"
 
 /* `clusport serve` is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client that only reads. Each
  * connection has a thread. Its request goes from listener.c to routes.c, and from there to documents.c or events.c. */

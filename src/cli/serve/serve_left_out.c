@@ -2,7 +2,7 @@
 /* Replaces serve.c in a build without libmicrohttpd. */
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/diagnostics.h"
+#include "cli/text/diagnostics.h"
 
 static int refuse_to_serve(struct cli *cli, int argc, char **argv)
 {

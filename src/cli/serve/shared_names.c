@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/macro.h"
-#include "cli/known_names.h"
-#include "cli/text.h"
+#include "cli/events/known_names.h"
+#include "cli/text/text.h"
 
 #define SPARE_NAMES 1000
 

@@ -9,12 +9,12 @@
 #include <sys/socket.h>
 
 #include "base/macro.h"
-#include "cli/actor.h"
-#include "cli/deadline.h"
-#include "cli/event.h"
-#include "cli/event_selection.h"
+#include "cli/events/actor.h"
+#include "cli/events/event.h"
+#include "cli/events/event_selection.h"
+#include "cli/requests/deadline.h"
 #include "cli/serve/shared_names.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define STALLED_S 30 /* a reader that accepts nothing for this long is closed */
 /* This is well below the timeout of a request: with libmicrohttpd 1.0 that applies to streams too, and would close an idle one. */

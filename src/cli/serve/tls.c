@@ -12,9 +12,9 @@
 #include <gnutls/x509.h>
 
 #include "base/macro.h"
-#include "cli/diagnostics.h"
 #include "cli/serve/credentials_file.h"
-#include "cli/text.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
 
 /* The files are read for each connection, which costs little beside its handshake. New contents are used only if they fit
  * together: a renewal writes the certificate and the key one after the other. */

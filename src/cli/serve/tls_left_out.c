@@ -4,7 +4,7 @@
 
 #include "cli/serve/passwords.h"
 #include "cli/serve/tls.h"
-#include "cli/text.h"
+#include "cli/text/text.h"
 
 #define LEFT_OUT                                                                                   \
     "this build has neither TLS nor passwords; install the development packages of GnuTLS and "    \

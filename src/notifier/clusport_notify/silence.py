@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Mutes the cluster's messages for a time. The registry has the silence, src/cli/silence.c puts it into the status, and each node
+"""Mutes the cluster's messages for a time. The registry has the silence, src/cli/status/silence.c puts it into the status, and each node
 keeps a copy of its end for the times without a status."""
 
 import getpass

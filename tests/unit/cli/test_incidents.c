@@ -2,9 +2,9 @@
 #include <time.h>
 
 #include "base/macro.h"
-#include "cli/incident_text.h"
-#include "cli/quantity.h"
-#include "cli/text.h"
+#include "cli/status/incident_text.h"
+#include "cli/text/quantity.h"
+#include "cli/text/text.h"
 #include "support/test.h"
 
 /* The text of incidents, with times and gaps that a running service cannot be made to produce. */

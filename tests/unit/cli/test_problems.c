@@ -3,8 +3,8 @@
 
 #include "base/macro.h"
 #include "cli/problems/problems.h"
-#include "cli/text.h"
-#include "cli/times.h"
+#include "cli/text/text.h"
+#include "cli/text/times.h"
 #include "support/test.h"
 
 /* A case is one object, with ' for ", that serves as status, forecast and history at once. */

@@ -2,7 +2,7 @@
 #include <time.h>
 
 #include "base/clock.h"
-#include "cli/times.h"
+#include "cli/text/times.h"
 #include "support/test.h"
 
 /* Points in time as people type them, in a zone with daylight saving. */

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/objects/look_alike.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unicase.h>
+#include <unictype.h>
+#include <uninorm.h>
+#include <unistr.h>
+#include <wchar.h>
+
+#include "cli/objects/enums.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/text.h"
+
+/* Two names can differ for the cluster and look the same to people: by a space at the end, by the encoding of a letter, or
+ * by its alphabet. */
+
+/* Each of these Cyrillic and Greek letters looks like the Latin one at the same index. */
+static const wchar_t foreign[] = L"аеорсухіјѕһԁοναικρτυχ", latin[] = L"aeopcyxijshdovaikptux";
+
+static ucs4_t plain_letter(ucs4_t c)
+{
+    if (uc_is_general_category(c, UC_DASH_PUNCTUATION))
+        return '-';
+    c = uc_tolower(c);
+    const wchar_t *found = wcschr(foreign, (wchar_t)c);
+    return c && found ? (ucs4_t)latin[found - foreign] : c;
+}
+
+char *name_appearance(const char *name)
+{
+    size_t size = 0, used = 0;
+    uint8_t *composed =
+        or_exit(u8_normalize(UNINORM_NFKC, (const uint8_t *)name, strlen(name), NULL, &size));
+    char *look = or_exit(malloc(size * 4 + 1));
+    ucs4_t c;
+    bool is_after_blank = true;
+    for (size_t at = 0; at < size;) {
+        at += (size_t)u8_mbtouc(&c, composed + at, size - at);
+        if (uc_is_property_white_space(c)) {
+            if (!is_after_blank)
+                look[used++] = ' ';
+            is_after_blank = true;
+        } else if (!uc_is_property_default_ignorable_code_point(c)) {
+            used += (size_t)u8_uctomb((uint8_t *)look + used, plain_letter(c), 4);
+            is_after_blank = false;
+        }
+    }
+    if (used > 0 && look[used - 1] == ' ')
+        used--;
+    look[used] = '\0';
+    free(composed);
+    return look;
+}
+
+void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
+{
+    json_t *names = cluster_names(cli, type), *each;
+    char *look = name_appearance(name);
+    size_t i;
+    json_array_foreach (names, i, each) {
+        const char *other = json_string_value(each);
+        char *other_look = name_appearance(other);
+        if (strcmp(look, other_look) == 0 && strcmp(name, other) != 0)
+            cli_note(cli,
+                     "'%s' looks like '%s', which exists too: they differ only in spaces, or in "
+                     "letters that look the same",
+                     name, other);
+        free(other_look);
+    }
+    free(look);
+    json_decref(names);
+}
+
+json_t *names_that_look_alike(struct cli *cli, DWORD type)
+{
+    json_t *names = cluster_names(cli, type), *each;
+    json_t *first_of_look = or_exit(json_object()), *alike = or_exit(json_object());
+    size_t i;
+    json_array_foreach (names, i, each) {
+        char *look = name_appearance(json_string_value(each));
+        const json_t *first = json_object_get(first_of_look, look);
+        if (first) {
+            json_object_set_new(alike, json_string_value(first), json_true());
+            json_object_set_new(alike, json_string_value(each), json_true());
+        } else {
+            json_object_set(first_of_look, look, each);
+        }
+        free(look);
+    }
+    json_decref(first_of_look);
+    json_decref(names);
+    return alike;
+}

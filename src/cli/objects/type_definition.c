@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/objects/type_definition.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include <clusport.h>
+
+#include "base/quote.h"
+#include "cli/objects/enums.h"
+#include "cli/objects/properties.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/suggest.h"
+#include "cli/text/text.h"
+#include "cli/text/utf8.h"
+
+/* This file reads the definitions of resource types, and checks properties against them. */
+
+char *read_real_type(HRESOURCE resource)
+{
+    json_auto_t *shown = ask_text(resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE);
+    const char *name = json_is_string(shown) ? json_string_value(shown) : "";
+    json_auto_t *fixed = strcmp(name, "Physical Disk") == 0
+                             ? ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES)
+                             : NULL;
+    const char *real = json_string_value(json_object_get(fixed, "RealType"));
+    return or_exit(strdup(real ? real : name));
+}
+
+json_t *read_type_definition(struct cli *cli, const char *type)
+{
+    WCHAR *name = wide_from_text(type);
+    char *text = NULL;
+    DWORD size = 8192, r;
+    do {
+        free(text);
+        text = or_exit(malloc(size));
+        r = ClusportDescribeType(cli->cluster, name, text, &size);
+    } while (r == ERROR_MORE_DATA);
+    free(name);
+    json_t *definition = r == ERROR_SUCCESS ? json_loads(text, 0, NULL) : NULL;
+    free(text);
+    SetLastError(r);
+    return definition;
+}
+
+/* ---- checking properties ---- */
+
+const json_t *find_type_property(const json_t *definition, const char *item)
+{
+    const size_t length = strcspn(item, "=");
+    size_t i;
+    json_t *p;
+    json_array_foreach (json_object_get(definition, "properties"), i, p) {
+        const char *known = json_text_field(p, "name");
+        if (strlen(known) == length && strncasecmp(known, item, length) == 0)
+            return p;
+    }
+    return NULL;
+}
+
+static char *property_names(const json_t *properties)
+{
+    char *all = or_exit(strdup(""));
+    size_t i;
+    json_t *p;
+    json_array_foreach (properties, i, p) {
+        append_piece(&all, ", ", json_text_field(p, "name"));
+    }
+    return all;
+}
+
+static bool is_property_given(const char *name, char **pairs, int count)
+{
+    size_t length = strlen(name);
+    for (int i = 0; i < count; i++)
+        if (strncasecmp(pairs[i], name, length) == 0 && pairs[i][length] == '=' &&
+            pairs[i][length + 1])
+            return true;
+    return false;
+}
+
+/* Returns the malloc'ed answer, which has no bytes on failure. */
+static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DWORD *ret_size)
+{
+    WCHAR *name = wide_from_text(type);
+    void *list = NULL;
+    DWORD size = 8192, r;
+    do {
+        free(list);
+        list = or_exit(malloc(size));
+        r = ClusterResourceTypeControl(cli->cluster, name, NULL, code, NULL, 0, list, size, &size);
+    } while (r == ERROR_MORE_DATA);
+    free(name);
+    *ret_size = r == ERROR_SUCCESS ? size : 0;
+    return list;
+}
+
+json_t *ask_type(struct cli *cli, const char *type, DWORD code,
+                 json_t *(*convert)(const void *list, DWORD size))
+{
+    DWORD size;
+    void *list = ask_type_for_list(cli, type, code, &size);
+    json_t *properties = convert(list, size);
+    free(list);
+    return properties;
+}
+
+void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size)
+{
+    const DWORD code = are_common ? CLUSCTL_RESOURCE_TYPE_GET_COMMON_RESOURCE_PROPERTY_FMTS
+                                  : CLUSCTL_RESOURCE_TYPE_GET_PRIVATE_RESOURCE_PROPERTY_FMTS;
+    void *formats = ask_type_for_list(cli, type, code, ret_size);
+    if (*ret_size > 0 || !are_common)
+        return formats;
+    free(formats);
+    /* An agent becomes a type with its first resource, so until then another type answers for it. */
+    json_auto_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
+    const char *other = json_string_value(json_array_get(types, 0));
+    return ask_type_for_list(cli, other ? other : type, code, ret_size);
+}
+
+/* Returns an object whose keys are the properties that resources of all types have. */
+static json_t *common_properties(struct cli *cli, const char *type)
+{
+    DWORD size;
+    void *formats = ask_resource_formats(cli, type, true, &size);
+    json_t *common = formats_to_json(formats, size);
+    free(formats);
+    return common;
+}
+
+json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own)
+{
+    json_t *definition = read_type_definition(cli, type), *value;
+    json_t *common = json_object_get(definition, "properties") ? common_properties(cli, type)
+                                                               : or_exit(json_object());
+    const char *name;
+    void *next;
+    json_object_foreach_safe (common, next, name, value) {
+        if (find_type_property(definition, name) || has_property_of(own, name))
+            json_object_del(common, name);
+    }
+    json_decref(definition);
+    return common;
+}
+
+void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count)
+{
+    json_t *definition = read_type_definition(cli, type);
+    json_t *common = definition && !json_object_get(definition, "properties")
+                         ? common_properties(cli, type)
+                         : NULL;
+    for (int i = 0; i < count; i++)
+        if (has_property_of(common, pairs[i]))
+            cli_note(cli,
+                     "%s accepts any property, so '%.*s' means a private one; for the common one: "
+                     "clusport resource set --common",
+                     type, (int)strcspn(pairs[i], "="), pairs[i]);
+    json_decref(common);
+    json_decref(definition);
+}
+
+static char *refuse_property(struct cli *cli, const char *type, const json_t *properties,
+                             const char *name)
+{
+    struct suggestion s = {.given = name};
+    json_t *common = common_properties(cli, type), *p;
+    const char *key;
+    size_t i;
+    json_array_foreach (properties, i, p)
+        suggestion_consider(&s, json_text_field(p, "name"));
+    bool is_common = false;
+    json_object_foreach (common, key, p) {
+        is_common = is_common || strcasecmp(key, name) == 0;
+        suggestion_consider(&s, key);
+    }
+    char *names = property_names(properties), *suggested = suggestion_text(&s);
+    char *complaint =
+        is_common
+            ? formatted_text("'%s' is both a common and a private property of this resource; "
+                             "--common selects the first, --unchecked the second",
+                             name)
+            : formatted_text("%s has no property '%s'; it has %s, and the common ones, such as "
+                             "RestartDelay; --unchecked sets it anyway%s",
+                             type, name, names, suggested);
+    json_decref(common);
+    free(suggested);
+    free(names);
+    return complaint;
+}
+
+char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count)
+{
+    json_t *definition = read_type_definition(cli, type);
+    const json_t *properties = json_object_get(definition, "properties");
+    char *complaint = NULL;
+    for (int i = 0; properties && !complaint && i < count; i++) {
+        size_t length = strcspn(pairs[i], "=");
+        if (!pairs[i][length])
+            complaint = formatted_text("a property must be NAME=VALUE, not '%s'", pairs[i]);
+        if (complaint || find_type_property(definition, pairs[i]))
+            continue;
+        char *name = or_exit(strndup(pairs[i], length));
+        complaint = refuse_property(cli, type, properties, name);
+        free(name);
+    }
+    json_decref(definition);
+    return complaint;
+}
+
+char *find_required_property(struct cli *cli, const char *type, char **pairs, int count)
+{
+    json_auto_t *definition = read_type_definition(cli, type);
+    const json_t *properties = json_object_get(definition, "properties");
+    for (size_t i = 0; i < json_array_size(properties); i++) {
+        const json_t *p = json_array_get(properties, i);
+        const char *name = json_text_field(p, "name");
+        if (json_is_true(json_object_get(p, "required")) && !json_object_get(p, "default") &&
+            !is_property_given(name, pairs, count))
+            return formatted_text("%s needs %s=VALUE (%s)", type, name,
+                                  json_text_field(p, "description"));
+    }
+    return NULL;
+}
+
+char *ask_what_is_missing(struct cli *cli, const char *type, const struct property_arguments *given)
+{
+    WCHAR *name = wide_from_text(type);
+    const DWORD r = ClusportCheckResource(cli->cluster, name, given->list, given->list_size);
+    free(name);
+    if (r == ERROR_SUCCESS)
+        return NULL;
+    if (r == ERROR_INVALID_STATE)
+        return or_exit(strdup(ClusportGetReason()));
+    /* An older service has no answer, and would let Pacemaker probe the incomplete resource. */
+    return find_required_property(cli, type, given->items, given->count);
+}

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: MIT */
-#ifndef CLI_OWN_PROGRAM_H
-#define CLI_OWN_PROGRAM_H
-
-/* Returns the malloc'ed path of a program that was installed or built with this one, or NULL. `places` are relative to this program's
- * folder, or absolute, and end with NULL. */
-char *find_own_program(const char *const places[]);
-
-#endif

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/requests/reasons.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include <clusport.h>
+#include <jansson.h>
+
+#include "base/unit_note.h"
+#include "cli/events/actor.h"
+#include "cli/objects/object.h"
+#include "cli/objects/properties.h"
+#include "cli/requests/overtaken.h"
+#include "cli/session/answer.h"
+#include "cli/text/diagnostics.h"
+#include "cli/text/names.h"
+#include "cli/text/text.h"
+
+/* This file explains why a resource or group has not reached the requested state. */
+
+#define MAX_REASONS_IN_LINE 2
+#define UNIT_CHECK_MS 5000
+
+/* The kinds are in the order of how much they explain: an Offline resource mostly waits for one of
+ * the others. A list of reasons is an array of {"kind", "text"}. */
+enum reason_kind { KIND_FAILED, KIND_PENDING, KIND_OFFLINE };
+
+/* Adds a text such as "resource 'data' failed: ...". Returns whether there is such a reason. */
+static bool add_resource_reason(struct cli *cli, const char *resource, bool has_failed, json_t *all)
+{
+    static const char earlier[] = "last failure at ";
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+    HRESOURCE r = o.resource;
+    if (!r)
+        return false;
+    const CLUSTER_RESOURCE_STATE state = GetClusterResourceState(r, NULL, NULL, NULL, NULL);
+    json_auto_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    const char *note = json_text_field(p, "ResourceSpecificStatus");
+    /* An Offline resource has a note too, if it waits or its stop left a message. An earlier
+     * failure is no reason. */
+    const bool has_current_note = *note && strncmp(note, earlier, strlen(earlier)) != 0;
+    enum reason_kind kind;
+    if (has_failed && state == ClusterResourceFailed)
+        kind = KIND_FAILED;
+    else if (!has_failed && state > ClusterResourcePending)
+        kind = KIND_PENDING;
+    else if (!has_failed && state == ClusterResourceOffline && has_current_note)
+        kind = KIND_OFFLINE;
+    else
+        return false;
+    char *text = formatted_text("resource '%s' %s%s%s%s", resource, has_failed ? "" : "is ",
+                                has_failed ? "failed" : state_name("resource", (DWORD)state),
+                                *note ? ": " : "", note);
+    json_push(all, json_pack("{s:i, s:o}", "kind", (int)kind, "text", json_take_text(text)));
+    return true;
+}
+
+static void collect_reasons(struct cli *cli, enum cli_object_type type, const char *name,
+                            bool has_failed, json_t *all)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
+    json_auto_t *names = cli_object_resource_names(&o);
+    JSON_FOREACH (each, names)
+        add_resource_reason(cli, json_string_value(each), has_failed, all);
+}
+
+/* Returns the texts. Of a long list it returns the `max` that explain most, and a count. */
+static json_t *choose_reason_texts(const json_t *all, size_t max)
+{
+    json_t *texts = or_exit(json_array());
+    const size_t count = json_array_size(all);
+    if (count <= max) {
+        JSON_FOREACH (each, all)
+            json_array_append(texts, json_object_get(each, "text"));
+        return texts;
+    }
+    for (int kind = KIND_FAILED; kind <= KIND_OFFLINE; kind++) {
+        JSON_FOREACH (each, all) {
+            if (json_number_field(each, "kind") == kind && json_array_size(texts) < max)
+                json_array_append(texts, json_object_get(each, "text"));
+        }
+    }
+    json_push(texts, json_sprintf("and %zu more; see `clusport status`", count - max));
+    return texts;
+}
+
+static bool print_reasons(struct cli *cli, const json_t *all)
+{
+    json_auto_t *texts = choose_reason_texts(all, cli->json ? SIZE_MAX : FEW_NAMES);
+    JSON_FOREACH (each, texts)
+        cli_fail(cli, ERROR_SUCCESS, "%s", json_string_value(each));
+    return json_array_size(texts) > 0;
+}
+
+bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    json_auto_t *all = or_exit(json_array());
+    collect_reasons(cli, type, name, false, all);
+    return print_reasons(cli, all);
+}
+
+void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
+    json_auto_t *names = cli_object_resource_names(&o);
+    JSON_FOREACH (each, names) {
+        const char *resource = json_string_value(each);
+        _cleanup_object_ struct cli_object r =
+            cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+        json_auto_t *p = ask_properties(r.handle, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+        const char *note = json_text_field(p, "ResourceSpecificStatus");
+        if (note_says_unmonitored(note))
+            cli_note(cli, "resource '%s' is %s", resource, note);
+    }
+}
+
+static bool is_unit_resource(struct cli *cli, const char *resource)
+{
+    static const char prefix[] = "systemd:";
+    _cleanup_object_ struct cli_object r = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+    json_auto_t *answer =
+        r.handle ? ask_text(r.resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE) : NULL;
+    const char *type = json_string_value(answer);
+    return type &&
+           (strcmp(type, "Generic Service") == 0 || strncmp(type, prefix, strlen(prefix)) == 0);
+}
+
+/* On Pacemaker a check waits until the whole cluster has settled, which is too long here. */
+void warn_of_stray_units(struct cli *cli, const struct cli_object *o)
+{
+    json_auto_t *names = cli_object_resource_names(o), *of_units = or_exit(json_object());
+    JSON_FOREACH (each, names)
+        if (is_unit_resource(cli, json_string_value(each)))
+            json_object_set(of_units, json_string_value(each), json_true());
+    if (json_object_size(of_units) == 0 || !actor_context_of(cli).is_single_machine)
+        return;
+
+    DWORD ignored;
+    json_auto_t *check = fetch_forecast(cli->cluster, UNIT_CHECK_MS, &ignored);
+    JSON_FOREACH (note, json_object_get(check, "notes")) {
+        if (!json_has_text(note, "kind", NOTE_KIND_UNIT_ACTIVE) ||
+            !json_is_set(of_units, json_text_field(note, "resource")))
+            continue;
+        cli_note(
+            cli,
+            "warning: %s: it was started without the cluster; 'clusport check' says how to stop it",
+            json_text_field(note, "text"));
+    }
+}
+
+static json_t *provider_names(struct cli *cli, const char *resource)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+    return cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_DEPENDS);
+}
+
+/* Adds the reason of a resource and, if it waits, those of its providers. Skips the resources in
+ * `seen`, because many paths may lead to one provider. */
+static void add_reasons_with_providers(struct cli *cli, const char *resource, json_t *seen,
+                                       json_t *all)
+{
+    if (json_object_get(seen, resource))
+        return;
+    json_object_set_new(seen, resource, json_true());
+    if (add_resource_reason(cli, resource, true, all))
+        return;
+    if (!add_resource_reason(cli, resource, false, all))
+        return;
+    json_auto_t *providers = provider_names(cli, resource);
+    JSON_FOREACH (each, providers)
+        add_reasons_with_providers(cli, json_string_value(each), seen, all);
+}
+
+bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    json_auto_t *all = or_exit(json_array());
+    json_auto_t *seen = or_exit(json_object());
+    if (type == CLI_RESOURCE)
+        add_reasons_with_providers(cli, name, seen, all);
+    else
+        collect_reasons(cli, type, name, true, all);
+    return print_reasons(cli, all);
+}
+
+char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name)
+{
+    json_auto_t *all = or_exit(json_array());
+    collect_reasons(cli, type, name, false, all);
+    collect_reasons(cli, type, name, true, all);
+    json_auto_t *texts = choose_reason_texts(all, MAX_REASONS_IN_LINE);
+    return join_texts(texts, "; ");
+}
+
+/* Returns whether one of several providers is enough somewhere in its dependencies. */
+static bool has_alternatives(HRESOURCE r)
+{
+    WCHAR expression[4096];
+    DWORD size = 4096;
+    if (GetClusterResourceDependencyExpression(r, expression, &size) != ERROR_SUCCESS)
+        return true;
+    char *text = text_from_wide(expression);
+    const bool has_or = strstr(text, "] or [");
+    free(text);
+    return has_or;
+}
+
+/* Returns whether the resource has failed and has no restart left, or was taken offline. */
+static bool stays_down(const struct cli_object *o)
+{
+    HRESOURCE r = o->resource;
+    if (cli_object_state(o) == ClusterResourceOffline)
+        return has_persistent_state(o, false);
+    json_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    const json_int_t status = json_integer_value(json_object_get(p, "StatusInformation"));
+    json_decref(p);
+    return GetClusterResourceState(r, NULL, NULL, NULL, NULL) == ClusterResourceFailed &&
+           !(status & (json_int_t)(CLUSPORT_STATUS_BEING_CHECKED | CLUSPORT_STATUS_RESTARTS));
+}
+
+static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_t *known);
+
+/* Returns whether a provider will not come online. `known` has the earlier results by name, because many paths may lead to
+ * one provider. */
+static bool is_provider_lost(struct cli *cli, const char *name, json_t *known)
+{
+    if (!json_object_get(known, name)) {
+        _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
+        json_object_set_new(known, name, json_false());
+        if (o.handle && (stays_down(&o) || lacks_provider_of(cli, &o, known)))
+            json_object_set_new(known, name, json_true());
+    }
+    return json_is_true(json_object_get(known, name));
+}
+
+static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_t *known)
+{
+    if (cli_object_state(o) == ClusterResourceOnline)
+        return false;
+    json_t *providers = cli_object_related_names(o, CLUSTER_RESOURCE_ENUM_DEPENDS), *each;
+    size_t i, lacking = 0;
+    json_array_foreach (providers, i, each)
+        lacking += is_provider_lost(cli, json_string_value(each), known);
+    const bool lacks =
+        lacking > 0 && (lacking == json_array_size(providers) || !has_alternatives(o->resource));
+    json_decref(providers);
+    return lacks;
+}
+
+bool lacks_provider(struct cli *cli, const char *resource)
+{
+    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
+    json_t *known = or_exit(json_object());
+    const bool lacks = o.handle && lacks_provider_of(cli, &o, known);
+    json_decref(known);
+    return lacks;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/session/own_program.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/macro.h"
+#include "cli/text/text.h"
+
+char *find_own_program(const char *const places[])
+{
+    _cleanup_free_ char *own = realpath("/proc/self/exe", NULL);
+    if (own)
+        *strrchr(own, '/') = '\0';
+    for (; *places; places++) {
+        char *path = **places == '/' ? or_exit(strdup(*places))
+                     : own           ? join_two(own, "/", *places)
+                                     : NULL;
+        if (path && access(path, X_OK) == 0)
+            return path;
+        free(path);
+    }
+    return NULL;
+}

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_SESSION_SUPERVISION_H
+#define CLI_SESSION_SUPERVISION_H
+
+#include "cli/cli.h"
+
+/* Warns if a single machine cannot write its journal, so that states and incidents are old. */
+void warn_if_unsupervised(struct cli *cli);
+
+#endif
