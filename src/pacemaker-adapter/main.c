@@ -12,18 +12,18 @@
 #include <glib-unix.h>
 
 #include "base/signals.h"
-#include "pacemaker-adapter/cause_watch.h"
-#include "pacemaker-adapter/cib_connection.h"
-#include "pacemaker-adapter/corosync.h"
-#include "pacemaker-adapter/fencer.h"
-#include "pacemaker-adapter/fencing_proof.h"
-#include "pacemaker-adapter/heartbeat.h"
-#include "pacemaker-adapter/idle_watch.h"
-#include "pacemaker-adapter/output.h"
-#include "pacemaker-adapter/request.h"
-#include "pacemaker-adapter/risk_watch.h"
-#include "pacemaker-adapter/running.h"
+#include "pacemaker-adapter/io/cib_connection.h"
+#include "pacemaker-adapter/io/corosync.h"
+#include "pacemaker-adapter/io/fencer.h"
+#include "pacemaker-adapter/io/output.h"
+#include "pacemaker-adapter/request/request.h"
 #include "pacemaker-adapter/snapshot.h"
+#include "pacemaker-adapter/watch/cause_watch.h"
+#include "pacemaker-adapter/watch/fencing_proof.h"
+#include "pacemaker-adapter/watch/heartbeat.h"
+#include "pacemaker-adapter/watch/idle_watch.h"
+#include "pacemaker-adapter/watch/risk_watch.h"
+#include "pacemaker-adapter/watch/running.h"
 
 /* The adapter connects Pacemaker's libraries with the service. README.md describes its protocol and its layers. This file
  * creates the parts, and passes commands and events on to them. They run in one thread, in GLib's default main loop. */

@@ -2,7 +2,7 @@
 #ifndef REPLAY_FENCINGS_H
 #define REPLAY_FENCINGS_H
 
-#include "pacemaker-adapter/fencer.h"
+#include "pacemaker-adapter/io/fencer.h"
 
 /* Reads the fencer's history, as stonith_admin, crm_mon and pcs print it. */
 

@@ -1,7 +1,7 @@
 subdir('files')
 subdir('logs')
 outlook_lib = static_library('replay_outlook', 'masks.c', 'outlook.c',
-  objects: pacemaker_adapter.extract_objects('scheduler/run.c'), dependencies: [translation_dep, replay_files_dep])
+  objects: pacemaker_adapter.extract_objects('io/scheduler.c'), dependencies: [translation_dep, replay_files_dep])
 outlook_dep = declare_dependency(link_with: outlook_lib, dependencies: [translation_dep, replay_files_dep])
 replay_lib = static_library('replay',
   'clocks.c',
@@ -22,7 +22,7 @@ replay_lib = static_library('replay',
   'step.c',
   'workers.c',
   'zone.c',
-  objects: pacemaker_adapter.extract_objects(cause_watch_source),
+  objects: pacemaker_adapter.extract_objects('watch/cause_watch.c'),
   dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 replay_dep = declare_dependency(link_with: replay_lib, dependencies: [outlook_dep, engine_dep, journal_dep, zstd_dep])
 clusport_replay = executable('clusport-replay', 'main.c', 'own_logs.c',

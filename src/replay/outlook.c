@@ -4,11 +4,11 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/io/scheduler.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/forecast_report.h"
 #include "pacemaker-adapter/risk/patches.h"
-#include "pacemaker-adapter/scheduler/run.h"
 #include "replay/files/corosync_conf.h"
 #include "replay/masks.h"
 

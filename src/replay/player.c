@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "pacemaker-adapter/author.h"
-#include "pacemaker-adapter/cause_watch.h"
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/report/author.h"
+#include "pacemaker-adapter/watch/cause_watch.h"
 #include "replay/masks.h"
 #include "replay/patch.h"
 #include "replay/workers.h"

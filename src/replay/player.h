@@ -3,7 +3,7 @@
 #define REPLAY_PLAYER_H
 
 #include "pacemaker-adapter/cause/answer.h"
-#include "pacemaker-adapter/fencer.h"
+#include "pacemaker-adapter/io/fencer.h"
 #include "pacemaker-adapter/snapshot.h"
 #include "replay/recording.h"
 #include "replay/scrutiny.h"

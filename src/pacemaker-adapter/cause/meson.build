@@ -16,5 +16,3 @@ cause_sources = files(
   'search.c',
   'timeline.c',
   'replay.c')
-cause_watch_source = files('../cause_watch.c')
-cause_io_sources = cause_watch_source

@@ -8,7 +8,7 @@
 #include "base/error.h"
 #include "pacemaker-adapter/cib/rule.h"
 #include "pacemaker-adapter/json_fields.h"
-#include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/properties/properties.h"
 
 /* Changes the time limit or the interval of an operation, and keeps everything else that the operation has. */
 

@@ -6,7 +6,7 @@
 #include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/plan/cleanup.h"
-#include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/properties/properties.h"
 #include "pacemaker-adapter/snapshot.h"
 
 /* A plan holds the steps that carry out a request: programs to run, then one change of the CIB. Building a plan does no I/O. An error is stored in `edit`. */

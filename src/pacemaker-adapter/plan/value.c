@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/error.h"
-#include "pacemaker-adapter/stored_text.h"
+#include "pacemaker-adapter/properties/stored_text.h"
 
 /* Writes the parameters and meta attributes of a request. Each comes back as it was set, or the request is refused. */
 

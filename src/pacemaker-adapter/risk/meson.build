@@ -14,4 +14,3 @@ risk_sources = files(
   'reason.c',
   'standby.c',
   'votes.c')
-risk_io_sources = files('../corosync_votes.c', '../risk_watch.c', '../risk_worker.c')

@@ -3,7 +3,7 @@
 #define TESTS_UNIT_PACEMAKER_ADAPTER_CLUSTER_FIXTURE_H
 
 #include "pacemaker-adapter/plan/plan.h"
-#include "pacemaker-adapter/request.h"
+#include "pacemaker-adapter/request/request.h"
 
 /* A cluster of three nodes without the nodes: the CIB is a file, which libcib changes as on a real
  * cluster, and crm_simulate decides and does what Pacemaker would do. Objects have their names as

@@ -19,7 +19,7 @@ if has_adapter
     executable('test_pacemaker_report', 'test_report.c', 'history.c', dependencies: [translation_dep, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-output',
-    executable('test_pacemaker_output', 'test_output.c', '../../../src/pacemaker-adapter/output.c',
+    executable('test_pacemaker_output', 'test_output.c', '../../../src/pacemaker-adapter/io/output.c',
       dependencies: [adapter_deps, cmocka_dep]),
     suite: 'unit', timeout: 60)
   test('pacemaker-author',
@@ -35,9 +35,10 @@ if has_adapter
       '../../fuzz/seeds/cib/options.xml', '../../fuzz/seeds/cib/promotion.xml'),
     suite: 'unit', timeout: 60)
   requests_lib = static_library('pacemaker_requests', 'cluster_fixture.c',
-    '../../../src/pacemaker-adapter/request_inquiry.c',
-    objects: pacemaker_adapter.extract_objects('scheduler/run.c', 'joiner.c', 'pacing.c', 'preview.c', 'request.c', 'request_runner.c',
-      'request_verdict.c', 'step.c', 'upkeep.c'),
+    '../../../src/pacemaker-adapter/request/request_inquiry.c',
+    objects: pacemaker_adapter.extract_objects('io/scheduler.c', 'request/joiner.c', 'request/pacing.c',
+      'request/preview.c', 'request/request.c', 'request/request_runner.c',
+      'request/request_verdict.c', 'request/step.c', 'request/upkeep.c'),
     c_args: '-DMOVE_IDLE_MS=50', dependencies: [translation_dep, cmocka_dep])
   requests_dep = declare_dependency(link_whole: requests_lib, dependencies: [translation_dep, cmocka_dep])
   foreach name, file : {'requests': 'request', 'moves': 'plan_move', 'obstacle': 'obstacle', 'edits': 'cib_edit',

@@ -3,7 +3,7 @@
 
 #include <glib.h>
 
-#include "pacemaker-adapter/output.h"
+#include "pacemaker-adapter/io/output.h"
 #include "support/test.h"
 
 static void on_drained(void *context)

@@ -5,7 +5,7 @@
 #include "engine/pacemaker/request.h"
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/json_fields.h"
-#include "pacemaker-adapter/properties.h"
+#include "pacemaker-adapter/properties/properties.h"
 #include "pacemaker-adapter/report/report.h"
 #include "unit/model/fixture.h"
 

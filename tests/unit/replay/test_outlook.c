@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/io/scheduler.h"
 #include "pacemaker-adapter/json_fields.h"
-#include "pacemaker-adapter/scheduler/run.h"
 #include "replay/files/corosync_conf.h"
 #include "replay/outlook.h"
 

@@ -1,5 +1,5 @@
 print_fencings = executable('print_fencings', 'print_fencings.c',
-  objects: pacemaker_adapter.extract_objects('scheduler/run.c'), dependencies: translation_dep)
+  objects: pacemaker_adapter.extract_objects('io/scheduler.c'), dependencies: translation_dep)
 test('pacemaker-timeline', executable('test_pacemaker_timeline', 'test_timeline.c', dependencies: [translation_dep, cmocka_dep]),
   suite: 'unit', timeout: 60)
 if dependency('libquorum').version().version_compare('>=3.1')

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "pacemaker-adapter/cause/timeline.h"
-#include "pacemaker-adapter/scheduler/run.h"
+#include "pacemaker-adapter/io/scheduler.h"
 
 #include <crm/common/logging.h>
 

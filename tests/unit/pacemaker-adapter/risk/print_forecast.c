@@ -6,11 +6,11 @@
 
 #include <libxml/parser.h>
 
+#include "pacemaker-adapter/io/scheduler.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/assess.h"
 #include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/risk/votes.h"
-#include "pacemaker-adapter/scheduler/run.h"
 
 /* print_forecast VOTES EDITOR [MEMORY]: prints the forecast for the CIB on standard input, with the
  * names of the groups. VOTES is the output of corosync-quorumtool without a quorum device, EDITOR
