@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MIT
  *
- * Waits for resources that are added to the cluster, reads the type of each, and brings a "Physical Disk" online. Ctrl-C ends it.
+ * Waits for resources that are added to the cluster, reads the type of each, and brings a
+ * "Physical Disk" online. Ctrl-C ends it.
  *
- * The port delivers each event once, also across restarts of the service and changes of the leader. To include the disks that pcs or
- * crmsh add, run `clusport cluster set ShowPhysicalDisks=true` once. */
+ * The port delivers each event once, also across restarts of the service and changes of the leader.
+ * To include the disks that pcs or crmsh add, run `clusport cluster set ShowPhysicalDisks=true`
+ * once. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -11,7 +13,8 @@
 
 #include <clusapi.h>
 
-/* CreateClusterResource takes no properties, so a disk may get its device after RESOURCE_ADDED. Until then it stays in this list. */
+/* CreateClusterResource takes no properties, so a disk may get its device after RESOURCE_ADDED.
+ * Until then it stays in this list. */
 static struct added {
     struct added *next;
     HRESOURCE resource;
@@ -23,19 +26,21 @@ static HCLUSTER cluster;
 static HCHANGE port;
 static HANDLE stopping;
 
-/* Ends the wait in GetClusterNotify. Unlike a signal handler it has a thread of its own, so it may close the port. */
+/* Ends the wait in GetClusterNotify. Unlike a signal handler it has a thread of its own, so it may
+ * close the port. */
 static BOOL WINAPI on_console_event(DWORD event)
 {
     SetEvent(stopping);
     CloseClusterNotifyPort(port);
-    /* After these events the process is ended as soon as the handler returns, so main() gets time to finish first. */
+    /* After these events the process is ended as soon as the handler returns, so main() gets time
+     * to finish first. */
     if (event == CTRL_CLOSE_EVENT || event == CTRL_SHUTDOWN_EVENT)
         Sleep(30000);
     return TRUE;
 }
 
-/* Returns whether the cluster cannot answer at the moment. After the last two errors the request may have been carried out, but it does no
- * harm to ask again for a resource to be online. */
+/* Returns whether the cluster cannot answer at the moment. After the last two errors the request
+ * may have been carried out, but it does no harm to ask again for a resource to be online. */
 static BOOL is_temporary(DWORD error)
 {
     return error == RPC_S_SERVER_UNAVAILABLE || error == ERROR_CLUSTER_NODE_NOT_READY ||
@@ -65,7 +70,8 @@ static DWORD bring_online_if_disk(struct added *a)
     if (!a->resource && !(a->resource = OpenClusterResource(cluster, a->name)))
         return GetLastError();
 
-    /* The type is read last, because a Filesystem resource becomes a "Physical Disk" by its device. */
+    /* The type is read last, because a Filesystem resource becomes a "Physical Disk" by its
+     * device. */
     DWORD unready = check_parameter(a->resource, L"Device");
     if (unready == ERROR_SUCCESS)
         unready = check_parameter(a->resource, L"Directory");

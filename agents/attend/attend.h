@@ -11,15 +11,16 @@
 
 #include "agent/error_line.h"
 
-/* `attend` runs commands for the agent generic-application, whose parameters come in the environment:
+/* `attend` runs commands for the agent generic-application, whose parameters come in the
+ * environment:
  *
  *   attend PID_FILE END_FILE          is the parent of the application: main.c
  *   attend --check LIMIT_MS FILE...   runs the check command once: check.c
  *   attend --limit-output             serves clusportd instead: limit_output.c
  *
- * It adopts the processes that a command leaves behind, also those with sessions of their own. A control group would
- * hold them together too. But its place in the tree belongs to systemd or to a container's manager, and the agent
- * has to work without either, and on Pacemaker. */
+ * It adopts the processes that a command leaves behind, also those with sessions of their own. A
+ * control group would hold them together too. But its place in the tree belongs to systemd or to a
+ * container's manager, and the agent has to work without either, and on Pacemaker. */
 
 #define LINE_SIZE 1024 /* a longer line is logged in parts, which every log daemon accepts */
 
@@ -31,8 +32,8 @@ static inline const char *getenv_or(const char *name, const char *otherwise)
 
 /* ---- shell_line.c ---- */
 
-/* Returns the line for `sh -c`, malloc'ed, or NULL if out of memory. A simple command gets an `exec`, so that the
- * program replaces the shell. Other lines stay as they are. */
+/* Returns the line for `sh -c`, malloc'ed, or NULL if out of memory. A simple command gets an
+ * `exec`, so that the program replaces the shell. Other lines stay as they are. */
 char *shell_line_with_exec(const char *line);
 
 /* ---- processes.c ---- */
@@ -43,8 +44,8 @@ struct command {
     int signals; /* signalfd for SIGCHLD and the signals that would terminate `attend` */
 };
 
-/* Starts a shell line with the application's user, directory and environment. pid_file may be NULL. A command that
- * cannot run prints the reason and exits with 126. Returns 0 or -errno. */
+/* Starts a shell line with the application's user, directory and environment. pid_file may be NULL.
+ * A command that cannot run prints the reason and exits with 126. Returns 0 or -errno. */
 int command_launch(const char *line, const char *pid_file, struct command *ret);
 int command_read_signal(const struct command *c); /* 0 if none is pending */
 /* Returns the signal for a graceful stop, or 0 if the parameter names none. */
@@ -56,9 +57,11 @@ void descendants_signal(int signal, pid_t skipped);
 
 void log_queue_init(const char *scratch);
 void log_queue_add(const char *line);
-/* Sends lines without blocking. Sets *ret for poll(), and returns the timeout until the next call; -1 if all are sent. */
+/* Sends lines without blocking. Sets *ret for poll(), and returns the timeout until the next call;
+ * -1 if all are sent. */
 int log_queue_send(struct pollfd *ret);
-/* Returns whether the application has to wait, because the queue is full and the log does not hang. */
+/* Returns whether the application has to wait, because the queue is full and the log does not
+ * hang. */
 bool log_queue_is_busy(void);
 /* Sends the remaining lines before `attend` exits. SIGUSR1 cuts the wait short. */
 void log_queue_finish(const struct command *c);
@@ -76,17 +79,20 @@ struct lines {
 
 void lines_init(struct lines *l, int fd, bool is_logged);
 void lines_read(struct lines *l);
-/* Reads what is in the pipe now, and no more, because other processes may print forever. Completes the last line. */
+/* Reads what is in the pipe now, and no more, because other processes may print forever. Completes
+ * the last line. */
 void lines_drain(struct lines *l);
-/* Writes how a process ended, with its last words: "with exit code 3: port in use". status is that of waitpid(). */
+/* Writes how a process ended, with its last words: "with exit code 3: port in use". status is that
+ * of waitpid(). */
 void lines_describe_end(const struct lines *l, int status, char *ret, size_t size);
 
 /* ---- check.c ---- */
 
 #define CHECK_TIMED_OUT 124
 
-/* Runs the check command, and kills whatever remains of it. Gives up after limit_ms, or when one of the files exists;
- * NULL ends their list. Prints the reason of a failure. Returns the exit code for `attend`. */
+/* Runs the check command, and kills whatever remains of it. Gives up after limit_ms, or when one of
+ * the files exists; NULL ends their list. Prints the reason of a failure. Returns the exit code for
+ * `attend`. */
 int check_command_run(int64_t limit_ms, char *const files[]);
 
 /* ---- limit_output.c ---- */

@@ -18,9 +18,10 @@
 #include "base/proc.h"
 #include "base/quote.h"
 
-/* Lines go to /dev/log, or without a log daemon to the log of clusportd or Pacemaker. They wait in a queue while the
- * log is slow or restarts. If the queue is full, the application waits, as it would for any reader of a pipe. If the
- * log has also accepted nothing for HUNG_MS, further lines are dropped, and a line in their place counts them. */
+/* Lines go to /dev/log, or without a log daemon to the log of clusportd or Pacemaker. They wait in
+ * a queue while the log is slow or restarts. If the queue is full, the application waits, as it
+ * would for any reader of a pipe. If the log has also accepted nothing for HUNG_MS, further lines
+ * are dropped, and a line in their place counts them. */
 
 #define MAX_QUEUED_BYTES ((size_t)1 << 20)
 #define MAX_QUEUED_LINES 10000
@@ -76,7 +77,8 @@ static bool connect_log_daemon(int type)
     return true;
 }
 
-/* Returns the process id that clusportd has noted, or 0. It may have exited, and another program may have its id. */
+/* Returns the process id that clusportd has noted, or 0. It may have exited, and another program
+ * may have its id. */
 static pid_t find_service_process(void)
 {
     char path[4096], name[PROC_NAME_SIZE] = "";
@@ -91,7 +93,8 @@ static pid_t find_service_process(void)
     return strcmp(name, "clusportd") == 0 ? pid : 0;
 }
 
-/* Opens the log of the program that runs the agent: the standard error of clusportd, or Pacemaker's file. */
+/* Opens the log of the program that runs the agent: the standard error of clusportd, or Pacemaker's
+ * file. */
 static void open_service_log(void)
 {
     const pid_t pid = find_service_process();
@@ -123,8 +126,8 @@ static bool is_target_a_daemon(void)
     return queue.target == TARGET_DATAGRAMS || queue.target == TARGET_STREAM;
 }
 
-/* The log of clusportd is opened for each batch: a restarted service has another, and the reader of its pipe waits
- * until all writers have closed it. */
+/* The log of clusportd is opened for each batch: a restarted service has another, and the reader of
+ * its pipe waits until all writers have closed it. */
 static void open_log_target(void)
 {
     if (is_target_a_daemon())

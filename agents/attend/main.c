@@ -10,11 +10,13 @@
 #include "attend.h"
 #include "base/macro.h"
 
-/* The parent of an application logs its output, and exits when the last of its processes has exited. PID_FILE has the
- * process id and start time of the application and of its parent. END_FILE says how the main process ended.
+/* The parent of an application logs its output, and exits when the last of its processes has
+ * exited. PID_FILE has the process id and start time of the application and of its parent. END_FILE
+ * says how the main process ended.
  *
- * Processes get signals only at the agent's request: SIGTERM asks for a graceful stop, and SIGUSR1 kills them all. So
- * nothing happens to them in maintenance mode, also when the main process exits or hands over to another. */
+ * Processes get signals only at the agent's request: SIGTERM asks for a graceful stop, and SIGUSR1
+ * kills them all. So nothing happens to them in maintenance mode, also when the main process exits
+ * or hands over to another. */
 
 /* Writes how the application ended. A reader finds the whole file or none. */
 static void write_end(const char *path, int status, const struct lines *output)
@@ -35,7 +37,8 @@ static void stop_remaining_processes(pid_t skipped_group)
     descendants_signal(SIGCONT, skipped_group);
 }
 
-/* Runs until no descendant is left. Returns the status of the main process, as waitpid() gives it. */
+/* Runs until no descendant is left. Returns the status of the main process, as waitpid() gives
+ * it. */
 static int attend_application(const struct command *c, const char *end_file, struct lines *output)
 {
     const bool stops_group = strcmp(getenv_or("OCF_RESKEY_stop_mode", "group"), "main") != 0;
@@ -75,8 +78,8 @@ static int attend_application(const struct command *c, const char *end_file, str
         }
         if (ended < 0)
             return result;
-        /* The kill is repeated after each exit. A process that the signal had not reached yet may have started
-         * another, with an id that descendants_signal() had already passed. */
+        /* The kill is repeated after each exit. A process that the signal had not reached yet may
+         * have started another, with an id that descendants_signal() had already passed. */
         if (must_kill)
             descendants_signal(SIGKILL, 0);
     }

@@ -38,7 +38,8 @@ void descendants_signal(int signal, pid_t skipped)
     _cleanup_(proc_list_close) struct proc_list all = {0};
     proc_list_open(&all);
     for (pid_t pid; (pid = proc_list_next(&all));) {
-        /* The descriptor comes before the check, so the signal cannot reach a later process with this id. */
+        /* The descriptor comes before the check, so the signal cannot reach a later process with
+         * this id. */
         _cleanup_close_ int process = pid > 1 ? pidfd_open(pid, 0) : -1;
         if (!is_descendant(pid) || (skipped != 0 && getpgid(pid) == skipped))
             continue;
@@ -61,8 +62,9 @@ _Noreturn static void exit_cannot_run(const char *format, ...)
     _exit(CANNOT_RUN);
 }
 
-/* Stores the process id before the process becomes the application. So no unknown process is left, whenever the
- * agent is killed. An earlier file is overwritten, because a full disk has no block for a new one. */
+/* Stores the process id before the process becomes the application. So no unknown process is left,
+ * whenever the agent is killed. An earlier file is overwritten, because a full disk has no block
+ * for a new one. */
 static void store_pid(const char *path)
 {
     struct proc_stat own, parent;

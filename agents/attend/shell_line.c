@@ -6,8 +6,8 @@
 #include "base/macro.h"
 #include "base/text.h"
 
-/* Recognises a simple command of the POSIX shell: assignments, redirections and words. The shell still interprets the
- * line, so a line that this file does not understand only keeps its shell. */
+/* Recognises a simple command of the POSIX shell: assignments, redirections and words. The shell
+ * still interprets the line, so a line that this file does not understand only keeps its shell. */
 
 #define MAX_NESTING 32
 
@@ -64,8 +64,8 @@ static const char *skip_shell_space(const char *at, bool lines)
     }
 }
 
-/* Skips an operator such as "2>&", and the spaces after it. Returns `word` if there is none. A here-document has
- * further lines, and is no simple command for that reason. */
+/* Skips an operator such as "2>&", and the spaces after it. Returns `word` if there is none. A
+ * here-document has further lines, and is no simple command for that reason. */
 static const char *skip_redirection(const char *word)
 {
     const char *at = word + strspn(word, "0123456789");
@@ -113,8 +113,9 @@ char *shell_line_with_exec(const char *line)
         "! . : [[ { alias bg break builtin case cd command continue declare eval exec exit export "
         "fg for getopts hash if jobs let local read readonly return set shift source times trap "
         "type ulimit umask unalias unset until wait while ";
-    /* These builtins differ a little from the programs of the same names, and setsid forks if it leads a session. Released
-     * versions kept the shell in a line with one of the characters below, and otherwise ran the program. */
+    /* These builtins differ a little from the programs of the same names, and setsid forks if it
+     * leads a session. Released versions kept the shell in a line with one of the characters below,
+     * and otherwise ran the program. */
     static const char also_programs[] = "[ echo false kill printf pwd setsid test time true ";
     const char *name = find_command_name(line);
 

@@ -2,7 +2,8 @@
 #ifndef CLUSPORT_CLUSAPI_CONTROL_H
 #define CLUSPORT_CLUSAPI_CONTROL_H
 
-/* This part of clusapi.h has the control codes. clusapi_property.h describes the contents of their buffers. */
+/* This part of clusapi.h has the control codes. clusapi_property.h describes the contents of their
+ * buffers. */
 
 #include "clusapi_windows.h"
 
@@ -10,9 +11,9 @@ CLUSAPI_BEGIN
 
 /* ---- control codes ----
  *
- * A code has its kind of object in bits 24 to 31, GLOBAL in bit 23, MODIFY in 22, USER in 21, INTERNAL in 20, the
- * function in 2 to 19, and the access in 0 and 1. A code for another kind of object, or one that the object does not
- * know, gives ERROR_INVALID_FUNCTION. [MS-CMRP] 3.1.4.3. */
+ * A code has its kind of object in bits 24 to 31, GLOBAL in bit 23, MODIFY in 22, USER in 21,
+ * INTERNAL in 20, the function in 2 to 19, and the access in 0 and 1. A code for another kind of
+ * object, or one that the object does not know, gives ERROR_INVALID_FUNCTION. [MS-CMRP] 3.1.4.3. */
 
 #define CLUS_ACCESS_ANY 0
 #define CLUS_ACCESS_READ 0x01
@@ -525,7 +526,8 @@ typedef enum CLUSCTL_RESOURCE_TYPE_CODES {
         CLUSCTL_RESOURCE_TYPE_CODE(CLCTL_RESOURCE_PREPARE_UPGRADE),
     CLUSCTL_RESOURCE_TYPE_UPGRADE_COMPLETED =
         CLUSCTL_RESOURCE_TYPE_CODE(CLCTL_RESOURCE_UPGRADE_COMPLETED),
-    /* Windows gives this code the number of a resource's code, although it is for ClusterResourceTypeControl. */
+    /* Windows gives this code the number of a resource's code, although it is for
+     * ClusterResourceTypeControl. */
     CLUSCTL_RESOURCE_TYPE_STORAGE_IS_CSV_FILE = CLUSCTL_RESOURCE_CODE(CLCTL_STORAGE_IS_CSV_FILE),
 } CLUSCTL_RESOURCE_TYPE_CODES;
 
@@ -683,8 +685,8 @@ typedef enum CLUSCTL_CLUSTER_CODES {
         CLUSCTL_CLUSTER_CODE(CLCTL_SET_CLUSTER_S2D_CACHE_METADATA_RESERVE_BYTES),
 } CLUSCTL_CLUSTER_CODES;
 
-/* CLUSCTL_GROUP_GET_LAST_MOVE_TIME returns when the group last changed its owner, by the clocks of the node that owns
- * it. Both times are zero if it never did. */
+/* CLUSCTL_GROUP_GET_LAST_MOVE_TIME returns when the group last changed its owner, by the clocks of
+ * the node that owns it. Both times are zero if it never did. */
 typedef struct _CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT {
     /* Milliseconds since that machine's start, or 0 if the move was earlier. */
     ULONGLONG GetTickCount64;

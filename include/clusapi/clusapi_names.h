@@ -2,9 +2,9 @@
 #ifndef CLUSPORT_CLUSAPI_NAMES_H
 #define CLUSPORT_CLUSAPI_NAMES_H
 
-/* This part of clusapi.h has Windows' names of properties and of resource types, and the meanings of the numbers in
- * properties. `clusport type list` shows which types exist here, and docs/COMPATIBILITY.md which properties have an
- * effect. */
+/* This part of clusapi.h has Windows' names of properties and of resource types, and the meanings
+ * of the numbers in properties. `clusport type list` shows which types exist here, and
+ * docs/COMPATIBILITY.md which properties have an effect. */
 
 #include "clusapi_windows.h"
 

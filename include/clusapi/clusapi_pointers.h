@@ -2,7 +2,8 @@
 #ifndef CLUSPORT_CLUSAPI_POINTERS_H
 #define CLUSPORT_CLUSAPI_POINTERS_H
 
-/* This part of clusapi.h has the types of pointers to its functions, for programs that use GetProcAddress. */
+/* This part of clusapi.h has the types of pointers to its functions, for programs that use
+ * GetProcAddress. */
 
 #include "clusapi.h"
 

@@ -2,7 +2,8 @@
 #ifndef CLUSPORT_CLUSAPI_PROPERTY_H
 #define CLUSPORT_CLUSAPI_PROPERTY_H
 
-/* This part of clusapi.h describes the buffers of control codes: property lists, value lists and some structs. */
+/* This part of clusapi.h describes the buffers of control codes: property lists, value lists and
+ * some structs. */
 
 #include "clusapi_types.h"
 
@@ -84,9 +85,9 @@ __extension__ typedef struct CLUS_RESOURCE_CLASS_INFO {
     };
 } CLUS_RESOURCE_CLASS_INFO, *PCLUS_RESOURCE_CLASS_INFO;
 
-/* A resource's GET_FAILURE_INFO returns the number of restarts that RestartThreshold still allows, and the
- * milliseconds until the count starts over. The read-only property ResourceSpecificStatus says why the resource
- * failed. */
+/* A resource's GET_FAILURE_INFO returns the number of restarts that RestartThreshold still allows,
+ * and the milliseconds until the count starts over. The read-only property ResourceSpecificStatus
+ * says why the resource failed. */
 typedef struct RESOURCE_FAILURE_INFO {
     DWORD dwRestartAttemptsRemaining;
     DWORD dwRestartPeriodRemaining;
@@ -99,8 +100,9 @@ typedef struct RESOURCE_FAILURE_INFO_BUFFER {
 
 #define RESOURCE_FAILURE_INFO_VERSION_1 1
 
-/* A group's GET_FAILURE_INFO returns the number of failovers after failures that FailoverThreshold still allows, and
- * the hours until the count starts over. A threshold of 0xFFFFFFFF stands for the number of other nodes. */
+/* A group's GET_FAILURE_INFO returns the number of failovers after failures that FailoverThreshold
+ * still allows, and the hours until the count starts over. A threshold of 0xFFFFFFFF stands for the
+ * number of other nodes. */
 typedef struct GROUP_FAILURE_INFO {
     DWORD dwFailoverAttemptsRemaining;
     DWORD dwFailoverPeriodRemaining;
@@ -113,10 +115,11 @@ typedef struct GROUP_FAILURE_INFO_BUFFER {
 
 #define GROUP_FAILURE_INFO_VERSION_1 1
 
-/* QUERY_ and SET_MAINTENANCE_MODE use these types; QUERY returns a CLUS_MAINTENANCE_MODE_INFO. An online resource in
- * this mode is not checked until the mode or its online state ends. Windows has the mode only for disks.
- * ERROR_INVALID_STATE (the resource is not online), ERROR_CLUSTER_INVALID_REQUEST (it is the quorum resource),
- * ERROR_CALL_NOT_IMPLEMENTED (a type other than MaintenanceModeTypeDisableIsAliveCheck). */
+/* QUERY_ and SET_MAINTENANCE_MODE use these types; QUERY returns a CLUS_MAINTENANCE_MODE_INFO. An
+ * online resource in this mode is not checked until the mode or its online state ends. Windows has
+ * the mode only for disks. ERROR_INVALID_STATE (the resource is not online),
+ * ERROR_CLUSTER_INVALID_REQUEST (it is the quorum resource), ERROR_CALL_NOT_IMPLEMENTED (a type
+ * other than MaintenanceModeTypeDisableIsAliveCheck). */
 typedef enum _MAINTENANCE_MODE_TYPE_ENUM {
     MaintenanceModeTypeDisableIsAliveCheck = 1,
     MaintenanceModeTypeOfflineResource = 2,
@@ -137,11 +140,12 @@ typedef struct _CLUS_MAINTENANCE_MODE_INFOEX {
 
 /* ---- property lists and value lists ----
  *
- * A property list has a DWORD count, and then for each property its name, its values and an end mark. A value list has
- * values and one end mark. An entry is a CLUSPROP_SYNTAX, a DWORD cbLength, the data, and zero bytes up to a multiple
- * of 4. cbLength is in bytes, without the padding and with a string's NUL. Strings are in the program's WCHARs. A property
- * of format EXPAND_SZ is returned with a second value, EXPANDED_SZ, and is set with the first alone. [MS-CMRP]
- * 2.2.3.10. */
+ * A property list has a DWORD count, and then for each property its name, its values and an end
+ * mark. A value list has values and one end mark. An entry is a CLUSPROP_SYNTAX, a DWORD cbLength,
+ * the data, and zero bytes up to a multiple of 4. cbLength is in bytes, without the padding and
+ * with a string's NUL. Strings are in the program's WCHARs. A property of format EXPAND_SZ is
+ * returned with a second value, EXPANDED_SZ, and is set with the first alone.
+ * [MS-CMRP] 2.2.3.10. */
 
 #define CLUSPROP_SYNTAX_VALUE(type, format) ((DWORD)(((type) << 16) | (format)))
 
@@ -265,8 +269,8 @@ typedef struct CLUSPROP_VALUE {
     DWORD cbLength;
 } CLUSPROP_VALUE, *PCLUSPROP_VALUE;
 
-/* Each of these structs begins like CLUSPROP_VALUE. Programs step over values by sizeof, so a value of variable length
- * takes no space in its struct. */
+/* Each of these structs begins like CLUSPROP_VALUE. Programs step over values by sizeof, so a value
+ * of variable length takes no space in its struct. */
 #define CLUSPROP_STRUCT(name, member)                                                              \
     __extension__ typedef struct name {                                                            \
         CLUSPROP_SYNTAX Syntax;                                                                    \
@@ -290,14 +294,15 @@ typedef CLUSPROP_DWORD CLUSPROP_DISK_SIGNATURE, *PCLUSPROP_DISK_SIGNATURE;
 CLUSPROP_STRUCT(CLUSPROP_FTSET_INFO, DWORD dwRootSignature; DWORD dwFtType);
 
 /* CLUSCTL_RESOURCE_STORAGE_GET_DISK_INFO gives a value list of a disk, also offline if a node sees
- * its device. It begins with CLUSPROP_SYNTAX_DISK_GUID, a string without braces, or
- * a CLUSPROP_DISK_SIGNATURE if the disk has no GPT: without any partition table it is a number of the file system. Then
- * come CLUSPROP_DISK_NUMBER (the kernel's: the driver's number in the upper 12 bits), DISK_SIZE (of the whole disk, in
- * bytes), CLUSPROP_SCSI_ADDRESS if it has one, and CLUSPROP_PARTITION_INFO. A file system without a disk of this machine,
- * such as NFS, has neither number nor size. STORAGE_GET_DISK_INFO_EX has CLUSPROP_PARTITION_INFO_EX instead, _EX2
+ * its device. It begins with CLUSPROP_SYNTAX_DISK_GUID, a string without braces, or a
+ * CLUSPROP_DISK_SIGNATURE if the disk has no GPT: without any partition table it is a number of the
+ * file system. Then come CLUSPROP_DISK_NUMBER (the kernel's: the driver's number in the upper 12
+ * bits), DISK_SIZE (of the whole disk, in bytes), CLUSPROP_SCSI_ADDRESS if it has one, and
+ * CLUSPROP_PARTITION_INFO. A file system without a disk of this machine, such as NFS, has neither
+ * number nor size. STORAGE_GET_DISK_INFO_EX has CLUSPROP_PARTITION_INFO_EX instead, _EX2
  * CLUSPROP_PARTITION_INFO_EX2, STORAGE_GET_DISK_NUMBER_INFO only the number, and
- * CLUSCTL_RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS has all of this for each disk that nothing uses,
- * and of which no resource owns a part. */
+ * CLUSCTL_RESOURCE_TYPE_STORAGE_GET_AVAILABLE_DISKS has all of this for each disk that nothing
+ * uses, and of which no resource owns a part. */
 __extension__ typedef enum CLUSPROP_PIFLAGS {
     CLUSPROP_PIFLAG_STICKY = 1, /* always, as is USABLE */
     CLUSPROP_PIFLAG_REMOVABLE = 2,

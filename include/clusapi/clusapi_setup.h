@@ -2,8 +2,8 @@
 #ifndef CLUSPORT_CLUSAPI_SETUP_H
 #define CLUSPORT_CLUSAPI_SETUP_H
 
-/* This part of clusapi.h declares features that only Windows clusters have, so that programs which use them compile.
- * The functions return ERROR_CALL_NOT_IMPLEMENTED. */
+/* This part of clusapi.h declares features that only Windows clusters have, so that programs which
+ * use them compile. The functions return ERROR_CALL_NOT_IMPLEMENTED. */
 
 #include "clusapi_types.h"
 
@@ -139,7 +139,8 @@ typedef enum _CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE {
 } CLUSTER_SHARED_VOLUME_SNAPSHOT_STATE,
     *PCLUSTER_SHARED_VOLUME_SNAPSHOT_STATE;
 
-/* Not built: there are no shared volumes. A file system that all nodes mount is an ordinary resource. */
+/* Not built: there are no shared volumes. A file system that all nodes mount is an ordinary
+ * resource. */
 CLUSAPI_FUNCTION DWORD WINAPI AddResourceToClusterSharedVolumes(HRESOURCE hResource);
 CLUSAPI_FUNCTION DWORD WINAPI RemoveResourceFromClusterSharedVolumes(HRESOURCE hResource);
 CLUSAPI_FUNCTION DWORD WINAPI IsFileOnClusterSharedVolume(LPCWSTR lpszPathName,

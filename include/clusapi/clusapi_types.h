@@ -140,7 +140,8 @@ typedef enum CLUSTER_NODE_ENUM {
 #define CLUSAPI_NODE_AVOID_PLACEMENT 0x00000002
 #define CLUSAPI_NODE_PAUSE_RETRY_DRAIN_ON_FAILURE 0x00000004
 
-/* These tell ResumeClusterNodeEx what becomes of the groups that left the node when it was drained. */
+/* These tell ResumeClusterNodeEx what becomes of the groups that left the node when it was
+ * drained. */
 typedef enum CLUSTER_NODE_RESUME_FAILBACK_TYPE {
     DoNotFailbackGroups = 0,
     FailbackGroupsImmediately = 1,
@@ -267,7 +268,8 @@ typedef enum CLUSTER_RESOURCE_CREATE_FLAGS {
     CLUSTER_RESOURCE_VALID_FLAGS = 1,
 } CLUSTER_RESOURCE_CREATE_FLAGS;
 
-/* These are the flags of OnlineClusterResourceEx, OfflineClusterResourceEx and ChangeClusterResourceGroupEx. */
+/* These are the flags of OnlineClusterResourceEx, OfflineClusterResourceEx and
+ * ChangeClusterResourceGroupEx. */
 #define CLUSAPI_RESOURCE_ONLINE_IGNORE_RESOURCE_STATUS 0x00000001
 #define CLUSAPI_RESOURCE_ONLINE_DO_NOT_UPDATE_PERSISTENT_STATE 0x00000002
 #define CLUSAPI_RESOURCE_ONLINE_NECESSARY_FOR_QUORUM 0x00000004

@@ -2,14 +2,16 @@
 #ifndef CLUSPORT_CLUSAPI_WINDOWS_H
 #define CLUSPORT_CLUSAPI_WINDOWS_H
 
-/* This part of clusapi.h has the Windows types, constants and functions that it needs; windows.h has the rest. Values
- * and layouts are those of Windows: DWORD has 32 bits, DWORD_PTR is as wide as a pointer, and WCHAR is the compiler's
- * wchar_t. wprintf() and its relatives print such a string with %ls. For them %s is a char *, and prints only the first
- * letter, unless the program includes windows.h.
+/* This part of clusapi.h has the Windows types, constants and functions that it needs; windows.h
+ * has the rest. Values and layouts are those of Windows: DWORD has 32 bits, DWORD_PTR is as wide as
+ * a pointer, and WCHAR is the compiler's wchar_t. wprintf() and its relatives print such a string
+ * with %ls. For them %s is a char *, and prints only the first letter, unless the program includes
+ * windows.h.
  *
- * libclusapi exports all these functions. Any thread may call them, and they report a failure through the thread's
- * last error. Strings are in WCHARs; "cch" counts WCHARs, and "cb" bytes. Only the wide forms exist: lstrcmpi means
- * lstrcmpiW, as in a program that was compiled with UNICODE. */
+ * libclusapi exports all these functions. Any thread may call them, and they report a failure
+ * through the thread's last error. Strings are in WCHARs; "cch" counts WCHARs, and "cb" bytes. Only
+ * the wide forms exist: lstrcmpi means lstrcmpiW, as in a program that was compiled with
+ * UNICODE. */
 
 #ifdef __cplusplus
 #define CLUSAPI_BEGIN extern "C" {
@@ -163,9 +165,9 @@ typedef struct _SECURITY_DESCRIPTOR_RELATIVE {
 #define LOWORD(l) ((WORD)((DWORD_PTR)(l)&0xffff))
 #define HIWORD(l) ((WORD)(((DWORD_PTR)(l) >> 16) & 0xffff))
 
-/* A program that was compiled with a different width of wchar_t from the library's fails to link here, and the error names
- * its width. A translation unit that needs only constants and types, and is not linked with the library, defines
- * CLUSAPI_NO_WCHAR_CHECK. */
+/* A program that was compiled with a different width of wchar_t from the library's fails to link
+ * here, and the error names its width. A translation unit that needs only constants and types, and
+ * is not linked with the library, defines CLUSAPI_NO_WCHAR_CHECK. */
 #if __SIZEOF_WCHAR_T__ == 4
 #define CLUSAPI_WCHAR_SYMBOL clusapi_wchar_is_32_bits
 #else
@@ -272,9 +274,10 @@ static const char *const clusapi_wchar_check __attribute__((used)) = &CLUSAPI_WC
 #define ERROR_GROUPSET_NOT_FOUND 5992
 #define WAIT_TIMEOUT 258
 
-/* These get and set the calling thread's last error, which is initially 0. A failed call of this library sets it, and
- * a successful one leaves it unchanged. errno gets the same code at the same time, for Marshal.GetLastWin32Error() of
- * .NET and Native.getLastError() of JNA; otherwise a call leaves errno unchanged. */
+/* These get and set the calling thread's last error, which is initially 0. A failed call of this
+ * library sets it, and a successful one leaves it unchanged. errno gets the same code at the same
+ * time, for Marshal.GetLastWin32Error() of .NET and Native.getLastError() of JNA; otherwise a call
+ * leaves errno unchanged. */
 CLUSAPI_FUNCTION DWORD WINAPI GetLastError(void);
 CLUSAPI_FUNCTION void WINAPI SetLastError(DWORD dwErrCode);
 
@@ -287,17 +290,18 @@ CLUSAPI_FUNCTION void WINAPI SetLastError(DWORD dwErrCode);
 #define SUBLANG_DEFAULT 0x01
 #define MAKELANGID(primary, sub) ((((WORD)(sub)) << 10) | (WORD)(primary))
 
-/* Writes the message for an error code that the headers declare, in English whatever dwLanguageId is.
- *   dwFlags    FROM_SYSTEM is required; ALLOCATE_BUFFER and IGNORE_INSERTS are allowed. With MAX_WIDTH_MASK the
- *              message ends in a space, and otherwise in CR LF
+/* Writes the message for an error code that the headers declare, in English whatever dwLanguageId
+ * is.
+ *   dwFlags    FROM_SYSTEM is required; ALLOCATE_BUFFER and IGNORE_INSERTS are allowed. With
+ *              MAX_WIDTH_MASK the message ends in a space, and otherwise in CR LF
  *   lpSource   is ignored
- *   lpBuffer   out: the string with its NUL. With ALLOCATE_BUFFER it is the address of an LPWSTR, cast, and the caller
- *              frees the memory with LocalFree
+ *   lpBuffer   out: the string with its NUL. With ALLOCATE_BUFFER it is the address of an LPWSTR,
+ *              cast, and the caller frees the memory with LocalFree
  *   nSize      lpBuffer's capacity in WCHARs with the NUL; with ALLOCATE_BUFFER the minimum
  *   Arguments  is ignored, because the messages have no inserts
- * Returns the string's length in WCHARs without the NUL, or 0: ERROR_MR_MID_NOT_FOUND (an unknown code),
- * ERROR_INSUFFICIENT_BUFFER, ERROR_INVALID_PARAMETER (other flags, or lpBuffer is NULL), ERROR_NOT_ENOUGH_MEMORY.
- * Differs: there are only system messages, and their wording is ours. */
+ * Returns the string's length in WCHARs without the NUL, or 0: ERROR_MR_MID_NOT_FOUND (an unknown
+ * code), ERROR_INSUFFICIENT_BUFFER, ERROR_INVALID_PARAMETER (other flags, or lpBuffer is NULL),
+ * ERROR_NOT_ENOUGH_MEMORY. Differs: there are only system messages, and their wording is ours. */
 CLUSAPI_FUNCTION DWORD WINAPI FormatMessageW(DWORD dwFlags, LPCVOID lpSource, DWORD dwMessageId,
                                              DWORD dwLanguageId, LPWSTR lpBuffer, DWORD nSize,
                                              va_list *Arguments);
@@ -309,15 +313,17 @@ CLUSAPI_FUNCTION DWORD WINAPI FormatMessageA(DWORD dwFlags, LPCVOID lpSource, DW
 
 /* ---- strings ---- */
 
-/* These compare strings code point by code point, and return <0, 0 or >0. NULL comes before all strings. lstrcmpiW ignores
- * case as the cluster does for names, by the simple upper case of C.UTF-8. Differs: Windows sorts by the user's
- * locale; equality is the same except for linguistic subtleties. */
+/* These compare strings code point by code point, and return <0, 0 or >0. NULL comes before all
+ * strings. lstrcmpiW ignores case as the cluster does for names, by the simple upper case of
+ * C.UTF-8. Differs: Windows sorts by the user's locale; equality is the same except for linguistic
+ * subtleties. */
 CLUSAPI_FUNCTION int WINAPI lstrcmpW(LPCWSTR lpString1, LPCWSTR lpString2);
 CLUSAPI_FUNCTION int WINAPI lstrcmpiW(LPCWSTR lpString1, LPCWSTR lpString2);
 /* Returns the length in WCHARs without the NUL, or 0 for NULL. */
 CLUSAPI_FUNCTION int WINAPI lstrlenW(LPCWSTR lpString);
-/* These copy a string with its NUL. The second copies at most iMaxLength WCHARs including the NUL, which it always
- * writes. They return lpString1. If a pointer is NULL or iMaxLength < 1, they write nothing and return NULL. */
+/* These copy a string with its NUL. The second copies at most iMaxLength WCHARs including the NUL,
+ * which it always writes. They return lpString1. If a pointer is NULL or iMaxLength < 1, they write
+ * nothing and return NULL. */
 CLUSAPI_FUNCTION LPWSTR WINAPI lstrcpyW(LPWSTR lpString1, LPCWSTR lpString2);
 CLUSAPI_FUNCTION LPWSTR WINAPI lstrcpynW(LPWSTR lpString1, LPCWSTR lpString2, int iMaxLength);
 #define lstrcmp lstrcmpW
@@ -331,8 +337,8 @@ CLUSAPI_FUNCTION LPWSTR WINAPI lstrcpynW(LPWSTR lpString1, LPCWSTR lpString2, in
 
 /* Returns this machine's name: the host name up to its first dot.
  *   lpBuffer  out: the name with its NUL
- *   nSize     in: the capacity in WCHARs with the NUL; out: the length without it. If the buffer is too small (FALSE,
- *             ERROR_BUFFER_OVERFLOW), it is the needed capacity with the NUL
+ *   nSize     in: the capacity in WCHARs with the NUL; out: the length without it. If the buffer is
+ *             too small (FALSE, ERROR_BUFFER_OVERFLOW), it is the needed capacity with the NUL
  * Returns FALSE with ERROR_INVALID_PARAMETER if a pointer is NULL. */
 CLUSAPI_FUNCTION BOOL WINAPI GetComputerNameW(LPWSTR lpBuffer, LPDWORD nSize);
 #define GetComputerName GetComputerNameW
@@ -348,13 +354,15 @@ CLUSAPI_FUNCTION BOOL WINAPI GetComputerNameW(LPWSTR lpBuffer, LPDWORD nSize);
 #define GMEM_ZEROINIT 0x0040
 #define GPTR (GMEM_FIXED | GMEM_ZEROINIT)
 
-/* Allocates memory on the C heap, and returns its address, with or without MOVEABLE. Returns NULL on failure:
- * ERROR_NOT_ENOUGH_MEMORY, ERROR_INVALID_PARAMETER (other flags). */
+/* Allocates memory on the C heap, and returns its address, with or without MOVEABLE. Returns NULL
+ * on failure: ERROR_NOT_ENOUGH_MEMORY, ERROR_INVALID_PARAMETER (other flags). */
 CLUSAPI_FUNCTION HLOCAL WINAPI LocalAlloc(UINT uFlags, SIZE_T uBytes);
-/* Resizes memory, perhaps to another address. With LMEM_ZEROINIT the added bytes are zero. On failure it returns NULL,
- * and the old memory is unchanged: the errors of LocalAlloc, or ERROR_INVALID_PARAMETER (hMem is NULL). */
+/* Resizes memory, perhaps to another address. With LMEM_ZEROINIT the added bytes are zero. On
+ * failure it returns NULL, and the old memory is unchanged: the errors of LocalAlloc, or
+ * ERROR_INVALID_PARAMETER (hMem is NULL). */
 CLUSAPI_FUNCTION HLOCAL WINAPI LocalReAlloc(HLOCAL hMem, SIZE_T uBytes, UINT uFlags);
-/* Frees memory from LocalAlloc, malloc, or C++'s new[] of a plain type. Accepts NULL. Returns NULL. */
+/* Frees memory from LocalAlloc, malloc, or C++'s new[] of a plain type. Accepts NULL. Returns
+ * NULL. */
 CLUSAPI_FUNCTION HLOCAL WINAPI LocalFree(HLOCAL hMem);
 
 /* ---- threads and waiting ---- */
@@ -375,25 +383,27 @@ typedef PTHREAD_START_ROUTINE LPTHREAD_START_ROUTINE;
  *   dwCreationFlags     0 or STACK_SIZE_PARAM_IS_A_RESERVATION. Other flags give
  *                       ERROR_NOT_SUPPORTED: a thread cannot start suspended
  *   lpThreadId          out, may be NULL: a number that no other running thread here has
- * Returns a handle, which the caller closes with CloseHandle; that does not terminate the thread. Returns NULL on failure:
- * ERROR_INVALID_PARAMETER (no start routine), ERROR_NOT_ENOUGH_MEMORY (also for lack of descriptors: each thread has
- * one). */
+ * Returns a handle, which the caller closes with CloseHandle; that does not terminate the thread.
+ * Returns NULL on failure: ERROR_INVALID_PARAMETER (no start routine), ERROR_NOT_ENOUGH_MEMORY
+ * (also for lack of descriptors: each thread has one). */
 CLUSAPI_FUNCTION HANDLE WINAPI CreateThread(LPSECURITY_ATTRIBUTES lpThreadAttributes,
                                             SIZE_T dwStackSize,
                                             LPTHREAD_START_ROUTINE lpStartAddress,
                                             LPVOID lpParameter, DWORD dwCreationFlags,
                                             LPDWORD lpThreadId);
-/* Sets *lpExitCode to STILL_ACTIVE or to the thread's return value, without waiting. Returns FALSE on failure:
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (lpExitCode is NULL). */
+/* Sets *lpExitCode to STILL_ACTIVE or to the thread's return value, without waiting. Returns FALSE
+ * on failure: ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (lpExitCode is NULL). */
 CLUSAPI_FUNCTION BOOL WINAPI GetExitCodeThread(HANDLE hThread, LPDWORD lpExitCode);
 
 /* Waits until a thread has exited, or an event handle of GetNotifyEventHandle is signalled.
  *   dwMilliseconds  0 checks without waiting, and INFINITE has no limit
- * Returns WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED with ERROR_INVALID_HANDLE (also if the event's port was closed
- * before). Any number of threads may wait for one handle, and closing it meanwhile does not end their wait. */
+ * Returns WAIT_OBJECT_0, WAIT_TIMEOUT, or WAIT_FAILED with ERROR_INVALID_HANDLE (also if the
+ * event's port was closed before). Any number of threads may wait for one handle, and closing it
+ * meanwhile does not end their wait. */
 CLUSAPI_FUNCTION DWORD WINAPI WaitForSingleObject(HANDLE hHandle, DWORD dwMilliseconds);
-/* Closes any handle of this library, as the closing function of its kind does. The event handle of a notification port
- * stays open, and the result is TRUE. Returns FALSE on failure: ERROR_INVALID_HANDLE. */
+/* Closes any handle of this library, as the closing function of its kind does. The event handle of
+ * a notification port stays open, and the result is TRUE. Returns FALSE on failure:
+ * ERROR_INVALID_HANDLE. */
 CLUSAPI_FUNCTION BOOL WINAPI CloseHandle(HANDLE hObject);
 
 /* Sleeps for a time, or forever with INFINITE. */

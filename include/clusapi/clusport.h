@@ -4,28 +4,31 @@
 
 /* ClusPort's additions to the Windows Failover Cluster API. This header includes clusapi.h.
  *
- * The cluster keeps one log of changes. Each change has a revision, a 64-bit number that counts up by one and is the
- * same on every node. A notification port is a set of filters and a position in that log. So a program can save its
- * position, return to it in another process, and join the current state with all later changes without a gap.
+ * The cluster keeps one log of changes. Each change has a revision, a 64-bit number that counts up
+ * by one and is the same on every node. A notification port is a set of filters and a position in
+ * that log. So a program can save its position, return to it in another process, and join the
+ * current state with all later changes without a gap.
  *
  * Every port keeps these promises:
- * - Notifications come in the order of revisions. Those of one change come in the order of the registrations.
- * - There is no silent gap: a matching change is delivered, or lies in a range of revisions that is reported as lost.
- *   A range is lost when a reader falls behind the changes that the service keeps on disk. A version 1 port can show
- *   that only as CLUSTER_CHANGE_CLUSTER_RECONNECT, and a version 2 port as
- *   CLUSTER_CHANGE_CLUSTER_LOST_NOTIFICATIONS_V2, and only to registrations with that flag. The functions here always
- *   show it, with its extent.
+ * - Notifications come in the order of revisions. Those of one change come in the order of the
+ *   registrations.
+ * - There is no silent gap: a matching change is delivered, or lies in a range of revisions that is
+ *   reported as lost. A range is lost when a reader falls behind the changes that the service keeps
+ *   on disk. A version 1 port can show that only as CLUSTER_CHANGE_CLUSTER_RECONNECT, and a version
+ *   2 port as CLUSTER_CHANGE_CLUSTER_LOST_NOTIFICATIONS_V2, and only to registrations with that
+ *   flag. The functions here always show it, with its extent.
  * - A notification reports only changes that are on disk.
- * - A port survives a restart of the service, and continues at its position. If the program is on another machine, or
- *   CLUSPORT_SOCKET names the sockets of several nodes, the port continues on another node, and waits if that one is
- *   behind.
- * - When the cluster's state is replaced, revisions count in a new history. Ports report that as a loss ("port.lost",
- *   with the history's name) and continue there. Handles then refer to the objects with the same id.
+ * - A port survives a restart of the service, and continues at its position. If the program is on
+ *   another machine, or CLUSPORT_SOCKET names the sockets of several nodes, the port continues on
+ *   another node, and waits if that one is behind.
+ * - When the cluster's state is replaced, revisions count in a new history. Ports report that as a
+ *   loss ("port.lost", with the history's name) and continue there. Handles then refer to the
+ *   objects with the same id.
  *
- * The functions return ERROR_SUCCESS or a Win32 error code, and change no output on failure. Besides the errors that
- * its comment names, each may return those that clusapi.h names for all functions. Any thread may call them. Strings
- * of type char are UTF-8. A struct that begins with cbSize grows only at its end: set cbSize to its size before a call
- * that reads it. */
+ * The functions return ERROR_SUCCESS or a Win32 error code, and change no output on failure.
+ * Besides the errors that its comment names, each may return those that clusapi.h names for all
+ * functions. Any thread may call them. Strings of type char are UTF-8. A struct that begins with
+ * cbSize grows only at its end: set cbSize to its size before a call that reads it. */
 
 #include "clusapi.h"
 
@@ -34,11 +37,12 @@ CLUSAPI_BEGIN
 /* Returns the library's version, such as "1.0.0", as a static string. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportVersion(void);
 
-/* Returns why this thread's last call to the service failed, beyond its error code. The reason is one human-readable line
- * of UTF-8, such as "only root and members of the group wheel may change this cluster" or "the type 'Physical Disk' has
- * no property 'Devcie'; it has Device, Directory, FSType and Options". It is "" if nothing more is known, or if the call
- * succeeded. But a start, restart, cleanup or resume can leave a warning here about a replica with old data,
- * and a call that sets properties about one that will not do what it says.
+/* Returns why this thread's last call to the service failed, beyond its error code. The reason is
+ * one human-readable line of UTF-8, such as "only root and members of the group wheel may change
+ * this cluster" or "the type 'Physical Disk' has no property 'Devcie'; it has Device, Directory,
+ * FSType and Options". It is "" if nothing more is known, or if the call succeeded. But a start,
+ * restart, cleanup or resume can leave a warning here about a replica with old data, and a call
+ * that sets properties about one that will not do what it says.
  * It is never NULL, and stays valid until the thread's next call. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportGetReason(void);
 
@@ -60,11 +64,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pK
 
 typedef struct CLUSPORT_FILTER {
     DWORD cbSize;
-    /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL matches all. */
+    /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL
+     * matches all. */
     const char *pszKinds;
-    /* The filter matches only changes of this object, or of all objects if it is NULL. It is a handle of any kind that
-     * clusapi.h opens, and may be closed after the call. A key includes all keys below it. It also gets
-     * changes of private properties, as one registry.value for each, with the same revision. */
+    /* The filter matches only changes of this object, or of all objects if it is NULL. It is a
+     * handle of any kind that clusapi.h opens, and may be closed after the call. A key includes all
+     * keys below it. It also gets changes of private properties, as one registry.value for each,
+     * with the same revision. */
     HANDLE hObject;
     DWORD_PTR dwKey; /* key that each notification returns */
 } CLUSPORT_FILTER;
@@ -77,37 +83,40 @@ typedef struct CLUSPORT_OPTIONS {
      * ClusportGetPosition(), resumes between such events: it may repeat some, but skips none. */
     BOOL fSince;
     ULONGLONG ullSince;
-    /* The port first delivers every existing object, as notifications with fInitial, and then every later change. Each
-     * filter gets the objects of all types for which it has a kind. */
+    /* The port first delivers every existing object, as notifications with fInitial, and then every
+     * later change. Each filter gets the objects of all types for which it has a kind. */
     BOOL fSnapshot;
-    /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or "" stands for the
-     * current one. If the cluster has a different history by now, the port first reports "port.lost". It then delivers
-     * the changes since the last restore, if that has replaced ullSince, and otherwise begins with the next change.
-     * It also reports "port.lost" if the named history was rolled back, and is behind ullSince.
+    /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or
+     * "" stands for the current one. If the cluster has a different history by now, the port first
+     * reports "port.lost". It then delivers the changes since the last restore, if that has
+     * replaced ullSince, and otherwise begins with the next change. It also reports "port.lost" if
+     * the named history was rolled back, and is behind ullSince.
      * The empty journal of a node under repair is no other history. Any port keeps its position
      * there, and its changes come when the node has joined the cluster. A port that has begun there
      * without a position, or with a snapshot, then reports "port.lost". */
     const char *pszHistory;
 } CLUSPORT_OPTIONS;
 
-/* Creates a port for ClusportGetNotification(). Of the notification functions in clusapi.h, only GetNotifyEventHandle
- * and CloseClusterNotifyPort accept it; the others return ERROR_INVALID_HANDLE.
+/* Creates a port for ClusportGetNotification(). Of the notification functions in clusapi.h, only
+ * GetNotifyEventHandle and CloseClusterNotifyPort accept it; the others return
+ * ERROR_INVALID_HANDLE.
  *   hCluster  may be closed after the call
  *   pFilters  dwCount filters; a change that matches several is delivered once for each
  *   dwCount   0 stands for one filter that matches everything, with the key 0
  *   pOptions  NULL begins with the next change
  *   phPort    out: the port, which the caller closes with CloseClusterNotifyPort
- * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that matches no kind, fSince
- * with fSnapshot, a future revision, a wrong cbSize), ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may
- * wait for the service. */
+ * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that
+ * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize),
+ * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters,
                                                  DWORD dwCount, const CLUSPORT_OPTIONS *pOptions,
                                                  HCHANGE *phPort);
 
-/* Returns a descriptor for poll, epoll or select, for a port of any version. It is readable as long as a call on the
- * port would not wait, or the port is closed. The first call creates it, and the port owns it: do not read from it or
- * close it, and remove it from your loop before you close the port. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pfd
- * is NULL), ERROR_NOT_ENOUGH_MEMORY, ERROR_TOO_MANY_OPEN_FILES. */
+/* Returns a descriptor for poll, epoll or select, for a port of any version. It is readable as long
+ * as a call on the port would not wait, or the port is closed. The first call creates it, and the
+ * port owns it: do not read from it or close it, and remove it from your loop before you close the
+ * port. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pfd is NULL), ERROR_NOT_ENOUGH_MEMORY,
+ * ERROR_TOO_MANY_OPEN_FILES. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetFd(HCHANGE hPort, int *pfd);
 
 typedef enum CLUSPORT_VALUE_KIND {
@@ -127,18 +136,18 @@ typedef struct CLUSPORT_VALUE {
     DWORD cbData;
 } CLUSPORT_VALUE;
 
-/* A notification holds everything known about one event. Only the pointers of its values may be NULL; a string that does not
- * apply is "". */
+/* A notification holds everything known about one event. Only the pointers of its values may be
+ * NULL; a string that does not apply is "". */
 typedef struct CLUSPORT_NOTIFICATION {
     DWORD cbSize;
     DWORD dwFlag;       /* version 1's flag, or 0 */
     DWORD dwObjectType; /* version 2's object type and flag */
     LONGLONG llFlag;
     DWORD_PTR dwKey; /* key of the matching registration */
-    /* The kind is a name of ClusportEnumKinds(), or one of the port's own, which have no revision. "port.lost" comes to
-     * every port. "port.quorum-lost" and "port.quorum-regained" come to filters with "quorum.state"; see
-     * ClusportGetQuorum(). "port.reconnect", "port.cluster-lost" and "port.handle-close" come only to ports of
-     * clusapi.h that have registered their flags. */
+    /* The kind is a name of ClusportEnumKinds(), or one of the port's own, which have no revision.
+     * "port.lost" comes to every port. "port.quorum-lost" and "port.quorum-regained" come to
+     * filters with "quorum.state"; see ClusportGetQuorum(). "port.reconnect", "port.cluster-lost"
+     * and "port.handle-close" come only to ports of clusapi.h that have registered their flags. */
     const char *pszKind;
     const char *pszObject;    /* "resource", ...; "" for the port's own events */
     ULONGLONG ullRevision;    /* 0 for the port's own events */
@@ -153,37 +162,43 @@ typedef struct CLUSPORT_NOTIFICATION {
     const WCHAR *pszTypeName; /* a resource's type, or "batch" for a registry batch */
     DWORD dwOldState;         /* the API's numbers, or (DWORD)-1 if no state changed */
     DWORD dwNewState;
-    /* Both values are empty for a secret, which only an administrator can read, from the property itself. Secrets are
-     * the private properties that the resource type or its agent marks, and private properties and registry values
-     * with a name like a password's. */
+    /* Both values are empty for a secret, which only an administrator can read, from the property
+     * itself. Secrets are the private properties that the resource type or its agent marks, and
+     * private properties and registry values with a name like a password's. */
     CLUSPORT_VALUE OldValue;
     CLUSPORT_VALUE NewValue;
-    /* These say who made the change, and why: "request", "failure", "failover", "dependency", "admin" or "engine". For
-     * a user of another machine the program is the Kerberos principal, the uid is (DWORD)-1 and the pid is 0. */
+    /* These say who made the change, and why: "request", "failure", "failover", "dependency",
+     * "admin" or "engine". For a user of another machine the program is the Kerberos principal, the
+     * uid is (DWORD)-1 and the pid is 0. */
     const WCHAR *pszActorNode;
     const WCHAR *pszActorProgram;
     DWORD dwActorUid;
     DWORD dwActorPid;
     const char *pszReason;
-    /* With "port.lost", the changes with these revisions could not be kept for this port. Otherwise they are 0. */
+    /* With "port.lost", the changes with these revisions could not be kept for this port. Otherwise
+     * they are 0. */
     ULONGLONG ullLostFirst;
     ULONGLONG ullLostLast;
     ULONGLONG ullLostCount;
-    /* For a state, including an initial one, this human-readable sentence gives the reason and says what happens next, such
-     * as "exit code 1: port 80 is in use; next start at 12:30:05". It may be "". */
+    /* For a state, including an initial one, this human-readable sentence gives the reason and says
+     * what happens next, such as "exit code 1: port 80 is in use; next start at 12:30:05". It may
+     * be "". */
     const WCHAR *pszDetail;
-    /* This is the name of the new history if "port.lost" comes because the cluster's state was replaced, and otherwise
-     * "". It is then unknown what was lost, so ullLostCount is 0. Read the state again, using a port with fSnapshot.
-     * After a rollback the name is the same as before, and revisions are used again. */
+    /* This is the name of the new history if "port.lost" comes because the cluster's state was
+     * replaced, and otherwise "". It is then unknown what was lost, so ullLostCount is 0. Read the
+     * state again, using a port with fSnapshot. After a rollback the name is the same as before,
+     * and revisions are used again. */
     const char *pszHistory;
 } CLUSPORT_NOTIFICATION;
 
-/* Waits for the next notification of a port of any version. On a port of clusapi.h it returns the events of
- * GetClusterNotify or GetClusterNotifyV2, and always the losses.
- *   dwMilliseconds  the longest wait, as in GetClusterNotify; 0 does not wait, and INFINITE has no limit
+/* Waits for the next notification of a port of any version. On a port of clusapi.h it returns the
+ * events of GetClusterNotify or GetClusterNotifyV2, and always the losses.
+ *   dwMilliseconds  the longest wait, as in GetClusterNotify; 0 does not wait, and INFINITE has no
+ *                   limit
  *   ppNotification  out: the notification, which the caller frees with ClusportFreeNotification()
- * WAIT_TIMEOUT, ERROR_INVALID_HANDLE (it is not a port, or was closed during the wait), ERROR_INVALID_PARAMETER
- * (ppNotification is NULL), ERROR_NOT_ENOUGH_MEMORY (the next call returns the notification). */
+ * WAIT_TIMEOUT, ERROR_INVALID_HANDLE (it is not a port, or was closed during the wait),
+ * ERROR_INVALID_PARAMETER (ppNotification is NULL), ERROR_NOT_ENOUGH_MEMORY (the next call returns
+ * the notification). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetNotification(HCHANGE hPort, DWORD dwMilliseconds,
                                                       CLUSPORT_NOTIFICATION **ppNotification);
 /* Frees a notification. Accepts NULL. */
@@ -195,10 +210,11 @@ typedef struct CLUSPORT_POSITION {
     char szHistory[32];    /* the history in which the revision counts */
 } CLUSPORT_POSITION;
 
-/* Returns the position of a port of any version, so that another port can continue there, using fSince, ullSince and
- * pszHistory of CLUSPORT_OPTIONS. Call it when the delivered notifications are handled. ERROR_IO_PENDING: the port is
- * still delivering a snapshot, or the report of a new history; the position is known after a later call for a
- * notification. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
+/* Returns the position of a port of any version, so that another port can continue there, using
+ * fSince, ullSince and pszHistory of CLUSPORT_OPTIONS. Call it when the delivered notifications are
+ * handled. ERROR_IO_PENDING: the port is still delivering a snapshot, or the report of a new
+ * history; the position is known after a later call for a notification. ERROR_INVALID_HANDLE,
+ * ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITION *pPosition);
 
 /* ---- resources ---- */
@@ -209,54 +225,62 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 #define CLUSPORT_RESOURCE_GET_TIMEOUTS 0x010ff001
 
 /* Windows does not have these bits of a resource's read-only common property StatusInformation. */
-/* The resource is online, and a private property has changed since it started. This bit is never set on a
- * Pacemaker cluster, which applies such a change automatically. It exists since 1.0. */
+/* The resource is online, and a private property has changed since it started. This bit is never
+ * set on a Pacemaker cluster, which applies such a change automatically. It exists since 1.0. */
 #define CLUSPORT_STATUS_NEEDS_RESTART (1ull << 58)
 /* The resource is a promoted instance of a promotable clone. */
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
 /* The state is the last known one: it is being checked after a start of the service, or Pacemaker
  * has yet to probe the resource. */
 #define CLUSPORT_STATUS_BEING_CHECKED (1ull << 60)
-/* The resource is online, but its agent reports a problem, or something that it relies on is gone. */
+/* The resource is online, but its agent reports a problem, or something that it relies on is
+ * gone. */
 #define CLUSPORT_STATUS_DEGRADED (1ull << 61)
-/* The resource has failed, has not reached its RestartThreshold, and the cluster will restart it automatically. */
+/* The resource has failed, has not reached its RestartThreshold, and the cluster will restart it
+ * automatically. */
 #define CLUSPORT_STATUS_RESTARTS (1ull << 62)
 
-/* Windows does not have the read-only property LastCheck either. It is an unsigned 64-bit number: when the agent last
- * reported the resource's state, in milliseconds since 1970. It is missing while that is unknown, as always with
- * Pacemaker. */
+/* Windows does not have the read-only property LastCheck either. It is an unsigned 64-bit number:
+ * when the agent last reported the resource's state, in milliseconds since 1970. It is missing
+ * while that is unknown, as always with Pacemaker. */
 
 /* ---- resource types ---- */
 
-/* Describes a resource type as JSON, with "name", "agent" and "properties". That is an array of the private
- * properties, with "name", "format" ("sz", "dword", ...) and, where they are known, "required", "default", "secret"
- * and "description". If "properties" is missing, it is unknown which ones the agent takes. "mistakes" lists what is
- * wrong in the type's file, as human-readable strings.
+/* Describes a resource type as JSON, with "name", "agent" and "properties". That is an array of the
+ * private properties, with "name", "format" ("sz", "dword", ...) and, where they are known,
+ * "required", "default", "secret" and "description". If "properties" is missing, it is unknown
+ * which ones the agent takes. "mistakes" lists what is wrong in the type's file, as human-readable
+ * strings.
  *   lpszTypeName    a type's name, or an installed agent such as "ocf:heartbeat:Filesystem"
  *   lpszDefinition  UTF-8 with a NUL; may be NULL
- *   lpcbDefinition  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
- * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER
- * (lpszTypeName is NULL, or a buffer has no size), ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, ERROR_NOT_ENOUGH_MEMORY, or
- * the service's error. It may wait for the service. */
+ *   lpcbDefinition  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if
+ *                   there is no buffer
+ * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE,
+ * ERROR_INVALID_PARAMETER (lpszTypeName is NULL, or a buffer has no size),
+ * ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may
+ * wait for the service. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeType(HCLUSTER hCluster, LPCWSTR lpszTypeName,
                                                    LPSTR lpszDefinition, LPDWORD lpcbDefinition);
 
-/* Creates an offline resource with its properties in one transaction, so that a program that receives RESOURCE_ADDED finds them.
- * OpenClusterResource opens it.
- *   lpCommon, lpPrivate  property lists as for CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES and _SET_PRIVATE_PROPERTIES, or NULL
+/* Creates an offline resource with its properties in one transaction, so that a program that
+ * receives RESOURCE_ADDED finds them. OpenClusterResource opens it.
+ *   lpCommon, lpPrivate  property lists as for CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES and
+ *                        _SET_PRIVATE_PROPERTIES, or NULL
  *   cbCommon, cbPrivate  their sizes in bytes, or 0
- * If the service or the cluster's leader has release 1.1.0 or older, the function creates the resource first, and deletes it again if
- * a list is refused. ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE,
- * ERROR_OBJECT_ALREADY_EXISTS, ERROR_GROUP_NOT_FOUND, ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, or an error of the two control codes. */
+ * If the service or the cluster's leader has release 1.1.0 or older, the function creates the
+ * resource first, and deletes it again if a list is refused. ERROR_INVALID_HANDLE,
+ * ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE,
+ * ERROR_OBJECT_ALREADY_EXISTS, ERROR_GROUP_NOT_FOUND, ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, or an
+ * error of the two control codes. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
                                                      LPCWSTR lpszResourceType, const void *lpCommon,
                                                      DWORD cbCommon, const void *lpPrivate,
                                                      DWORD cbPrivate);
 
 /* Says whether a resource of this type would be complete with these private properties, by the test
- * that the service applies before a start. It creates nothing. A value that the agent calls required
- * counts as missing only if the agent also rejects the properties, so the service may run the agent,
- * for up to 16 seconds. The caller needs full access.
+ * that the service applies before a start. It creates nothing. A value that the agent calls
+ * required counts as missing only if the agent also rejects the properties, so the service may run
+ * the agent, for up to 16 seconds. The caller needs full access.
  *   lpPrivate, cbPrivate  as for ClusportCreateResource
  * ERROR_INVALID_STATE (it would be incomplete, and ClusportGetReason() says what it needs),
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_DATA, ERROR_ACCESS_DENIED,
@@ -265,50 +289,57 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpsz
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,
                                                     const void *lpPrivate, DWORD cbPrivate);
 
-/* Deletes a resource even if it may still run because its stop has failed, which DeleteClusterResource refuses with
- * ERROR_INVALID_STATE. The caller must clean up what remains of it. The handle stays open. The errors are those of
- * DeleteClusterResource. */
+/* Deletes a resource even if it may still run because its stop has failed, which
+ * DeleteClusterResource refuses with ERROR_INVALID_STATE. The caller must clean up what remains of
+ * it. The handle stays open. The errors are those of DeleteClusterResource. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 
 /* ---- forecasts and previews ----
  *
- * The functions for forecasts, previews, incidents and remedies exist since 1.0. An older service returns
- * RPC_S_PROCNUM_OUT_OF_RANGE. Their answers are JSON in UTF-8, which the caller frees with LocalFree(). Later releases may add
- * fields and kinds. Times are RFC 3339 strings in UTC. */
+ * The functions for forecasts, previews, incidents and remedies exist since 1.0. An older service
+ * returns RPC_S_PROCNUM_OUT_OF_RANGE. Their answers are JSON in UTF-8, which the caller frees with
+ * LocalFree(). Later releases may add fields and kinds. Times are RFC 3339 strings in UTC. */
 
-/* Returns, for each running group, where it would run after the loss of its node. Pacemaker's scheduler decides that. It predicts
- * placement, and not that a start succeeds.
+/* Returns, for each running group, where it would run after the loss of its node. Pacemaker's
+ * scheduler decides that. It predicts placement, and not that a start succeeds.
  *   {"state": "current", "detail": "", "single_machine": false, "warnings": [], "groups": [
- *     {"name": "web", "id": "GUID", "node": "node1", "promoted": false, "would_run_on": null, "at_risk": true,
- *      "single_node": false, "summary": "app can run nowhere else", "would_stop": [], "reasons": [
- *        {"kind": "failures", "node": "node2", "text": "app failed twice", "time": "2026-12-03T08:00:00.000Z",
- *         "remedy": "clusport resource cleanup app"}]}]}
- * "state" is "current", "outdated" (the cluster has changed since) or "unknown" (there are no groups then); "detail" says why.
- * "node" is the node whose loss is assumed. With "promoted" it has the group's promoted instance, and "would_run_on" is the
- * node of the next one. "would_stop" names the groups on other nodes that would stop. A group is "at_risk" if it would run
- * nowhere, unless its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at risk. "node",
- * "time" and "remedy" of a reason may be null. On a "single_machine" no group has another node, and the event group.at-risk
- * does not occur. With Pacemaker and a leader newer than 1.0, a group also has an "outcome": "moves", "continues" (other
- * instances remain), "stays-down", "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down"
- * (it should run and does not, or has no promoted instance; "node" is ""). After 1.1 there is also "old-data": a standby that is
- * behind would be promoted. Then "would_run_on" is null, and the group is at risk even with SingleNode. A reason of the kind
- * "replication-unchecked" is only a note. "stopped_by_design" has the ids of groups
- * whose stopped resources are all kept stopped by a ticket, a time rule, a disabled dependency or maintenance. "health" has the
- * "name", "id" and "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
- * clusport-status(1) describes. A service of release 1.0 does not report it. A group with SingleNode
- * whose node is drained is stopped by design, and its entry names that node in "waits_for_node".
+ *     {"name": "web", "id": "GUID", "node": "node1", "promoted": false, "would_run_on": null,
+ *      "at_risk": true, "single_node": false, "summary": "app can run nowhere else",
+ *      "would_stop": [], "reasons": [
+ *        {"kind": "failures", "node": "node2", "text": "app failed twice",
+ *         "time": "2026-12-03T08:00:00.000Z", "remedy": "clusport resource cleanup app"}]}]}
+ * "state" is "current", "outdated" (the cluster has changed since) or "unknown" (there are no
+ * groups then); "detail" says why. "node" is the node whose loss is assumed. With "promoted" it has
+ * the group's promoted instance, and "would_run_on" is the node of the next one. "would_stop" names
+ * the groups on other nodes that would stop. A group is "at_risk" if it would run nowhere, unless
+ * its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at
+ * risk. "node", "time" and "remedy" of a reason may be null. On a "single_machine" no group has
+ * another node, and the event group.at-risk does not occur. With Pacemaker and a leader newer than
+ * 1.0, a group also has an "outcome": "moves", "continues" (other instances remain), "stays-down",
+ * "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down" (it
+ * should run and does not, or has no promoted instance; "node" is ""). After 1.1 there is also
+ * "old-data": a standby that is behind would be promoted. Then "would_run_on" is null, and the
+ * group is at risk even with SingleNode. A reason of the kind "replication-unchecked" is only a
+ * note. "stopped_by_design" has the ids of groups whose stopped resources are all kept stopped by a
+ * ticket, a time rule, a disabled dependency or maintenance. "health" has the "name", "id" and
+ * "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
+ * clusport-status(1) describes. A service of release 1.0 does not report it. A group with
+ * SingleNode whose node is drained is stopped by design, and its entry names that node in
+ * "waits_for_node".
  * "actual_state" is there if the group is Pending only for a request, or only partly Failed.
  * "migrating" is there, and true, if the group serves while a resource migrates live.
- *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0 returns the stored answer.
- *                   Otherwise the nodes get 3 more seconds to check files, SBD devices and clocks, which may add warnings of the
- *                   kinds "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock"
+ *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0
+ *                   returns the stored answer. Otherwise the nodes get 3 more seconds to check
+ *                   files, SBD devices and clocks, which may add warnings of the kinds
+ *                   "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock".
  *                   After 1.2 they check disks too: "disk-owners", "mounted-twice" and
  *                   "disks-unchecked". The answer then also has "notes", in the form of reasons.
  *                   With 0 their last findings are in "conditions", if there are any. Every 20
  *                   seconds one such call asks the nodes again, and waits up to 0.3 seconds.
  *                   After 1.4 a node that failures have barred is a note of the kind "barred",
  *                   and with 0 one of the "conditions"
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or
+ * the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);
 
@@ -322,22 +353,27 @@ typedef enum CLUSPORT_REQUEST {
     ClusportRequestDrain = 6, /* of a node */
 } CLUSPORT_REQUEST;
 
-/* Returns what a request would do now, and changes nothing. It needs the same access as the request.
- *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1", "to": "node2", "unasked": false}]}
- * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be null. An action is "unasked" if
- * it leaves something stopped, or without a promoted instance, that the request did not ask to stop. So is the promotion of a
- * standby that is behind, or its start without the last primary; "old_data" then says why.
+/* Returns what a request would do now, and changes nothing. It needs the same access as the
+ * request.
+ *   {"actions": [{"action": "move", "resource": "app", "group": "web", "from": "node1",
+ *                 "to": "node2", "unasked": false}]}
+ * "action" is "start", "stop", "move", "restart", "promote" or "demote". "from" and "to" may be
+ * null. An action is "unasked" if it leaves something stopped, or without a promoted instance, that
+ * the request did not ask to stop. So is the promotion of a standby that is behind, or its start
+ * without the last primary; "old_data" then says why.
  * An unasked stop with the name of a "disk" means that the resource would lose its files on that
  * disk of another group.
  * A promotion has the text "unchecked" if that is unknown.
- * With Pacemaker, a service newer than 1.1 may add "cleanups": [{"resource": "app", "node": "node2"}], the failures that the
- * request would clear, and a "warning" about those that it would keep because a replica may have old data.
+ * With Pacemaker, a service newer than 1.1 may add "cleanups": [{"resource": "app", "node":
+ * "node2"}], the failures that the request would clear, and a "warning" about those that it would
+ * keep because a replica may have old data.
  *   hObject    the group, resource or node
  *   dwRequest  CLUSPORT_REQUEST
  *   hNode      the destination of the groups, or NULL
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the request does not apply to the object, or ppszPreview is NULL),
- * ERROR_NOT_ENOUGH_MEMORY, ERROR_CAN_NOT_COMPLETE (the outcome cannot be computed), or the error with which the request
- * would be refused. ClusportGetReason() says more. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the request does not apply to the object, or
+ * ppszPreview is NULL), ERROR_NOT_ENOUGH_MEMORY, ERROR_CAN_NOT_COMPLETE (the outcome cannot be
+ * computed), or the error with which the request would be refused. ClusportGetReason() says
+ * more. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewRequest(HANDLE hObject, DWORD dwRequest, HNODE hNode,
                                                      LPSTR *ppszPreview);
 
@@ -388,49 +424,61 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPO
 typedef struct CLUSPORT_INCIDENT_FILTER {
     DWORD cbSize;
     DWORD dwFlags; /* CLUSPORT_INCIDENTS_* */
-    /* An incident matches if this is the name or id of its group, or the name of a resource in its steps or of a node that it
-     * left or reached. Case is ignored, and the object need no longer exist. NULL matches all. */
+    /* An incident matches if this is the name or id of its group, or the name of a resource in its
+     * steps or of a node that it left or reached. Case is ignored, and the object need no longer
+     * exist. NULL matches all. */
     const WCHAR *pszName;
     ULONGLONG ullId; /* only this incident, or 0 */
-    /* An incident matches if a part of it lies between these times, in nanoseconds since 1970. 0 is no limit. */
+    /* An incident matches if a part of it lies between these times, in nanoseconds since 1970. 0 is
+     * no limit. */
     LONGLONG llSince;
     LONGLONG llUntil;
     DWORD dwNewest; /* at most this many, the newest ones, or 0 */
 } CLUSPORT_INCIDENT_FILTER;
 
 /* Returns incidents, oldest first. clusport-history(1) describes them.
- *   {"incidents": [{"id": 17, "group": "web", "group_id": "GUID", "began": "2026-12-12T03:10:38.120Z",
- *     "ended": "2026-12-12T03:11:19.310Z", "duration_ms": 41190, "downtime_ms": 41190, "planned": false, "cause": "node-lost",
- *     "summary": "node2 was lost", "outcome": "moved", "from": "node2", "to": "node1", "by": null, "reason": null, "count": 1,
- *     "cause_id": 17, "caused_by": null, "has_gap": false, "advice": null, "steps_left_out": 0, "steps": [
- *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped", "resource": "app", "node": "node2"}]}],
- *    "gaps": [{"began": "2026-12-01T08:00:00.000Z", "ended": "2026-12-01T08:05:00.000Z", "text": "no majority ..."}]}
- * "downtime_ms" is what is known, and "max_downtime_ms" the most that it can be. The outcome "superseded" is no recovery: a worse
- * incident began, whose "supersedes" has this one's id. Incidents that release 1.0 recorded lack both fields.
- * "gaps" are the last times without a record; "began" is null for the time before the first release that recorded incidents,
- * and for the time whose records were discarded.
- * While this node has no quorum, the last gap has an "ended" of null: nothing is known since its beginning.
- * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place of "group" and "group_id",
- * and the ids of outages are a series of their own. Its "affected" has the ids of the incidents that it caused.
- * A service of release 1.0 gives neither that field nor the gap that has not ended.
+ *   {"incidents": [{"id": 17, "group": "web", "group_id": "GUID",
+ *     "began": "2026-12-12T03:10:38.120Z", "ended": "2026-12-12T03:11:19.310Z",
+ *     "duration_ms": 41190, "downtime_ms": 41190, "planned": false, "cause": "node-lost",
+ *     "summary": "node2 was lost", "outcome": "moved", "from": "node2", "to": "node1", "by": null,
+ *     "reason": null, "count": 1, "cause_id": 17, "caused_by": null, "has_gap": false,
+ *     "advice": null, "steps_left_out": 0, "steps": [
+ *       {"kind": "stop", "offset_ms": 0, "duration_ms": 120, "text": "app stopped",
+ *        "resource": "app", "node": "node2"}]}],
+ *    "gaps": [{"began": "2026-12-01T08:00:00.000Z", "ended": "2026-12-01T08:05:00.000Z",
+ *              "text": "no majority ..."}]}
+ * "downtime_ms" is what is known, and "max_downtime_ms" the most that it can be. The outcome
+ * "superseded" is no recovery: a worse incident began, whose "supersedes" has this one's id.
+ * Incidents that release 1.0 recorded lack both fields. "gaps" are the last times without a record;
+ * "began" is null for the time before the first release that recorded incidents, and for the time
+ * whose records were discarded.
+ * While this node has no quorum, the last gap has an "ended" of null: nothing is known since its
+ * beginning.
+ * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place
+ * of "group" and "group_id", and the ids of outages are a series of their own. Its "affected" has
+ * the ids of the incidents that it caused. A service of release 1.0 gives neither that field nor
+ * the gap that has not ended.
  *   pFilter  NULL returns all incidents, with their steps
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszIncidents is NULL, cbSize is wrong, or a flag is unknown),
- * ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszIncidents is NULL, cbSize is wrong, or a flag
+ * is unknown), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetIncidents(HCLUSTER hCluster,
                                                    const CLUSPORT_INCIDENT_FILTER *pFilter,
                                                    LPSTR *ppszIncidents);
 
-/* Sets the reason for the program's subsequent requests. The incidents that they cause keep the string. It applies to all threads
- * and handles of the program for this cluster, until the next call, or until the last of these handles is closed.
+/* Sets the reason for the program's subsequent requests. The incidents that they cause keep the
+ * string. It applies to all threads and handles of the program for this cluster, until the next
+ * call, or until the last of these handles is closed.
  *   lpszReason  at most 1,000 characters; NULL or "" gives no reason
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the string is too long), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (the string is too long), ERROR_NOT_ENOUGH_MEMORY,
+ * or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWSTR lpszReason);
 
 /* ---- remedies ---- */
 
-/* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource that should be online
- * starts. The read-only property FailCounts has them, as strings "NODE=COUNT"; COUNT is a number or INFINITY.
- * On Pacemaker its group can then move back to a node that it prefers.
+/* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource
+ * that should be online starts. The read-only property FailCounts has them, as strings
+ * "NODE=COUNT"; COUNT is a number or INFINITY. On Pacemaker its group can then move back to a node
+ * that it prefers.
  * ERROR_SHARING_VIOLATION: a disk that waits for the resource would be mounted on two nodes.
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCleanUpResource(HRESOURCE hResource);
@@ -445,52 +493,56 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetMaintenanceMode(HCLUSTER hCluster, BOOL
 /* Returns the revision of the last change that the program's node has. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRevision(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
-/* Finds the revision after which a port must begin (ullSince of CLUSPORT_OPTIONS) to get all changes since a time. All
- * stored changes up to it are older. Later ones can be older too, if a clock was set back or changes are damaged.
+/* Finds the revision after which a port must begin (ullSince of CLUSPORT_OPTIONS) to get all
+ * changes since a time. All stored changes up to it are older. Later ones can be older too, if a
+ * clock was set back or changes are damaged.
  *   llTime        nanoseconds since 1970
  *   pullRevision  out: the revision; 0 if no stored change is known to be older
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. The function exists since 1.0;
- * an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. The
+ * function exists since 1.0; an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG llTime,
                                                    ULONGLONG *pullRevision);
 
-/* Waits until the program's node has all changes that the cluster had committed at the time of the call. Later reads
- * are at least that new, whichever node made the changes. A program that stays on one node does not need it after its
- * own changes.
+/* Waits until the program's node has all changes that the cluster had committed at the time of the
+ * call. Later reads are at least that new, whichever node made the changes. A program that stays on
+ * one node does not need it after its own changes.
  *   pullRevision  out: revision of the node's last change at that time; may be NULL
  * ERROR_INVALID_HANDLE, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSync(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
-/* Reports whether the program's node has quorum: it belongs to a majority of the cluster, and may act. Without quorum
- * the node executes no requests, and other nodes may have taken over. A cluster of one node always has quorum.
- * While Corosync waits for a silent node, the quorum stays and requests wait: see ClusportGetJournalStatus().
+/* Reports whether the program's node has quorum: it belongs to a majority of the cluster, and may
+ * act. Without quorum the node executes no requests, and other nodes may have taken over. A cluster
+ * of one node always has quorum. While Corosync waits for a silent node, the quorum stays and
+ * requests wait: see ClusportGetJournalStatus().
  *
- * When the quorum changes, every port gets an event: "port.quorum-lost" or "port.quorum-regained" here,
- * CLUSTER_CHANGE_QUORUM_STATE with the cluster's name in version 1, and the same flag of QUORUM, with no id and an
- * empty buffer, in version 2. The last two do not say whether it was lost or regained; this function does. A port that
- * is created without quorum gets the event immediately. The event comes before all unread changes, and has the state at
- * the time of its delivery. So a quorum that was lost and regained before the program read the port may give no event,
- * or only the last one. */
+ * When the quorum changes, every port gets an event: "port.quorum-lost" or "port.quorum-regained"
+ * here, CLUSTER_CHANGE_QUORUM_STATE with the cluster's name in version 1, and the same flag of
+ * QUORUM, with no id and an empty buffer, in version 2. The last two do not say whether it was lost
+ * or regained; this function does. A port that is created without quorum gets the event
+ * immediately. The event comes before all unread changes, and has the state at the time of its
+ * delivery. So a quorum that was lost and regained before the program read the port may give no
+ * event, or only the last one. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetQuorum(HCLUSTER hCluster, BOOL *pfQuorate);
 
-/* Claims a named reader, which only one program in the whole cluster can have at a time. The cluster keeps the
- * reader's position. When the program exits or its node goes down, the next program that claims it continues there. So each event
- * is handled at least once: the events since the last save are delivered again.
+/* Claims a named reader, which only one program in the whole cluster can have at a time. The
+ * cluster keeps the reader's position. When the program exits or its node goes down, the next
+ * program that claims it continues there. So each event is handled at least once: the events since
+ * the last save are delivered again.
  *   lpszName      any name; the first claim creates the reader
  *   ullSince      a new reader begins after this revision
  *   pullRevision  out: the last handled revision, for ullSince of CLUSPORT_OPTIONS
  * ERROR_SHARING_VIOLATION (another program has the reader; try again later), ERROR_INVALID_HANDLE,
- * ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE (a long name), ERROR_ACCESS_DENIED (the user
- * may not change the cluster), or the service's error. */
+ * ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE (a long name),
+ * ERROR_ACCESS_DENIED (the user may not change the cluster), or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportClaimReader(HCLUSTER hCluster, LPCWSTR lpszName,
                                                   ULONGLONG ullSince, ULONGLONG *pullRevision);
-/* Records that all changes up to this revision are handled. ERROR_SHARING_VIOLATION: the program no longer has the
- * reader, because its connection was lost; claim it again, and begin at the revision that the claim returns. The other
- * errors are those of ClusportClaimReader(). */
+/* Records that all changes up to this revision are handled. ERROR_SHARING_VIOLATION: the program no
+ * longer has the reader, because its connection was lost; claim it again, and begin at the revision
+ * that the claim returns. The other errors are those of ClusportClaimReader(). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSaveReader(HCLUSTER hCluster, LPCWSTR lpszName,
                                                  ULONGLONG ullRevision);
-/* Releases a reader, so that other programs may claim it. Exiting the program does the same. fForget deletes the
- * reader with its position. The errors are those of ClusportClaimReader(). */
+/* Releases a reader, so that other programs may claim it. Exiting the program does the same.
+ * fForget deletes the reader with its position. The errors are those of ClusportClaimReader(). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportEndReader(HCLUSTER hCluster, LPCWSTR lpszName, BOOL fForget);
 
 typedef struct CLUSPORT_PORT {
@@ -510,9 +562,10 @@ typedef struct CLUSPORT_PORT {
     ULONGLONG ullLost;      /* number of lost changes */
 } CLUSPORT_PORT;
 
-/* Lists the ports of all programs on the answering node, but not those of other machines. *ppPorts has *pdwCount
- * entries, and the caller frees it with ClusportFreePorts(). Each process keeps its own counters, so they are only as
- * trustworthy as that process. A port that has had no registration yet is not listed. */
+/* Lists the ports of all programs on the answering node, but not those of other machines. *ppPorts
+ * has *pdwCount entries, and the caller frees it with ClusportFreePorts(). Each process keeps its
+ * own counters, so they are only as trustworthy as that process. A port that has had no
+ * registration yet is not listed. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportListPorts(HCLUSTER hCluster, CLUSPORT_PORT **ppPorts,
                                                 DWORD *pdwCount);
 /* Frees a list of ports. Accepts NULL. */
@@ -529,16 +582,18 @@ typedef struct CLUSPORT_SERVICE_INFO {
     char szHistory[32]; /* the history in which revisions count; since 0.2.0 */
 } CLUSPORT_SERVICE_INFO;
 
-/* Describes the service behind the handle. Strings are truncated to fit. A service whose state was replaced has a different
- * szHistory, in which earlier revisions mean nothing. */
+/* Describes the service behind the handle. Strings are truncated to fit. A service whose state was
+ * replaced has a different szHistory, in which earlier revisions mean nothing. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetServiceInfo(HCLUSTER hCluster,
                                                      CLUSPORT_SERVICE_INFO *pInfo);
 
-/* Returns the address and port of the node that the handle is connected to by TCP, as "10.0.0.2:12588" or
- * "[2001:db8::2]:12588". Without a connection the string is that of the last connection. It is "" if the handle uses a
- * socket of this machine. The function never waits, and exists since release f1a4014b.
+/* Returns the address and port of the node that the handle is connected to by TCP, as
+ * "10.0.0.2:12588" or "[2001:db8::2]:12588". Without a connection the string is that of the last
+ * connection. It is "" if the handle uses a socket of this machine. The function never waits, and
+ * exists since release f1a4014b.
  *   lpszAddress  UTF-8 with a NUL; may be NULL
- *   lpcbAddress  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
+ *   lpcbAddress  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there
+ *                is no buffer
  * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE,
  * ERROR_INVALID_PARAMETER (a buffer without a size). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetAddress(HCLUSTER hCluster, LPSTR lpszAddress,
@@ -551,56 +606,66 @@ typedef struct CLUSPORT_RELEASE {
     char szOldest[32]; /* oldest release of the other side that it works with */
 } CLUSPORT_RELEASE;
 
-/* Returns the release of the service behind the handle, or of the library itself if hCluster is NULL. A commit ends
- * with "-changed" if files differed from it. The function exists since release f1a4014b; an older service returns
- * RPC_S_PROCNUM_OUT_OF_RANGE. */
+/* Returns the release of the service behind the handle, or of the library itself if hCluster is
+ * NULL. A commit ends with "-changed" if files differed from it. The function exists since release
+ * f1a4014b; an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRelease(HCLUSTER hCluster, CLUSPORT_RELEASE *pRelease);
 
-/* Returns what the service watches for a running resource, in order to detect its failure immediately: "process 4711", "unit
- * nginx.service", "address 10.0.0.5" or "mount /srv". On Pacemaker a note in parentheses follows, which says whether the
- * resource is then recovered immediately, or why not. The string is "" if the resource is only checked at its intervals, or does
- * not run. The function asks the service of the resource's node.
+/* Returns what the service watches for a running resource, in order to detect its failure
+ * immediately: "process 4711", "unit nginx.service", "address 10.0.0.5" or "mount /srv". On
+ * Pacemaker a note in parentheses follows, which says whether the resource is then recovered
+ * immediately, or why not. The string is "" if the resource is only checked at its intervals, or
+ * does not run. The function asks the service of the resource's node.
  *   lpszWatched  UTF-8 with a NUL; may be NULL
- *   lpcbWatched  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
- * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a
- * buffer without a size), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+ *   lpcbWatched  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there
+ *                is no buffer
+ * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE,
+ * ERROR_INVALID_PARAMETER (a buffer without a size), ERROR_NOT_ENOUGH_MEMORY, or the service's
+ * error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR lpszWatched,
                                                     LPDWORD lpcbWatched);
 
 /* Compares the journals of the cluster's nodes, as JSON:
  *   {"leader":"node1","away":"","nodes":[{"name":"node1","state":"voter","behind":0}]}
- * All changes go through the "leader". "away" is a human-readable sentence on why this node cannot continue and what to
- * do, or "" if it can. A node's "state" is "voter", "catching up", "absent" or "other history". "behind" is the number
- * of entries that it lacks, and is missing for an absent node. A cluster of one node has no "nodes".
- * "lacks_only_leader" is true if ClusPort has no leader although Corosync has not reported a loss of quorum. "warning"
- * says why the objects may not be those of Pacemaker. "follows_crash" is true if this node has no majority, and its
- * previous boot ended without a shutdown. All three are missing otherwise.
+ * All changes go through the "leader". "away" is a human-readable sentence on why this node cannot
+ * continue and what to do, or "" if it can. A node's "state" is "voter", "catching up", "absent" or
+ * "other history". "behind" is the number of entries that it lacks, and is missing for an absent
+ * node. A cluster of one node has no "nodes". "lacks_only_leader" is true if ClusPort has no leader
+ * although Corosync has not reported a loss of quorum. "warning" says why the objects may not be
+ * those of Pacemaker. "follows_crash" is true if this node has no majority, and its previous boot
+ * ended without a shutdown. All three are missing otherwise.
  * After 1.2, "conditions" has what is wrong with this node's service, in the form of a forecast's
  * warnings, and "supervised" is false while the journal cannot be written. Both may be missing.
  * After 1.3, "away_cause" and "away_remedy" are the two parts of an "away" that is not empty.
  * "warnings", if present, has a "subject" and a "text" for "warning" and each one of the cluster.
- * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the last known ones. It has the times
- * "since" and "until" (at most), "node" (null if unknown), "overdue" and a "text". "timing", if known, has Corosync's
- * "token_ms", and "membership_ms": the longest time from a silence to a new membership.
+ * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the
+ * last known ones. It has the times "since" and "until" (at most), "node" (null if unknown),
+ * "overdue" and a "text". "timing", if known, has Corosync's "token_ms", and "membership_ms": the
+ * longest time from a silence to a new membership.
  *   lpszStatus  UTF-8 with a NUL; may be NULL
- *   lpcbStatus  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there is no buffer
- * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a
- * buffer without a size), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
+ *   lpcbStatus  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there
+ *               is no buffer
+ * ERROR_MORE_DATA (the buffer is too small, and holds nothing), ERROR_INVALID_HANDLE,
+ * ERROR_INVALID_PARAMETER (a buffer without a size), ERROR_NOT_ENOUGH_MEMORY, or the service's
+ * error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetJournalStatus(HCLUSTER hCluster, LPSTR lpszStatus,
                                                        LPDWORD lpcbStatus);
 
 #define CLUSPORT_RECOVER_DO 1u /* without this flag the call only says what would be lost */
-#define CLUSPORT_RECOVER_JOIN                                                                      \
-    2u /* this node sets its own journal aside and takes the cluster's history */
+/* this node sets its own journal aside and takes the cluster's history */
+#define CLUSPORT_RECOVER_JOIN 2u
 /* After 1.3: this node's journal replaces the one that it conflicts with. This excludes JOIN. */
 #define CLUSPORT_RECOVER_KEEP 8u
 
-/* Lets this node continue without the nodes that it waits for, when an administrator knows that they are permanently
- * lost. The cluster begins a new history. Changes that only those nodes have are lost.
+/* Lets this node continue without the nodes that it waits for, when an administrator knows that
+ * they are permanently lost. The cluster begins a new history. Changes that only those nodes have
+ * are lost.
  *   dwFlags   CLUSPORT_RECOVER_*
- *   ppszLoss  out: human-readable sentences, in UTF-8, on what is or would be lost; the caller frees them with LocalFree()
- * ERROR_CALL_NOT_IMPLEMENTED (a cluster of one node), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszLoss is NULL,
- * or a flag is unknown), ERROR_NOT_ENOUGH_MEMORY, or the service's error. ClusportGetReason() says more. */
+ *   ppszLoss  out: human-readable sentences, in UTF-8, on what is or would be lost; the caller
+ *             frees them with LocalFree()
+ * ERROR_CALL_NOT_IMPLEMENTED (a cluster of one node), ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER
+ * (ppszLoss is NULL, or a flag is unknown), ERROR_NOT_ENOUGH_MEMORY, or the service's error.
+ * ClusportGetReason() says more. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportRecover(HCLUSTER hCluster, DWORD dwFlags, LPSTR *ppszLoss);
 
 CLUSAPI_END

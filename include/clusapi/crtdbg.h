@@ -5,8 +5,8 @@
 #elif !defined(CLUSPORT_CRTDBG_H)
 #define CLUSPORT_CRTDBG_H
 
-/* This header has the assertions of the Windows C runtime. They are evaluated only if _DEBUG is defined. One that
- * fails prints its location and aborts the program. */
+/* This header has the assertions of the Windows C runtime. They are evaluated only if _DEBUG is
+ * defined. One that fails prints its location and aborts the program. */
 
 #ifdef _DEBUG
 #include <stdio.h>

@@ -5,7 +5,8 @@
 #elif !defined(CLUSPORT_PROCESS_H)
 #define CLUSPORT_PROCESS_H
 
-/* The Windows C runtime starts a thread with this function. The arguments are those of CreateThread. */
+/* The Windows C runtime starts a thread with this function. The arguments are those of
+ * CreateThread. */
 
 #include "windows.h"
 

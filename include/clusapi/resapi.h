@@ -2,14 +2,15 @@
 #ifndef CLUSPORT_RESAPI_H
 #define CLUSPORT_RESAPI_H
 
-/* This is the part of Microsoft's resapi.h that clients of a cluster use: reading property lists, walking resources
- * and their dependencies, values in the cluster's registry, property tables, and worker threads. The functions are in
- * libresutils, which `pkg-config --libs resutils` names. It uses only clusapi.h, whose rules on errors, threads and
- * blocking hold here too. A function that returns a DWORD may also return ERROR_NOT_ENOUGH_MEMORY, or the error of a
- * cluster function that it calls.
+/* This is the part of Microsoft's resapi.h that clients of a cluster use: reading property lists,
+ * walking resources and their dependencies, values in the cluster's registry, property tables, and
+ * worker threads. The functions are in libresutils, which `pkg-config --libs resutils` names. It
+ * uses only clusapi.h, whose rules on errors, threads and blocking hold here too. A function that
+ * returns a DWORD may also return ERROR_NOT_ENOUGH_MEMORY, or the error of a cluster function that
+ * it calls.
  *
- * The functions for Windows services and for resource DLLs are missing, because resources are OCF agents and systemd
- * units. docs/internals/API-COVERAGE.md lists their names. */
+ * The functions for Windows services and for resource DLLs are missing, because resources are OCF
+ * agents and systemd units. docs/internals/API-COVERAGE.md lists their names. */
 
 #include "clusapi.h"
 
@@ -17,18 +18,22 @@ CLUSAPI_BEGIN
 
 /* ==== property lists ====
  *
- * Each function finds a property by its name, ignoring case, in a list as the *Control functions return it.
+ * Each function finds a property by its name, ignoring case, in a list as the *Control functions
+ * return it.
  *   pPropertyList, cbPropertyListSize  in: the list and its size in bytes
- *   pszPropertyValue, pbPropertyValue  out: a copy of the value, which the caller frees with LocalFree
+ *   pszPropertyValue, pbPropertyValue  out: a copy of the value, which the caller frees with
+ *                                      LocalFree
  *   pcbPropertyValueSize               out: the value's size in bytes
  *   the others                         out: the value
- * Outputs may be NULL: then the function only reports whether the property exists. ERROR_FILE_NOT_FOUND (it does not),
- * ERROR_INVALID_DATA (it has another format, or the list is malformed). */
+ * Outputs may be NULL: then the function only reports whether the property exists.
+ * ERROR_FILE_NOT_FOUND (it does not), ERROR_INVALID_DATA (it has another format, or the list is
+ * malformed). */
 
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilFindSzProperty(PVOID pPropertyList, DWORD cbPropertyListSize,
                                                     LPCWSTR pszPropertyName,
                                                     LPWSTR *pszPropertyValue);
-/* The first function returns the value as it was set, such as "%PATH%\x", and the second as it was expanded. */
+/* The first function returns the value as it was set, such as "%PATH%\x", and the second as it was
+ * expanded. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilFindExpandSzProperty(PVOID pPropertyList,
                                                           DWORD cbPropertyListSize,
                                                           LPCWSTR pszPropertyName,
@@ -63,8 +68,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilFindFileTimeProperty(PVOID pPropertyList,
                                                           LPCWSTR pszPropertyName,
                                                           LPFILETIME pftPropertyValue);
 
-/* Returns ERROR_SUCCESS if a list is well formed, and each property occurs once and has a value. Otherwise it returns
- * ERROR_INVALID_DATA. */
+/* Returns ERROR_SUCCESS if a list is well formed, and each property occurs once and has a value.
+ * Otherwise it returns ERROR_INVALID_DATA. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilVerifyPrivatePropertyList(PVOID pInPropertyList,
                                                                DWORD cbInPropertyListSize);
 
@@ -72,8 +77,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilVerifyPrivatePropertyList(PVOID pInProperty
 
 /* Returns whether two handles belong to the same resource. NULL equals NULL. */
 CLUSAPI_FUNCTION BOOL WINAPI ResUtilResourcesEqual(HRESOURCE hSelf, HRESOURCE hResource);
-/* These return whether a resource has that type, or that class. The result is also FALSE if the cluster does not
- * answer; if it did, GetLastError() is ERROR_SUCCESS. Of a class they compare only rc, and SubClass if prci has one. */
+/* These return whether a resource has that type, or that class. The result is also FALSE if the
+ * cluster does not answer; if it did, GetLastError() is ERROR_SUCCESS. Of a class they compare only
+ * rc, and SubClass if prci has one. */
 CLUSAPI_FUNCTION BOOL WINAPI ResUtilResourceTypesEqual(LPCWSTR lpszResourceTypeName,
                                                        HRESOURCE hResource);
 CLUSAPI_FUNCTION BOOL WINAPI ResUtilIsResourceClassEqual(PCLUS_RESOURCE_CLASS_INFO prci,
@@ -87,13 +93,15 @@ typedef DWORD (*LPRESOURCE_CALLBACK)(HRESOURCE hSelf, HRESOURCE hEnum, PVOID pPa
 typedef DWORD (*LPRESOURCE_CALLBACK_EX)(HCLUSTER hCluster, HRESOURCE hSelf, HRESOURCE hEnum,
                                         PVOID pParameter);
 
-/* These call a function for each resource of hCluster, or of the cluster that OpenCluster(NULL) opens.
+/* These call a function for each resource of hCluster, or of the cluster that OpenCluster(NULL)
+ * opens.
  *   hSelf            in, may be NULL: a resource to leave out; the function gets this handle
  *   lpszResTypeName  in, may be NULL: only resources of this type count
- *   pResCallBack     gets a handle hEnum, which is closed afterwards. ERROR_NO_MORE_ITEMS ends the enumeration; so
- *                    does any other error, which is then returned
+ *   pResCallBack     gets a handle hEnum, which is closed afterwards. ERROR_NO_MORE_ITEMS ends the
+ *                    enumeration; so does any other error, which is then returned
  *   pParameter       is passed to the function
- *   dwDesiredAccess  the access of hEnum, as in OpenClusterResourceEx; the forms without it use MAXIMUM_ALLOWED */
+ *   dwDesiredAccess  the access of hEnum, as in OpenClusterResourceEx; the forms without it use
+ *                    MAXIMUM_ALLOWED */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilEnumResources(HRESOURCE hSelf, LPCWSTR lpszResTypeName,
                                                    LPRESOURCE_CALLBACK pResCallBack,
                                                    PVOID pParameter);
@@ -106,8 +114,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilEnumResourcesEx2(HCLUSTER hCluster, HRESOUR
                                                       LPRESOURCE_CALLBACK_EX pResCallBack,
                                                       PVOID pParameter, DWORD dwDesiredAccess);
 
-/* These open a resource of that type, or class, on which another one depends. The caller closes it with
- * CloseClusterResource.
+/* These open a resource of that type, or class, on which another one depends. The caller closes it
+ * with CloseClusterResource.
  *   hCluster  the dependent's cluster; ResUtilGetResourceDependency finds it automatically
  *   hSelf     the dependent
  *   bRecurse  TRUE includes indirect dependencies
@@ -120,11 +128,12 @@ CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceDependencyByName(HCLUSTER hC
                                                                      BOOL bRecurse);
 CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceDependencyByClass(
     HCLUSTER hCluster, HANDLE hSelf, PCLUS_RESOURCE_CLASS_INFO prci, BOOL bRecurse);
-/* Works like ResUtilGetResourceDependency, with the dependent's name in the cluster that OpenCluster(NULL) opens. */
+/* Works like ResUtilGetResourceDependency, with the dependent's name in the cluster that
+ * OpenCluster(NULL) opens. */
 CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceNameDependency(LPCWSTR lpszResourceName,
                                                                    LPCWSTR lpszResourceType);
-/* These work like the four functions above, and take the access of the returned handle, as OpenClusterResourceEx does.
- * Those above ask for MAXIMUM_ALLOWED. */
+/* These work like the four functions above, and take the access of the returned handle, as
+ * OpenClusterResourceEx does. Those above ask for MAXIMUM_ALLOWED. */
 CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceDependencyEx(HANDLE hSelf,
                                                                  LPCWSTR lpszResourceType,
                                                                  DWORD dwDesiredAccess);
@@ -140,9 +149,9 @@ CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceNameDependencyEx(LPCWSTR lps
                                                                      LPCWSTR lpszResourceType,
                                                                      DWORD dwDesiredAccess);
 
-/* Returns Address, SubnetMask and Network of the "IP Address" on which a resource depends directly. Each size is the
- * buffer's capacity in WCHARs before the call, and the length with the NUL after it. ERROR_NO_MORE_ITEMS (there is no
- * such dependency), ERROR_MORE_DATA. */
+/* Returns Address, SubnetMask and Network of the "IP Address" on which a resource depends directly.
+ * Each size is the buffer's capacity in WCHARs before the call, and the length with the NUL after
+ * it. ERROR_NO_MORE_ITEMS (there is no such dependency), ERROR_MORE_DATA. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(
     HRESOURCE hResource, LPWSTR pszAddress, DWORD *pcchAddress, LPWSTR pszSubnetMask,
     DWORD *pcchSubnetMask, LPWSTR pszNetwork, DWORD *pcchNetwork);
@@ -152,11 +161,11 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(
  *   hkeyClusterKey, pszValueName  in: a key of clusapi.h and the value's name
  * The caller frees returned strings and data with LocalFree. */
 
-/* Returns a string, or NULL on failure, and then GetLastError() says why: ERROR_INVALID_PARAMETER if the value is not a
- * string. */
+/* Returns a string, or NULL on failure, and then GetLastError() says why: ERROR_INVALID_PARAMETER
+ * if the value is not a string. */
 CLUSAPI_FUNCTION LPWSTR WINAPI ResUtilGetSzValue(HKEY hkeyClusterKey, LPCWSTR pszValueName);
-/* These read a number, or give dwDefaultValue if the value is missing. ERROR_INVALID_PARAMETER (it is not a 32-bit
- * or 64-bit number, respectively). */
+/* These read a number, or give dwDefaultValue if the value is missing. ERROR_INVALID_PARAMETER (it
+ * is not a 32-bit or 64-bit number, respectively). */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetDwordValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
                                                    LPDWORD pdwOutValue, DWORD dwDefaultValue);
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetQwordValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
@@ -169,8 +178,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetBinaryValue(HKEY hkeyClusterKey, LPCWSTR
     ResUtilGetBinaryValue((key), (name), (LPBYTE *)(value), (size))
 
 /* These set a value. On Pacemaker that can restart a resource; see ClusterRegSetValue.
- *   ppszOutString, ppbOutValue, pdwOutValue  in and out, may be NULL: the program's copy of the value, which is freed
- *                                            and replaced by a new one */
+ *   ppszOutString, ppbOutValue, pdwOutValue  in and out, may be NULL: the program's copy of the
+ *                                            value, which is freed and replaced by a new one */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetSzValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
                                                 LPCWSTR pszNewValue, LPWSTR *ppszOutString);
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetDwordValue(HKEY hkeyClusterKey, LPCWSTR pszValueName,
@@ -188,8 +197,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetBinaryValue(HKEY hkeyClusterKey, LPCWSTR
 
 /* ==== property tables ====
  *
- * A table lists properties with their formats and limits, and where each value is stored in a struct of the program, its
- * parameter block. It ends with an item without a name. */
+ * A table lists properties with their formats and limits, and where each value is stored in a
+ * struct of the program, its parameter block. It ends with an item without a name. */
 
 #define RESUTIL_PROPITEM_READ_ONLY 0x00000001
 #define RESUTIL_PROPITEM_REQUIRED 0x00000002
@@ -246,16 +255,17 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilEnumProperties(const RESUTIL_PROPERTY_ITEM 
 /* Checks whether a property list may be set.
  *   Reserved                 must be NULL
  *   bAllowUnknownProperties  TRUE skips properties that are not in the table
- *   pOutParams               out, may be NULL: a parameter block that gets the values; its strings and data are freed
- *                            and replaced
- * After these errors nothing has changed: ERROR_INVALID_PARAMETER (a property is unknown, or out of its limits),
- * ERROR_INVALID_DATA (another format, or no list), ERROR_INSUFFICIENT_BUFFER (the list is longer than
- * cbInPropertyListSize), ERROR_RESOURCE_PROPERTY_UNCHANGEABLE (a property is read-only). */
+ *   pOutParams               out, may be NULL: a parameter block that gets the values; its strings
+ *                            and data are freed and replaced
+ * After these errors nothing has changed: ERROR_INVALID_PARAMETER (a property is unknown, or out of
+ * its limits), ERROR_INVALID_DATA (another format, or no list), ERROR_INSUFFICIENT_BUFFER (the list
+ * is longer than cbInPropertyListSize), ERROR_RESOURCE_PROPERTY_UNCHANGEABLE (a property is
+ * read-only). */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilVerifyPropertyTable(
     const RESUTIL_PROPERTY_ITEM *pPropertyTable, PVOID Reserved, BOOL bAllowUnknownProperties,
     PVOID pInPropertyList, DWORD cbInPropertyListSize, LPBYTE pOutParams);
-/* Checks a list like ResUtilVerifyPropertyTable, and then stores its values in the cluster's registry.
- * On Pacemaker that can restart a resource; see ClusterRegSetValue. */
+/* Checks a list like ResUtilVerifyPropertyTable, and then stores its values in the cluster's
+ * registry. On Pacemaker that can restart a resource; see ClusterRegSetValue. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetPropertyTable(HKEY hkeyClusterKey,
                                                       const RESUTIL_PROPERTY_ITEM *pPropertyTable,
                                                       PVOID Reserved, BOOL bAllowUnknownProperties,
@@ -263,10 +273,11 @@ CLUSAPI_FUNCTION DWORD WINAPI ResUtilSetPropertyTable(HKEY hkeyClusterKey,
                                                       DWORD cbInPropertyListSize,
                                                       LPBYTE pOutParams);
 
-/* Fills a parameter block from the registry. A missing value gets its default. The block's strings and data are freed
- * and replaced.
+/* Fills a parameter block from the registry. A missing value gets its default. The block's strings
+ * and data are freed and replaced.
  *   bCheckForRequiredProperties  with TRUE, a missing REQUIRED property is ERROR_FILE_NOT_FOUND
- *   pszNameOfPropInError         out, may be NULL: the name of the property that failed; it belongs to the table
+ *   pszNameOfPropInError         out, may be NULL: the name of the property that failed; it belongs
+ *                                to the table
  * ERROR_INVALID_DATA (a value has another type), ERROR_BAD_ARGUMENTS (a NULL). */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetPropertiesToParameterBlock(
     HKEY hkeyClusterKey, const RESUTIL_PROPERTY_ITEM *pPropertyTable, LPBYTE pOutParams,
@@ -293,10 +304,11 @@ CLUSAPI_FUNCTION void WINAPI ResUtilFreeParameterBlock(LPBYTE pOutParams, const 
 
 /* ==== miscellaneous ==== */
 
-/* Returns a copy, which the caller frees with LocalFree, or NULL on failure, and then GetLastError() says why. */
+/* Returns a copy, which the caller frees with LocalFree, or NULL on failure, and then
+ * GetLastError() says why. */
 CLUSAPI_FUNCTION LPWSTR WINAPI ResUtilDupString(LPCWSTR pszInString);
-/* Returns whether a path is valid. Differs: it must be absolute as on Linux, like "/srv/data", and have fewer than
- * 4096 WCHARs. In Wine a path with a drive is valid too. */
+/* Returns whether a path is valid. Differs: it must be absolute as on Linux, like "/srv/data", and
+ * have fewer than 4096 WCHARs. In Wine a path with a drive is valid too. */
 CLUSAPI_FUNCTION BOOL WINAPI ResUtilIsPathValid(LPCWSTR pszPath);
 
 /* ==== worker threads ==== */

@@ -15,11 +15,11 @@
 
 CLUSAPI_BEGIN
 
-/* The first parameter is the buffer, and the second its capacity with the NUL: in WCHARs, or in bytes for the Cb
- * forms. The functions return S_OK. A string that does not fit is truncated and ends in a NUL, and the result is
- * STRSAFE_E_INSUFFICIENT_BUFFER. It is STRSAFE_E_INVALID_PARAMETER for a NULL, a capacity of 0 or above
- * STRSAFE_MAX_CCH, a buffer for Cat or Length without a NUL, or a wrong format. Formats are those of wprintf in
- * windows.h. */
+/* The first parameter is the buffer, and the second its capacity with the NUL: in WCHARs, or in
+ * bytes for the Cb forms. The functions return S_OK. A string that does not fit is truncated and
+ * ends in a NUL, and the result is STRSAFE_E_INSUFFICIENT_BUFFER. It is STRSAFE_E_INVALID_PARAMETER
+ * for a NULL, a capacity of 0 or above STRSAFE_MAX_CCH, a buffer for Cat or Length without a NUL,
+ * or a wrong format. Formats are those of wprintf in windows.h. */
 CLUSAPI_FUNCTION HRESULT WINAPI StringCchCopyW(LPWSTR pszDest, size_t cchDest, LPCWSTR pszSrc);
 /* Copies at most cchToCopy WCHARs of pszSrc. */
 CLUSAPI_FUNCTION HRESULT WINAPI StringCchCopyNW(LPWSTR pszDest, size_t cchDest, LPCWSTR pszSrc,

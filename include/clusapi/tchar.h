@@ -5,11 +5,12 @@
 #elif !defined(CLUSPORT_TCHAR_H)
 #define CLUSPORT_TCHAR_H
 
-/* These names of string functions let a program be compiled for chars or WCHARs. Here they are always wide, as in a
- * program that was compiled with UNICODE.
+/* These names of string functions let a program be compiled for chars or WCHARs. Here they are
+ * always wide, as in a program that was compiled with UNICODE.
  *
- * `pkg-config --libs clusapi` makes wmain, and so _tmain, work. It names a small archive beside the library, whose
- * main() converts the arguments. The linker takes it only for a program that has no main(). */
+ * `pkg-config --libs clusapi` makes wmain, and so _tmain, work. It names a small archive beside the
+ * library, whose main() converts the arguments. The linker takes it only for a program that has no
+ * main(). */
 
 #include <stdlib.h>
 #include <wctype.h>

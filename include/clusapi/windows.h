@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: MIT */
 
-/* A program for Windows, compiled with mingw-w64 or Wine, gets their windows.h, which follows this one in the path. */
+/* A program for Windows, compiled with mingw-w64 or Wine, gets their windows.h, which follows this
+ * one in the path. */
 #ifdef _WIN32
 #include_next <windows.h>
 
 #elif !defined(CLUSPORT_WINDOWS_H)
 #define CLUSPORT_WINDOWS_H
 
-/* This header has the parts of Win32 that programs use besides the cluster API, so that their source compiles
- * unchanged: the types, errors, memory and threads of clusapi_windows.h, and text output, events, critical sections
- * and some macros. A program that needs more of Win32 is compiled with the headers of mingw-w64 or Wine
- * (docs/WINDOWS-PROGRAMS.md). The rules of clusapi_windows.h hold for these functions too. */
+/* This header has the parts of Win32 that programs use besides the cluster API, so that their
+ * source compiles unchanged: the types, errors, memory and threads of clusapi_windows.h, and text
+ * output, events, critical sections and some macros. A program that needs more of Win32 is compiled
+ * with the headers of mingw-w64 or Wine (docs/WINDOWS-PROGRAMS.md). The rules of clusapi_windows.h
+ * hold for these functions too. */
 
 #ifdef __cplusplus
 #include <cwchar> /* must come first, because it undefines the macros below */
@@ -29,9 +31,10 @@ CLUSAPI_BEGIN
 
 /* ---- text output ----
  *
- * %s and %c are wide in the wide functions of Windows, but not in those of Linux, where wprintf(L"%s", name) prints
- * one letter. In a program that includes this header, the functions below work as on Windows. A program that wants the
- * C library's defines CLUSAPI_NATIVE_PRINTF first. printf and its relatives are always the C library's.
+ * %s and %c are wide in the wide functions of Windows, but not in those of Linux, where
+ * wprintf(L"%s", name) prints one letter. In a program that includes this header, the functions
+ * below work as on Windows. A program that wants the C library's defines CLUSAPI_NATIVE_PRINTF
+ * first. printf and its relatives are always the C library's.
  *
  *   %s %c, also with l or w       WCHARs
  *   %S %C, or %s %c with h        chars in UTF-8
@@ -42,14 +45,14 @@ CLUSAPI_BEGIN
  *   %n                            is refused
  * The other conversions are those of printf. A NULL string is "(null)".
  *
- * The functions write UTF-8, whatever the locale is. Output of printf, std::cout or std::wcout may come before and
- * after theirs, which the C library's wide functions do not allow. They return the number of WCHARs written, or -1 if
- * the format is wrong or writing failed (errno). */
+ * The functions write UTF-8, whatever the locale is. Output of printf, std::cout or std::wcout may
+ * come before and after theirs, which the C library's wide functions do not allow. They return the
+ * number of WCHARs written, or -1 if the format is wrong or writing failed (errno). */
 CLUSAPI_FUNCTION int clusport_wprintf(const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_fwprintf(FILE *file, const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_vfwprintf(FILE *file, const WCHAR *format, va_list arguments);
-/* These write into a buffer of `count` WCHARs. They also return -1 if the string does not fit, and the buffer then has
- * the part that fits. It always ends in a NUL, unless count is 0. */
+/* These write into a buffer of `count` WCHARs. They also return -1 if the string does not fit, and
+ * the buffer then has the part that fits. It always ends in a NUL, unless count is 0. */
 CLUSAPI_FUNCTION int clusport_swprintf(WCHAR *buffer, size_t count, const WCHAR *format, ...);
 CLUSAPI_FUNCTION int clusport_vswprintf(WCHAR *buffer, size_t count, const WCHAR *format,
                                         va_list arguments);
@@ -82,7 +85,8 @@ using ::clusport_wprintf;
 #define wsprintfW(buffer, ...) clusport_swprintf(buffer, 1024, __VA_ARGS__)
 #define wsprintf wsprintfW
 
-/* ---- small string functions. Those with _s know the size of the buffer: ERANGE if it is too small ---- */
+/* ---- small string functions. Those with _s know the size of the buffer: ERANGE if it is too small
+ * ---- */
 
 static inline LPWSTR lstrcatW(LPWSTR lpString1, LPCWSTR lpString2)
 {
@@ -160,13 +164,15 @@ CLUSAPI_BEGIN
 
 /* These convert chars to WCHARs, and back.
  *   CodePage                          one of CP_*. Differs: each is UTF-8, also that of the system
- *   dwFlags                           with *_ERR_INVALID_CHARS malformed text is an error; otherwise it becomes U+FFFD
- *   cbMultiByte, cchWideChar          the input's size, or -1 if it ends in a NUL, which is converted too; the
- *                                     output's capacity, or 0 to ask for the needed size
+ *   dwFlags                           with *_ERR_INVALID_CHARS malformed text is an error;
+ *                                     otherwise it becomes U+FFFD
+ *   cbMultiByte, cchWideChar          the input's size, or -1 if it ends in a NUL, which is
+ *                                     converted too; the output's capacity, or 0 to ask for the
+ *                                     needed size
  *   lpDefaultChar, lpUsedDefaultChar  must be NULL, as Windows requires for UTF-8
- * They return the number of WCHARs or bytes that were written, or with capacity 0 would be. They return 0 on failure:
- * ERROR_INSUFFICIENT_BUFFER, ERROR_NO_UNICODE_TRANSLATION, ERROR_INVALID_PARAMETER (also for another code page),
- * ERROR_NOT_ENOUGH_MEMORY. */
+ * They return the number of WCHARs or bytes that were written, or with capacity 0 would be. They
+ * return 0 on failure: ERROR_INSUFFICIENT_BUFFER, ERROR_NO_UNICODE_TRANSLATION,
+ * ERROR_INVALID_PARAMETER (also for another code page), ERROR_NOT_ENOUGH_MEMORY. */
 CLUSAPI_FUNCTION int WINAPI MultiByteToWideChar(UINT CodePage, DWORD dwFlags, LPCSTR lpMultiByteStr,
                                                 int cbMultiByte, LPWSTR lpWideCharStr,
                                                 int cchWideChar);
@@ -189,12 +195,14 @@ typedef DWORD LCID;
 #define CSTR_EQUAL 2
 #define CSTR_GREATER_THAN 3
 
-/* Compares two strings (since 1.0). Differs: the order is by code point, as with lstrcmpW, and not by language.
+/* Compares two strings (since 1.0). Differs: the order is by code point, as with lstrcmpW, and not
+ * by language.
  *   Locale                is ignored
- *   dwCmpFlags            NORM_IGNORECASE and LINGUISTIC_IGNORECASE ignore case; SORT_STRINGSORT has no effect
+ *   dwCmpFlags            NORM_IGNORECASE and LINGUISTIC_IGNORECASE ignore case; SORT_STRINGSORT
+ *                         has no effect
  *   cchCount1, cchCount2  the length in WCHARs, or a negative number if the string ends in a NUL
- * Returns CSTR_LESS_THAN, CSTR_EQUAL or CSTR_GREATER_THAN, or 0 on failure: ERROR_INVALID_PARAMETER (another flag, or a
- * NULL whose length is not 0). */
+ * Returns CSTR_LESS_THAN, CSTR_EQUAL or CSTR_GREATER_THAN, or 0 on failure: ERROR_INVALID_PARAMETER
+ * (another flag, or a NULL whose length is not 0). */
 CLUSAPI_FUNCTION int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWSTR lpString1,
                                            int cchCount1, LPCWSTR lpString2, int cchCount2);
 #define CompareString CompareStringW
@@ -204,15 +212,16 @@ CLUSAPI_FUNCTION int WINAPI CompareStringW(LCID Locale, DWORD dwCmpFlags, LPCWST
 
 /* ---- COM strings ----
  *
- * A BSTR points to WCHARs that end in a NUL, and may contain others. The UINT before them is their size in bytes,
- * without the last NUL. NULL counts as an empty string. */
+ * A BSTR points to WCHARs that end in a NUL, and may contain others. The UINT before them is their
+ * size in bytes, without the last NUL. NULL counts as an empty string. */
 
 typedef WCHAR OLECHAR, *BSTR, *LPOLESTR;
 typedef const OLECHAR *LPCOLESTR;
 typedef BSTR *LPBSTR;
 #define OLESTR(string) L##string
 
-/* Returns a copy of `ui` WCHARs, which are zeroes if strIn is NULL. Returns NULL if out of memory. */
+/* Returns a copy of `ui` WCHARs, which are zeroes if strIn is NULL. Returns NULL if out of
+ * memory. */
 static inline BSTR SysAllocStringLen(const OLECHAR *strIn, UINT ui)
 {
     const size_t bytes = ui * sizeof(OLECHAR);
@@ -253,16 +262,18 @@ static inline UINT SysStringLen(BSTR pbstr)
 
 /* Creates an event for this process.
  *   lpEventAttributes  is ignored
- *   bManualReset       with TRUE the event stays signalled until ResetEvent, and with FALSE until one wait has seen it
+ *   bManualReset       with TRUE the event stays signalled until ResetEvent, and with FALSE until
+ *                      one wait has seen it
  *   bInitialState      with TRUE it is signalled from the start
- *   lpName             must be NULL, or the result is ERROR_NOT_SUPPORTED: processes do not share events
- * Returns NULL on failure, also with ERROR_NOT_ENOUGH_MEMORY. CloseHandle closes the event, and does not end a wait
- * for it. */
+ *   lpName             must be NULL, or the result is ERROR_NOT_SUPPORTED: processes do not share
+ *                      events
+ * Returns NULL on failure, also with ERROR_NOT_ENOUGH_MEMORY. CloseHandle closes the event, and
+ * does not end a wait for it. */
 CLUSAPI_FUNCTION HANDLE WINAPI CreateEventW(LPSECURITY_ATTRIBUTES lpEventAttributes,
                                             BOOL bManualReset, BOOL bInitialState, LPCWSTR lpName);
 #define CreateEvent CreateEventW
-/* These signal and reset an event. They return FALSE on failure: ERROR_INVALID_HANDLE, also for the event of a
- * notification port. */
+/* These signal and reset an event. They return FALSE on failure: ERROR_INVALID_HANDLE, also for the
+ * event of a notification port. */
 CLUSAPI_FUNCTION BOOL WINAPI SetEvent(HANDLE hEvent);
 CLUSAPI_FUNCTION BOOL WINAPI ResetEvent(HANDLE hEvent);
 
@@ -271,9 +282,9 @@ CLUSAPI_FUNCTION BOOL WINAPI ResetEvent(HANDLE hEvent);
  *   lpHandles       in: the handles
  *   bWaitAll        TRUE waits until all are signalled at the same time
  *   dwMilliseconds  as for WaitForSingleObject
- * Returns WAIT_OBJECT_0 plus the lowest index that is signalled (with bWaitAll just WAIT_OBJECT_0), WAIT_TIMEOUT, or
- * WAIT_FAILED: ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a wrong nCount, or lpHandles is NULL),
- * ERROR_TOO_MANY_OPEN_FILES. */
+ * Returns WAIT_OBJECT_0 plus the lowest index that is signalled (with bWaitAll just WAIT_OBJECT_0),
+ * WAIT_TIMEOUT, or WAIT_FAILED: ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a wrong nCount, or
+ * lpHandles is NULL), ERROR_TOO_MANY_OPEN_FILES. */
 CLUSAPI_FUNCTION DWORD WINAPI WaitForMultipleObjects(DWORD nCount, const HANDLE *lpHandles,
                                                      BOOL bWaitAll, DWORD dwMilliseconds);
 
@@ -283,8 +294,8 @@ typedef struct _RTL_CRITICAL_SECTION {
     uint64_t Reserved[8];
 } RTL_CRITICAL_SECTION, CRITICAL_SECTION, *PCRITICAL_SECTION, *LPCRITICAL_SECTION;
 
-/* A critical section is a lock that its owner may enter repeatedly, and must leave as often. TryEnter returns FALSE
- * while another thread has it. */
+/* A critical section is a lock that its owner may enter repeatedly, and must leave as often.
+ * TryEnter returns FALSE while another thread has it. */
 CLUSAPI_FUNCTION void WINAPI InitializeCriticalSection(LPCRITICAL_SECTION lpCriticalSection);
 CLUSAPI_FUNCTION void WINAPI EnterCriticalSection(LPCRITICAL_SECTION lpCriticalSection);
 CLUSAPI_FUNCTION BOOL WINAPI TryEnterCriticalSection(LPCRITICAL_SECTION lpCriticalSection);
@@ -340,9 +351,9 @@ static inline BOOL HeapFree(HANDLE hHeap, DWORD dwFlags, LPVOID lpMem)
 typedef struct HINSTANCE__ *HINSTANCE, *HMODULE;
 typedef INT_PTR(WINAPI *FARPROC)(void);
 
-/* Loads one of our libraries, for programs that find the cluster's functions at run time. The names are "clusapi.dll",
- * "resutils.dll" and "kernel32.dll", also with a path or without ".dll". Returns NULL with ERROR_MOD_NOT_FOUND for
- * other names. */
+/* Loads one of our libraries, for programs that find the cluster's functions at run time. The names
+ * are "clusapi.dll", "resutils.dll" and "kernel32.dll", also with a path or without ".dll". Returns
+ * NULL with ERROR_MOD_NOT_FOUND for other names. */
 CLUSAPI_FUNCTION HMODULE WINAPI LoadLibraryW(LPCWSTR lpLibFileName);
 #define LoadLibrary LoadLibraryW
 #define LoadLibraryEx(name, file, flags) ((void)(file), (void)(flags), LoadLibraryW(name))
@@ -353,16 +364,17 @@ CLUSAPI_FUNCTION BOOL WINAPI FreeLibrary(HMODULE hLibModule);
 
 /* ---- time and the console ---- */
 
-/* These return the milliseconds since the machine started, including time suspended. The first wraps after 49.7 days. */
+/* These return the milliseconds since the machine started, including time suspended. The first
+ * wraps after 49.7 days. */
 CLUSAPI_FUNCTION DWORD WINAPI GetTickCount(void);
 CLUSAPI_FUNCTION ULONGLONG WINAPI GetTickCount64(void);
 
 /* These return the current time, in UTC or in the machine's time zone. */
 CLUSAPI_FUNCTION void WINAPI GetSystemTimeAsFileTime(LPFILETIME lpSystemTimeAsFileTime);
 CLUSAPI_FUNCTION void WINAPI GetLocalTime(LPSYSTEMTIME lpSystemTime);
-/* The first function splits a time into date and time of day. The second converts it from UTC to the machine's time zone, by
- * the offset of that day. They return FALSE on failure: ERROR_INVALID_PARAMETER (a NULL, or a time after the year
- * 30827). */
+/* The first function splits a time into date and time of day. The second converts it from UTC to
+ * the machine's time zone, by the offset of that day. They return FALSE on failure:
+ * ERROR_INVALID_PARAMETER (a NULL, or a time after the year 30827). */
 CLUSAPI_FUNCTION BOOL WINAPI FileTimeToSystemTime(const FILETIME *lpFileTime,
                                                   LPSYSTEMTIME lpSystemTime);
 CLUSAPI_FUNCTION BOOL WINAPI FileTimeToLocalFileTime(const FILETIME *lpFileTime,
@@ -382,15 +394,17 @@ static inline BOOL SetConsoleOutputCP(UINT wCodePageID)
 
 typedef BOOL(WINAPI *PHANDLER_ROUTINE)(DWORD CtrlType);
 /* Adds or removes a function that is called when a signal asks the program to exit.
- *   HandlerRoutine  runs in a thread of its own. The most recently added one is called first. If it returns FALSE, the next one
- *                   is called, and after the last one the signal terminates the program. With NULL, Add says whether SIGINT
- *                   is ignored from now on
- * Unlike a signal handler, it may call any function, such as CloseClusterNotifyPort. The first call takes over the signals,
- * also blocked ones. An ignored signal stays ignored, as SIGHUP under nohup; only NULL with FALSE takes over an ignored
- * SIGINT. After CTRL_CLOSE_EVENT and CTRL_SHUTDOWN_EVENT the program exits even if the function returns TRUE, as on
- * Windows. Process 1 of a container, which the signal cannot terminate, exits with 128 plus the
- * signal's number. Returns FALSE on failure: ERROR_INVALID_PARAMETER (the function to remove is
- * unknown), ERROR_NOT_ENOUGH_MEMORY. */
+ *   HandlerRoutine  runs in a thread of its own. The most recently added one is called first. If it
+ *                   returns FALSE, the next one is called, and after the last one the signal
+ *                   terminates the program. With NULL, Add says whether SIGINT is ignored from now
+ *                   on
+ * Unlike a signal handler, it may call any function, such as CloseClusterNotifyPort. The first call
+ * takes over the signals, also blocked ones. An ignored signal stays ignored, as SIGHUP under
+ * nohup; only NULL with FALSE takes over an ignored SIGINT. After CTRL_CLOSE_EVENT and
+ * CTRL_SHUTDOWN_EVENT the program exits even if the function returns TRUE, as on Windows. Process 1
+ * of a container, which the signal cannot terminate, exits with 128 plus the signal's number.
+ * Returns FALSE on failure: ERROR_INVALID_PARAMETER (the function to remove is unknown),
+ * ERROR_NOT_ENOUGH_MEMORY. */
 CLUSAPI_FUNCTION BOOL WINAPI SetConsoleCtrlHandler(PHANDLER_ROUTINE HandlerRoutine, BOOL Add);
 
 /* ---- errors that the cluster functions do not return here, but that programs use ---- */
@@ -537,8 +551,8 @@ typedef CHAR *PCHAR;
 #define ExitProcess(code) exit((int)(code))
 #define OutputDebugString(text) ((void)(text)) /* there is no debugger to read it */
 
-/* The headers of unixODBC have some of the types above too. With this macro they leave those, and the following ones,
- * to this header. */
+/* The headers of unixODBC have some of the types above too. With this macro they leave those, and
+ * the following ones, to this header. */
 #define ALREADY_HAVE_WINDOWS_TYPE
 #define SQL_API
 typedef signed char SCHAR, SQLSCHAR;

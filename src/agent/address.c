@@ -27,7 +27,8 @@ static const uint8_t *bytes_of_address(const struct sockaddr *a, int family)
                              : (const uint8_t *)&((const struct sockaddr_in6 *)a)->sin6_addr;
 }
 
-/* Returns whether the entry's address equals `text` in the bits of the mask, or in all bits if that is NULL. */
+/* Returns whether the entry's address equals `text` in the bits of the mask, or in all bits if that
+ * is NULL. */
 static bool address_matches(const struct ifaddrs *a, const char *text, const struct sockaddr *mask)
 {
     const int family = a->ifa_addr ? a->ifa_addr->sa_family : AF_UNSPEC;

@@ -10,13 +10,13 @@
 #include "agent/timeouts.h"
 #include "model/model.h"
 
-/* Runs the operations of resources: OCF agents as processes, systemd units over D-Bus. It works asynchronously, on
- * the caller's event loop. */
+/* Runs the operations of resources: OCF agents as processes, systemd units over D-Bus. It works
+ * asynchronously, on the caller's event loop. */
 
 struct agent_runner;
 
-/* Further operations wait, and their time limit begins when they start. A group of thousands of resources must not
- * start thousands of processes at once. */
+/* Further operations wait, and their time limit begins when they start. A group of thousands of
+ * resources must not start thousands of processes at once. */
 #define AGENT_MAX_AT_ONCE 64
 
 enum operation_kind {
@@ -89,48 +89,52 @@ static inline bool agent_is_running(int exit_code)
 }
 
 struct agent_options {
-    const char
-        *ocf_path; /* folders of provider folders, separated by ':'; NULL for the installed ones */
+    /* folders of provider folders, separated by ':'; NULL for the installed ones */
+    const char *ocf_path;
     const char *state_dir; /* HA_RSCTMP is in a folder beside it: scratch.h */
     const char *node_name, *cluster_name;
-    /* Asks for a check now, because something that a running resource relies on is gone or has changed (watch.h).
-     * May be NULL. */
+    /* Asks for a check now, because something that a running resource relies on is gone or has
+     * changed (watch.h). May be NULL. */
     void (*check)(void *context, const char *resource_id);
-    /* Says just before check() what is gone, if that is certain: "process 4711 is gone". May be NULL. */
+    /* Says just before check() what is gone, if that is certain: "process 4711 is gone". May be
+     * NULL. */
     void (*lost)(void *context, const char *resource_id, const char *what);
     /* Reports a new last line that an agent has printed during a start or stop. May be NULL. */
     void (*said)(void *context, const char *resource_id, const char *line);
-    /* Says after each attempt why the resource's agent cannot be run, or NULL if it runs. It may be called from within agent_start().
-     * May be NULL. */
+    /* Says after each attempt why the resource's agent cannot be run, or NULL if it runs. It may be
+     * called from within agent_start(). May be NULL. */
     void (*hindered)(void *context, const char *resource_id, const char *obstacle);
     /* Says that the shutdown behind an AGENT_SHUT_DOWN has been cancelled. May be NULL. */
     void (*resumed)(void *context);
     void *check_context;
 };
 
-/* Reports the end of an operation. exit_code is the agent's, AGENT_TIMED_OUT or AGENT_NOT_RUN. detail is for people;
- * on success it is "", unless the agent leaves a note. It is called from the loop, never from within agent_start(). */
+/* Reports the end of an operation. exit_code is the agent's, AGENT_TIMED_OUT or AGENT_NOT_RUN.
+ * detail is for people; on success it is "", unless the agent leaves a note. It is called from the
+ * loop, never from within agent_start(). */
 typedef void (*agent_done_fn)(void *context, uint64_t operation, int exit_code, const char *detail);
 
 int agent_runner_create(sd_event *loop, const struct agent_options *options, agent_done_fn done,
                         void *context, struct agent_runner **ret);
-/* Leaves running agents alone. The next runner with this state_dir lets their resources wait for them. Accepts NULL. */
+/* Leaves running agents alone. The next runner with this state_dir lets their resources wait for
+ * them. Accepts NULL. */
 void agent_runner_destroy(struct agent_runner *r);
 
 /* Returns what is watched for a resource, as watch_describe() does. */
 char *agent_describe_watch(const struct agent_runner *r, const char *resource_id);
 
-/* Makes stops of units ignore systemd's order from now on, because the machine shuts down. Otherwise a unit's stop
- * would wait for the service's stop, which waits for the unit. */
+/* Makes stops of units ignore systemd's order from now on, because the machine shuts down.
+ * Otherwise a unit's stop would wait for the service's stop, which waits for the unit. */
 void agent_runner_shut_down(struct agent_runner *r);
 
-/* Starts an operation for a resource of this type. Copies everything. Returns 0, and then done() is called exactly
- * once; or -errno, and then it is not called.
+/* Starts an operation for a resource of this type. Copies everything. Returns 0, and then done() is
+ * called exactly once; or -errno, and then it is not called.
  *
- * A failure to ask is no answer. Without an agent, a descriptor or the message bus, and while a unit is
- * "activating", the operation is tried again until its time limit expires. Only a start is given up earlier, after
- * AGENT_START_PATIENCE_MS. The start or poll of an address ends with AGENT_NOT_RUN when its link has had no carrier for
- * AGENT_CARRIER_PATIENCE_MS. A restart does not wait for that again.
+ * A failure to ask is no answer. Without an agent, a descriptor or the message bus, and while a
+ * unit is "activating", the operation is tried again until its time limit expires. Only a start is
+ * given up earlier, after AGENT_START_PATIENCE_MS. The start or poll of an address ends with
+ * AGENT_NOT_RUN when its link has had no carrier for AGENT_CARRIER_PATIENCE_MS. A restart does not
+ * wait for that again.
  *
  * timeout_choose() gives the time limit. A wait of up to task->wait_ms comes on top. */
 #define AGENT_START_PATIENCE_MS 2000
@@ -142,12 +146,13 @@ int agent_start(struct agent_runner *r, const struct agent_task *task,
 bool agent_recall_timeouts(const struct agent_runner *r, const struct resource_type *type,
                            struct timeouts *ret);
 /* Tells the agent that a stop follows its operation, whose result no longer matters. The empty file
- * HA_RSCTMP/overtaken-INSTANCE exists from now until the operation ends. An agent that only waits can then return
- * at once, also an orphan for which the operation waits. Ignores an operation that has ended. */
+ * HA_RSCTMP/overtaken-INSTANCE exists from now until the operation ends. An agent that only waits
+ * can then return at once, also an orphan for which the operation waits. Ignores an operation that
+ * has ended. */
 void agent_overtake(struct agent_runner *r, uint64_t operation);
-/* Finds an agent such as "ocf:heartbeat:Dummy" or "systemd:nginx". Returns 0, and *ret_path is its file or NULL;
- * -EACCES if it must not be run, and *ret_obstacle says why and what to do; -ENOENT; -EINVAL if spec has another
- * form; or -ENOMEM. Both texts are malloc'ed. */
+/* Finds an agent such as "ocf:heartbeat:Dummy" or "systemd:nginx". Returns 0, and *ret_path is its
+ * file or NULL; -EACCES if it must not be run, and *ret_obstacle says why and what to do; -ENOENT;
+ * -EINVAL if spec has another form; or -ENOMEM. Both texts are malloc'ed. */
 int agent_find(const struct agent_options *options, const char *spec, char **ret_path,
                char **ret_obstacle);
 /* A question is a control code that the agent defines itself. */
@@ -160,22 +165,23 @@ struct agent_question {
     size_t input_size;
 };
 
-/* Runs an OCF agent with the operation "control" and waits some seconds for it. The agent gets the code in
- * CLUSPORT_CONTROL_CODE, as "0x01a00005", and the input on its standard input. Its output is appended to the answer.
- * If options->state_dir is NULL, the agent has its usual HA_RSCTMP. Returns the exit code, an enum agent_exit, or
- * -errno. */
+/* Runs an OCF agent with the operation "control" and waits some seconds for it. The agent gets the
+ * code in CLUSPORT_CONTROL_CODE, as "0x01a00005", and the input on its standard input. Its output
+ * is appended to the answer. If options->state_dir is NULL, the agent has its usual HA_RSCTMP.
+ * Returns the exit code, an enum agent_exit, or -errno. */
 int agent_control(const struct agent_options *options, const struct agent_question *q,
                   struct buffer *answer);
-/* Runs "validate-all", or "monitor" as a probe, in the same way, but without the question's code and
- * input. `reason` gets the agent's complaint without secrets, or "". */
+/* Runs "validate-all", or "monitor" as a probe, in the same way, but without the question's code
+ * and input. `reason` gets the agent's complaint without secrets, or "". */
 #define AGENT_REASON_SIZE 200
 int agent_try(const struct agent_options *options, const struct agent_question *q,
               const char *operation, char reason[AGENT_REASON_SIZE]);
-/* Adds to a type's definition which parameters of its OCF agent are secret: the agent's metadata has <parameter
- * name="..." secret="1">. Reads the agent's text and does not run it. Returns 0 or -ENOMEM. */
+/* Adds to a type's definition which parameters of its OCF agent are secret: the agent's metadata
+ * has <parameter name="..." secret="1">. Reads the agent's text and does not run it. Returns 0 or
+ * -ENOMEM. */
 int agent_add_secrets(const struct agent_options *options, json_t *definition);
-/* Adds "properties" to a definition that has none: the "name", "required", "default" and "description" of each
- * parameter in the OCF agent's text. Returns 0 or -ENOMEM. */
+/* Adds "properties" to a definition that has none: the "name", "required", "default" and
+ * "description" of each parameter in the OCF agent's text. Returns 0 or -ENOMEM. */
 int agent_add_parameters(const struct agent_options *options, json_t *definition);
 
 #endif

@@ -26,7 +26,8 @@ static int find_address_stop(const char *address, struct buffer *command)
     return link ? BY_HAND_COMMAND : BY_HAND_NOTHING;
 }
 
-/* Signals what the stop of a "Generic Application" would: its process group, unless StopMode says otherwise. */
+/* Signals what the stop of a "Generic Application" would: its process group, unless StopMode says
+ * otherwise. */
 static int find_process_stop(const char *ocf_path, const char *scratch, const char *resource_id,
                              const struct definition *d, struct buffer *command)
 {

@@ -13,8 +13,8 @@ enum by_hand {
     BY_HAND_UNKNOWN, /* only its agent knows */
 };
 
-/* Looks for the resource's unit, address, mount or process, and appends the command that ends it, with a NUL. ocf_path
- * may be NULL. Can block on a disk. Returns an enum by_hand or -ENOMEM. */
+/* Looks for the resource's unit, address, mount or process, and appends the command that ends it,
+ * with a NUL. ocf_path may be NULL. Can block on a disk. Returns an enum by_hand or -ENOMEM. */
 int by_hand_find_stop(const char *ocf_path, const char *scratch, const char *resource_id,
                       const struct definition *d, struct buffer *command);
 

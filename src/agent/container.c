@@ -28,7 +28,8 @@ bool container_has_host_network(void)
            access("/proc/sys/net/core/netdev_max_backlog", F_OK) == 0;
 }
 
-/* Returns the oldest child of process 1, or 0. The processes that it adopts come later in the list. */
+/* Returns the oldest child of process 1, or 0. The processes that it adopts come later in the
+ * list. */
 static pid_t read_first_child_of_init(void)
 {
     FILE *children = fopen("/proc/1/task/1/children", "re");

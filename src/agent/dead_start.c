@@ -28,8 +28,8 @@ struct dead_start {
     int looks_left;
     pid_t monitor; /* 0 if none runs */
     sd_event_source *look;
-    sd_event_source
-        *answer; /* waits for the monitor, and then for the search; NULL in between checks */
+    /* waits for the monitor, and then for the search; NULL in between checks */
+    sd_event_source *answer;
 };
 
 /* ---- the agent ---- */
@@ -60,8 +60,9 @@ static bool only_sleeps(pid_t pid, int depth)
 
 /* ---- the processes that it has started ---- */
 
-/* Searches all processes on a thread of its own: their number has no limit, and reading the environment of one that hangs
- * blocks. The thread owns this struct, so that the loop never waits for its end. */
+/* Searches all processes on a thread of its own: their number has no limit, and reading the
+ * environment of one that hangs blocks. The thread owns this struct, so that the loop never waits
+ * for its end. */
 struct leftover_search {
     pid_t agent;
     char *resource_id, *scratch;
@@ -88,7 +89,8 @@ static bool is_process_of_start(const struct leftover_search *s, pid_t pid)
            strcmp(scratch, s->scratch) == 0;
 }
 
-/* Returns whether a process outside the agent's session was started for the resource, or may have been. */
+/* Returns whether a process outside the agent's session was started for the resource, or may have
+ * been. */
 static bool has_left_a_process(const struct leftover_search *s)
 {
     _cleanup_(proc_list_close) struct proc_list all = {0};

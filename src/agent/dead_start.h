@@ -6,13 +6,13 @@
 #include <sys/types.h>
 #include <systemd/sd-event.h>
 
-/* Notices a dead start: one that can no longer succeed. Many stock agents start a program and then check every second
- * whether it is ready. If the program has rejected its configuration, they check until their time limit expires, which
- * can take minutes.
+/* Notices a dead start: one that can no longer succeed. Many stock agents start a program and then
+ * check every second whether it is ready. If the program has rejected its configuration, they check
+ * until their time limit expires, which can take minutes.
  *
- * A start is dead if the agent only sleeps, its own monitor says that nothing runs, and no process is left that
- * has the environment of this start. This applies only to agents whose monitor looks for the process itself:
- * stock_agents.h. */
+ * A start is dead if the agent only sleeps, its own monitor says that nothing runs, and no process
+ * is left that has the environment of this start. This applies only to agents whose monitor looks
+ * for the process itself: stock_agents.h. */
 
 struct dead_start;
 

@@ -48,8 +48,8 @@ void parameters_hide(const struct parameters *p, char *text)
             secret_hide_inner(text, p->items[i].value);
 }
 
-/* Returns whether the name is allowed. It becomes part of an environment variable's name, and a property must not
- * override the variables that the runner sets. */
+/* Returns whether the name is allowed. It becomes part of an environment variable's name, and a
+ * property must not override the variables that the runner sets. */
 static bool name_is_parameter(const char *name)
 {
     return name[0] && !strchr(name, '=') && strncasecmp(name, "CRM_meta_", 9) != 0;
@@ -90,7 +90,8 @@ static char *multi_as_text(const struct property *p)
     return buffer_append(&b, "", 1) < 0 ? NULL : (char *)buffer_take(&b, &(size_t){0});
 }
 
-/* Returns the value as an agent reads it, malloc'ed, or NULL when out of memory. Binary values give "". */
+/* Returns the value as an agent reads it, malloc'ed, or NULL when out of memory. Binary values give
+ * "". */
 static char *property_as_text(const struct property *p)
 {
     switch (p->format) {
@@ -132,8 +133,9 @@ static char *default_as_text(const json_t *j)
     return buffer_failed(&joined) ? NULL : (char *)buffer_take(&joined, &(size_t){0});
 }
 
-/* Adds a parameter and frees `text`. Agents distinguish "not set" from "empty". A declared property that is empty
- * was never set, as on Windows. Without a declaration a property exists only if a user has set it. */
+/* Adds a parameter and frees `text`. Agents distinguish "not set" from "empty". A declared property
+ * that is empty was never set, as on Windows. Without a declaration a property exists only if a
+ * user has set it. */
 static int add_text_parameter(struct parameters *to, const char *parameter, char *text,
                               bool is_declared)
 {

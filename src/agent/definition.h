@@ -15,9 +15,10 @@
  *                 parameter "unit"
  *   "check_level" the OCF_CHECK_LEVEL of IsAlive checks, 0 if absent. Agents give the levels
  *                 meanings of their own, and some need further settings for them
- *   "properties"  [{"name", "format", "content", "choices", "default", "required", "secret", "at_once", "parameter"},
- *                 ...]; "choices" has the valid values, with spaces between them. One without "parameter" is not passed to the agent. Without "properties" each
- *                 private property is the parameter of its name
+ *   "properties"  [{"name", "format", "content", "choices", "default", "required", "secret",
+ *                 "at_once", "parameter"}, ...]; "choices" has the valid values, with spaces
+ *                 between them. One without "parameter" is not passed to the agent. Without
+ *                 "properties" each private property is the parameter of its name
  *   "parameters"  {"name": "value", ...}, the same for every resource
  *   "secrets"     ["name", ...], the parameters that the agent's metadata marks
  *
@@ -53,8 +54,8 @@ struct definition {
 
 void definition_fini(struct definition *d);
 
-/* Resolves a definition with a resource's private properties. Returns 0, -EINVAL if json is no definition, or
- * -ENOMEM. */
+/* Resolves a definition with a resource's private properties. Returns 0, -EINVAL if json is no
+ * definition, or -ENOMEM. */
 int definition_resolve(const char *json, const struct property_table *properties,
                        struct definition *ret);
 

@@ -30,7 +30,8 @@ static bool begins_block(const char *text)
     return begins_with_one_of(text, words, ARRAY_SIZE(words));
 }
 
-/* Returns whether Node.js, Rust or `go run` print this line after a trace, or nginx after the addresses that are taken. */
+/* Returns whether Node.js, Rust or `go run` print this line after a trace, or nginx after the
+ * addresses that are taken. */
 static bool is_closing(const char *text)
 {
     static const char *const words[] = {"Node.js v", "note: ", "exit status ",
@@ -52,7 +53,8 @@ static bool follow_trace(struct error_line *w, const char *text, bool is_indente
 
 #define LINES_AFTER_FATAL 5
 
-/* Returns whether the line has a fatal error. A title such as "*** FATAL CONFIG FILE ERROR ***" is followed by the reason. */
+/* Returns whether the line has a fatal error. A title such as "*** FATAL CONFIG FILE ERROR ***" is
+ * followed by the reason. */
 static bool is_fatal(const char *text)
 {
     return text[0] != '*' && (strstr(text, "FATAL") || strstr(text, "PANIC") ||

@@ -5,8 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Finds the line in a program's output that says what went wrong. This is the last line, except for stack traces of Java,
- * Python, Go and others, and for lines that a server logs after its fatal error. */
+/* Finds the line in a program's output that says what went wrong. This is the last line, except for
+ * stack traces of Java, Python, Go and others, and for lines that a server logs after its fatal
+ * error. */
 
 enum trace_part {
     TRACE_NONE,

@@ -171,8 +171,8 @@ static char *read_xml_element(const char *from, const char *end, const char *nam
     return copy;
 }
 
-/* Replaces a variable with its value. Agents write default="${NAME}" or "$NAME", and NAME="value" in a line above.
- * Gives "" if that is no plain value. */
+/* Replaces a variable with its value. Agents write default="${NAME}" or "$NAME", and NAME="value"
+ * in a line above. Gives "" if that is no plain value. */
 static void resolve_default(const char *program, char value[ATTRIBUTE_SIZE])
 {
     char assignment[ATTRIBUTE_SIZE + 2];

@@ -31,8 +31,9 @@
 #include "base/text.h"
 #include "catalog/stock_agents.h"
 
-/* An OCF agent is a program that is called with the operation's name. Its parameters are in its environment. It
- * leads a session of its own, so that its time limit reaches all processes that it has started, except daemons. */
+/* An OCF agent is a program that is called with the operation's name. Its parameters are in its
+ * environment. It leads a session of its own, so that its time limit reaches all processes that it
+ * has started, except daemons. */
 
 /* A shell exits with these codes when a program that the agent uses cannot run, or is missing. */
 #define SHELL_CANNOT_RUN 126
@@ -133,14 +134,16 @@ static void build_agent_environment(const struct operation *o, const struct agen
                                     const char *scratch, struct environment *env)
 {
     environment_add(env, "PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-    /* This gives English messages and allows all file names. LC_ALL would override what an application sets. */
+    /* This gives English messages and allows all file names. LC_ALL would override what an
+     * application sets. */
     environment_add(env, "LANG", "C.UTF-8");
     add_agent_home(env);
     environment_add(env, "SHELL", "/bin/sh");
     environment_add(env, "OCF_ROOT", "/usr/lib/ocf");
     environment_add(env, "OCF_RA_VERSION_MAJOR", "1");
     environment_add(env, "OCF_RA_VERSION_MINOR", "1");
-    /* The instance is the id, because it has plain characters and stays when the resource is renamed. */
+    /* The instance is the id, because it has plain characters and stays when the resource is
+     * renamed. */
     environment_add(env, "OCF_RESOURCE_INSTANCE", "%s", o->resource_id);
     environment_add(env, "OCF_RESOURCE_PROVIDER", "%.*s", (int)strcspn(o->spec, ":"), o->spec);
     environment_add(env, "OCF_RESOURCE_TYPE", "%s", strchr(o->spec, ':') + 1);
@@ -173,7 +176,8 @@ static int exit_code_of(const siginfo_t *info)
     return info->si_code == CLD_EXITED ? info->si_status : AGENT_GENERIC;
 }
 
-/* Returns whether the agent could not check or stop: it was killed, or something that it needs is missing now. */
+/* Returns whether the agent could not check or stop: it was killed, or something that it needs is
+ * missing now. */
 static bool is_no_answer(const struct operation *o, const siginfo_t *info)
 {
     int code = info->si_status;
@@ -465,7 +469,8 @@ static int create_memory_file(const void *data, size_t size)
     return TAKE_FD(fd);
 }
 
-/* Waits for the agent within the limits of time and output, and reaps it. PRE: it is not reaped yet. */
+/* Waits for the agent within the limits of time and output, and reaps it. PRE: it is not reaped
+ * yet. */
 static int wait_for_agent(pid_t pid, int output)
 {
     siginfo_t info = {0};

@@ -10,7 +10,8 @@
 #include "agent/agent.h"
 #include "agent/definition.h"
 
-/* Declares an operation, and the class of agent that runs it: a process or systemd. Only src/agent uses this file. */
+/* Declares an operation, and the class of agent that runs it: a process or systemd. Only src/agent
+ * uses this file. */
 
 #define DETAIL_SIZE 600
 
@@ -49,8 +50,8 @@ struct agent_class {
     size_t object_size; /* size of the class's object, which begins with a struct operation */
     bool has_metadata;
     void (*init)(struct operation *o); /* prepares a zeroed object for fini() */
-    /* Starts an attempt. Returns 0, and then operation_done() or operation_retry() is called once; the latter may be
-     * called from here. Returns -errno if nothing has happened. */
+    /* Starts an attempt. Returns 0, and then operation_done() or operation_retry() is called once;
+     * the latter may be called from here. Returns -errno if nothing has happened. */
     int (*start)(struct operation *o);
     /* Ends an operation whose time limit has expired. operation_done() follows soon. */
     void (*expire)(struct operation *o);
@@ -82,8 +83,9 @@ struct systemd_link **runner_systemd(struct agent_runner *r);
 void systemd_link_free(struct systemd_link *l); /* accepts NULL */
 void systemd_shut_down(struct systemd_link *l); /* accepts NULL */
 
-/* Runs the OCF agent `spec` ("heartbeat:nginx") with the operation "meta-data" for a resource, whose id can be in
- * the defaults of parameters. Appends the XML. Blocks for up to some seconds. Returns 0 or -errno. */
+/* Runs the OCF agent `spec` ("heartbeat:nginx") with the operation "meta-data" for a resource,
+ * whose id can be in the defaults of parameters. Appends the XML. Blocks for up to some seconds.
+ * Returns 0 or -errno. */
 int ocf_read_metadata(const char *ocf_path, const char *scratch, const char *spec,
                       const char *resource_id, struct buffer *ret);
 

@@ -19,8 +19,9 @@
 #include "base/proc.h"
 #include "base/text.h"
 
-/* Each agent has an empty file. Its name has the process id, the start time, the deadline and the resource. The
- * start time is there because another process may have the id when the service returns. */
+/* Each agent has an empty file. Its name has the process id, the start time, the deadline and the
+ * resource. The start time is there because another process may have the id when the service
+ * returns. */
 #define NOTE_NAME "operation-%" PRId32 "-%" PRIu64 "-%" PRIu64 "-%s"
 #define NOTE_FORMAT "operation-%" SCNd32 "-%" SCNu64 "-%" SCNu64 "-%n"
 #define GRACE_US 2000000 /* time between SIGTERM and SIGKILL after the deadline */

@@ -15,8 +15,8 @@
 enum prerequisite_kind {
     PREREQUISITE_NETWORK,
     PREREQUISITE_DEVICE, /* a path in /dev */
-    /* Any other name of a disk, such as LABEL=data. Only reading all disks would find it, and one of them may hang. So
-     * each new disk is taken for it. */
+    /* Any other name of a disk, such as LABEL=data. Only reading all disks would find it, and one
+     * of them may hang. So each new disk is taken for it. */
     PREREQUISITE_ANY_DISK,
 };
 

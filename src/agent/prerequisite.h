@@ -10,15 +10,19 @@
 
 /* A prerequisite is something of the machine that a resource cannot run without:
  *
- *   a network  for an address: a link with a carrier that the parameter "nic" names, or whose subnet includes "ip"
+ *   a network  for an address: a link with a carrier that the parameter "nic" names, or whose
+ *              subnet includes "ip"
  *   a disk     that the parameter "device" names
  *
- * Missing ones are polled, because the kernel tells a container of no new disks, and nobody of the links that udev makes. */
+ * Missing ones are polled, because the kernel tells a container of no new disks, and nobody of the
+ * links that udev makes. */
 
-/* Holds the prerequisites that are awaited. The owner sets the first three fields and zeroes the rest. */
+/* Holds the prerequisites that are awaited. The owner sets the first three fields and zeroes the
+ * rest. */
 struct prerequisites {
     sd_event *loop;
-    /* Reports once that a resource has what it lacked. It is called from the loop, and may await and forget. */
+    /* Reports once that a resource has what it lacked. It is called from the loop, and may await
+     * and forget. */
     void (*back)(void *context, const char *resource_id);
     void *context;
     struct map *awaited;    /* resource id → struct prerequisite; NULL until the first one */
@@ -39,8 +43,9 @@ void prerequisites_forget(struct prerequisites *all,
                           const char *resource_id); /* accepts one that lacks nothing */
 void prerequisites_fini(struct prerequisites *all);
 
-/* Returns whether the resource is an address on a link without a carrier, and then writes that as a reason for people. For
- * a start this is the link that would get the address, unless it is switched off: the agent switches it on. */
+/* Returns whether the resource is an address on a link without a carrier, and then writes that as a
+ * reason for people. For a start this is the link that would get the address, unless it is switched
+ * off: the agent switches it on. */
 bool prerequisite_lacks_carrier(const char *agent, const struct parameters *p, bool is_start,
                                 char *ret_reason, size_t size);
 

@@ -29,8 +29,8 @@
 
 /* ---- texts ---- */
 
-/* Reads a regular file; malloc'ed, with a NUL behind it. Returns NULL on failure. Opens nothing else, because some devices
- * act when they are opened. */
+/* Reads a regular file; malloc'ed, with a NUL behind it. Returns NULL on failure. Opens nothing
+ * else, because some devices act when they are opened. */
 static char *read_small_file(const char *path, size_t max_size, size_t *ret_size)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
@@ -107,8 +107,8 @@ static char *read_agent_text(const struct process_search *s)
                : NULL;
 }
 
-/* Reads the defaults of the agent's parameters, which say where the files of an instance are. Most agents have no
- * parameter for such a file, and their text shows that without running them. */
+/* Reads the defaults of the agent's parameters, which say where the files of an instance are. Most
+ * agents have no parameter for such a file, and their text shows that without running them. */
 static void read_parameter_defaults(struct process_search *s)
 {
     _cleanup_(buffer_fini) struct buffer xml = {0};
@@ -144,8 +144,8 @@ enum pid_file_state pid_file_open(const char *path, pid_t *ret_pid, int *ret_pid
     return PID_FILE_ENDED;
 }
 
-/* Returns whether a pid file still refers to the process with its number. After a crash the file stays, and another
- * process may get the number. */
+/* Returns whether a pid file still refers to the process with its number. After a crash the file
+ * stays, and another process may get the number. */
 static bool pid_file_is_current(const char *path, pid_t pid, const char *resource_id)
 {
     struct process_entry e;
@@ -188,7 +188,8 @@ static bool try_own_pid_file(struct process_search *s)
     return path && try_pid_file(s, path);
 }
 
-/* Tries a file name in each folder that a parameter names. Redis's agent has separate parameters for the two. */
+/* Tries a file name in each folder that a parameter names. Redis's agent has separate parameters
+ * for the two. */
 static bool try_name_in_folders(struct process_search *s, const char *name)
 {
     const struct parameter *p;
@@ -250,8 +251,8 @@ static bool is_pid_file_name(const char *name, const char *stem)
            (!stem || (strlen(stem) == length && strncmp(name, stem, length) == 0));
 }
 
-/* Searches a folder, down to `depth`, for the pid file of a running process. pid selects the process, and stem the
- * file's name without ".pid". With 0 and NULL any file matches. */
+/* Searches a folder, down to `depth`, for the pid file of a running process. pid selects the
+ * process, and stem the file's name without ".pid". With 0 and NULL any file matches. */
 static char *find_pid_file(const char *folder, unsigned depth, pid_t pid, const char *stem)
 {
     DIR *all = opendir(folder);
@@ -302,7 +303,8 @@ static bool began_within_start(const struct process_search *s, const struct proc
     return began >= s->start_began - START_SLACK_S && began <= s->start_ended + START_SLACK_S;
 }
 
-/* Tries pid files that are named like a parameter's file: the virtual machine of NAME.xml has NAME.pid. */
+/* Tries pid files that are named like a parameter's file: the virtual machine of NAME.xml has
+ * NAME.pid. */
 static bool try_namesakes(struct process_search *s)
 {
     const struct parameter *p;
@@ -327,8 +329,8 @@ static bool try_namesakes(struct process_search *s)
 
 /* ---- all processes ---- */
 
-/* Returns whether the process may be the agent itself, at work on some operation. A process has no arguments while it
- * begins or ends. */
+/* Returns whether the process may be the agent itself, at work on some operation. A process has no
+ * arguments while it begins or ends. */
 static bool is_agent_process(const struct process_search *s, const struct process_entry *e)
 {
     _cleanup_free_ char *agent = text_format("/%s", s->agent);
@@ -343,8 +345,9 @@ static bool is_agent_process(const struct process_search *s, const struct proces
     return !has_arguments || memmem(arguments.data, arguments.size, agent, strlen(agent) + 1);
 }
 
-/* Returns whether the process was adopted by process 1, by this process or by one of its ancestors, like a daemon
- * whose parent has ended. This process and its ancestors are no daemons of a resource.
+/* Returns whether the process was adopted by process 1, by this process or by one of its ancestors,
+ * like a daemon whose parent has ended. This process and its ancestors are no daemons of a
+ * resource.
  * A process that was started in a container from outside has no ancestor there. */
 static bool is_daemon(const struct process_table *t, const struct process_entry *e)
 {
@@ -355,8 +358,9 @@ static bool is_daemon(const struct process_table *t, const struct process_entry 
     return ancestor ? ancestor->pid != e->pid : e->parent == 1;
 }
 
-/* Returns whether a text has the program's name as the kernel knows it, or that of its file, which can be longer.
- * Shells and "sleep" never match: every agent names them, and they are no services. */
+/* Returns whether a text has the program's name as the kernel knows it, or that of its file, which
+ * can be longer. Shells and "sleep" never match: every agent names them, and they are no
+ * services. */
 static bool is_named_in(const struct process_entry *e, const char *text)
 {
     static const char *const common[] = {"sh", "dash", "bash", "sleep"};
@@ -372,7 +376,8 @@ static bool is_named_in(const struct process_entry *e, const char *text)
     return contains_word(text, e->name) || (slash && contains_word(text, slash + 1));
 }
 
-/* Returns the texts that can name the program: the agent's text and its parameters. malloc'ed, NULL on failure. */
+/* Returns the texts that can name the program: the agent's text and its parameters. malloc'ed, NULL
+ * on failure. */
 static char *read_program_names(const struct process_search *s)
 {
     _cleanup_free_ char *agent = read_agent_text(s);

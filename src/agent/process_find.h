@@ -8,18 +8,21 @@
 
 #include "agent/definition.h"
 
-/* Finds the main process of a resource that an OCF agent has started. Agents do not tell it, so the search tries, in
- * this order:
+/* Finds the main process of a resource that an OCF agent has started. Agents do not tell it, so the
+ * search tries, in this order:
  *
  *   1. the pid file of ClusPort's own agents, HA_RSCTMP/AGENT-INSTANCE.pid
  *   2. pid files that the agent's parameters name, or configuration files that its parameters name
- *   3. the process above all others that have OCF_RESOURCE_INSTANCE in their environment; some programs overwrite theirs
- *   4. a pid file in /run that is named like a file of the parameters: that of small.xml is small.pid
- *   5. a daemon that began while the agent started the resource, and whose name is in the agent's text or its
- *      parameters
+ *   3. the process above all others that have OCF_RESOURCE_INSTANCE in their environment; some
+ *      programs overwrite theirs
+ *   4. a pid file in /run that is named like a file of the parameters: that of small.xml is
+ *      small.pid
+ *   5. a daemon that began while the agent started the resource, and whose name is in the agent's
+ *      text or its parameters
  *
- * Step 5 is only a guess: watch.h says who gets it. The kernel's process connector would report each
- * start, but it wakes the service for every process of the machine, and needs rights that containers lack.
+ * Step 5 is only a guess: watch.h says who gets it. The kernel's process connector would report
+ * each start, but it wakes the service for every process of the machine, and needs rights that
+ * containers lack.
  *
  * All of this can block on a disk, so it runs on a thread. */
 
@@ -27,14 +30,14 @@ struct process_search {
     char *ocf_path, *scratch;  /* see struct watch_options */
     char *resource_id, *agent; /* "heartbeat:nginx" */
     struct parameters parameters;
-    struct parameters
-        defaults; /* defaults of the agent's metadata; read if has_defaults is false */
+    /* defaults of the agent's metadata; read if has_defaults is false */
+    struct parameters defaults;
     bool has_defaults;
     int64_t start_began, start_ended; /* seconds since 1970; 0 to read them by start_note.h */
     pid_t *taken; /* processes of other resources, which step 5 skips; ends with 0 */
 
-    /* The search sets these. Without a process pidfd is -1, and pid is 0 or that of an ended process which a pid
-     * file names. */
+    /* The search sets these. Without a process pidfd is -1, and pid is 0 or that of an ended
+     * process which a pid file names. */
     int pidfd;
     pid_t pid;
     char *pid_file;   /* the program's pid file; NULL if unknown */
@@ -51,8 +54,8 @@ enum pid_file_state {
     PID_FILE_RUNS,
 };
 
-/* Opens the process that a pid file names. Sets *ret_pid also if the process has ended, and to 0 if the file names
- * none. */
+/* Opens the process that a pid file names. Sets *ret_pid also if the process has ended, and to 0 if
+ * the file names none. */
 enum pid_file_state pid_file_open(const char *path, pid_t *ret_pid, int *ret_pidfd);
 
 #endif

@@ -263,8 +263,9 @@ static void report_agent_obstacle(const struct operation *o, const char *obstacl
         options->hindered(options->check_context, o->resource_id, *obstacle ? obstacle : NULL);
 }
 
-/* Starts an attempt. The start or poll of an address first waits for its link's carrier, and fails without it: only
- * some versions of the stock agent look at the link, and they fail at the shortest interruption. */
+/* Starts an attempt. The start or poll of an address first waits for its link's carrier, and fails
+ * without it: only some versions of the stock agent look at the link, and they fail at the shortest
+ * interruption. */
 static void operation_attempt(struct operation *o)
 {
     const bool needs_carrier = o->kind != OPERATION_STOP && o->kind != OPERATION_PROBE;
@@ -315,8 +316,8 @@ static bool runner_has_capacity(const struct agent_runner *r)
     return r->running < AGENT_MAX_AT_ONCE && !r->has_launched;
 }
 
-/* Returns whether the limit of operations allows another, the agent's metadata is read, and no orphan works on the
- * resource. */
+/* Returns whether the limit of operations allows another, the agent's metadata is read, and no
+ * orphan works on the resource. */
 static bool operation_may_launch(const struct operation *o)
 {
     const struct agent_runner *r = o->runner;
@@ -326,7 +327,8 @@ static bool operation_may_launch(const struct operation *o)
            !orphans_hold(r->orphans, o->resource_id);
 }
 
-/* Launches the waiting operations, and ends those that cannot be launched. Only the loop calls it. */
+/* Launches the waiting operations, and ends those that cannot be launched. Only the loop calls
+ * it. */
 static void launch_waiting_operations(struct agent_runner *r)
 {
     for (struct operation **at = &r->waiting, *o; runner_has_capacity(r) && (o = *at);) {
@@ -356,7 +358,8 @@ static int on_runner_turn(_unused_ sd_event_source *source, _unused_ int fd,
     return 0;
 }
 
-/* The turn is a descriptor that is always readable. A deferred source would keep its place ahead of all clients. */
+/* The turn is a descriptor that is always readable. A deferred source would keep its place ahead of
+ * all clients. */
 static int runner_add_turn(struct agent_runner *r)
 {
     _cleanup_close_ int fd = eventfd(1, EFD_CLOEXEC);
@@ -629,7 +632,8 @@ static int runner_copy_options(struct agent_runner *r, const struct agent_option
     return 0;
 }
 
-/* Applications append to the service's standard error. If that is a file, the service must not write over their lines. */
+/* Applications append to the service's standard error. If that is a file, the service must not
+ * write over their lines. */
 static void append_to_standard_error(void)
 {
     const int flags = fcntl(STDERR_FILENO, F_GETFL);

@@ -52,7 +52,8 @@ static int scratch_read_boot_id(char out[BOOT_ID_SIZE])
     return 0;
 }
 
-/* Returns whether a directory is named after the kernel's boot id alone. `place` follows the state directory's path. */
+/* Returns whether a directory is named after the kernel's boot id alone. `place` follows the state
+ * directory's path. */
 static bool has_scratch_without_suffix(const char *state, const char *place)
 {
     char boot_id[BOOT_ID_SIZE], path[PATH_MAX];
@@ -71,7 +72,8 @@ static void scratch_boot_suffix(const char *state_dir, char ret[SUFFIX_SIZE])
     ret[0] = '\0';
     if (started == 0 || !realpath(state_dir, state))
         return;
-    /* An older release may have started applications in this container. They keep their pid files. */
+    /* An older release may have started applications in this container. They keep their pid
+     * files. */
     if (container_ends_with_service() || !(has_scratch_without_suffix(state, ".agents") ||
                                            has_scratch_without_suffix(state, "/agents")))
         snprintf(ret, SUFFIX_SIZE, "-%" PRIu64, started);
@@ -88,8 +90,9 @@ const char *scratch_boot_name(const char *state_dir, char name[SCRATCH_BOOT_NAME
     return name;
 }
 
-/* Creates a folder. It may be in a place where others can write, such as /tmp, so one that they have prepared is
- * refused. It looks first, because mkdir() waits for a frozen disk even if the folder exists. */
+/* Creates a folder. It may be in a place where others can write, such as /tmp, so one that they
+ * have prepared is refused. It looks first, because mkdir() waits for a frozen disk even if the
+ * folder exists. */
 static int make_trusted_folder(const char *path)
 {
     struct stat st;
@@ -127,8 +130,8 @@ static int make_folder_in_memory(const char *folder)
     return r < 0 ? r : make_trusted_folder(folder);
 }
 
-/* Creates the folder, or a link to one in memory. If a full disk has no room for the link, *scratch becomes the
- * folder in memory. */
+/* Creates the folder, or a link to one in memory. If a full disk has no room for the link, *scratch
+ * becomes the folder in memory. */
 static int make_scratch(const char *state, const char *boot_id, char **scratch)
 {
     const bool is_there = access(*scratch, W_OK) == 0;
@@ -148,8 +151,8 @@ static int make_scratch(const char *state, const char *boot_id, char **scratch)
     return 0;
 }
 
-/* Agents give parts of the tree to other users, who may swap a folder for a link meanwhile. So each name is looked
- * up in the open folder. Files that cannot be removed only take space. */
+/* Agents give parts of the tree to other users, who may swap a folder for a link meanwhile. So each
+ * name is looked up in the open folder. Files that cannot be removed only take space. */
 static void remove_scratch_tree(int parent, const char *name, unsigned depth)
 {
     if (unlinkat(parent, name, 0) == 0 || errno != EISDIR || depth == 0)
@@ -166,8 +169,8 @@ static void remove_scratch_tree(int parent, const char *name, unsigned depth)
     unlinkat(parent, name, AT_REMOVEDIR);
 }
 
-/* A user may have left any number of files there, so the start does not wait for their removal. Files that are left
- * when the service ends are removed at its next start. */
+/* A user may have left any number of files there, so the start does not wait for their removal.
+ * Files that are left when the service ends are removed at its next start. */
 struct removal {
     DIR *folder;
     char boot_id[BOOT_ID_SIZE];
@@ -227,7 +230,8 @@ static void *remove_earlier_boots(void *argument)
     return NULL;
 }
 
-/* Starts a thread only if there is something to remove, because each control code for an agent leads here. */
+/* Starts a thread only if there is something to remove, because each control code for an agent
+ * leads here. */
 static void begin_removal(const char *folder, const char *boot_id)
 {
     struct removal *r = calloc(1, sizeof(*r));

@@ -4,8 +4,8 @@
 
 #include <stdint.h>
 
-/* Notes in the scratch folder when an agent started a resource. A later run of the service finds the resource's process by
- * it: process_find.h. All times are in seconds since 1970. */
+/* Notes in the scratch folder when an agent started a resource. A later run of the service finds
+ * the resource's process by it: process_find.h. All times are in seconds since 1970. */
 
 void start_note_write(const char *scratch, const char *resource_id, int64_t began, int64_t ended);
 /* Sets both times to 0 if there is no note. */

@@ -19,9 +19,9 @@
 #include "base/quote.h"
 #include "base/text.h"
 
-/* Controls units through systemd's manager on the system bus, and never blocks for an answer. A start or stop is a
- * job, whose end comes as a signal. A monitor reads the unit's state. A stop ends only when the
- * unit's parts have stopped too: unit_facts.h. */
+/* Controls units through systemd's manager on the system bus, and never blocks for an answer. A
+ * start or stop is a job, whose end comes as a signal. A monitor reads the unit's state. A stop
+ * ends only when the unit's parts have stopped too: unit_facts.h. */
 
 #define NO_SUCH_UNIT SYSTEMD ".NoSuchUnit"
 #define SPAWN_ERRORS "org.freedesktop.DBus.Error.Spawn."
@@ -96,8 +96,8 @@ static void retry_without_answer(struct operation *o, const char *detail)
         o, o->lacks_systemd ? "systemd is not running on this machine, and units need it" : detail);
 }
 
-/* Handles an error of a call. A start that may have reached systemd fails, so that a stop follows. All other
- * operations are tried again. */
+/* Handles an error of a call. A start that may have reached systemd fails, so that a stop follows.
+ * All other operations are tried again. */
 static void handle_bus_error(struct unit_operation *u, const sd_bus_error *e)
 {
     bool is_start = u->o.kind == OPERATION_START;
@@ -362,8 +362,8 @@ static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *error
     return 0;
 }
 
-/* Ends or retries the operations that wait for a job, because they would wait forever. Running calls end with an
- * error of their own. */
+/* Ends or retries the operations that wait for a job, because they would wait forever. Running
+ * calls end with an error of their own. */
 static int on_bus_lost(sd_bus_message *m, void *userdata, sd_bus_error *error)
 {
     struct systemd_link *l = userdata;
@@ -460,7 +460,8 @@ static void on_unit_ordered(struct unit_order *order)
         operation_retry(&u->o, BROKEN);
 }
 
-/* Orders the unit to stop after the service. Returns true if on_unit_ordered() continues the operation. */
+/* Orders the unit to stop after the service. Returns true if on_unit_ordered() continues the
+ * operation. */
 static bool order_unit(struct unit_operation *u)
 {
     u->order.unit = u->unit;
@@ -692,8 +693,9 @@ static int call_manager(struct systemd_link *l, struct unit_operation *u)
                                     ignores_order ? "ignore-dependencies" : "replace");
 }
 
-/* At shutdown units are ordered to stop after the service: unit_order.h. An ordinary job for one would wait for the service,
- * which waits for the job. So the service asks for jobs without dependencies, also in place of those that wait already. */
+/* At shutdown units are ordered to stop after the service: unit_order.h. An ordinary job for one
+ * would wait for the service, which waits for the job. So the service asks for jobs without
+ * dependencies, also in place of those that wait already. */
 void systemd_shut_down(struct systemd_link *l)
 {
     for (const struct unit_operation *u = l ? l->operations : NULL; u; u = u->next)
@@ -754,8 +756,8 @@ static int systemd_start(struct operation *o)
     return 0;
 }
 
-/* While the machine shuts down, systemd's own limit for the unit counts, because a unit that is not awaited is
- * killed. */
+/* While the machine shuts down, systemd's own limit for the unit counts, because a unit that is not
+ * awaited is killed. */
 static void systemd_expire(struct operation *o)
 {
     if (o->kind != OPERATION_STOP || !unit_operation_of(o)->job ||

@@ -20,9 +20,9 @@
 
 #define BRIEF_SIZE 64
 
-/* A mistaken watch must not load the machine. The first requests for a resource go out at once, then one in each
- * interval, until there has been none for a while. A resource that was found stopped or failed begins with a new
- * count. */
+/* A mistaken watch must not load the machine. The first requests for a resource go out at once,
+ * then one in each interval, until there has been none for a while. A resource that was found
+ * stopped or failed begins with a new count. */
 #define BURST 5
 #define INTERVAL_US (10 * 1000000ull)
 #define QUIET_US (60 * 1000000ull)
@@ -159,7 +159,8 @@ static const char *describe_loss_briefly(const struct support *s, enum support_p
     return brief;
 }
 
-/* Reports the first part that is lost. Only the end of a process or unit shows whether it was intended. */
+/* Reports the first part that is lost. Only the end of a process or unit shows whether it was
+ * intended. */
 static int on_observation(sd_event_source *source, uint64_t usec, void *userdata)
 {
     struct support *s = userdata;
@@ -219,7 +220,8 @@ static void on_unit_change_seen(void *context, enum watched_change change)
     note_part_change(context, PART_UNIT, change);
 }
 
-/* Returns the unit's name, "" if a parameter has it, or NULL. systemd has units for init scripts, too. */
+/* Returns the unit's name, "" if a parameter has it, or NULL. systemd has units for init scripts,
+ * too. */
 static const char *unit_of_agent(const char *agent)
 {
     static const char *const classes[] = {"systemd:", "service:", "lsb:"};
@@ -258,8 +260,8 @@ static void on_mount_change(struct place *p)
                      p->is_there ? WATCHED_BACK : WATCHED_DIED);
 }
 
-/* The kernel lists a mount by its real path. Resolving a path blocks on a file system that hangs, so this is done only for
- * the mount of a device that is not listed as it is named. */
+/* The kernel lists a mount by its real path. Resolving a path blocks on a file system that hangs,
+ * so this is done only for the mount of a device that is not listed as it is named. */
 static void watch_mount(struct support *s, const char *directory, bool has_device)
 {
     place_begin(s->watch->places, &s->mount, PLACE_MOUNT, directory, on_mount_change);

@@ -18,22 +18,25 @@
  *
  * The watch decides nothing: the agent's answer does. Polling finds what the watch misses.
  *
- * An owner that runs the agents itself gets requests for checks. A mistake then costs one check, so the watch may guess. An
- * observer passes losses on to people. It gets no guesses, and also learns when the lost thing is back. */
+ * An owner that runs the agents itself gets requests for checks. A mistake then costs one check, so
+ * the watch may guess. An observer passes losses on to people. It gets no guesses, and also learns
+ * when the lost thing is back. */
 
 struct watch;
 
 /* The parts of the watch report these changes to watch.c. */
 enum watched_change {
     WATCHED_DIED,
-    /* The end may be intended: the program removed its pid file, a job of systemd stopped the unit, or it came before the watch. */
+    /* The end may be intended: the program removed its pid file, a job of systemd stopped the unit,
+     * or it came before the watch. */
     WATCHED_STOPPED,
     WATCHED_BACK,
 };
 
 struct watch_loss {
     const char *what; /* for people: "process 4711 is gone (killed by SIGSEGV)" */
-    /* The same without the exit status or signal, which an agent may name too. This is NULL if `what` has neither. */
+    /* The same without the exit status or signal, which an agent may name too. This is NULL if
+     * `what` has neither. */
     const char *brief;
     bool is_orderly;  /* WATCHED_STOPPED */
     bool may_be_kill; /* a process has died, by SIGKILL or in an unknown way */
@@ -43,15 +46,16 @@ struct watch_options {
     sd_event *loop;
     const char *scratch;  /* HA_RSCTMP: where agents keep their pid files */
     const char *ocf_path; /* folders of OCF agents, separated by ':'; NULL for the installed ones */
-    /* Asks for a check now, because something that the resource relies on is gone or has changed. `what` is for
-     * people: "process 4711 ended". It is called from the loop only, never from within a function of this file. It
-     * may call all of them but watch_destroy(). */
+    /* Asks for a check now, because something that the resource relies on is gone or has changed.
+     * `what` is for people: "process 4711 ended". It is called from the loop only, never from
+     * within a function of this file. It may call all of them but watch_destroy(). */
     void (*check)(void *context, const char *resource_id, const char *what);
-    /* An observer sets this in place of check(), with the same rules. It is called when the resource's loss changes, with NULL
-     * when everything is back. */
+    /* An observer sets this in place of check(), with the same rules. It is called when the
+     * resource's loss changes, with NULL when everything is back. */
     void (*observe)(void *context, const char *resource_id, const struct watch_loss *loss);
     void *context;
-    /* Comes just before check(), unless the lost process was a guess, and says what an observer would get. May be NULL. */
+    /* Comes just before check(), unless the lost process was a guess, and says what an observer
+     * would get. May be NULL. */
     void (*report)(void *context, const char *resource_id, const char *what);
 };
 
@@ -68,17 +72,19 @@ struct watched_resource {
         start_ended; /* time of its start in seconds since 1970; 0 to read it by start_note.h */
 };
 
-/* Watches a resource, and renews watches that have ended. Call it after each start and monitor that found the
- * resource running. Copies everything. */
+/* Watches a resource, and renews watches that have ended. Call it after each start and monitor that
+ * found the resource running. Copies everything. */
 void watch_begin(struct watch *w, const struct watched_resource *r);
-/* Forgets an observed loss without a call of observe(), because the agent has found the resource running since. */
+/* Forgets an observed loss without a call of observe(), because the agent has found the resource
+ * running since. */
 void watch_forget_loss(struct watch *w, const char *id);
-/* Stops watching a resource that does not run or is about to be stopped. Accepts one that is not watched. */
+/* Stops watching a resource that does not run or is about to be stopped. Accepts one that is not
+ * watched. */
 void watch_end(struct watch *w, const char *id);
 /* Returns the course of the resource's unit, which is empty if the unit is not watched. */
 const struct unit_course *watch_unit_course(const struct watch *w, const char *id);
-/* Returns what is watched, for people: "process 4711", "unit nginx.service", "address 10.0.0.5", "mount /srv", with ", "
- * between several. NULL if the resource is only polled. malloc'ed. */
+/* Returns what is watched, for people: "process 4711", "unit nginx.service", "address 10.0.0.5",
+ * "mount /srv", with ", " between several. NULL if the resource is only polled. malloc'ed. */
 char *watch_describe(const struct watch *w, const char *id);
 
 #endif

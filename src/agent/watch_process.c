@@ -11,8 +11,8 @@
 #include "base/text.h"
 #include "base/worker.h"
 
-/* A program that ends on purpose has this time to come back before the resource is checked. The same time limits the
- * reading of a pid file, whose disk may not answer. */
+/* A program that ends on purpose has this time to come back before the resource is checked. The
+ * same time limits the reading of a pid file, whose disk may not answer. */
 #define MOMENT_US 1000000
 #define RETURN_POLL_US 250000
 #define FIRST_REPEAT_US 2000000
@@ -22,8 +22,10 @@
 enum process_state {
     PROCESS_UNKNOWN, /* to WATCHED when one is found */
     PROCESS_WATCHED, /* to ENDED */
-    PROCESS_ENDED, /* to WATCHED when the pid file names another one, else to UNKNOWN or LOST with changed() */
-    PROCESS_LOST, /* an observer waits for it: to WATCHED with changed() when the pid file names another one */
+    /* to WATCHED when the pid file names another one, else to UNKNOWN or LOST with changed() */
+    PROCESS_ENDED,
+    /* an observer waits for it: to WATCHED with changed() when the pid file names another one */
+    PROCESS_LOST,
 };
 
 struct process_watcher {
@@ -281,8 +283,8 @@ static bool is_watched_for_another(const struct watched_process *p, pid_t pid)
     return false;
 }
 
-/* An observer does not hear of the monitors that succeed, so the watch repeats the search itself, at growing intervals. The
- * program may be down for a moment. Takes the job. */
+/* An observer does not hear of the monitors that succeed, so the watch repeats the search itself,
+ * at growing intervals. The program may be down for a moment. Takes the job. */
 static void repeat_search_later(struct watched_process *p, struct process_job *j)
 {
     process_job_free(p->dead_start_search);
@@ -311,7 +313,8 @@ static void finish_process_search(struct worker_job *work)
         free(p->pid_file);
         p->pid_file = TAKE_PTR(s->pid_file);
     } else if (p && s->pid > 0 && s->pid != p->pid) {
-        /* The process ended after the agent's answer. This is reported once, because some agents accept it. */
+        /* The process ended after the agent's answer. This is reported once, because some agents
+         * accept it. */
         p->pid = s->pid;
         p->last_end = PROCESS_END_UNKNOWN;
         free(p->pid_file);

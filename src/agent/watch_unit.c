@@ -27,7 +27,8 @@ struct watched_unit {
     void *context;
 };
 
-/* A service that restarts automatically is "failed" or "inactive" for a moment, before it is "activating". */
+/* A service that restarts automatically is "failed" or "inactive" for a moment, before it is
+ * "activating". */
 static void report_unit_change(struct watched_unit *u)
 {
     const bool is_down = unit_state_is_down(&u->state);

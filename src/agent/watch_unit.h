@@ -7,8 +7,8 @@
 
 #include "agent/watch.h"
 
-/* Notices when systemd units end. While a unit has a job or restarts automatically, only the outcome is reported.
- * Only watch.c uses this file. */
+/* Notices when systemd units end. While a unit has a job or restarts automatically, only the
+ * outcome is reported. Only watch.c uses this file. */
 
 struct unit_link; /* a connection to systemd, for all units */
 struct watched_unit;
@@ -16,8 +16,8 @@ struct watched_unit;
 struct unit_link *unit_link_create(sd_event *loop); /* NULL when out of memory */
 void unit_link_destroy(struct unit_link *l);        /* PRE: no unit is watched. Accepts NULL */
 
-/* changed() is called when the unit is no longer active, and when it is active again. With is_guess nothing is reported until
- * the unit has been active. Returns NULL if systemd cannot be asked. */
+/* changed() is called when the unit is no longer active, and when it is active again. With is_guess
+ * nothing is reported until the unit has been active. Returns NULL if systemd cannot be asked. */
 struct watched_unit *watched_unit_create(struct unit_link *l, const char *name, bool is_guess,
                                          void (*changed)(void *context, enum watched_change change),
                                          void *context);

@@ -21,14 +21,16 @@ static struct {
     bool adopts;
 } children = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
-/* Makes the child close all descriptors but the standard ones. Returns 0 or a positive errno, like posix_spawn(). */
+/* Makes the child close all descriptors but the standard ones. Returns 0 or a positive errno, like
+ * posix_spawn(). */
 static int close_inherited_descriptors(posix_spawn_file_actions_t *actions)
 {
 #ifndef LACKS_ADDCLOSEFROM
     return posix_spawn_file_actions_addclosefrom_np(actions, STDERR_FILENO + 1);
 #else
-    /* musl and glibc before 2.34 need each number. A descriptor that another thread opens after this loop must have
-     * O_CLOEXEC. One that is closed in the meantime is no error for posix_spawn(). */
+    /* musl and glibc before 2.34 need each number. A descriptor that another thread opens after
+     * this loop must have O_CLOEXEC. One that is closed in the meantime is no error for
+     * posix_spawn(). */
     DIR *open_files = opendir("/proc/self/fd");
     if (!open_files)
         return errno;
@@ -113,8 +115,8 @@ int child_spawn(const struct child_program *program, pid_t *ret)
     return r;
 }
 
-/* The kernel reports one ended child at a time. If that is not an orphan, the orphans behind it wait until its
- * child_reap(). */
+/* The kernel reports one ended child at a time. If that is not an orphan, the orphans behind it
+ * wait until its child_reap(). */
 static void reap_orphans_locked(void)
 {
     siginfo_t info = {0};

@@ -5,8 +5,9 @@
 #include <stdint.h>
 #include <time.h>
 
-/* Reads the system's clocks. Timeouts use CLOCK_MONOTONIC, periods that include a suspension use CLOCK_BOOTTIME, and
- * timestamps use CLOCK_REALTIME. The functions are inline because each notification reads a clock. */
+/* Reads the system's clocks. Timeouts use CLOCK_MONOTONIC, periods that include a suspension use
+ * CLOCK_BOOTTIME, and timestamps use CLOCK_REALTIME. The functions are inline because each
+ * notification reads a clock. */
 
 #define NS_PER_US INT64_C(1000)
 #define NS_PER_MS INT64_C(1000000)

@@ -6,8 +6,9 @@
 
 #define DEFAULT_QUORUM_DEVICE_MS 30000 /* sync_timeout in corosync-qdevice(8) */
 
-/* The times that follow from a cluster's settings. The adapter reads them from Corosync and the CIB, and the replay from its
- * files. All are 0 on a single machine, and Corosync's are 0 if they are unknown. */
+/* The times that follow from a cluster's settings. The adapter reads them from Corosync and the
+ * CIB, and the replay from its files. All are 0 on a single machine, and Corosync's are 0 if they
+ * are unknown. */
 struct cluster_timing {
     int64_t token_ms;      /* Corosync tolerates a silence of this length */
     int64_t membership_ms; /* from a node's silence to the new membership: token and consensus */

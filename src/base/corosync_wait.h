@@ -5,7 +5,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A time in which Corosync delivers nothing, not even this node's own messages, because it waits for a silent node. */
+/* A time in which Corosync delivers nothing, not even this node's own messages, because it waits
+ * for a silent node. */
 struct corosync_wait {
     int64_t since_ns;            /* last delivery; the silence began up to a second later */
     int64_t until_ns;            /* a new membership is overdue from then on */

@@ -14,7 +14,8 @@
 
 bool disk_writes_in_place(const char *path)
 {
-    /* An overlay, the root of most containers, writes to a file system of the host: nearly always ext4 or XFS. */
+    /* An overlay, the root of most containers, writes to a file system of the host: nearly always
+     * ext4 or XFS. */
     static const uint32_t in_place[] = {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, TMPFS_MAGIC, RAMFS_MAGIC,
                                         OVERLAYFS_SUPER_MAGIC};
     struct statfs st;

@@ -4,8 +4,9 @@
 
 #include <stdbool.h>
 
-/* Returns whether the disk with this file or folder overwrites data in place. Copy-on-write file systems need new
- * blocks for that, so on a full disk a file cannot even be overwritten. Returns false for unknown file systems. */
+/* Returns whether the disk with this file or folder overwrites data in place. Copy-on-write file
+ * systems need new blocks for that, so on a full disk a file cannot even be overwritten. Returns
+ * false for unknown file systems. */
 bool disk_writes_in_place(const char *path);
 
 #endif

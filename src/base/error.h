@@ -14,8 +14,8 @@ enum win32_error {
 #undef ERROR_CODE
 
 const char *error_sentence(uint32_t code); /* one sentence, or NULL if the code is unknown */
-/* Returns the code for an error after a part of the operation was carried out: codes that promise that nothing
- * was changed become RPC_S_CALL_FAILED. */
+/* Returns the code for an error after a part of the operation was carried out: codes that promise
+ * that nothing was changed become RPC_S_CALL_FAILED. */
 uint32_t error_once_begun(uint32_t code);
 uint32_t error_from_errno(int error); /* takes errno or -errno */
 

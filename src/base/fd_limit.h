@@ -4,8 +4,9 @@
 
 #include <sys/types.h>
 
-/* Raises the limit of open files. The usual soft limit of 1024 exists for programs that use select(). These functions are
- * not thread-safe: a program calls fd_limit_raise() once, when it starts. */
+/* Raises the limit of open files. The usual soft limit of 1024 exists for programs that use
+ * select(). These functions are not thread-safe: a program calls fd_limit_raise() once, when it
+ * starts. */
 
 /* Raises the soft limit to the hard limit. */
 void fd_limit_raise(void);

@@ -32,9 +32,8 @@
 
 #define WORD_OPEN (1ull << (SLOT_BITS - 1))
 #define WORD_COUNT (WORD_OPEN - 1)
-#define MAX_COUNT                                                                                  \
-    (1u                                                                                            \
-     << 16) /* above this count (3) applies; the remaining bits are for threads that acquire meanwhile */
+/* above this count (3) applies; the remaining bits are for threads that acquire meanwhile */
+#define MAX_COUNT (1u << 16)
 #define IN_TABLE (1ll << 60)
 
 /* Segments of slots never move. Each but the first is as large as all before it together. */
@@ -184,7 +183,8 @@ static void handle_add_references(struct handle_object *o, int64_t references)
     __atomic_fetch_add(&o->references, references, __ATOMIC_ACQ_REL);
 }
 
-/* Moves a part of the count to the object, as in (3). `word` is the slot's word after the caller acquired o. */
+/* Moves a part of the count to the object, as in (3). `word` is the slot's word after the caller
+ * acquired o. */
 static void handle_move_count(struct slot *s, struct handle_object *o, uint64_t word)
 {
     const uint64_t mine = word & ~WORD_COUNT;

@@ -4,8 +4,8 @@
 
 #include <jansson.h>
 
-/* These are inline, because the library links this module and does not need jansson. The object may be NULL. The text
- * belongs to the object. */
+/* These are inline, because the library links this module and does not need jansson. The object may
+ * be NULL. The text belongs to the object. */
 
 /* Returns the text of a field, or NULL if the field is missing or is no text. */
 static inline const char *json_text_or_null(const json_t *object, const char *key)

@@ -4,9 +4,9 @@
 
 #include "base/buffer.h"
 
-/* Writes JSON directly into a buffer, commas included. The service writes objects with every change, and building a
- * tree with jansson would cost more than the rest of the commit. A lack of memory or a text that is not UTF-8 marks
- * the buffer as failed. */
+/* Writes JSON directly into a buffer, commas included. The service writes objects with every
+ * change, and building a tree with jansson would cost more than the rest of the commit. A lack of
+ * memory or a text that is not UTF-8 marks the buffer as failed. */
 void json_begin(struct buffer *b, char bracket); /* '{' or '[' */
 void json_end(struct buffer *b, char bracket);   /* '}' or ']' */
 void json_key(struct buffer *b, const char *name);

@@ -20,8 +20,9 @@
 
 /* ---- writing without waiting ---- */
 
-/* Other processes share the flags of stderr, so it cannot get O_NONBLOCK. A line is written at once where that is possible without
- * waiting, so that a crash does not lose it. A thread writes the others, and exists only while there are any. */
+/* Other processes share the flags of stderr, so it cannot get O_NONBLOCK. A line is written at once
+ * where that is possible without waiting, so that a crash does not lose it. A thread writes the
+ * others, and exists only while there are any. */
 
 #define QUEUE_SIZE (256 << 10)
 #define EXIT_WAIT_MS 1000
@@ -70,7 +71,8 @@ static void write_log_patiently(const char *line, size_t size)
     }
 }
 
-/* Takes as many lines as a pipe keeps apart from those of other processes. Returns their size, or 0 if the writer must end. */
+/* Takes as many lines as a pipe keeps apart from those of other processes. Returns their size, or 0
+ * if the writer must end. */
 static size_t take_log_backlog(char ret[PIPE_BUF])
 {
     pthread_mutex_lock(&lock);

@@ -20,12 +20,13 @@ void log_set_level(enum log_level max);
 int log_level_from_name(const char *name);
 void log_write(enum log_level level, const char *format, ...) _printf_(2, 3);
 
-/* Writes whole lines to stderr, and never waits for its reader. What the reader does not accept waits in a queue. If that is full, lines
- * are dropped, and "log_lines_lost count=N" takes their place. exit() waits a second for the queue. Any thread may call this. */
+/* Writes whole lines to stderr, and never waits for its reader. What the reader does not accept
+ * waits in a queue. If that is full, lines are dropped, and "log_lines_lost count=N" takes their
+ * place. exit() waits a second for the queue. Any thread may call this. */
 void log_output_write(const char *line, size_t size);
 
-/* Quotes a value, as in `log_info("started name=%s", log_quote(name))`. The text is valid until the end of the block. NULL
- * gives "". */
+/* Quotes a value, as in `log_info("started name=%s", log_quote(name))`. The text is valid until the
+ * end of the block. NULL gives "". */
 #define LOG_QUOTE_SIZE 1024
 const char *log_quote_into(char out[LOG_QUOTE_SIZE], const char *value);
 #define log_quote(value) log_quote_into((char[LOG_QUOTE_SIZE]){0}, (value))

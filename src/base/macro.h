@@ -36,7 +36,8 @@
         taken_;                                                                                    \
     })
 
-/* These check contracts between internal functions. A mistake of an API caller gets an error code instead. */
+/* These check contracts between internal functions. A mistake of an API caller gets an error code
+ * instead. */
 #define PRE(x) assert(x)
 #define INVARIANT(x) assert(x)
 #define ERGO(a, b) assert(!(a) || (b))

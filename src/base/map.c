@@ -57,7 +57,8 @@ size_t map_count(const struct map *m)
     return m->count;
 }
 
-/* Returns a different hash for each number, because each step can be undone (the finalizer of splitmix64). */
+/* Returns a different hash for each number, because each step can be undone (the finalizer of
+ * splitmix64). */
 static uint64_t number_hash(uint64_t n)
 {
     n = (n ^ (n >> 30)) * 0xbf58476d1ce4e5b9u;

@@ -8,8 +8,8 @@
 
 #include "base/macro.h"
 
-/* Maps texts to pointers. Keys are compared ignoring case, like the names and ids of a cluster, and the map keeps
- * its own copy of each key. Iteration follows insertion order. */
+/* Maps texts to pointers. Keys are compared ignoring case, like the names and ids of a cluster, and
+ * the map keeps its own copy of each key. Iteration follows insertion order. */
 struct map;
 
 struct map *map_create(void);    /* NULL when out of memory */
@@ -25,15 +25,15 @@ void *map_get_number(const struct map *m, uint64_t key);
 int map_put_number(struct map *m, uint64_t key, void *value);
 void *map_remove_number(struct map *m, uint64_t key);
 
-/* `for (struct map_entry *e = map_first(m); e; e = map_next(m, e))`. The body may remove the current
- * entry, and no other, if it has called map_next() before. */
+/* `for (struct map_entry *e = map_first(m); e; e = map_next(m, e))`. The body may remove the
+ * current entry, and no other, if it has called map_next() before. */
 struct map_entry {
     char *key; /* as it was put, case included; NULL for a number */
     void *value;
 };
 
-/* Returns the entry with this number in the order of iteration, or NULL. Consecutive calls take no longer than an
- * iteration. Several threads must not call it for the same map. */
+/* Returns the entry with this number in the order of iteration, or NULL. Consecutive calls take no
+ * longer than an iteration. Several threads must not call it for the same map. */
 struct map_entry *map_at(struct map *m, size_t index);
 struct map_entry *map_first(const struct map *m);
 struct map_entry *map_last(const struct map *m);

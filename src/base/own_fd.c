@@ -8,7 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* fork() takes this lock too, so that a child never has a descriptor that is not in its list. Nothing blocks under it. */
+/* fork() takes this lock too, so that a child never has a descriptor that is not in its list.
+ * Nothing blocks under it. */
 static pthread_mutex_t list_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct own_fd *first_listed;
 

@@ -9,7 +9,8 @@
  * still the same file before it uses the number. Another thread of the program can still close and
  * reuse the number between the check and the use.
  *
- * This works only for files with an inode of their own: sockets, pipes and memfds, but not eventfds. */
+ * This works only for files with an inode of their own: sockets, pipes and memfds, but not
+ * eventfds. */
 struct own_fd {
     int number; /* -1 if there is none */
     dev_t device;
@@ -25,8 +26,8 @@ int own_fd_get(const struct own_fd *o);
 /* Closes the descriptor if it still belongs to the library. */
 void own_fd_close(struct own_fd *o);
 
-/* These create descriptors that no child process keeps, and close the structs' previous ones. A struct must then stay at
- * its address until own_fd_close(). They return 0 or -errno. */
+/* These create descriptors that no child process keeps, and close the structs' previous ones. A
+ * struct must then stay at its address until own_fd_close(). They return 0 or -errno. */
 int own_fd_open_socket(struct own_fd *o, int family, int type);
 int own_fd_open_socket_pair(struct own_fd *a, struct own_fd *b, int type);
 int own_fd_open_pipe(struct own_fd *reader, struct own_fd *writer, int flags);

@@ -20,8 +20,8 @@ int proc_list_open(struct proc_list *l);   /* returns 0 or -errno */
 pid_t proc_list_next(struct proc_list *l); /* returns 0 at the end, and if the list is not open */
 void proc_list_close(struct proc_list *l);
 
-#define PROC_NAME_SIZE                                                                             \
-    64 /* the kernel keeps 15 bytes of a program's name, and more for its own threads */
+/* the kernel keeps 15 bytes of a program's name, and more for its own threads */
+#define PROC_NAME_SIZE 64
 
 struct proc_stat {
     char name[PROC_NAME_SIZE];
@@ -37,8 +37,8 @@ bool proc_has_active_thread(pid_t pid);
 /* Reads only the name. It is empty on failure. */
 void proc_read_name(pid_t pid, char ret[PROC_NAME_SIZE]);
 
-/* Appends the first MiB of /proc/PID/FILE and a NUL. The files "environ" and "cmdline" block while the process hangs
- * on a disk. Returns 0 or -errno. */
+/* Appends the first MiB of /proc/PID/FILE and a NUL. The files "environ" and "cmdline" block while
+ * the process hangs on a disk. Returns 0 or -errno. */
 int proc_read_file(pid_t pid, const char *file, struct buffer *out);
 /* Returns the value of a variable in the contents of "environ", or NULL. */
 const char *proc_find_variable(const struct buffer *environment, const char *name);

@@ -27,7 +27,8 @@ struct exit_query {
 #define QUERY_EXIT _IOWR(0xFF, 11, struct exit_query)
 #define MASK_EXIT 8u
 
-/* The counter is that of the whole machine. A cgroup's is no better: all applications of Pacemaker share one. */
+/* The counter is that of the whole machine. A cgroup's is no better: all applications of Pacemaker
+ * share one. */
 static struct {
     int fd; /* stays open */
     long long count;
@@ -78,7 +79,8 @@ static int read_end_of_reaped(int pidfd)
                : PROCESS_END_UNKNOWN;
 }
 
-/* The kernel shows 0 to a reader without the permission, so that proves nothing unless root reads it. */
+/* The kernel shows 0 to a reader without the permission, so that proves nothing unless root reads
+ * it. */
 static int read_end_of_zombie(int pidfd, pid_t pid)
 {
     _cleanup_(buffer_fini) struct buffer stat = {0};

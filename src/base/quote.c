@@ -33,7 +33,8 @@ static struct quoted begin_quoted(char *out, size_t size)
     return (struct quoted){.out = out, .size = size};
 }
 
-/* Besides C0 and C1 these are the characters that change the direction of the text or break its lines. */
+/* Besides C0 and C1 these are the characters that change the direction of the text or break its
+ * lines. */
 static bool is_control_character(uint32_t c)
 {
     return c < ' ' || (c >= 0x7f && c < 0xa0) || c == 0x61c || c == 0x200e || c == 0x200f ||

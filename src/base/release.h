@@ -2,13 +2,13 @@
 #ifndef BASE_RELEASE_H
 #define BASE_RELEASE_H
 
-/* Names the release of a program or library. The build makes release.c from release.c.in. Only programs that print their
- * version link it, so that a commit does not link everything again. */
+/* Names the release of a program or library. The build makes release.c from release.c.in. Only
+ * programs that print their version link it, so that a commit does not link everything again. */
 
 extern const char release_commit[]; /* the commit of the build, as tools/commit prints it */
 
-/* The oldest library that the service works with, and the oldest service that the library works with:
- * docs/PROMISES.md. */
+/* The oldest library that the service works with, and the oldest service that the library works
+ * with: docs/PROMISES.md. */
 #define RELEASE_OLDEST "0.2.0"
 
 #endif

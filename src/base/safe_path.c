@@ -12,7 +12,8 @@
 #include "base/macro.h"
 #include "base/text.h"
 
-/* The users and groups that may replace a file: the owners and the writers of all folders on its path. */
+/* The users and groups that may replace a file: the owners and the writers of all folders on its
+ * path. */
 struct path_writers {
     uid_t users[16];
     gid_t groups[16];
@@ -98,8 +99,8 @@ static const char *next_name(const char *path, size_t *ret_length)
     return *ret_length > 0 ? path : NULL;
 }
 
-/* Calls look() for each file and folder on the path, including links and their targets, until a result is not 0. Returns
- * that result, 0 or -errno. */
+/* Calls look() for each file and folder on the path, including links and their targets, until a
+ * result is not 0. Returns that result, 0 or -errno. */
 static int for_each_part(const char *path,
                          int (*look)(void *context, const char *part, const struct stat *st),
                          void *context)

@@ -5,8 +5,8 @@
 
 #include "base/macro.h"
 
-/* Skips a word at the beginning of s, which may have separators in it ("API-Key"). Returns NULL if s does not
- * begin with the word. */
+/* Skips a word at the beginning of s, which may have separators in it ("API-Key"). Returns NULL if
+ * s does not begin with the word. */
 static const char *skip_word(const char *s, const char *word)
 {
     for (; *word; s++) {
@@ -26,7 +26,8 @@ bool name_is_secret(const char *name)
     /* SNMP calls its password a community, and IPMI calls its key Kg. */
     static const char *const at_the_end[] = {
         "pass", "pwd", "token", "community", "communitystring", "hexadecimalkg"};
-    /* Each name in the journal comes here when it is read, so the first letter is compared without a call. */
+    /* Each name in the journal comes here when it is read, so the first letter is compared without
+     * a call. */
     for (const char *at = name ? name : ""; *at; at++) {
         const int first = tolower((unsigned char)*at);
         for (size_t i = 0; i < ARRAY_SIZE(anywhere); i++)

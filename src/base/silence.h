@@ -6,10 +6,11 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Tells a hung process from a busy one. A process hangs if it sends no heartbeat, and does not work either.
+/* Tells a hung process from a busy one. A process hangs if it sends no heartbeat, and does not work
+ * either.
  *
- * Time is counted in ticks of the observer's timer, and not read from a clock. So a pause of the whole machine, or of the
- * observer, counts as one tick. */
+ * Time is counted in ticks of the observer's timer, and not read from a clock. So a pause of the
+ * whole machine, or of the observer, counts as one tick. */
 
 #define SILENCE_TICK_MS 1000u
 #define SILENCE_IDLE_TICKS 10

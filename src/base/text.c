@@ -18,8 +18,9 @@
 static pthread_once_t fold_once = PTHREAD_ONCE_INIT;
 static locale_t fold_locale;
 
-/* C.UTF-8 is built into musl; with glibc it is a file, which a small image may lack. It maps one code point to
- * one, as Windows does with code units, and does not depend on the program's locale. Full case folding would change lengths. */
+/* C.UTF-8 is built into musl; with glibc it is a file, which a small image may lack. It maps one
+ * code point to one, as Windows does with code units, and does not depend on the program's locale.
+ * Full case folding would change lengths. */
 static void fold_init(void)
 {
     fold_locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
@@ -163,13 +164,14 @@ bool text_path_within(const char *path, const char *prefix)
     return *path == '\0' || *path == '\\';
 }
 
-/* Only so many code points are hashed: a name of 64 Ki from a program would keep the service's loop busy for milliseconds. */
+/* Only so many code points are hashed: a name of 64 Ki from a program would keep the service's loop
+ * busy for milliseconds. */
 #define HASHED 1024
 
 uint64_t text_hash(const char *s)
 {
-    uint64_t hash =
-        0xCBF29CE484222325u; /* FNV-1a of code points; then the upper bits are mixed into the lower ones */
+    /* FNV-1a of code points; then the upper bits are mixed into the lower ones */
+    uint64_t hash = 0xCBF29CE484222325u;
     uint32_t c;
     for (unsigned i = 0; i < HASHED && (c = next_folded(&s)) != 0; i++)
         hash = (hash ^ c) * 0x100000001B3u;

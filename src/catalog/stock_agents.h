@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-/* Lists what ClusPort knows about common agents beyond their metadata. Each agent also works without an entry. */
+/* Lists what ClusPort knows about common agents beyond their metadata. Each agent also works
+ * without an entry. */
 
 enum fence_method {
     FENCE_POWER,    /* it switches the node off; this is assumed of unknown agents */
@@ -14,7 +15,8 @@ enum fence_method {
     FENCE_KDUMP,    /* it only waits for a sign of the crash kernel */
 };
 
-/* Says how an agent changes node attributes after the loss of a node, so that today's values mislead a forecast. */
+/* Says how an agent changes node attributes after the loss of a node, so that today's values
+ * mislead a forecast. */
 enum late_decision {
     LATE_NONE,
     LATE_ELECTION,       /* no replica has a promotion score until the primary is gone */
@@ -23,7 +25,8 @@ enum late_decision {
     LATE_DISK_STATE,     /* a low promotion score means that the local data is not up to date */
 };
 
-/* Says what in the CIB shows whether a standby follows its primary. The adapter's risk/standby.c reads it. */
+/* Says what in the CIB shows whether a standby follows its primary. The adapter's risk/standby.c
+ * reads it. */
 enum replication_sign {
     REPLICATION_UNKNOWN,
     REPLICATION_NONE,    /* the agent keeps no data */
@@ -46,16 +49,19 @@ enum replica_majority {
 
 struct stock_agent {
     const char *name; /* "heartbeat:nginx"; a fence agent has no provider */
-    /* Its monitor looks for the daemon's process, so a start without one can be ended early: dead_start.h. */
+    /* Its monitor looks for the daemon's process, so a start without one can be ended early:
+     * dead_start.h. */
     bool monitors_process;
-    /* It only sets up an address. Its one process announces the address and exits, and must not be watched. */
+    /* It only sets up an address. Its one process announces the address and exits, and must not be
+     * watched. */
     bool has_no_daemon;
-    /* The agent exits with "not running" without a message. The reason is the value of this parameter between these
-     * strings. The parameter is NULL if the reason is unknown. */
+    /* The agent exits with "not running" without a message. The reason is the value of this
+     * parameter between these strings. The parameter is NULL if the reason is unknown. */
     struct {
         const char *before, *parameter, *after;
     } missing;
-    /* The parameters that name its program and its configuration file. `usual` is the default on Debian, or NULL. */
+    /* The parameters that name its program and its configuration file. `usual` is the default on
+     * Debian, or NULL. */
     struct {
         const char *parameter, *usual;
     } files[2];

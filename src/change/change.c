@@ -37,8 +37,9 @@ static bool value_fits_kind(const struct change_value *v)
     return false;
 }
 
-/* Returns the old value with the detail in it. Readers of version 0.1 refuse records with more texts than they know. So
- * the detail takes the place of the old value's bytes, which a state does not have, and `detailed_kind` has the old value's kind. */
+/* Returns the old value with the detail in it. Readers of version 0.1 refuse records with more
+ * texts than they know. So the detail takes the place of the old value's bytes, which a state does
+ * not have, and `detailed_kind` has the old value's kind. */
 static struct change_value value_with_detail(const struct change *c)
 {
     struct change_value v = c->old_value;

@@ -99,7 +99,8 @@ struct change {
 
 /* Appends the record, zero-padded to CHANGE_ALIGNMENT. Returns 0, -EMSGSIZE or -ENOMEM. */
 int change_encode(const struct change *c, struct buffer *out);
-/* Decodes a record, and checks every length, number and NUL. *ret borrows from data. Returns 0 or -EBADMSG. */
+/* Decodes a record, and checks every length, number and NUL. *ret borrows from data. Returns 0 or
+ * -EBADMSG. */
 int change_decode(const void *data, size_t size, struct change *ret);
 void change_put_revision(void *data, uint64_t revision, uint64_t transaction, bool last);
 
@@ -132,10 +133,12 @@ const char *change_field_text(const struct change *c,
 int change_v2_buffer(const struct change *c, struct buffer *out);
 
 const char *object_type_name(enum object_type type); /* returns "resource", for example */
-/* Returns the registry key that contains the keys of these objects, such as "Resources", or NULL. */
+/* Returns the registry key that contains the keys of these objects, such as "Resources", or
+ * NULL. */
 const char *object_folder(enum object_type type);
 const char *change_reason_name(enum change_reason reason);
-/* Returns the name of a state by the API's number, such as "Online", or "" if this type of object has no such state. */
+/* Returns the name of a state by the API's number, such as "Online", or "" if this type of object
+ * has no such state. */
 const char *object_state_name(enum object_type type, uint32_t state);
 
 #endif

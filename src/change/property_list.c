@@ -6,7 +6,8 @@
 
 #include "base/text.h"
 
-/* An entry of a list is a DWORD syntax (type and format), a DWORD length without padding, and the data. */
+/* An entry of a list is a DWORD syntax (type and format), a DWORD length without padding, and the
+ * data. */
 #define TYPE_VALUE 1u
 #define SYNTAX(type, format) ((type) << 16 | (uint32_t)(format))
 #define SYNTAX_NAME SYNTAX(4u, PROPERTY_SZ)
@@ -175,8 +176,8 @@ struct list_entry {
     size_t length;
 };
 
-/* Reads an entry. Returns 0, or -ENOBUFS if the list ends within it. The padding is read with the next entry, because
- * an end mark always follows. */
+/* Reads an entry. Returns 0, or -ENOBUFS if the list ends within it. The padding is read with the
+ * next entry, because an end mark always follows. */
 static int read_list_entry(struct reader *r, struct list_entry *ret)
 {
     reader_align(r, 4);

@@ -8,9 +8,9 @@
 
 #include "base/buffer.h"
 
-/* Properties are named, typed values. On the wire and in the API's buffers they are a CLUSPROP property
- * list (DWORD count; per property a name, its values, an end mark; another end mark; UTF-16LE,
- * padded to 4 bytes). */
+/* Properties are named, typed values. On the wire and in the API's buffers they are a CLUSPROP
+ * property list (DWORD count; per property a name, its values, an end mark; another end mark;
+ * UTF-16LE, padded to 4 bytes). */
 
 /* The numbers are those of CLUSTER_PROPERTY_FORMAT. */
 enum property_format {
@@ -47,7 +47,8 @@ struct property_table {
 
 void property_table_fini(struct property_table *t);
 const struct property *property_find(const struct property_table *t, const char *name);
-/* Copies a property into the table, in place of one with the same name (ignoring case). Returns 0 or -ENOMEM. */
+/* Copies a property into the table, in place of one with the same name (ignoring case). Returns 0
+ * or -ENOMEM. */
 int property_set(struct property_table *t, const struct property *p);
 int property_set_text(struct property_table *t, const char *name, const char *value);
 int property_set_dword(struct property_table *t, const char *name, uint32_t value);
@@ -56,7 +57,8 @@ bool property_remove(struct property_table *t, const char *name);
 bool property_equal(const struct property *a,
                     const struct property *b); /* compares format and value */
 
-/* Returns whether a value asks for the default. An empty BINARY, SZ or EXPAND_SZ does, whatever the property's own format. */
+/* Returns whether a value asks for the default. An empty BINARY, SZ or EXPAND_SZ does, whatever the
+ * property's own format. */
 static inline bool property_asks_for_default(const struct property *p)
 {
     return p->size == 0 && (p->format == PROPERTY_BINARY || p->format == PROPERTY_SZ ||
@@ -73,11 +75,13 @@ int property_list_encode_one(const char *name, enum property_format format, cons
 /* Decoding searches the table for each name, so a longer list could keep a service busy. */
 #define PROPERTY_LIST_MAX 4096
 
-/* Decodes a list and checks every length. The last end mark may be missing, and a second value of a property is skipped. An
- * empty value of a BINARY or SZ format has size 0, and asks for the default; an empty number becomes such a BINARY. Returns 0,
- * -EBADMSG, -ENOMEM, or -ENOBUFS if the list is longer than size. */
+/* Decodes a list and checks every length. The last end mark may be missing, and a second value of a
+ * property is skipped. An empty value of a BINARY or SZ format has size 0, and asks for the
+ * default; an empty number becomes such a BINARY. Returns 0, -EBADMSG, -ENOMEM, or -ENOBUFS if the
+ * list is longer than size. */
 int property_list_decode(const void *data, size_t size, struct property_table *ret);
-/* Appends a list with the format of each property as a WORD, which the *_FMTS control codes return. */
+/* Appends a list with the format of each property as a WORD, which the *_FMTS control codes
+ * return. */
 int property_formats_encode(const struct property_table *t, struct buffer *out);
 /* Appends the names as a MULTI_SZ in UTF-16LE. */
 int property_names_encode(const struct property_table *t, struct buffer *out);

@@ -5,8 +5,9 @@
 #include <endian.h>
 #include <string.h>
 
-/* The head of an encoded change, and the functions that read single fields of it, so that a reader can skip a record without
- * decoding it. They are inline, because readers call them several times for each event. Only change.h includes this file. */
+/* The head of an encoded change, and the functions that read single fields of it, so that a reader
+ * can skip a record without decoding it. They are inline, because readers call them several times
+ * for each event. Only change.h includes this file. */
 
 #define RECORD_FORMAT 1
 
@@ -55,16 +56,16 @@ static_assert(CHANGE_KIND_COUNT <= UINT8_MAX, "a kind fits its byte");
 #define LAST_KIND_OF_D2F6A1E CHANGE_QUORUM_STATE
 #define KIND_FOR_D2F6A1E CHANGE_RESOURCE_TYPE_SPECIFIC
 
-/* Returns the kind of a change from both bytes of its head. For a kind that is newer than this program it returns
- * the stand-in, so that a port for all kinds still gets every revision. */
+/* Returns the kind of a change from both bytes of its head. For a kind that is newer than this
+ * program it returns the stand-in, so that a port for all kinds still gets every revision. */
 static inline enum change_kind kind_of_head(uint8_t kind, uint8_t newer_kind)
 {
     const bool is_newer = kind == KIND_FOR_D2F6A1E && newer_kind > LAST_KIND_OF_D2F6A1E;
     return is_newer && newer_kind < CHANGE_KIND_COUNT ? newer_kind : kind;
 }
 
-/* Returns the size of the record at data (a multiple of CHANGE_ALIGNMENT) from its first 8 bytes, or 0 if they
- * belong to no record. */
+/* Returns the size of the record at data (a multiple of CHANGE_ALIGNMENT) from its first 8 bytes,
+ * or 0 if they belong to no record. */
 static inline size_t change_size(const void *data)
 {
     struct {

@@ -6,8 +6,8 @@
 
 #include "base/text.h"
 
-/* A list has its version, then for each command: kind, type, the name's size, the name with its NUL, the data's size,
- * the data, and padding to 2 bytes. */
+/* A list has its version, then for each command: kind, type, the name's size, the name with its
+ * NUL, the data's size, the data, and padding to 2 bytes. */
 #define VERSION 1
 #define MIN_COMMAND 18
 

@@ -7,10 +7,11 @@
 
 #include "base/buffer.h"
 
-/* A batch has many commands for the cluster's registry in one request or answer: CLUSTER_REG_BATCH_UPDATE of
- * [MS-CMRP] 2.2.3.17. */
+/* A batch has many commands for the cluster's registry in one request or answer:
+ * CLUSTER_REG_BATCH_UPDATE of [MS-CMRP] 2.2.3.17. */
 
-/* Largest number of commands in a request. The service does nothing else while it carries them out. */
+/* Largest number of commands in a request. The service does nothing else while it carries them
+ * out. */
 #define REGISTRY_BATCH_MAX 4096
 
 /* The type_name of the changes of a batch, which are one transaction. */
@@ -50,7 +51,8 @@ struct registry_batch {
     size_t count;
 };
 
-/* Appends a command to a list, and before the first one the list's version. Returns 0, -EILSEQ or -ENOMEM. */
+/* Appends a command to a list, and before the first one the list's version. Returns 0, -EILSEQ or
+ * -ENOMEM. */
 int registry_batch_append(struct buffer *list, const struct registry_command *c);
 /* Returns 0, -EBADMSG or -ENOMEM. */
 int registry_batch_decode(const void *data, size_t size, struct registry_batch *ret);

@@ -6,8 +6,8 @@
 
 #include <clusapi.h>
 
-/* The command line is a table of subcommands, each in its own file, and uses only the public API. Every result is built once
- * as JSON and then printed as JSON or as a table. */
+/* The command line is a table of subcommands, each in its own file, and uses only the public API.
+ * Every result is built once as JSON and then printed as JSON or as a table. */
 
 enum cli_exit {
     EXIT_DONE = 0,
@@ -50,7 +50,8 @@ enum verb_effect {
 /* A verb is the second word of a command, as in `clusport group create NAME`. */
 struct verb {
     const char *name;
-    /* The arguments as in the usage line, where "[KEY]" is optional. main.c checks the argument count against this string, unless the string contains options. */
+    /* The arguments as in the usage line, where "[KEY]" is optional. main.c checks the argument
+     * count against this string, unless the string contains options. */
     const char *arguments;
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the verb */
     enum verb_effect effect;

@@ -86,8 +86,8 @@ static void print_command_help(const struct command *command)
         printf("\nclusport-%s(1) says more.\n", command->name);
 }
 
-/* Checks the number of arguments against the verb's usage: "GROUP NEW-NAME" takes two, "KEY [VALUE]" one or two, "GROUP
- * NODE..." two or more. Returns 0 or an exit code. */
+/* Checks the number of arguments against the verb's usage: "GROUP NEW-NAME" takes two,
+ * "KEY [VALUE]" one or two, "GROUP NODE..." two or more. Returns 0 or an exit code. */
 static int check_argument_count(const struct cli *cli, int count, char **given)
 {
     int known = 0;
@@ -161,8 +161,8 @@ static int run_verb(struct cli *cli, int argc, char **argv)
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);
 }
 
-/* Returns whether argv[*at] is this option. Its value follows "=" or is the next argument; *ret_value is NULL if it is
- * missing. */
+/* Returns whether argv[*at] is this option. Its value follows "=" or is the next argument;
+ * *ret_value is NULL if it is missing. */
 static bool is_option(const char *name, char **argv, int argc, int *at, const char **ret_value)
 {
     size_t length = strlen(name);
@@ -173,7 +173,8 @@ static bool is_option(const char *name, char **argv, int argc, int *at, const ch
     return true;
 }
 
-/* Returns whether JSON is requested. This is checked first, because errors in the other options must be JSON too. */
+/* Returns whether JSON is requested. This is checked first, because errors in the other options
+ * must be JSON too. */
 static bool has_json_format(int argc, char **argv)
 {
     const char *value = NULL;
@@ -183,7 +184,8 @@ static bool has_json_format(int argc, char **argv)
     return false;
 }
 
-/* Removes these options from argv, and leaves all others. Returns 0, -1 for --help, or an exit code. */
+/* Removes these options from argv, and leaves all others. Returns 0, -1 for --help, or an exit
+ * code. */
 static int take_listed_options(struct cli *cli, int *argc, char **argv,
                                const struct option *options)
 {
@@ -207,7 +209,8 @@ static int take_listed_options(struct cli *cli, int *argc, char **argv,
     return 0;
 }
 
-/* Removes the options that all commands have from argv, up to "--". Returns 0, an exit code, or -1 for --help. */
+/* Removes the options that all commands have from argv, up to "--". Returns 0, an exit code, or -1
+ * for --help. */
 static int take_global_options(struct cli *cli, int *argc, char **argv)
 {
     const char *format = "text";

@@ -90,7 +90,8 @@ static int store_value(const struct cli *cli, const struct option *o, const char
     return 0;
 }
 
-/* Stores the option at argv[*at]. If it has no value after "=", it takes the next argument, and advances *at. */
+/* Stores the option at argv[*at]. If it has no value after "=", it takes the next argument, and
+ * advances *at. */
 static int store_option(const struct cli *cli, const struct option *o, const char *value, int argc,
                         char **argv, int *at)
 {
@@ -133,7 +134,8 @@ static bool is_existing_name(const struct cli *cli, enum cli_object_type type, c
     return o.handle;
 }
 
-/* Returns whether an argument that begins with "-" and names no option is a name or a property, and not a typo. */
+/* Returns whether an argument that begins with "-" and names no option is a name or a property, and
+ * not a typo. */
 static bool is_plain_argument(const struct cli *cli, const struct option *options,
                               const char *given, unsigned accepted, bool follows_name)
 {

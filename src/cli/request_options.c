@@ -27,8 +27,9 @@ const char *request_options_usage(const struct verb *verb)
     return usages[verb->effect];
 }
 
-/* The service answers a move when the group has arrived, and a restart when the resource has stopped. So the library's limit for a
- * call must not end a longer wait that the user has asked for. The verb parses these options again. */
+/* The service answers a move when the group has arrived, and a restart when the resource has
+ * stopped. So the library's limit for a call must not end a longer wait that the user has asked
+ * for. The verb parses these options again. */
 static int extend_call_limit(const struct cli *cli, int argc, char **argv)
 {
     const char *node = NULL;
@@ -118,7 +119,8 @@ static char *describe_unasked_action(const json_t *action)
                           group, *json_text_field(action, "old_data") ? " with old data" : "");
 }
 
-/* Returns a malloc'ed "stop 'app' of group 'web', demote 'db'", or "" if the request does only what it was asked to. */
+/* Returns a malloc'ed "stop 'app' of group 'web', demote 'db'", or "" if the request does only what
+ * it was asked to. */
 static char *describe_unasked_actions(const json_t *actions)
 {
     char *all = or_exit(strdup(""));
@@ -252,7 +254,8 @@ int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change)
 {
     DWORD error = ERROR_SUCCESS;
     json_auto_t *preview = fetch_change_preview(object, change, &error);
-    /* After a real change the caller compares the object, which also works with an older service. */
+    /* After a real change the caller compares the object, which also works with an older
+     * service. */
     if (cli->request.is_dry_run && !json_is_true(json_object_get(preview, "unchanged")))
         cli->has_changed = true;
     if (json_object_get(preview, "actions"))

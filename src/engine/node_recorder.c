@@ -25,7 +25,8 @@
 #define WRITE_MS 2000 /* a write that is due is usually on the disk within this time */
 #define END_PATIENCE_S 1
 #define LEAST_FREE_BYTES 65536
-/* Pressure is the percentage of the last ten seconds in which all tasks that had work were waiting. */
+/* Pressure is the percentage of the last ten seconds in which all tasks that had work were
+ * waiting. */
 #define HEAVY_PRESSURE 25
 #define EASED_PRESSURE 10
 
@@ -229,7 +230,8 @@ static void sample_pressure(struct node_recorder *r, int fd, const char *name)
         node_recorder_set(r, FACT_PRESSURE, name, percent >= HEAVY_PRESSURE, 0);
 }
 
-/* A tick that is late without work in between shows a pause. Returns the time since the last tick then, and otherwise 0. */
+/* A tick that is late without work in between shows a pause. Returns the time since the last tick
+ * then, and otherwise 0. */
 static int64_t measure_pause(const struct node_recorder *r)
 {
     const int64_t passed_ms = clock_now_ms(CLOCK_BOOTTIME) - r->ticked_ms;

@@ -6,8 +6,8 @@
 #include "base/macro.h"
 #include "engine/engine.h"
 
-/* The engine for a journal of clusport-replay. The past cannot be changed, so it stores nothing, starts no program and watches
- * nothing. */
+/* The engine for a journal of clusport-replay. The past cannot be changed, so it stores nothing,
+ * starts no program and watches nothing. */
 
 static int replayed_start(_unused_ struct engine *e, const struct engine_options *options)
 {

@@ -11,8 +11,8 @@ struct change_actor engine_actor(const struct engine_options *o, enum change_rea
 /* Begins a transaction now. PRE: *out is empty. */
 void engine_begin(const struct engine_options *o, const struct change_actor *actor,
                   struct model_output *out);
-/* Ends the transaction and passes its output to the service. Returns false if it ran out of memory. The service
- * knows that then, and the engine must no longer touch the model. */
+/* Ends the transaction and passes its output to the service. Returns false if it ran out of memory.
+ * The service knows that then, and the engine must no longer touch the model. */
 bool engine_end(const struct engine_options *o, struct model_output *out,
                 struct engine_action *actions);
 

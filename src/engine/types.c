@@ -16,8 +16,8 @@
 #include "model/json_text.h"
 #include "model/type_format.h"
 
-/* Reads the definition files, NAME.json, with one resource type each. A type whose file is gone stays in the
- * cluster, because resources may still use it. */
+/* Reads the definition files, NAME.json, with one resource type each. A type whose file is gone
+ * stays in the cluster, because resources may still use it. */
 
 #define SUFFIX ".json"
 
@@ -67,8 +67,8 @@ static void on_type_mistake(void *context, unsigned line, const char *text)
     json_array_append_new(m->texts, json_string(whole ? whole : text));
 }
 
-/* Adds the file's mistakes to the definition, for `clusport type show`. A file with mistakes is used as far as
- * possible. */
+/* Adds the file's mistakes to the definition, for `clusport type show`. A file with mistakes is
+ * used as far as possible. */
 static int add_type_mistakes(const char *path, json_t *root, const struct json_text_lines *lines)
 {
     const struct type_mistakes m = {.path = path, .texts = json_array()};
@@ -80,8 +80,8 @@ static int add_type_mistakes(const char *path, json_t *root, const struct json_t
     return m.texts ? 0 : -1;
 }
 
-/* Reads a definition in a canonical form, so that an edit of its layout is no change. Leaves *ret NULL for a bad
- * file. Returns 0 or -ENOMEM. */
+/* Reads a definition in a canonical form, so that an edit of its layout is no change. Leaves *ret
+ * NULL for a bad file. Returns 0 or -ENOMEM. */
 static int read_type_file(const struct engine_options *o, const char *path, char **ret,
                           json_t **ret_root)
 {

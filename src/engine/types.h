@@ -6,8 +6,8 @@
 
 #include "engine/engine.h"
 
-/* Reports each definition file that differs from the model, each in a transaction of its own. Logs and skips a bad
- * file. Returns 0, or -ENOMEM if some were not reported. */
+/* Reports each definition file that differs from the model, each in a transaction of its own. Logs
+ * and skips a bad file. Returns 0, or -ENOMEM if some were not reported. */
 int types_report(const struct engine_options *o,
                  void (*report)(void *engine, const struct model_command *in), void *engine);
 

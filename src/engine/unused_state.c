@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "engine/unused_state.h"
 
-/* A new cluster has the core group, and the registry value ClusterInstanceID. Named readers do not count: services such as
- * alert senders create them as soon as they start. */
+/* A new cluster has the core group, and the registry value ClusterInstanceID. Named readers do not
+ * count: services such as alert senders create them as soon as they start. */
 bool is_unused_embedded_state(const struct model *m)
 {
     const struct cluster *c = model_cluster(m);

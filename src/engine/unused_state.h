@@ -6,11 +6,12 @@
 
 #include "model/model.h"
 
-/* The Pacemaker engine's start() returns this for an unused state, which the service then sets aside. */
+/* The Pacemaker engine's start() returns this for an unused state, which the service then sets
+ * aside. */
 #define ENGINE_UNUSED_STATE (-EMEDIUMTYPE)
 
-/* Returns whether the model is a cluster of the embedded engine in which users have created nothing. A start without
- * "--engine pacemaker" leaves such a state behind. */
+/* Returns whether the model is a cluster of the embedded engine in which users have created
+ * nothing. A start without "--engine pacemaker" leaves such a state behind. */
 bool is_unused_embedded_state(const struct model *m);
 
 #endif

@@ -9,7 +9,8 @@
 #include "base/worker.h"
 
 #define MAX_AGENTS_AT_ONCE 4
-/* An answer lasts from a preview to its request, and while a request waits in the engine's queue. */
+/* An answer lasts from a preview to its request, and while a request waits in the engine's
+ * queue. */
 #define VERDICT_LIFE_MS 3000
 
 /* A question to an agent, and later its answer. Its thread uses nothing outside this struct. */

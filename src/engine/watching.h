@@ -4,8 +4,9 @@
 
 #include "model/model.h"
 
-/* This private property of the cluster selects the resources that are recovered as soon as something they rely on is
- * gone. It is "all", "none", or a list of their names or those of their groups, as shell_words.h reads them. */
+/* This private property of the cluster selects the resources that are recovered as soon as
+ * something they rely on is gone. It is "all", "none", or a list of their names or those of their
+ * groups, as shell_words.h reads them. */
 #define WATCH_RESOURCES "WatchResources"
 
 enum watching {

@@ -12,9 +12,9 @@
 
 /* The shared memory has this page, the index and the ring.
  *
- * A position counts bytes since the feed was created, and is at ring[position % ring_size]. Records are
- * contiguous and 64-byte aligned, and a filler takes the rest at the ring's end. A filler also takes the place
- * of a record that is too big for the ring: its readers find it in the journal.
+ * A position counts bytes since the feed was created, and is at ring[position % ring_size]. Records
+ * are contiguous and 64-byte aligned, and a filler takes the rest at the ring's end. A filler also
+ * takes the place of a record that is too big for the ring: its readers find it in the journal.
  *
  * (1) reserved >= head, and bytes of positions below reserved - ring_size may be overwritten.
  * (2) The writer moves `reserved` before it stores into the ring (both in order of release), and
@@ -35,8 +35,8 @@ struct feed_page {
     uint32_t version;
     uint32_t index_size; /* number of entries; a power of two */
     uint64_t ring_size;  /* in bytes; a power of two */
-    /* The writer's words have a cache line of their own: every reader polls them, and only the writer changes
-     * them. */
+    /* The writer's words have a cache line of their own: every reader polls them, and only the
+     * writer changes them. */
     _Alignas(64) _Atomic uint64_t reserved;
     _Atomic uint64_t head;
     _Atomic uint64_t head_revision;
@@ -114,7 +114,8 @@ void feed_use_memory(struct feed *f, const void *map, uint64_t ring_size);
 /* Wakes the threads that wait on a private feed with any of the bits. Its writer calls this. */
 void feed_signal_private(struct feed *f, uint32_t bits);
 
-/* Wakes the threads that wait with any of the bits, once. Readers may call it, because it only reads the futex. */
+/* Wakes the threads that wait with any of the bits, once. Readers may call it, because it only
+ * reads the futex. */
 void feed_futex_wake(const _Atomic uint32_t *sequence, uint32_t bits);
 
 #endif

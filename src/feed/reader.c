@@ -11,8 +11,8 @@
 #include "feed/feed.h"
 #include "feed/layout.h"
 
-/* Chunks of this size and larger are copied by pread(), which causes no page faults. Each new page of the
- * mapping costs as much as the 16 events on it. */
+/* Chunks of this size and larger are copied by pread(), which causes no page faults. Each new page
+ * of the mapping costs as much as the 16 events on it. */
 #define MIN_BY_CALL 4096
 
 /* Maps a whole file read-only. */
@@ -125,8 +125,8 @@ static bool is_overrun(const struct feed *f, uint64_t position)
     return atomic_load_explicit(&f->page->reserved, memory_order_acquire) - position > f->ring_size;
 }
 
-/* Copies from the mapping. The data is valid only if is_overrun(position) is false afterwards. `size` is a
- * multiple of CHANGE_ALIGNMENT. */
+/* Copies from the mapping. The data is valid only if is_overrun(position) is false afterwards.
+ * `size` is a multiple of CHANGE_ALIGNMENT. */
 static void ring_load(const struct feed *f, uint64_t position, void *to, size_t size)
 {
     const _Atomic uint64_t *from = f->ring + (position & (f->ring_size - 1)) / sizeof(uint64_t);
@@ -171,8 +171,8 @@ struct ring_slot {
     uint64_t kind; /* CHANGE_NONE if only the beginning of a record's head was copied */
 };
 
-/* Parses the first `size` bytes of a record or filler, at least CHANGE_ALIGNMENT. `max` is the rest of the
- * ring. The checks protect the program's memory from a faulty service. */
+/* Parses the first `size` bytes of a record or filler, at least CHANGE_ALIGNMENT. `max` is the rest
+ * of the ring. The checks protect the program's memory from a faulty service. */
 static struct ring_slot parse_ring_slot(const void *head, size_t size, uint64_t max)
 {
     struct feed_filler filler;
@@ -225,8 +225,8 @@ static bool is_kind_wanted(const uint64_t *kinds, uint64_t kind)
     return !kinds || (kind < CHANGE_KIND_COUNT && (kinds[kind / 64] >> kind % 64 & 1));
 }
 
-/* Cuts the chunk after its last whole record. `left` is the rest of the ring from the chunk's start. Returns
- * FEED_EMPTY if no whole record has one of the kinds. */
+/* Cuts the chunk after its last whole record. `left` is the rest of the ring from the chunk's
+ * start. Returns FEED_EMPTY if no whole record has one of the kinds. */
 static enum feed_result keep_whole_records(struct feed_cursor *c, uint64_t left,
                                            const uint64_t *kinds, struct buffer *chunk)
 {

@@ -10,7 +10,8 @@
 #include "feed/feed.h"
 #include "feed/layout.h"
 
-/* The call is not FUTEX_PRIVATE, because the service and the waiting thread are different processes. */
+/* The call is not FUTEX_PRIVATE, because the service and the waiting thread are different
+ * processes. */
 void feed_futex_wake(const _Atomic uint32_t *sequence, uint32_t bits)
 {
     syscall(SYS_futex, sequence, FUTEX_WAKE_BITSET, INT_MAX, NULL, NULL, bits);
@@ -35,8 +36,8 @@ uint32_t feed_ticket(const struct feed *f)
     return f->wake ? atomic_load_explicit(&f->wake->sequence, memory_order_acquire) : 0;
 }
 
-/* The longest wait. Other programs of the same user can move the waiting threads to another futex, which the
- * service never wakes, and a program may wait on the word of a lost connection. */
+/* The longest wait. Other programs of the same user can move the waiting threads to another futex,
+ * which the service never wakes, and a program may wait on the word of a lost connection. */
 #define MAX_WAIT_S 1
 
 static int wait_on_shared_word(const struct feed *f, uint32_t ticket, uint32_t bits,
@@ -58,7 +59,8 @@ static void wake_private_word(const struct feed *f, uint32_t bits)
                 bits);
 }
 
-/* Either the writer sees a thread in `sleeping`, or the kernel sees the new sequence for that thread. */
+/* Either the writer sees a thread in `sleeping`, or the kernel sees the new sequence for that
+ * thread. */
 void feed_signal_private(struct feed *f, uint32_t bits)
 {
     atomic_fetch_add(&f->own_wake.sequence, 1);
@@ -76,8 +78,8 @@ static int wait_on_private_word(struct feed *f, uint32_t ticket, uint32_t bits,
     return has_timed_out ? -ETIMEDOUT : 0;
 }
 
-/* The first thread attends. While any other thread waits, the supply must publish by itself: that thread says so when it
- * comes, and the first one when it leaves. */
+/* The first thread attends. While any other thread waits, the supply must publish by itself: that
+ * thread says so when it comes, and the first one when it leaves. */
 static int wait_with_supply(struct feed *f, uint32_t ticket, uint32_t bits,
                             const struct timespec *deadline)
 {

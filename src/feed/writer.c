@@ -31,8 +31,8 @@ struct feed_writer {
     uint64_t last_stride; /* one more than the number of the last index entry, or 0 */
 };
 
-/* Creates a memfd with one writable mapping. The seals keep other processes from making a second one. Returns
- * the descriptor or -errno. */
+/* Creates a memfd with one writable mapping. The seals keep other processes from making a second
+ * one. Returns the descriptor or -errno. */
 static int create_sealed_memory(const char *name, size_t size, void **ret_map)
 {
     _cleanup_close_ int fd = memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -43,7 +43,8 @@ static int create_sealed_memory(const char *name, size_t size, void **ret_map)
     void *map = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
     if (map == MAP_FAILED)
         return -errno;
-    /* clusportd refuses a kernel that lacks the first seal. `clusport --from` needs none: no other user gets its feed. */
+    /* clusportd refuses a kernel that lacks the first seal. `clusport --from` needs none: no other
+     * user gets its feed. */
     if ((fcntl(fd, F_ADD_SEALS, F_SEAL_FUTURE_WRITE) < 0 && errno != EINVAL) ||
         fcntl(fd, F_ADD_SEALS, F_SEAL_GROW | F_SEAL_SHRINK | F_SEAL_SEAL) < 0) {
         int r = -errno;
@@ -214,8 +215,8 @@ void feed_set_quorum(struct feed_writer *w, bool quorate)
     signal_all_wake_words(w, feed_bits_of_kind(CHANGE_QUORUM_STATE));
 }
 
-/* Reserves the space of the next record. From now on the readers of its old content find that they are overrun: invariant
- * (2) of layout.h. */
+/* Reserves the space of the next record. From now on the readers of its old content find that they
+ * are overrun: invariant (2) of layout.h. */
 static void ring_reserve(struct feed_writer *w, uint64_t size)
 {
     atomic_store_explicit(&w->page->reserved, w->position + size, memory_order_release);

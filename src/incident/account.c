@@ -15,7 +15,8 @@
 
 /* ---- what fits ---- */
 
-/* Returns by how much two nodes can differ on when they parted. Each misses the token at its own time, and samples its facts. */
+/* Returns by how much two nodes can differ on when they parted. Each misses the token at its own
+ * time, and samples its facts. */
 static int64_t parting_ms(const struct seen_outage *o)
 {
     return o->timing.token_ms + SKEW_MS + INT64_C(2) * SAMPLE_MS;
@@ -48,8 +49,8 @@ static bool had_left_before(const struct node_record *r, const struct node_fact 
     return false;
 }
 
-/* A node that still wrote when it was missed has stopped later, as by its fencing. One whose record had ended long before may have
- * run on without its service or its disk. */
+/* A node that still wrote when it was missed has stopped later, as by its fencing. One whose record
+ * had ended long before may have run on without its service or its disk. */
 static bool does_stop_fit(const struct node_record *r, const struct node_fact *f,
                           const struct seen_outage *o)
 {
@@ -83,7 +84,8 @@ static bool was_killed(const struct node_fact *f)
     return f->value != PROCESS_END_UNKNOWN && !WIFEXITED(f->value);
 }
 
-/* Returns a fact of this kind that was there at the time of another, or seen just after it, and began no earlier than `least_ms`. */
+/* Returns a fact of this kind that was there at the time of another, or seen just after it, and
+ * began no earlier than `least_ms`. */
 static const struct node_fact *find_companion(const struct node_record *r, enum node_fact_kind kind,
                                               const struct node_fact *other, int64_t least_ms)
 {
@@ -94,7 +96,8 @@ static const struct node_fact *find_companion(const struct node_record *r, enum 
     return NULL;
 }
 
-/* The carrier of one link explains nothing while another link works, so it only adds to FACT_CUT_OFF. */
+/* The carrier of one link explains nothing while another link works, so it only adds to
+ * FACT_CUT_OFF. */
 static const struct node_fact *find_lost_carrier(const struct node_record *r,
                                                  const struct node_fact *cut,
                                                  const struct seen_outage *o)
@@ -102,7 +105,8 @@ static const struct node_fact *find_lost_carrier(const struct node_record *r,
     return find_companion(r, FACT_NO_CARRIER, cut, cut->from_ms - 2 * parting_ms(o));
 }
 
-/* In a gap a node is also cut off because the others are gone, and daemons also exit because they are told to. */
+/* In a gap a node is also cut off because the others are gone, and daemons also exit because they
+ * are told to. */
 static bool does_fact_fit(const struct node_record *r, const struct node_fact *f,
                           const struct seen_outage *o)
 {
@@ -260,7 +264,8 @@ static bool has_seen_parting(const struct node_record *r, const struct seen_outa
     return false;
 }
 
-/* Soon after a link has come back, the others can show it as up until they lose the node. Then they see no silence. */
+/* Soon after a link has come back, the others can show it as up until they lose the node. Then they
+ * see no silence. */
 void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret)
 {
     choose_account(r, o, ret);

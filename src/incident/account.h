@@ -5,7 +5,9 @@
 #include "base/cluster_timing.h"
 #include "incident/node_record.h"
 
-/* Derives the reason for a node's outage (its account) from the node's own record, and formats facts as text. A wrong account is much worse than none, so a fact counts only if its time agrees with what the other nodes saw. All times are in milliseconds since 1970, as in the record. */
+/* Derives the reason for a node's outage (its account) from the node's own record, and formats
+ * facts as text. A wrong account is much worse than none, so a fact counts only if its time agrees
+ * with what the other nodes saw. All times are in milliseconds since 1970, as in the record. */
 
 #define ACCOUNT_TEXT_SIZE 200
 #define SKEW_MS 1000 /* smaller differences between clocks are not corrected */
@@ -20,7 +22,8 @@ struct seen_outage {
     struct cluster_timing timing;
     int64_t began_ms;
     int64_t silence_ms; /* time until Corosync declared the silent node lost, or 0 */
-    /* If `silence_ms` is 0, the outage may have begun in an unrecorded gap of this length before `began_ms`. */
+    /* If `silence_ms` is 0, the outage may have begun in an unrecorded gap of this length before
+     * `began_ms`. */
     int64_t gap_ms;
     bool was_fenced_first; /* a fencing had begun when the node fell silent */
 };
@@ -34,7 +37,8 @@ struct account {
 void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret);
 /* Returns the earliest time whose facts concern the outage. */
 int64_t account_earliest_ms(const struct seen_outage *o);
-/* Returns the first fact that is either a FACT_STOPPED that fits the outage, or a FACT_SHUTDOWN in the gap before the outage. Returns NULL if there is none. */
+/* Returns the first fact that is either a FACT_STOPPED that fits the outage, or a FACT_SHUTDOWN in
+ * the gap before the outage. Returns NULL if there is none. */
 const struct node_fact *account_find_end(const struct node_record *r, const struct seen_outage *o);
 /* Returns the time by which the node of a FACT_STOPPED had stopped. */
 int64_t account_stopped_by_ms(const struct node_fact *f);

@@ -236,7 +236,8 @@ void archive_cut_steps(struct buffer *json)
 
 #define FAILURES_OF_ONE_FAULT 3 /* on one node: a monitor, a demotion and a start */
 
-/* Returns the resource for which a group waits: a failed one, else one that starts or stops, else one that should run. */
+/* Returns the resource for which a group waits: a failed one, else one that starts or stops, else
+ * one that should run. */
 static const struct resource *find_awaited_resource(const struct group *g)
 {
     const struct resource *found = NULL;
@@ -296,8 +297,8 @@ static char *advise_on_replica(const struct group *g)
                   "sure that a primary really runs, or that this instance has all data.");
 }
 
-/* Returns the advice of the cause, or NULL once the state of the node that the group has left has outdated it. A cleanup does not
- * reach a node that is down. */
+/* Returns the advice of the cause, or NULL once the state of the node that the group has left has
+ * outdated it. A cleanup does not reach a node that is down. */
 static const char *find_current_advice(const struct model *m, const struct incident *i)
 {
     const struct node *left = i->from ? model_node(m, i->from) : NULL;
@@ -307,7 +308,8 @@ static const char *find_current_advice(const struct model *m, const struct incid
                                                                                    : i->advice;
 }
 
-/* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty; or NULL if out of memory. */
+/* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty;
+ * or NULL if out of memory. */
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
 {

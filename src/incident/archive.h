@@ -4,17 +4,22 @@
 
 #include "incident/record.h"
 
-/* The stored form of incidents. Each has three rows of the type MODEL_ROW_ARCHIVE, which outlive the journal's change records:
+/* The stored form of incidents. Each has three rows of the type MODEL_ROW_ARCHIVE, which outlive
+ * the journal's change records:
  *
  *   "incident 00000000000000000017"        its JSON, as programs get it
- *   "incident brief 00000000000000000017"  the same without the steps, because SQLite finds long rows slowly
- *   "incident index 00000000000000000017"  [began_ms, ended_ms or 0, cause_id, "name", ...], with the names in folded case
+ *   "incident brief 00000000000000000017"  the same without the steps, because SQLite finds long
+ *                                          rows slowly
+ *   "incident index 00000000000000000017"  [began_ms, ended_ms or 0, cause_id, "name", ...], with
+ *                                          the names in folded case
  *
- * Outages have the keys "outage ...". A search reads the whole index, and then one row of each match.
+ * Outages have the keys "outage ...". A search reads the whole index, and then one row of each
+ * match.
  *
  * An incident is removed when ARCHIVE_KEEPS newer ones have begun. If ARCHIVE_LONG newer ones began
  * while it was open, the count starts at its end instead, so an open incident is never removed.
- * Hence all removed incidents had ended when the incident that archive_find_horizon() finds began. */
+ * Hence all removed incidents had ended when the incident that archive_find_horizon() finds
+ * began. */
 
 #define ARCHIVE_KEEPS 10000
 #define ARCHIVE_LONG 1000
@@ -28,7 +33,8 @@
 void archive_store(struct model *m, const struct incident *i, int64_t last_id);
 /* Removes the incidents that a new one replaces. */
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
-/* Finds the id of an incident from whose beginning on the archive is complete, or 0 if no incident was removed. Returns 0 or -ENOMEM. */
+/* Finds the id of an incident from whose beginning on the archive is complete, or 0 if no incident
+ * was removed. Returns 0 or -ENOMEM. */
 int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id);
 /* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
 char *archive_note_key(bool is_outage, int64_t id);
@@ -43,7 +49,8 @@ struct archive_period {
 };
 
 struct archive_filter {
-    /* An incident must have one of these names, from archive_encode_name(). The first is NULL for all incidents. */
+    /* An incident must have one of these names, from archive_encode_name(). The first is NULL for
+     * all incidents. */
     char *names[2];
     int64_t cause_id;           /* 0 for all */
     int64_t since_ms, until_ms; /* since 1970; 0 is no limit */
@@ -57,18 +64,24 @@ struct archive_period archive_read_period(const char *index, size_t size);
 /* Removes the steps from the JSON of one incident. */
 void archive_cut_steps(struct buffer *json);
 
-/* Appends the JSON of an open incident. `unknown_ms` is how long this node has been without information, or -1 if it is up to date. Unless it is -1, the incident is shown as it was that long ago, and is marked as having a gap. Returns 0, -ENOENT if the model has no note of the incident, or -ENOMEM. */
+/* Appends the JSON of an open incident. `unknown_ms` is how long this node has been without
+ * information, or -1 if it is up to date. Unless it is -1, the incident is shown as it was that
+ * long ago, and is marked as having a gap. Returns 0, -ENOENT if the model has no note of the
+ * incident, or -ENOMEM. */
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,
                         const struct incident_clock *clock, int64_t now_ns, int64_t unknown_ms,
                         struct buffer *out);
 
-/* NOTE_GAPS is a list of arrays with these members. Releases up to 1.1.0 write the first three, and only a pause has a node. */
+/* NOTE_GAPS is a list of arrays with these members. Releases up to 1.1.0 write the first three, and
+ * only a pause has a node. */
 struct archive_gap {
     int64_t began_ns, ended_ns; /* 0 if that is unknown */
     const char *text, *reason, *node;
 };
 struct archive_gap archive_read_gap(const struct json_t *gaps, size_t index);
-/* Appends a JSON array of the gaps that match the filter. The candidates are the discarded period up to `discarded_ns` (unless that is 0), the stored gaps, and `open` (unless it is NULL). Returns 0 or -ENOMEM. */
+/* Appends a JSON array of the gaps that match the filter. The candidates are the discarded period
+ * up to `discarded_ns` (unless that is 0), the stored gaps, and `open` (unless it is NULL). Returns
+ * 0 or -ENOMEM. */
 int archive_encode_gaps(const struct model *m, const struct archive_filter *f, int64_t discarded_ns,
                         const struct archive_gap *open, struct buffer *out);
 

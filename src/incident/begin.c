@@ -3,7 +3,8 @@
 
 /* Begins incidents, or continues those that had ended. */
 
-/* Returns whether the resource that caused the last incident has failed again, soon after its recovery. */
+/* Returns whether the resource that caused the last incident has failed again, soon after its
+ * recovery. */
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
@@ -15,7 +16,8 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
-    /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it goes on. */
+    /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it
+     * goes on. */
     const bool is_undecided = incident_needs_cause(i) && !i->is_repeated;
     if (is_undecided && !i->is_outage && !i->setback.is_pending)
         setback_mark(t, i);
@@ -120,7 +122,8 @@ void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, 
 {
     const struct node *n = model_node(t->model, id);
     const int64_t ended_ms = t->clock.now_ms - ago_ms, began_ms = ended_ms - duration_ms;
-    /* An earlier leader has recorded it if the node's state has changed since, or if it has been told too. */
+    /* An earlier leader has recorded it if the node's state has changed since, or if it has been
+     * told too. */
     if (!n || tracker_time_of(t, n->o.state_ns) >= began_ms ||
         tracker_time_of(t, t->counters[RESUMED_NS]) >= ended_ms ||
         incident_lasts_beyond(tracker_latest(t, id), began_ms))

@@ -93,7 +93,8 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
         text = "the leading node had no connection to Pacemaker";
     }
     const int64_t from_ms = began_ns > 0 ? tracker_time_of(t, began_ns) : now_ms;
-    /* The engine tells afterwards what it has seen during an election. Its memory does not reach further. */
+    /* The engine tells afterwards what it has seen during an election. Its memory does not reach
+     * further. */
     const bool is_election =
         now_ms - from_ms <= MIN(seen_ms, find_longest_election_ms(t, now_ms - from_ms));
     if (has_unseen_states(t)) {
@@ -105,7 +106,8 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     } else if (reason == BLIND_NO_MAJORITY) {
         t->term.blind_since_ms = from_ms;
         blind_add(t, (struct blind_period){BLIND_ELECTION, from_ms, now_ms, from_ms});
-        /* Programs got no events meanwhile. The incidents keep their bounds, from the engine's memory. */
+        /* Programs got no events meanwhile. The incidents keep their bounds, from the engine's
+         * memory. */
         if (now_ms - from_ms >= LONG_ELECTION_MS)
             list_gap(t, BLIND_ELECTION, began_ns, "ClusPort had no leader");
     }
@@ -170,7 +172,8 @@ void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t qui
     }
 }
 
-/* Returns false if the pause has been told, perhaps with slightly different times, or lies within a gap of all nodes. */
+/* Returns false if the pause has been told, perhaps with slightly different times, or lies within a
+ * gap of all nodes. */
 static bool tell_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
 {
     const int64_t middle_ns = began_ns / 2 + ended_ns / 2;
@@ -228,8 +231,9 @@ char *blind_name_woken_node(struct incidents *t, const struct incident *i)
     return NULL;
 }
 
-/* A leader that wakes up sees the other nodes leave and return, whether they have rebooted or not. A real reboot can also look like a
- * loss of quorum, or like a cleanup that finds resources stopped. */
+/* A leader that wakes up sees the other nodes leave and return, whether they have rebooted or not.
+ * A real reboot can also look like a loss of quorum, or like a cleanup that finds resources
+ * stopped. */
 const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,
                                                 enum incident_cause cause)
 {

@@ -26,13 +26,15 @@ static int64_t add_blind_periods(const struct incident *i, const struct bounds_i
         const bool is_long_pause = p->reason == BLIND_LONG_PAUSE;
         if (!does_period_count(i, p, in->notice_ms))
             continue;
-        /* A node that is lost just before the leader's pause is missed only after it. The engine can date a loss that Corosync has
-         * announced by then, even if the cluster had not settled. */
+        /* A node that is lost just before the leader's pause is missed only after it. The engine
+         * can date a loss that Corosync has announced by then, even if the cluster had not
+         * settled. */
         const bool hides_loss =
             is_long_pause && i->id > 0 && !i->is_planned && p->from_ms < i->began_ms;
         spans_add(&b->spans, SPAN_DOUBT, p->from_ms - (hides_loss ? in->notice_ms - SETTLE_MS : 0),
                   MAX(p->until_ms, i->began_ms));
-        /* An engine that dates a beginning back into the period has proof of it, unless it was paused itself. */
+        /* An engine that dates a beginning back into the period has proof of it, unless it was
+         * paused itself. */
         if ((i->shown_ms < p->until_ms || is_long_pause) &&
             spans_touch(&i->spans, SPAN_DOWN, p->from_ms, p->until_ms))
             spans_add(&b->spans, SPAN_UNSEEN, p->from_ms, p->starts_until_ms);
@@ -54,7 +56,8 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
         at_ms = blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->gap_ms, in->notice_ms);
     /* A gap already includes the silence before a loss of quorum. */
     at_ms = MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->unnoticed_ms);
-    /* Whatever the cause is, it may have been down since its node was lost. A superseded incident has counted that, if it was seen. */
+    /* Whatever the cause is, it may have been down since its node was lost. A superseded incident
+     * has counted that, if it was seen. */
     const bool is_counted = i->supersedes && !i->is_beginning_unseen;
     if (outage && outage->id > 0 && !outage->is_planned && i->began_down && !is_counted &&
         outage->began_ms < i->began_ms - REPORT_MS && incident_lasts_beyond(outage, i->began_ms))
@@ -71,8 +74,8 @@ struct downtime {
     int64_t from_ms, until_ms;
 };
 
-/* Returns whether Pacemaker had made up a failure on the step's node before. Its executor may be out of reach then, while the resource
- * serves on. */
+/* Returns whether Pacemaker had made up a failure on the step's node before. Its executor may be
+ * out of reach then, while the resource serves on. */
 static bool follows_unanswered(const struct incident *i, const struct incident_step *s)
 {
     for (const struct incident_step *e = i->steps; e < s; e++)
@@ -81,7 +84,8 @@ static bool follows_unanswered(const struct incident *i, const struct incident_s
     return false;
 }
 
-/* Returns whether the step says anything about that time. Only its role counts for a promotable clone. */
+/* Returns whether the step says anything about that time. Only its role counts for a promotable
+ * clone. */
 static bool is_evidence(const struct downtime *d, const struct incident_step *s)
 {
     const unsigned operations =
@@ -103,8 +107,9 @@ static const struct incident_step *find_evidence(const struct downtime *d,
     return NULL;
 }
 
-/* Returns whether the resource may have served until this step, if that is the first one on its node. Any operation can be the
- * first news of a clone's other instances, and of a node on which only Pacemaker was lost. */
+/* Returns whether the resource may have served until this step, if that is the first one on its
+ * node. Any operation can be the first news of a clone's other instances, and of a node on which
+ * only Pacemaker was lost. */
 static bool may_end_service(const struct downtime *d, const struct incident_step *s)
 {
     const struct incident *i = d->incident;
@@ -128,8 +133,8 @@ static int64_t find_proven_beginning(const struct downtime *d)
     return from_ms;
 }
 
-/* A group that is back may have served since its last operation, because the result of a further one can be lost. A clone that is
- * back without a start has had another instance. */
+/* A group that is back may have served since its last operation, because the result of a further
+ * one can be lost. A clone that is back without a start has had another instance. */
 static int64_t find_proven_end(const struct downtime *d)
 {
     const struct incident *i = d->incident;
@@ -148,7 +153,8 @@ static int64_t find_proven_end(const struct downtime *d)
     return is_return_seen && !d->input->is_from_files ? d->until_ms : MIN(end_ms, d->until_ms);
 }
 
-/* Pacemaker can miss the time for which a primary was promoted, or a group had started before its next stop. */
+/* Pacemaker can miss the time for which a primary was promoted, or a group had started before its
+ * next stop. */
 static int64_t measure_proven(const struct downtime *d, const struct spans *spans)
 {
     const int64_t until_ms = find_proven_end(d);

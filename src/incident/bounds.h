@@ -17,7 +17,8 @@ struct bounds_input {
     size_t blind_count;
     int64_t notice_ms;                  /* see tracker_notice_ms() */
     const struct incident *host_outage; /* the latest one of the group's node, or NULL */
-    /* The engine also shows a group as down when it has only lost track of it, so the lower bound needs evidence from the steps. */
+    /* The engine also shows a group as down when it has only lost track of it, so the lower bound
+     * needs evidence from the steps. */
     bool needs_proof;
     bool is_of_clone, is_from_files;
 };

@@ -51,8 +51,8 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
     return false;
 }
 
-/* Returns the text of the resource's first failure, or NULL. A crash loop is described by its latest one instead. `r` is NULL for an
- * instance that Pacemaker has forgotten. */
+/* Returns the text of the resource's first failure, or NULL. A crash loop is described by its
+ * latest one instead. `r` is NULL for an instance that Pacemaker has forgotten. */
 static const char *find_failure_step(const struct incident *i, const struct resource *r)
 {
     for (size_t k = 0; !i->is_repeated && k < i->step_count; k++)
@@ -62,7 +62,8 @@ static const char *find_failure_step(const struct incident *i, const struct reso
     return NULL;
 }
 
-/* Returns whether the text, which may be NULL, says in either engine's words that the resource has failed to start. */
+/* Returns whether the text, which may be NULL, says in either engine's words that the resource has
+ * failed to start. */
 static bool describes_failed_start(const char *text, const struct resource *r)
 {
     static const char mirrored[] = ": start ", embedded[] = " did not start";
@@ -76,13 +77,15 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
                         const struct known_request *q)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
-    /* The recovery can fail too before the engine answers, and a fencing erases the failure with the node's history. */
+    /* The recovery can fail too before the engine answers, and a fencing erases the failure with
+     * the node's history. */
     const char *first = i->resource_id ? find_failure_step(i, r) : NULL;
     _cleanup_free_ char *last =
         !first && r && r->failure ? tracker_require(t, steps_describe_failure(r)) : NULL;
     if (r)
         i->failure_ns = r->failure_time_ns;
-    /* A failed start has the agent's reason, and may have barred its node. A later crash says less. */
+    /* A failed start has the agent's reason, and may have barred its node. A later crash says
+     * less. */
     if (last && i->is_repeated && describes_failed_start(i->summary, r) &&
         !describes_failed_start(last, r)) {
         i->lacked_memory = false;
@@ -102,7 +105,8 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
     hide_group_secrets(t, i, i->advice);
 }
 
-/* Returns whether an instance that makes the clone serve has been online since before the incident. */
+/* Returns whether an instance that makes the clone serve has been online since before the
+ * incident. */
 static bool has_served_throughout(const struct incidents *t, const struct incident *i)
 {
     const struct group *g = model_group(t->model, i->object_id);
@@ -119,7 +123,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 {
     const int64_t shown_ms = i->began_ms;
     const struct node *lost = f->cause == CAUSE_NODE_LOST ? tracker_find_node(t, f->node_id) : NULL;
-    /* The primary has then gone down for another reason, at some time while Pacemaker was busy with that loss. */
+    /* The primary has then gone down for another reason, at some time while Pacemaker was busy with
+     * that loss. */
     const bool is_loss_of_replica = i->is_unnoticed && lost && i->promoted_from &&
                                     !is_same_text(i->promoted_from, lost->o.name);
     i->began_down &= !is_loss_of_replica;
@@ -155,8 +160,8 @@ static void take_steps(struct incidents *t, struct incident *i, const struct cau
         hide_group_secrets(t, i, i->steps[k].text);
 }
 
-/* Returns whether `other`, the latest incident of the group on which i depends, is the one that has caused i. Either may have
- * begun first, because dependents stop before what they depend on. */
+/* Returns whether `other`, the latest incident of the group on which i depends, is the one that has
+ * caused i. Either may have begun first, because dependents stop before what they depend on. */
 static bool has_caused(const struct incident *other, const struct incident *i)
 {
     const bool overlaps =
@@ -201,7 +206,8 @@ static void link_related(struct incidents *t, struct incident *i)
             link_to_cause(t, dependent, i);
 }
 
-/* After the leader's pause only the nodes' records can tell what has happened. Returns a malloc'ed new summary, or NULL. */
+/* After the leader's pause only the nodes' records can tell what has happened. Returns a malloc'ed
+ * new summary, or NULL. */
 static char *doubt_cause(struct incidents *t, struct incident *i, struct cause_fact *f)
 {
     const struct node *n = f->has_rejoined ? tracker_find_node(t, f->node_id) : NULL;
@@ -316,7 +322,8 @@ static bool is_waiting_for(const struct incident *i, const struct incident *caus
     return i->caused_by == cause->supersedes;
 }
 
-/* The groups that were stopped for planned work on this one, or with it, now wait for what has gone wrong. */
+/* The groups that were stopped for planned work on this one, or with it, now wait for what has gone
+ * wrong. */
 static void supersede_dependents(struct incidents *t, const struct incident *cause,
                                  const struct cause_fact *f)
 {
@@ -346,7 +353,8 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
         supersede_dependents(t, i, f);
 }
 
-/* Dates a recurrence, or a setback that is no new incident. A clone's last instance can look online long after its node was lost. */
+/* Dates a recurrence, or a setback that is no new incident. A clone's last instance can look online
+ * long after its node was lost. */
 static void take_further_fall(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const struct setback *s = &i->setback;

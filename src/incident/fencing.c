@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Takes the fencings that the engine reports: each is an event, and a step of the incidents that waited for it. */
+/* Takes the fencings that the engine reports: each is an event, and a step of the incidents that
+ * waited for it. */
 
 #define NOTE_FENCINGS "fencings" /* the ids of the last ones */
 
@@ -54,7 +55,8 @@ static bool concerns_node(const struct incident *i, const struct node *n)
            (i->is_down && steps_last(i, STEPS_ALL, n->o.name));
 }
 
-/* A node can be back before any state has shown it as down. The fencer also repeats what is older than any record. */
+/* A node can be back before any state has shown it as down. The fencer also repeats what is older
+ * than any record. */
 static void begin_unshown_outage(struct incidents *t, const struct node *n,
                                  const struct incident_step *fencing)
 {
@@ -109,7 +111,8 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
         doubt_time_of_fencing(t, n, &step);
     }
     LATEST_FOREACH (i, t) {
-        /* The report may come after the incident's end. Its beginning is not certain until the cause is known. */
+        /* The report may come after the incident's end. Its beginning is not certain until the
+         * cause is known. */
         if (incident_lasts_beyond(i, step.at_ms) && concerns_node(i, n) &&
             (i->id == 0 || step_end_ms(&step) >= i->began_ms))
             steps_add(t, i, step, "%s", sentence);

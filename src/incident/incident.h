@@ -7,11 +7,13 @@
 #include "incident/node_record.h"
 #include "model/model.h"
 
-/* The tracker derives incidents on the leader. Changes and an engine's facts go in; the events incident.began and
- * incident.ended, and rows to store, come out through the model. It has no I/O and reads no clock.
+/* The tracker derives incidents on the leader. Changes and an engine's facts go in; the events
+ * incident.began and incident.ended, and rows to store, come out through the model. It has no I/O
+ * and reads no clock.
  * README.md has the procedure.
  *
- * Except for incidents_create(), incidents_destroy() and where noted, the tracker's functions belong in a transaction, which fails if they run out of memory. Each transaction begins with
+ * Except for incidents_create(), incidents_destroy() and where noted, the tracker's functions
+ * belong in a transaction, which fails if they run out of memory. Each transaction begins with
  * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
 struct incidents;
 
@@ -35,7 +37,8 @@ enum step_kind {
     STEP_RECORD, /* a fact from a node's own record; it may precede the incident */
 };
 
-/* Why the leader has not followed the cluster for a time. All reasons after the first three make that time a gap. */
+/* Why the leader has not followed the cluster for a time. All reasons after the first three make
+ * that time a gap. */
 enum blind_reason {
     BLIND_NONE,
     BLIND_ELECTION,
@@ -54,7 +57,8 @@ enum blind_reason {
 /* Returns STEP_WAIT for an unknown name. */
 enum step_kind step_kind_of_name(const char *name);
 
-/* In the following facts a string that does not apply is NULL or "". Durations are between 0 and LONGEST_AGO_MS. */
+/* In the following facts a string that does not apply is NULL or "". Durations are between 0 and
+ * LONGEST_AGO_MS. */
 #define LONGEST_AGO_MS (INT64_C(366) * 24 * 3600 * 1000)
 
 /* A step that only the engine has seen. */
@@ -74,15 +78,16 @@ struct cause_fact {
     bool has_rejoined; /* the lost node was back in Corosync before Pacemaker had missed it */
     const char *summary, *addition, *advice, *by;
     const char *key; /* is equal for the groups that the same cause has affected */
-    /* These identify the failed resource, the group that the affected group depends on, and the node that was lost, drained or resumed. */
+    /* These identify the failed resource, the group that the affected group depends on, and the
+     * node that was lost, drained or resumed. */
     const char *resource_id, *group_id, *node_id;
     int64_t began_ago_ms, ended_ago_ms; /* 0 unless the engine knows an earlier time */
     int64_t unnoticed_ms;               /* how long the cause may have gone unnoticed beforehand */
     int64_t decided_ago_ms;             /* with `is_own`, the age of the request's change */
     const struct step_fact *steps;
     size_t step_count;
-    const struct json_t
-        *dependents; /* an array with the ids of the groups that wait for this one */
+    /* an array with the ids of the groups that wait for this one */
+    const struct json_t *dependents;
 };
 
 struct fencing_fact {
@@ -110,7 +115,8 @@ struct incident_question {
     enum object_type type; /* OBJECT_GROUP or OBJECT_NODE */
     const char *id;
     int64_t report; /* number of the report that showed the event, or 0 if unknown */
-    /* If this is not 0, `report` is 0 and the question covers only this much of the past. Older events are already recorded. */
+    /* If this is not 0, `report` is 0 and the question covers only this much of the past. Older
+     * events are already recorded. */
     int64_t sound_ago_ms;
     int64_t began_ago_ms; /* age of the incident if it began under an earlier leader, or 0 */
     bool is_setback;      /* the question is about a setback or recurrence, not the beginning */
@@ -122,54 +128,73 @@ int incidents_create(struct model *m, const struct incident_clock *clock, struct
 void incidents_destroy(struct incidents *t); /* accepts NULL */
 
 void incidents_set_time(struct incidents *t, int64_t now_ms);
-/* These pass on the cluster's timing and a node's status from a report. Call them before applying the rest of that report. `away_ago_ms` is the time since the node was last down or joining, and 0 if it still is. */
+/* These pass on the cluster's timing and a node's status from a report. Call them before applying
+ * the rest of that report. `away_ago_ms` is the time since the node was last down or joining, and 0
+ * if it still is. */
 void incidents_set_timing(struct incidents *t, const struct cluster_timing *timing);
 void incidents_note_node(struct incidents *t, const char *id, int64_t away_ago_ms,
                          bool is_stopping);
-/* Notes that the previous engine saw no further change until this wall clock time. A gap then begins a few seconds before that time. Call it before incidents_resume(). */
+/* Notes that the previous engine saw no further change until this wall clock time. A gap then
+ * begins a few seconds before that time. Call it before incidents_resume(). */
 void incidents_note_quiet_time(struct incidents *t, int64_t until_ns);
-/* Starts recording. Call it before the first changes of the transaction; the tracker ignores the changes of earlier transactions. `recorded_until_ns` is when the previous recording ended: 0 if that is unknown, or INT64_MAX if another leader has recorded until now. The engine has been following the cluster for `seen_ms`. Calling it again ends a suspension, and repeats the unanswered questions. */
+/* Starts recording. Call it before the first changes of the transaction; the tracker ignores the
+ * changes of earlier transactions. `recorded_until_ns` is when the previous recording ended: 0 if
+ * that is unknown, or INT64_MAX if another leader has recorded until now. The engine has been
+ * following the cluster for `seen_ms`. Calling it again ends a suspension, and repeats the
+ * unanswered questions. */
 void incidents_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_ms);
-/* Notes a node outage that the engine has seen, and that ended `ago_ms` ago. Call it just after incidents_resume(). `has_gap` means that the engine did not see the outage begin. */
+/* Notes a node outage that the engine has seen, and that ended `ago_ms` ago. Call it just after
+ * incidents_resume(). `has_gap` means that the engine did not see the outage begin. */
 void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, int64_t duration_ms,
                            bool has_gap);
 /* Works as incidents_resume() after a gap between two files. */
 void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
-/* Notes that the states of this transaction and the next ones come from files, which do not date them exactly: a group that they
- * show going down has done so between these times of the tracker's clock. */
+/* Notes that the states of this transaction and the next ones come from files, which do not date
+ * them exactly: a group that they show going down has done so between these times of the tracker's
+ * clock. */
 void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
-/* Notes that the engine cannot see the cluster. `recorded_until_ns` has the same meaning as for incidents_resume(), and is used only if that function has not been called yet. */
+/* Notes that the engine cannot see the cluster. `recorded_until_ns` has the same meaning as for
+ * incidents_resume(), and is used only if that function has not been called yet. */
 void incidents_suspend(struct incidents *t, int64_t recorded_until_ns);
-/* Works like incidents_suspend(), for the time in which Pacemaker is starting. If the wait only prolongs an existing gap, that gap keeps its reason. */
+/* Works like incidents_suspend(), for the time in which Pacemaker is starting. If the wait only
+ * prolongs an existing gap, that gap keeps its reason. */
 void incidents_await_start(struct incidents *t, int64_t recorded_until_ns);
 #define SHORTEST_PAUSE_MS 3000
-/* Notes that this node was paused between these wall clock times. The same pause may be reported more than once. */
+/* Notes that this node was paused between these wall clock times. The same pause may be reported
+ * more than once. */
 void incidents_note_pause(struct incidents *t, const char *node, int64_t began_ns,
                           int64_t ended_ns);
-/* The first function sets the number of the engine's report that the transaction applies. The second then adds that report's operations, in order. */
+/* The first function sets the number of the engine's report that the transaction applies. The
+ * second then adds that report's operations, in order. */
 void incidents_set_report(struct incidents *t, int64_t number);
 void incidents_add_operation(struct incidents *t, const struct operation_fact *fact);
 void incidents_observe(struct incidents *t, const struct buffer *changes);
-/* Returns whether there is an incident whose cause the engine has not been asked for yet. If so, *ret is the question to ask, and is identified by `number`, which must not be 0. */
+/* Returns whether there is an incident whose cause the engine has not been asked for yet. If so,
+ * *ret is the question to ask, and is identified by `number`, which must not be 0. */
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret);
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact);
 void incidents_record_fencing(struct incidents *t, const struct fencing_fact *fact);
-/* Takes the record that a node has just sent. It explains that node's outage, its timeouts, and gaps. */
+/* Takes the record that a node has just sent. It explains that node's outage, its timeouts, and
+ * gaps. */
 void incidents_take_record(struct incidents *t, const char *node, const struct node_record *record);
-/* Notes that a process has just been killed on the node, which may make systemd stop Pacemaker. `what` says which, or is NULL. */
+/* Notes that a process has just been killed on the node, which may make systemd stop Pacemaker.
+ * `what` says which, or is NULL. */
 void incidents_note_kill(struct incidents *t, const char *node, const char *what,
                          bool lacks_memory);
-/* Makes the events and rows. A question that has had no answer for half a minute gets the cause `unknown`. */
+/* Makes the events and rows. A question that has had no answer for half a minute gets the cause
+ * `unknown`. */
 void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
 int64_t incidents_deadline(const struct incidents *t);
 
-/* Returns whether the node should send its record to the leader. Any node may call this. `run` is the `run` field of the record. */
+/* Returns whether the node should send its record to the leader. Any node may call this. `run` is
+ * the `run` field of the record. */
 bool incidents_want_record(const struct model *m, const char *node, int64_t run);
 
 /* Returns whether a request of this kind can begin an incident. */
 bool incidents_may_follow(enum command_kind kind);
-/* incidents_note_request() remembers who made a request and why, and returns 0 or -ENOMEM. incidents_end_request() notes that the request has been answered. Neither needs a transaction. */
+/* incidents_note_request() remembers who made a request and why, and returns 0 or -ENOMEM.
+ * incidents_end_request() notes that the request has been answered. Neither needs a transaction. */
 int incidents_note_request(struct incidents *t, uint64_t number, const struct model_command *in,
                            const char *user);
 void incidents_end_request(struct incidents *t, uint64_t number);

@@ -6,8 +6,9 @@
 
 #include "base/buffer.h"
 
-/* The record that a node keeps of itself: its last facts, also those of earlier boots. Times are milliseconds since 1970, by the
- * node's clock. The node's file and the message to the leader have the same JSON:
+/* The record that a node keeps of itself: its last facts, also those of earlier boots. Times are
+ * milliseconds since 1970, by the node's clock. The node's file and the message to the leader have
+ * the same JSON:
  *
  *   {"boot": NAME, "boot_ms": N, "serial": N, "run": N, "alive_ms": N, "next_ms": N, "earlier": N,
  *    "crashed": true if `follows_crash`, "revision": N unless 0,
@@ -17,13 +18,13 @@
 
 #define NODE_RECORD_FACTS 32
 #define NODE_RECORD_SLOT_SIZE 4096
-/* The file has two slots that are written in turn, so that a torn write leaves one. A slot is a checksum in 16 hexadecimal digits,
- * the JSON, and NULs. */
+/* The file has two slots that are written in turn, so that a torn write leaves one. A slot is a
+ * checksum in 16 hexadecimal digits, the JSON, and NULs. */
 #define NODE_RECORD_FILE_SIZE (2 * (size_t)NODE_RECORD_SLOT_SIZE)
 
 enum node_fact_kind {
-    /* The record of a boot ends at `from_ms` without a shutdown, and the next begins at `until_ms`. The node would have written
-     * again within `value` milliseconds. */
+    /* The record of a boot ends at `from_ms` without a shutdown, and the next begins at `until_ms`.
+     * The node would have written again within `value` milliseconds. */
     FACT_STOPPED,
     FACT_NO_RECORD,     /* the file was missing or damaged when the service started */
     FACT_PAUSED,        /* the service has not run */
@@ -59,15 +60,18 @@ struct node_record {
     struct node_fact facts[NODE_RECORD_FACTS];
 };
 
-/* Adds a fact. If the record is full, the oldest fact that has ended is dropped. A NULL `name` stands for "". */
+/* Adds a fact. If the record is full, the oldest fact that has ended is dropped. A NULL `name`
+ * stands for "". */
 struct node_fact *node_record_add(struct node_record *r, enum node_fact_kind kind, const char *name,
                                   int64_t from_ms);
 /* Returns the fact of this kind and name that still holds, or NULL. */
 struct node_fact *node_record_find_lasting(struct node_record *r, enum node_fact_kind kind,
                                            const char *name);
-/* Notes that the node is alive. If its clock has been set, the facts of this boot get the new time. */
+/* Notes that the node is alive. If its clock has been set, the facts of this boot get the new
+ * time. */
 void node_record_advance(struct node_record *r, int64_t now_ms, int64_t boot_ms);
-/* Inserts the facts from the node's file, `stored`, before the facts of this run. `stored` is NULL if the file was missing or damaged. */
+/* Inserts the facts from the node's file, `stored`, before the facts of this run. `stored` is NULL
+ * if the file was missing or damaged. */
 void node_record_continue(struct node_record *r, const struct node_record *stored);
 /* Converts the times to a clock that is ahead by this much. */
 void node_record_shift(struct node_record *r, int64_t by_ms);

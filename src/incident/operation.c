@@ -2,8 +2,9 @@
 
 #include "incident/internal.h"
 
-/* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a resource also becomes offline when its
- * node is fenced, and online when a controller that has crashed is back. */
+/* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a
+ * resource also becomes offline when its node is fenced, and online when a controller that has
+ * crashed is back. */
 
 struct seen_operation {
     struct operation_fact fact; /* its strings are no longer valid */
@@ -23,7 +24,8 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
     all[t->operation_count++] = (struct seen_operation){*f, model_node(t->model, f->node_id), r};
 }
 
-/* Returns how many of the operations an earlier leader has recorded. Only if its last one is not among them, the clocks decide. */
+/* Returns how many of the operations an earlier leader has recorded. Only if its last one is not
+ * among them, the clocks decide. */
 static size_t count_recorded(const struct incidents *t)
 {
     const int64_t recorded_ago_ns =
@@ -44,7 +46,8 @@ static bool is_way_down(enum step_kind kind)
     return kind == STEP_STOP || kind == STEP_DEMOTE;
 }
 
-/* Returns whether the operation has started a resource that seems to have been online throughout a gap. */
+/* Returns whether the operation has started a resource that seems to have been online throughout a
+ * gap. */
 static bool reveals_unseen_stop(struct incidents *t, const struct seen_operation *o,
                                 const struct resource *r)
 {

@@ -80,7 +80,8 @@ int64_t past_find_last_start(const struct incidents *t, const struct object *o)
     return last_ns > 0 ? tracker_time_of(t, last_ns) : NEVER_MS;
 }
 
-/* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has lost its history. */
+/* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has
+ * lost its history. */
 bool past_has_new_failure(const struct resource *r, const struct resource_past *past)
 {
     return r->failure && !r->degraded &&
@@ -136,7 +137,8 @@ void past_add_ignored_failure(struct incidents *t, const struct resource *r,
     tracker_set_string(t, &i->from, step.node);
 }
 
-/* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole seconds. */
+/* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole
+ * seconds. */
 void past_add_failures_in_gap(struct incidents *t)
 {
     const int64_t since_ns = model_time(t->model) - t->term.gap_ms * NS_PER_MS - NS_PER_S;

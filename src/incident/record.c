@@ -205,7 +205,8 @@ void incident_free(struct incident *i)
 
 /* ---- phases ---- */
 
-/* A trigger without a successor leaves the phase as it is. The note has the two flags in place of the phase. */
+/* A trigger without a successor leaves the phase as it is. The note has the two flags in place of
+ * the phase. */
 static const struct {
     bool needs_cause, is_announced;
     enum incident_phase successors[TRIGGER_COUNT];

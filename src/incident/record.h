@@ -5,8 +5,9 @@
 #include "incident/incident.h"
 #include "incident/spans.h"
 
-/* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields. Times in milliseconds are
- * those of the incident's clock here, and count from its beginning in JSON. */
+/* The record of one incident or outage, and its JSON. clusport-history(1) describes the fields.
+ * Times in milliseconds are those of the incident's clock here, and count from its beginning in
+ * JSON. */
 
 #define INCIDENT_MAX_STEPS 50
 #define INCIDENT_TIME_SIZE 32
@@ -26,7 +27,8 @@ enum incident_outcome {
     OUTCOME_SUPERSEDED,
 };
 
-/* The phase says which events have been sent for an incident, and what the tracker is waiting for. record.c has the transition table. */
+/* The phase says which events have been sent for an incident, and what the tracker is waiting for.
+ * record.c has the transition table. */
 enum incident_phase {
     PHASE_UNEXPLAINED, /* it awaits its cause, and has no id */
     PHASE_EXPLAINED,   /* incident.began is due */
@@ -80,7 +82,8 @@ struct incident {
     struct incident_step *steps; /* in the order of their beginnings */
     size_t step_count;
 
-    /* These fields are set only in the answer to a query about an open incident: see archive_encode_open(). */
+    /* These fields are set only in the answer to a query about an open incident: see
+     * archive_encode_open(). */
     char *detail, *remedy; /* the two parts of `advice` */
     char *last_failure, *fencing;
 
@@ -90,7 +93,8 @@ struct incident {
     int64_t updated_ns; /* wall clock time of the last update */
     struct spans spans;
     bool is_down, began_down;
-    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or is migrating the group live. */
+    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or
+     * is migrating the group live. */
     bool may_serve;
     bool has_abandoned; /* the node of an outage has left without stopping an instance */
     /* The node's own record shows that it stopped running in the gap before the outage. */
@@ -100,16 +104,19 @@ struct incident {
     char *resource_id;    /* the resource whose failure is the cause */
     int64_t failure_ns;   /* time of its last failure that was counted */
     char *other_group_id; /* the group on which it depends */
-    /* This is the name of the lost node. It is cleared once the node's record has shown how long the node kept running. */
+    /* This is the name of the lost node. It is cleared once the node's record has shown how long
+     * the node kept running. */
     char *silent_node;
     char *promoted_from; /* name of the node that had the promoted instance */
     char *primary;       /* name of the node that had it most recently */
     bool is_unnoticed;   /* the group went down, maybe before the first sign of it */
     int64_t gap_ms;      /* length of the time without a record in which it began, or 0 */
-    /* Pacemaker ignores the failure that began the incident, so the group may be down although it is shown as online. */
+    /* Pacemaker ignores the failure that began the incident, so the group may be down although it
+     * is shown as online. */
     bool is_failure_ignored;
     bool has_room;
-    /* If `has_room` is set, the group was healthy this long before `began_ms`, so the incident cannot be backdated further. */
+    /* If `has_room` is set, the group was healthy this long before `began_ms`, so the incident
+     * cannot be backdated further. */
     int64_t room_ms;
     struct setback setback;
 
@@ -118,7 +125,8 @@ struct incident {
     int64_t asked_ms;
     uint64_t transaction; /* the transaction in which it began, or began again */
     int64_t report;       /* see struct incident_question */
-    /* This is when the states first showed the incident. Its cause may move `began_ms` to an earlier time. */
+    /* This is when the states first showed the incident. Its cause may move `began_ms` to an
+     * earlier time. */
     int64_t shown_ms;
     int64_t fell_ms;          /* when the group last went down */
     int64_t unnoticed_ms;     /* see struct cause_fact */
@@ -127,14 +135,17 @@ struct incident {
     int64_t sign_ago_ms;      /* age of the first sign of the trouble in this transaction */
     bool has_seen_loss;       /* that sign is the loss itself, so no time passed unnoticed */
     bool lacked_memory;       /* see struct resource_past */
-    /* This is the full duration of the last operation that timed out. Its step may have been trimmed. */
+    /* This is the full duration of the last operation that timed out. Its step may have been
+     * trimmed. */
     int64_t timeout_ms;
     uint64_t started_in; /* the last transaction that had a start or promotion */
     /* A failure began the incident, although no online resource changed its state. */
     bool began_by_failure;
-    /* If not NULL, the loss of this node began the incident, although no online resource changed its state. */
+    /* If not NULL, the loss of this node began the incident, although no online resource changed
+     * its state. */
     char *lost_node_id;
-    /* If a late probe revealed the incident, this names the node, or the majority of the nodes, that had shut down before. It is NULL otherwise. */
+    /* If a late probe revealed the incident, this names the node, or the majority of the nodes,
+     * that had shut down before. It is NULL otherwise. */
     char *departed;
     char *note;           /* key of its note, or NULL if it has none */
     bool may_reopen;      /* it may be reopened after it has ended: see begin.c */
@@ -157,7 +168,8 @@ void incident_put_text(struct buffer *out, const char *name, const char *text);
 const char *blind_reason_name(enum blind_reason reason);
 void incident_pass(struct incident *i, enum incident_trigger trigger);
 bool incident_needs_cause(const struct incident *i);
-/* Converts the incident's times to this clock. The wall clock time `now_ns` is used only if the incident was recorded with a different clock. */
+/* Converts the incident's times to this clock. The wall clock time `now_ns` is used only if the
+ * incident was recorded with a different clock. */
 void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns);
 /* Extends the incident's duration and downtime up to this time. */
 void incident_advance(struct incident *i, int64_t until_ms);
@@ -182,7 +194,8 @@ static inline int64_t incident_end_ns(const struct incident *i)
     return i->began_ns + (i->until_ms - i->began_ms) * 1000000;
 }
 
-/* Returns the earliest time at which the incident can have begun, or NEVER_MS if there is no limit. */
+/* Returns the earliest time at which the incident can have begun, or NEVER_MS if there is no
+ * limit. */
 static inline int64_t incident_sound_ms(const struct incident *i)
 {
     return i->has_room ? i->began_ms - i->room_ms : NEVER_MS;
@@ -210,12 +223,14 @@ static inline bool incident_has_recovered(const struct incident *i)
     return i->outcome >= OUTCOME_MOVED && i->outcome <= OUTCOME_PROMOTED;
 }
 
-/* incident_encode() appends the public JSON, whose last field is "steps". incident_encode_note() appends the JSON of the incident's note. Both return 0 or -ENOMEM. */
+/* incident_encode() appends the public JSON, whose last field is "steps". incident_encode_note()
+ * appends the JSON of the incident's note. Both return 0 or -ENOMEM. */
 int incident_encode(const struct incident *i, struct buffer *out);
 int incident_encode_note(const struct incident *i, struct buffer *out);
 /* Returns 0, -EBADMSG or -ENOMEM. */
 int incident_decode_note(const char *json, struct incident **ret);
-/* Adds the fields of incident.began, and those of incident.ended if `has_ended`. Returns 0 or -ENOMEM. */
+/* Adds the fields of incident.began, and those of incident.ended if `has_ended`. Returns 0 or
+ * -ENOMEM. */
 int incident_to_properties(const struct incident *i, bool has_ended, struct property_table *ret);
 
 #endif

@@ -3,8 +3,8 @@
 
 #include "incident/internal.h"
 
-/* Remembers the last two requests for each group and node, because the engine says only that a request is the cause. The next leader
- * does not know them. */
+/* Remembers the last two requests for each group and node, because the engine says only that a
+ * request is the cause. The next leader does not know them. */
 
 /* What a request does to its object. No incident can follow from the other kinds. */
 static const char *const request_verbs[] = {
@@ -103,7 +103,8 @@ void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ag
         ((struct known_request *)e->value)->began_ms -= MAX(ago_ms, 0);
 }
 
-/* The group may now be offline as requested, although no state has changed. Without memory its next change ends the incident. */
+/* The group may now be offline as requested, although no state has changed. Without memory its next
+ * change ends the incident. */
 void incidents_end_request(struct incidents *t, uint64_t number)
 {
     const struct map_entry *e = find_unanswered(t, number);

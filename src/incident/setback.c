@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* A setback is a turn for the worse within an incident: a failure or a lost node during planned work, or a clone that stops
- * serving. Only its cause tells whether it is a new incident. So the tracker marks the place, asks the engine, and splits the
- * incident there afterwards. */
+/* A setback is a turn for the worse within an incident: a failure or a lost node during planned
+ * work, or a clone that stops serving. Only its cause tells whether it is a new incident. So the
+ * tracker marks the place, asks the engine, and splits the incident there afterwards. */
 
 void setback_clear(struct incident *i)
 {
@@ -63,7 +63,8 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
 {
     if (!may_be_planned(i) || i->setback.resource_id || i->setback.node_id)
         return;
-    /* The node may have been shut down, and then an outage that has begun before still needs its mark. */
+    /* The node may have been shut down, and then an outage that has begun before still needs its
+     * mark. */
     if (!i->setback.takes_down)
         setback_mark(t, i);
     i->question = i->id > 0 ? 0 : i->question;
@@ -71,8 +72,9 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
     tracker_touch(t, i);
 }
 
-/* A primary that has failed is the cause, whichever node is lost before the engine answers. With the loss of its own node the
- * failure may be made up. But a new leader sees the failure together with all that has followed it. */
+/* A primary that has failed is the cause, whichever node is lost before the engine answers. With
+ * the loss of its own node the failure may be made up. But a new leader sees the failure together
+ * with all that has followed it. */
 static void note_failed_primary(struct incidents *t, struct incident *i, const struct group *g)
 {
     const struct node *host = tracker_find_node(t, i->setback.from);
@@ -138,7 +140,8 @@ static struct incident *copy_incident(const struct incident *i)
     return copy;
 }
 
-/* Keeps the steps on one side of a setback whose cause has begun at that time. The request is earlier, whenever it was made. */
+/* Keeps the steps on one side of a setback whose cause has begun at that time. The request is
+ * earlier, whenever it was made. */
 static void keep_side(struct incident *i, int64_t began_ms, bool is_later)
 {
     for (size_t k = i->step_count; k > 0; k--) {

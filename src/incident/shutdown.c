@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Remembers shutdowns, because the leader often changes during one, and an engine that starts after the boot has seen nothing.
+/* Remembers shutdowns, because the leader often changes during one, and an engine that starts after
+ * the boot has seen nothing.
  *
- * When the kernel kills a process of pacemaker.service for lack of memory, systemd stops that unit, and Pacemaker shows an ordinary
- * shutdown. So one that directly follows a kill on its node is unplanned. */
+ * When the kernel kills a process of pacemaker.service for lack of memory, systemd stops that unit,
+ * and Pacemaker shows an ordinary shutdown. So one that directly follows a kill on its node is
+ * unplanned. */
 
 #define NOTE_DEPARTURES "departures" /* names of the nodes that shut down, until they are back */
 #define NOTE_SHUTDOWN "shutdown "    /* + id: [its beginning], until an outage is unplanned */
@@ -27,7 +29,8 @@ void incidents_note_kill(struct incidents *t, const char *node, const char *what
 {
     const struct node *n = tracker_find_node(t, node);
     struct known_node *k = n && n->o.state != NODE_DOWN ? tracker_node(t, n->o.id) : NULL;
-    /* A shutdown kills processes too. But systemd can be faster than a large process takes to exit. */
+    /* A shutdown kills processes too. But systemd can be faster than a large process takes to
+     * exit. */
     if (!k || (k->is_stopping && !lacks_memory))
         return;
     if (what || t->clock.now_ms >= k->killed_ms + AFTER_KILL_MS)
@@ -130,7 +133,8 @@ static bool has_open_question(const struct incidents *t)
     return false;
 }
 
-/* The next leader would repeat the open questions. A node can look up for a moment at the end of its shutdown. */
+/* The next leader would repeat the open questions. A node can look up for a moment at the end of
+ * its shutdown. */
 void shutdowns_commit(struct incidents *t)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
@@ -181,7 +185,8 @@ const char *shutdowns_explain_stop(struct incidents *t, const struct resource *r
                : name_departed(t, name_of_node(r->node), r->is_instance);
 }
 
-/* Returns whose shutdown explains an incident at the edge of the record, or NULL. A clone has instances on other nodes too. */
+/* Returns whose shutdown explains an incident at the edge of the record, or NULL. A clone has
+ * instances on other nodes too. */
 static const char *find_departed(const struct incidents *t, const struct incident *i)
 {
     const bool needs_all = i->id > 0 || outcome_is_of_clone(t, i);

@@ -6,7 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* The times in which a group may have been down. Spans may overlap: a moment counts once, however many reasons it has. */
+/* The times in which a group may have been down. Spans may overlap: a moment counts once, however
+ * many reasons it has. */
 
 #define MAX_SPANS 16
 
@@ -24,7 +25,8 @@ struct span {
 struct spans {
     struct span all[MAX_SPANS]; /* those of one kind do not touch each other */
     size_t count;
-    /* When the array is full, the oldest spans are dropped, and their minimum and maximum downtime is added to these sums. */
+    /* When the array is full, the oldest spans are dropped, and their minimum and maximum downtime
+     * is added to these sums. */
     int64_t least_ms, most_ms;
     int64_t settled_ms; /* time by which the dropped spans, if any, had ended */
 };
@@ -32,7 +34,8 @@ struct spans {
 void spans_add(struct spans *s, enum span_kind kind, int64_t from_ms, int64_t until_ms);
 void spans_keep_within(struct spans *s, int64_t from_ms, int64_t until_ms);
 bool spans_touch(const struct spans *s, enum span_kind kind, int64_t from_ms, int64_t until_ms);
-/* These return the minimum and the maximum time for which the group was down in the given period. */
+/* These return the minimum and the maximum time for which the group was down in the given
+ * period. */
 int64_t spans_least(const struct spans *s, int64_t from_ms, int64_t until_ms);
 int64_t spans_most(const struct spans *s, int64_t until_ms);
 

@@ -7,7 +7,8 @@
 #define LONGEST_STRING 4000 /* in bytes; the longest reason of a request fits */
 #define LONGEST_STEP 400
 
-/* Returns the length of the longest beginning of s that has whole characters and at most `max` bytes. */
+/* Returns the length of the longest beginning of s that has whole characters and at most `max`
+ * bytes. */
 static size_t length_within(const char *s, size_t max)
 {
     size_t length = strnlen(s, max);
@@ -54,7 +55,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
         return;
     i->steps = steps;
     i->has_gap |= step.kind == STEP_GAP;
-    /* The engine reports these kinds later, but they have led to the other steps of the same time. */
+    /* The engine reports these kinds later, but they have led to the other steps of the same
+     * time. */
     const bool goes_first = step.kind == STEP_REQUEST || step.kind == STEP_NOTICE;
     size_t at = i->step_count++;
     for (; at > 0 && steps[at - 1].at_ms + goes_first > step.at_ms; at--)

@@ -7,12 +7,14 @@
 #include "incident/archive.h"
 #include "incident/internal.h"
 
-/* Asks nodes for their own records, and adds those to outages, to timeouts, and to what was found after a gap. A node that has
- * sent its record once has a note, which it watches:
+/* Asks nodes for their own records, and adds those to outages, to timeouts, and to what was found
+ * after a gap. A node that has sent its record once has a note, which it watches:
  *
- *   "witness NAME"  {"run": the last one that has sent it, "skew_ms": how far its clock was behind, "wanted": true to ask for it}
+ *   "witness NAME"  {"run": the last one that has sent it, "skew_ms": how far its clock was behind,
+ *                   "wanted": true to ask for it}
  *
- * An incident that is over waits for the record in a note. The records are not replicated, so the next leader asks again.
+ * An incident that is over waits for the record in a note. The records are not replicated, so the
+ * next leader asks again.
  *
  *   "untold NAME"           the node's outage before its latest one
  *   "untold NAME GROUP_ID"  the group's last incident that the loss of this node has caused */
@@ -87,7 +89,8 @@ void witness_forget(struct incidents *t, const char *node)
     take_untold(t, node);
 }
 
-/* A record that has waited on its way looks like one from a slow clock. So a skew counts only when it is measured again. */
+/* A record that has waited on its way looks like one from a slow clock. So a skew counts only when
+ * it is measured again. */
 static bool confirm_skew(struct incidents *t, const char *node, const json_t *before, int64_t run,
                          int64_t skew_ms)
 {
@@ -157,7 +160,8 @@ static struct seen_outage see_outage(const struct incidents *t, const struct inc
     return o;
 }
 
-/* Makes steps of the facts that held from just before the outage until the node's next boot. An old one shows its age. */
+/* Makes steps of the facts that held from just before the outage until the node's next boot. An old
+ * one shows its age. */
 static void replace_record_steps(struct incidents *t, struct incident *i,
                                  const struct node_record *r, const struct seen_outage *o)
 {
@@ -278,7 +282,8 @@ static int64_t time_of_fact(const struct incidents *t, int64_t wall_ms)
     return tracker_time_of(t, MIN(MAX(wall_ms, 0), LATEST_NS / NS_PER_MS) * NS_PER_MS);
 }
 
-/* Explains and dates an outage by its node's shutdown in the gap. Returns false if there was none. */
+/* Explains and dates an outage by its node's shutdown in the gap. Returns false if there was
+ * none. */
 static bool take_shutdown(struct incidents *t, struct incident *i, const struct node_record *r,
                           const struct seen_outage *o)
 {
@@ -295,7 +300,8 @@ static bool take_shutdown(struct incidents *t, struct incident *i, const struct 
     return true;
 }
 
-/* Returns since when the node may have been away unseen. The first term after a gap can end before the node's record arrives. */
+/* Returns since when the node may have been away unseen. The first term after a gap can end before
+ * the node's record arrives. */
 static int64_t find_unseen_since(struct incidents *t, const struct node *n,
                                  const struct known_node *k)
 {
@@ -337,8 +343,8 @@ static void add_missed_outage(struct incidents *t, const struct node *n, const s
         add_account(t, i, r, &o);
 }
 
-/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a second before its fact. A service
- * also stalls while its node joins. */
+/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a
+ * second before its fact. A service also stalls while its node joins. */
 static void add_missed_pauses(struct incidents *t, const struct node *n,
                               const struct node_record *r)
 {
@@ -412,7 +418,8 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
     }
 }
 
-/* Names the gap if all nodes can have stopped at the same moment. Remote nodes have names in place of numbers, and no record. */
+/* Names the gap if all nodes can have stopped at the same moment. Remote nodes have names in place
+ * of numbers, and no record. */
 static void explain_last_gap(struct incidents *t)
 {
     int64_t after_ms = INT64_MAX, by_ms = INT64_MIN, last_sign_ms = INT64_MIN, due_ms = INT64_MAX;
@@ -440,8 +447,8 @@ static void explain_last_gap(struct incidents *t)
 
 /* ---- timeouts ---- */
 
-/* Adds the pauses and the pressure during the last timeout on the node, at the end of that step. The embedded engine sends its record
- * only with a timeout. */
+/* Adds the pauses and the pressure during the last timeout on the node, at the end of that step.
+ * The embedded engine sends its record only with a timeout. */
 static void add_timeout_facts(struct incidents *t, struct incident *i, const char *node,
                               const struct node_record *r)
 {

@@ -31,8 +31,8 @@ static int copy_database(const char *from, const char *to)
     return r;
 }
 
-/* Creates the empty file into which SQLite writes. Only its owner can read it, because it will contain
- * passwords. */
+/* Creates the empty file into which SQLite writes. Only its owner can read it, because it will
+ * contain passwords. */
 static int create_private_file(const char *path)
 {
     if (unlink(path) < 0 && errno != ENOENT)
@@ -80,7 +80,8 @@ static int drop_lost_changes(struct journal *j, const void *lost, struct journal
     return r < 0 ? r : journal_query_number(j, "SELECT sum(size) FROM change", &span->bytes);
 }
 
-/* Makes a copy begin after its damaged changes. Otherwise no backup could be restored until the retention has removed them. */
+/* Makes a copy begin after its damaged changes. Otherwise no backup could be restored until the
+ * retention has removed them. */
 static int trim_copy(const char *path, uint64_t lost)
 {
     struct journal *j = NULL;

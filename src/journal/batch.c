@@ -41,7 +41,8 @@ int journal_batch_put(struct journal_batch *b, enum object_type type, const char
     return 0;
 }
 
-/* An encoded batch has a head, the encoded changes, then each row: its type and sizes, key and JSON. */
+/* An encoded batch has a head, the encoded changes, then each row: its type and sizes, key and
+ * JSON. */
 #define HEAD_SIZE 24
 #define ROW_HEAD_SIZE 12
 #define DELETED UINT32_MAX /* takes the place of the size of the JSON */

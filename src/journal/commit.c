@@ -166,7 +166,8 @@ int journal_store(struct journal *j, const struct journal_batch *b, uint64_t ent
     return r < 0 ? r : journal_write_objects(j, b, entry);
 }
 
-/* Returns whether the journal's file still exists: a write to a removed file succeeds, but is lost. */
+/* Returns whether the journal's file still exists: a write to a removed file succeeds, but is
+ * lost. */
 static bool journal_file_exists(const struct journal *j)
 {
     int has_moved = 0;
@@ -174,9 +175,9 @@ static bool journal_file_exists(const struct journal *j)
     return result != SQLITE_OK || !has_moved;
 }
 
-/* COMMIT writes the transaction to SQLite's log, its commit mark last, and then syncs the log. When a
- * write fails the mark is missing, and SQLite ignores such a transaction. After any other error the
- * next process that opens the journal may find it (sqlite.org/fileformat2.html, section 4). */
+/* COMMIT writes the transaction to SQLite's log, its commit mark last, and then syncs the log. When
+ * a write fails the mark is missing, and SQLite ignores such a transaction. After any other error
+ * the next process that opens the journal may find it (sqlite.org/fileformat2.html, section 4). */
 int journal_commit_transaction(struct journal *j)
 {
     int result = sqlite3_step(j->statements[STATEMENT_COMMIT]);

@@ -21,8 +21,8 @@
 #define PIECE (2 << 20)
 #define CHUNK (64 << 10)
 
-/* Creates the folder, on btrfs as a subvolume: a snapshot would keep the blocks that the file gives up, but it
- * leaves out subvolumes. */
+/* Creates the folder, on btrfs as a subvolume: a snapshot would keep the blocks that the file gives
+ * up, but it leaves out subvolumes. */
 static int create_spare_folder(const char *folder)
 {
     struct btrfs_ioctl_vol_args subvolume = {0};

@@ -4,10 +4,10 @@
 
 #include <stdbool.h>
 
-/* On a copy-on-write file system a journal needs new blocks also for what it overwrites, so the blocks that its
- * files have do not help it on a full disk. Such a disk also gets a file of random bytes in the folder
- * `<journal>-spare`. The journal frees its blocks piece by piece when a commit finds no space. On other disks
- * there is no such folder. */
+/* On a copy-on-write file system a journal needs new blocks also for what it overwrites, so the
+ * blocks that its files have do not help it on a full disk. Such a disk also gets a file of random
+ * bytes in the folder `<journal>-spare`. The journal frees its blocks piece by piece when a commit
+ * finds no space. On other disks there is no such folder. */
 
 /* Frees a piece of the file. Returns whether there was one. */
 bool cow_reserve_release(const char *journal_path);

@@ -37,7 +37,8 @@ int journal_get_place(struct journal *j, struct journal_place *ret)
     return 0;
 }
 
-/* Returns the current row of READ_TAIL, which is valid until the next one, and must be the entry with this number. */
+/* Returns the current row of READ_TAIL, which is valid until the next one, and must be the entry
+ * with this number. */
 static int read_tail_entry(struct journal *j, sqlite3_stmt *s, uint64_t number,
                            struct journal_entry *ret)
 {
@@ -186,7 +187,8 @@ int journal_write(struct journal *j, const struct journal_write *w)
     return journal_transact(j, w->sync, journal_write_entries, w);
 }
 
-/* SQLite does not write an unchanged value. A promise of a later epoch does no harm, so it is the test. */
+/* SQLite does not write an unchanged value. A promise of a later epoch does no harm, so it is the
+ * test. */
 int journal_test_disk(struct journal *j)
 {
     uint64_t promised = 0;

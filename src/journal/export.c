@@ -19,7 +19,8 @@ struct journal_copy {
     uint64_t first_change, next_change; /* revisions; both 0 if the journal has no change */
 };
 
-/* Makes the next part the first one of a copy with the rows after entry `after`, and the changes from `first_change` on. */
+/* Makes the next part the first one of a copy with the rows after entry `after`, and the changes
+ * from `first_change` on. */
 static int export_start_over(struct journal_copy *c, uint64_t after, uint64_t first_change)
 {
     struct journal *j = c->j;
@@ -34,7 +35,8 @@ static int export_start_over(struct journal_copy *c, uint64_t after, uint64_t fi
     return journal_bind_number(j, STATEMENT_ROWS_SINCE, 1, after > 0 ? after : (uint64_t)-1);
 }
 
-/* Begins the snapshot. The copy has only the newer rows and changes if this journal still has all of them. */
+/* Begins the snapshot. The copy has only the newer rows and changes if this journal still has all
+ * of them. */
 static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revision)
 {
     struct journal *j = c->j;
@@ -55,7 +57,8 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
                : export_start_over(c, 0, j->span.first);
 }
 
-/* Starts a complete copy that begins after the damaged changes, as if the retention had removed them. */
+/* Starts a complete copy that begins after the damaged changes, as if the retention had removed
+ * them. */
 static int export_skip_damage(struct journal_copy *c)
 {
     uint64_t first = 0;

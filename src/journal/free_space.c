@@ -11,13 +11,15 @@
 #include "journal/internal.h"
 #include "journal/log_index.h"
 
-/* The reserve is within SQLite's own files, so that no other program can take it when the disk is full:
+/* The reserve is within SQLite's own files, so that no other program can take it when the disk is
+ * full:
  *
- * - The database file has blocks for every page that a commit adds, before that commit. So a checkpoint
- *   always succeeds, and the log can be used again from its beginning.
+ * - The database file has blocks for every page that a commit adds, before that commit. So a
+ *   checkpoint always succeeds, and the log can be used again from its beginning.
  * - The log file has blocks for all commits between two checkpoints.
- * - A row of RESERVE_SIZE bytes in the database. Without it there are free pages for new changes. Its key is the last
- *   one of the table `meta`, because SQLite copies the whole row whenever a search compares with it.
+ * - A row of RESERVE_SIZE bytes in the database. Without it there are free pages for new changes.
+ *   Its key is the last one of the table `meta`, because SQLite copies the whole row whenever a
+ *   search compares with it.
  *
  * journal/cow_reserve.h has the additional reserve for copy-on-write file systems. */
 
@@ -45,8 +47,8 @@ static int allocate_file(const struct journal *j, int pointer, uint64_t size)
     return f->pMethods->xFileControl(f, SQLITE_FCNTL_SIZE_HINT, &wanted) == SQLITE_OK ? 0 : -ENOSPC;
 }
 
-/* Allocates the log and writes zeros to it. A commit to blocks that were never written takes twice as long,
- * because the file system also changes its own data. */
+/* Allocates the log and writes zeros to it. A commit to blocks that were never written takes twice
+ * as long, because the file system also changes its own data. */
 static int allocate_log_file(const struct journal *j)
 {
     static const uint8_t zeros[64 << 10]; /* SQLite writes less than 128 KiB at a time */
@@ -140,7 +142,8 @@ int journal_make_room(struct journal *j)
             return 0;
         journal_use_reserve(j); /* until the log has its blocks again */
     }
-    /* This allocates more than the reserve. Otherwise a disk with little space would be full again at once. */
+    /* This allocates more than the reserve. Otherwise a disk with little space would be full again
+     * at once. */
     int r = allocate_log_file(j);
     if (r == 0)
         r = journal_allocate(j, 2 * RESERVE_SIZE);

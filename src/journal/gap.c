@@ -5,9 +5,9 @@
 #include "base/text.h"
 #include "journal/internal.h"
 
-/* A gap is a range of revisions that a restore has left out. The table `meta` has a row for each, which tells it from damage: the
- * key has the revision after the gap, and the value is its first one. Without that row it counts as damaged changes, which
- * readers report as lost too. */
+/* A gap is a range of revisions that a restore has left out. The table `meta` has a row for each,
+ * which tells it from damage: the key has the revision after the gap, and the value is its first
+ * one. Without that row it counts as damaged changes, which readers report as lost too. */
 
 #define GAP_KEY "'gap %020" PRIu64 "'"
 

@@ -8,12 +8,13 @@
 #include "journal/internal.h"
 #include "journal/parts.h"
 
-/* The parts of a copy fill tables of their own, each part in a transaction without sync. At the end these
- * tables replace those of the journal. If only the newest rows were copied, they are added to the journal's
- * tables. */
+/* The parts of a copy fill tables of their own, each part in a transaction without sync. At the end
+ * these tables replace those of the journal. If only the newest rows were copied, they are added to
+ * the journal's tables. */
 
-/* Number of changes that one statement inserts. A statement for each change would cost more than the change
- * itself. Only the first names its revision: SQLite gives the others the next ones without searching for them. */
+/* Number of changes that one statement inserts. A statement for each change would cost more than
+ * the change itself. Only the first names its revision: SQLite gives the others the next ones
+ * without searching for them. */
 #define INSERTED_ROWS 64
 #define NEXT ", (NULL, ?, ?, ?)"
 #define SEVEN NEXT NEXT NEXT NEXT NEXT NEXT NEXT
@@ -53,8 +54,8 @@ static const char add_to_tables[] =
     "INSERT INTO change SELECT * FROM copy_change;"
     "INSERT OR IGNORE INTO deleted SELECT * FROM copy_deleted;";
 
-/* The log is larger during an import, because fewer checkpoints mean fewer syncs. More pages would not fit into
- * the first index of the log: see journal_open_database(). */
+/* The log is larger during an import, because fewer checkpoints mean fewer syncs. More pages would
+ * not fit into the first index of the log: see journal_open_database(). */
 #define LOG_PAGES_IMPORTING 4000
 
 void journal_free_import(struct journal *j)
@@ -103,7 +104,8 @@ static int import_open_log(const struct journal *j)
     return name ? open(name, O_RDWR | O_CLOEXEC | O_NOFOLLOW) : -1;
 }
 
-/* Starts writing the log to the disk while the next part is inserted, so that a checkpoint waits less. */
+/* Starts writing the log to the disk while the next part is inserted, so that a checkpoint waits
+ * less. */
 static void import_flush_log(const struct journal *j)
 {
     if (j->import && j->import->log_fd >= 0)

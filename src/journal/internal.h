@@ -10,7 +10,8 @@
 /* With this number of pages in its log SQLite copies them to the database. */
 #define JOURNAL_LOG_PAGES 500
 
-/* STATEMENT(name, SQL): prepared when the journal is opened. A read-only journal has only those of the first list. */
+/* STATEMENT(name, SQL): prepared when the journal is opened. A read-only journal has only those of
+ * the first list. */
 #define READ_STATEMENTS                                                                            \
     STATEMENT(BEGIN_READ, "BEGIN")                                                                 \
     STATEMENT(ROLLBACK, "ROLLBACK")                                                                \
@@ -91,7 +92,8 @@ struct journal_span {
     int64_t last_ns;  /* time of that change */
 };
 
-/* Covers what the checksum of one row cannot: rows that are missing or outdated. seal.c stores it with each commit. */
+/* Covers what the checksum of one row cannot: rows that are missing or outdated. seal.c stores it
+ * with each commit. */
 struct journal_seal {
     uint64_t commits;     /* number of commits since the file has checksums */
     uint64_t objects;     /* sum of the checksums of all objects and deleted keys */
@@ -101,7 +103,8 @@ struct journal_seal {
 
 /* A scan is embedded in the caller's struct. */
 struct journal_change_scan {
-    /* Gets NULL for a damaged record, and must not use the journal. Returns 0 to continue, 1 or -errno. */
+    /* Gets NULL for a damaged record, and must not use the journal. Returns 0 to continue, 1 or
+     * -errno. */
     int (*each)(struct journal_change_scan *scan, const void *record, size_t size);
     int result;
 };
@@ -133,12 +136,13 @@ struct journal {
 #define JOURNAL_BUSY_TIMEOUT_MS 5000
 #define JOURNAL_FILE_MODE 0600
 
-/* Opens a database for one thread, with extended result codes. Returns SQLite's result. The caller closes *db after a failure too. */
+/* Opens a database for one thread, with extended result codes. Returns SQLite's result. The caller
+ * closes *db after a failure too. */
 int journal_open_sqlite(const char *path, int access, sqlite3 **db);
 /* Converts a result of SQLite to 0 or -errno. */
 int journal_errno(sqlite3 *db, int result);
-/* These bind the parameters of a statement, from 1 on. Texts and bytes are not copied, and must stay valid
- * until it has run. */
+/* These bind the parameters of a statement, from 1 on. Texts and bytes are not copied, and must
+ * stay valid until it has run. */
 int journal_bind_number(struct journal *j, enum statement s, int at, uint64_t number);
 int journal_bind_text(struct journal *j, enum statement s, int at, const char *text);
 int journal_bind_bytes(struct journal *j, enum statement s, int at, const void *data, size_t size);
@@ -148,43 +152,47 @@ int journal_run_number(struct journal *j, enum statement s, uint64_t *ret);
 /* Runs and resets a statement that returns one blob, and appends that. */
 int journal_run_bytes(struct journal *j, enum statement s, struct buffer *out);
 int journal_execute(struct journal *j, const char *sql);
-/* Makes the following queries see one state of the file. Returns 1, 0 within a transaction, or -errno; the second function takes
- * that result. */
+/* Makes the following queries see one state of the file. Returns 1, 0 within a transaction, or
+ * -errno; the second function takes that result. */
 int journal_begin_snapshot(struct journal *j);
 void journal_end_snapshot(struct journal *j, int began);
-/* Runs a query that is not prepared, and returns its one number. Returns -ENODATA if it has no row. */
+/* Runs a query that is not prepared, and returns its one number. Returns -ENODATA if it has no
+ * row. */
 int journal_query_number(struct journal *j, const char *sql, uint64_t *ret);
 /* Lets the statements of a new connection use ends_scan(). */
 int journal_define_change_scan(struct journal *j);
-/* Calls scan->each() for the changes from a revision on, until its result is not 0. Returns that result, 0 after the last change, or
- * -errno: -EUCLEAN at a page that SQLite cannot read. */
+/* Calls scan->each() for the changes from a revision on, until its result is not 0. Returns that
+ * result, 0 after the last change, or -errno: -EUCLEAN at a page that SQLite cannot read. */
 int journal_scan_changes(struct journal *j, uint64_t from, struct journal_change_scan *scan);
-/* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN if the last change is
- * damaged. Reads all changes. */
+/* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN
+ * if the last change is damaged. Reads all changes. */
 int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *ret_first);
 /* Runs a statement with one parameter. */
 int journal_run_with(struct journal *j, enum statement s, uint64_t number);
 /* Notes the last applied entry, within a transaction. */
 int journal_set_applied(struct journal *j, uint64_t number, const void *head, size_t head_size);
-/* Number of entries for which a journal keeps the keys of deleted rows, for journals that are behind. */
+/* Number of entries for which a journal keeps the keys of deleted rows, for journals that are
+ * behind. */
 #define JOURNAL_KEEP_DELETED 100000
 /* Ends the running import. The second function also removes the tables of all imports. */
 void journal_free_import(struct journal *j);
 int journal_drop_import(struct journal *j);
-/* Stores changes and rows and drops old changes, within a transaction. `entry` is the number of their entry, or
- * 0. */
+/* Stores changes and rows and drops old changes, within a transaction. `entry` is the number of
+ * their entry, or 0. */
 int journal_store(struct journal *j, const struct journal_batch *b, uint64_t entry,
                   struct journal_span *span);
-/* Runs write() in a transaction, and again with the reserve if the disk is full. Without sync a crash of the
- * machine may undo it. Returns errors as journal_commit() does. */
+/* Runs write() in a transaction, and again with the reserve if the disk is full. Without sync a
+ * crash of the machine may undo it. Returns errors as journal_commit() does. */
 typedef int (*journal_write_fn)(struct journal *j, const void *what, struct journal_span *span);
 int journal_transact(struct journal *j, bool sync, journal_write_fn write, const void *what);
 /* Runs write() in a transaction, without the reserve. */
 int journal_try_transaction(struct journal *j, bool sync, journal_write_fn write, const void *what);
-/* Runs COMMIT. Returns 0, -errno, or -ENOTRECOVERABLE if it is unknown whether the transaction is on disk. */
+/* Runs COMMIT. Returns 0, -errno, or -ENOTRECOVERABLE if it is unknown whether the transaction is
+ * on disk. */
 int journal_commit_transaction(struct journal *j);
 
-/* Allocates blocks for all pages of the database file and for `more` bytes, within a transaction. */
+/* Allocates blocks for all pages of the database file and for `more` bytes, within a
+ * transaction. */
 int journal_allocate(struct journal *j, uint64_t more);
 /* Uses the reserve, because the disk is full. From now on new changes replace the oldest. */
 void journal_use_reserve(struct journal *j);
@@ -200,7 +208,8 @@ int journal_define_archive_filter(struct journal *j);
 
 /* Records a gap from `first` to the revision before `next`, within a transaction. */
 int journal_note_gap(struct journal *j, uint64_t first, uint64_t next);
-/* Returns 1 if all revisions from `from` to the one before the change `next` lie in a gap, otherwise 0 or -errno. */
+/* Returns 1 if all revisions from `from` to the one before the change `next` lie in a gap,
+ * otherwise 0 or -errno. */
 int journal_is_gap(struct journal *j, uint64_t from, uint64_t next);
 
 /* ---- seal.c ---- */
@@ -211,7 +220,8 @@ uint64_t journal_checksum_row(uint64_t type, const void *key, size_t key_size, c
                               size_t json_size, uint64_t entry);
 struct journal_entry;
 uint64_t journal_checksum_entry(const struct journal_entry *e);
-/* Returns whether a column has this checksum, or none: then a version without checksums has written the row. */
+/* Returns whether a column has this checksum, or none: then a version without checksums has written
+ * the row. */
 bool journal_has_checksum(sqlite3_stmt *s, int column, uint64_t checksum);
 /* The columns of the statements whose rows journal_check_row() takes. */
 enum { COLUMN_TYPE, COLUMN_KEY, COLUMN_JSON, COLUMN_ENTRY, COLUMN_CHECKSUM };
@@ -225,11 +235,13 @@ int journal_guess_span(
     struct journal *j); /* reads what there is of the span of a damaged journal */
 /* Calls journal_refresh(), and checks all objects and deleted keys. */
 int journal_check_objects(struct journal *j);
-/* These update j->next_seal, within a transaction. The first one follows each change of a value of struct journal_place. */
+/* These update j->next_seal, within a transaction. The first one follows each change of a value of
+ * struct journal_place. */
 int journal_seal_place(struct journal *j);
 int journal_seal_objects(struct journal *j);
 int journal_unseal_deleted(struct journal *j, uint64_t up_to_entry); /* before they are removed */
-/* Gives checksums to all objects and takes the revisions of the span from the changes, as they are. A journal_write_fn. */
+/* Gives checksums to all objects and takes the revisions of the span from the changes, as they are.
+ * A journal_write_fn. */
 int journal_seal_all(struct journal *j, const void *unused, struct journal_span *span);
 /* Stores the span and j->next_seal, as the last step of a transaction. */
 int journal_store_seal(struct journal *j, const struct journal_span *span);
@@ -243,8 +255,8 @@ int journal_index_times(struct journal *j);
 
 /* ---- lock_file.c ---- */
 
-/* The state of the journal at its last sync. A log that has lost its end looks like a power failure; only the mark shows that
- * the lost commits were acknowledged. */
+/* The state of the journal at its last sync. A log that has lost its end looks like a power
+ * failure; only the mark shows that the lost commits were acknowledged. */
 struct journal_mark {
     uint64_t revision, commits, id, history; /* all 0 if there is no readable mark */
 };

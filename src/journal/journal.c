@@ -16,7 +16,8 @@
 
 #define LOG_CHUNK_SIZE (256 * 1024)
 
-/* Step n migrates a file from schema n to n + 1; an empty file has schema 0. New steps are appended. */
+/* Step n migrates a file from schema n to n + 1; an empty file has schema 0. New steps are
+ * appended. */
 static const char *const schema_steps[] = {
     "CREATE TABLE meta(key TEXT PRIMARY KEY, value INTEGER NOT NULL) WITHOUT ROWID;"
     "CREATE TABLE object(type INTEGER NOT NULL, key TEXT NOT NULL, json TEXT NOT NULL,"
@@ -31,8 +32,8 @@ static const char *const schema_steps[] = {
     "CREATE TABLE tail(number INTEGER PRIMARY KEY, head BLOB NOT NULL, batch BLOB NOT NULL);"
     "INSERT INTO meta(key, value) VALUES('journal', random()), ('file', 0), ('promised', 0),"
     " ('followed', 0), ('applied', 0), ('applied_head', x'');",
-    /* This step changes no table. It marks files with rows for large registry keys, which older versions do not
-     * know. */
+    /* This step changes no table. It marks files with rows for large registry keys, which older
+     * versions do not know. */
     "",
     /* Changes and entries that exist stay without a checksum. journal_migrate() seals the rest. */
     "ALTER TABLE change ADD COLUMN checksum INTEGER;"
@@ -92,7 +93,8 @@ int journal_errno(sqlite3 *db, int result)
     case SQLITE_READONLY:
     case SQLITE_AUTH:
         return -EACCES;
-    case SQLITE_ERROR: /* our statements are fixed, so the file has other tables than it was given */
+    /* our statements are fixed, so the file has other tables than it was given */
+    case SQLITE_ERROR:
     case SQLITE_NOTADB:
     case SQLITE_CORRUPT:
     case SQLITE_SCHEMA:
@@ -206,7 +208,8 @@ int journal_sync_folder(const char *path)
 
 /* ---- the schema ---- */
 
-/* Reads the schema, which is 0 for an empty file. Returns -EMEDIUMTYPE if the database is not a journal. */
+/* Reads the schema, which is 0 for an empty file. Returns -EMEDIUMTYPE if the database is not a
+ * journal. */
 static int journal_read_schema(struct journal *j, int *ret)
 {
     uint64_t tables = 0, ours = 0, schema = 0;
@@ -280,7 +283,8 @@ static int journal_migrate(struct journal *j, int from)
     return r;
 }
 
-/* Makes the statements work on the file. Returns -EPROTONOSUPPORT if its schema is newer, or too old and the file is read-only. */
+/* Makes the statements work on the file. Returns -EPROTONOSUPPORT if its schema is newer, or too
+ * old and the file is read-only. */
 static int journal_adopt_schema(struct journal *j, int *ret_schema)
 {
     int r = journal_read_schema(j, ret_schema);
@@ -301,8 +305,9 @@ static int journal_adopt_schema(struct journal *j, int *ret_schema)
 
 /* ---- opening ---- */
 
-/* Makes durable what a killed writer left in SQLite's log. A sync alone is not enough: after a failed
- * sync Linux marks pages as clean that never reached the disk. So the log is written again first. */
+/* Makes durable what a killed writer left in SQLite's log. A sync alone is not enough: after a
+ * failed sync Linux marks pages as clean that never reached the disk. So the log is written again
+ * first. */
 static int make_log_durable(const char *path)
 {
     _cleanup_free_ char *name = text_format("%s-wal", path), *chunk = malloc(LOG_CHUNK_SIZE);
@@ -320,9 +325,9 @@ static int make_log_durable(const char *path)
     return size < 0 || fdatasync(fd) < 0 ? -errno : 0;
 }
 
-/* Makes btrfs overwrite the files of the folder in place. It does so for files that get this flag from their
- * folder when they are created. Then the blocks of a file are sufficient, unless a snapshot shares them. Such
- * files have no checksums of btrfs; SQLite's log has its own. */
+/* Makes btrfs overwrite the files of the folder in place. It does so for files that get this flag
+ * from their folder when they are created. Then the blocks of a file are sufficient, unless a
+ * snapshot shares them. Such files have no checksums of btrfs; SQLite's log has its own. */
 static void make_btrfs_write_in_place(const char *path)
 {
     int flags = 0;
@@ -337,9 +342,9 @@ static void make_btrfs_write_in_place(const char *path)
     ioctl(fd, FS_IOC_SETFLAGS, &flags); /* other file systems refuse it */
 }
 
-/* Restricts the journal's files to their owner. SQLite creates -wal and -shm with the mode of the database. A
- * process that can read the -shm file can lock it and so block all commits. If other users had access to it, it
- * is replaced, which makes their locks ineffective. */
+/* Restricts the journal's files to their owner. SQLite creates -wal and -shm with the mode of the
+ * database. A process that can read the -shm file can lock it and so block all commits. If other
+ * users had access to it, it is replaced, which makes their locks ineffective. */
 static int restrict_files(const char *path)
 {
     _cleanup_free_ char *log = text_format("%s-wal", path), *index = text_format("%s-shm", path);
@@ -393,12 +398,14 @@ static int journal_open_database(struct journal *j, const char *path, struct jou
     if (result != SQLITE_OK || read_only)
         return journal_errno(j->db, result);
 
-    /* Keep the -wal and -shm files after the last close: a reader may not be able to create them. */
+    /* Keep the -wal and -shm files after the last close: a reader may not be able to create
+     * them. */
     int persist = 1;
     sqlite3_file_control(j->db, "main", SQLITE_FCNTL_PERSIST_WAL, &persist);
     sqlite3_wal_autocheckpoint(j->db, JOURNAL_LOG_PAGES);
-    /* After a checkpoint SQLite reuses the space of the log, also on a full disk. With more than about
-     * 4,000 pages in it the -shm file would have to grow after a commit was written, and could not. */
+    /* After a checkpoint SQLite reuses the space of the log, also on a full disk. With more than
+     * about 4,000 pages in it the -shm file would have to grow after a commit was written, and
+     * could not. */
     return journal_execute(
         j, "PRAGMA page_size = 8192;" /* for a new file; imports are faster than with 4096 */
            "PRAGMA journal_mode = WAL;"
@@ -430,8 +437,8 @@ static int store_file_identity(struct journal *j, const void *file, struct journ
     return r < 0 ? r : journal_seal_place(j);
 }
 
-/* Gives a journal that was restored from a copy a new id. It lacks entries that it has confirmed to other nodes
- * since, so they must take it for a different journal. */
+/* Gives a journal that was restored from a copy a new id. It lacks entries that it has confirmed to
+ * other nodes since, so they must take it for a different journal. */
 static int renew_id_of_copy(struct journal *j, const char *path)
 {
     uint64_t known = 0, file = 0;
@@ -566,8 +573,9 @@ static int write_nothing(_unused_ struct journal *j, _unused_ const void *what,
     return 0;
 }
 
-/* Makes the database alone the whole journal. The log keeps its blocks, and with them old pages: damage in it would let those before it
- * hide the newer ones of the database. The first commit after a complete checkpoint makes them all invalid. */
+/* Makes the database alone the whole journal. The log keeps its blocks, and with them old pages:
+ * damage in it would let those before it hide the newer ones of the database. The first commit
+ * after a complete checkpoint makes them all invalid. */
 static void journal_retire_log(struct journal *j)
 {
     sqlite3_busy_timeout(j->db, 0);

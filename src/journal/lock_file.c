@@ -10,8 +10,9 @@
 #include "base/text.h"
 #include "journal/internal.h"
 
-/* The file `<path>-lock` has what the journal cannot say about itself. Its lock admits one writer, its first line says that a
- * journal was created, and its second line is the mark. The mark is never synced, so it may be behind the journal, but never ahead. */
+/* The file `<path>-lock` has what the journal cannot say about itself. Its lock admits one writer,
+ * its first line says that a journal was created, and its second line is the mark. The mark is
+ * never synced, so it may be behind the journal, but never ahead. */
 
 static const char first_line[] =
     "A journal was created beside this file. To start with an empty cluster, remove both.\n";
@@ -30,7 +31,8 @@ int journal_restrict_mode(const char *path)
                                                                                            : 0;
 }
 
-/* Two writers would give the same revision to different changes, and SQLite locks the database only during a transaction. */
+/* Two writers would give the same revision to different changes, and SQLite locks the database only
+ * during a transaction. */
 int journal_lock(const char *path)
 {
     _cleanup_free_ char *name = text_format("%s-lock", path);
@@ -55,7 +57,8 @@ int journal_note_created(struct journal *j, const char *path)
     return journal_sync_folder(path);
 }
 
-/* Writes the line of a mark, which ends with its own checksum. Returns its length, which is always the same. */
+/* Writes the line of a mark, which ends with its own checksum. Returns its length, which is always
+ * the same. */
 static size_t format_mark(const struct journal_mark *m, char line[MARK_SIZE])
 {
     size_t size = (size_t)snprintf(line, MARK_SIZE,
@@ -105,8 +108,9 @@ int journal_read_mark(struct journal *j, const char *path, struct journal_mark *
     return 0;
 }
 
-/* It counts commits, because those without a change are acknowledged too: a promise to other nodes, for example. Even if journal_forget_mark() did not reach the disk, a restore and a
- * recovery put a journal with another id and another history in place, about which the mark says nothing. */
+/* It counts commits, because those without a change are acknowledged too: a promise to other nodes,
+ * for example. Even if journal_forget_mark() did not reach the disk, a restore and a recovery put a
+ * journal with another id and another history in place, about which the mark says nothing. */
 int journal_check_mark(struct journal *j, const struct journal_mark *mark)
 {
     if (j->seal.commits >= mark->commits || j->is_unsealed ||

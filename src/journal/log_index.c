@@ -16,8 +16,8 @@
 #include "base/macro.h"
 
 #define ENDING "-shm"
-#define WRITER_BYTE                                                                                \
-    128 /* SQLite's byte for the lock of a user of the file (sqlite.org/walformat.html) */
+/* SQLite's byte for the lock of a user of the file (sqlite.org/walformat.html) */
+#define WRITER_BYTE 128
 #define READER_BYTE 129
 /* The first user of an index truncates it to this size, which no other file of SQLite has. */
 #define EMPTIED_SIZE 3
@@ -72,8 +72,8 @@ static int open_memory_of_writer(pid_t owner, const char *name)
     return fd;
 }
 
-/* Returns the memory, or -1 if the caller should try again. Sets *ret_has_lock if the lock of the caller's file
- * keeps others out. */
+/* Returns the memory, or -1 if the caller should try again. Sets *ret_has_lock if the lock of the
+ * caller's file keeps others out. */
 static int try_index_memory(int file, const char *name, bool *ret_has_lock)
 {
     pid_t writer = 0;
@@ -88,7 +88,8 @@ static int try_index_memory(int file, const char *name, bool *ret_has_lock)
     return memfd_create(name, MFD_CLOEXEC);
 }
 
-/* Opens the memory of an index. If the file has the lock, it must stay open with the memory: *ret_keeps_file. */
+/* Opens the memory of an index. If the file has the lock, it must stay open with the memory:
+ * *ret_keeps_file. */
 static int open_index_memory(int file, int patience_ms, bool *ret_keeps_file)
 {
     char name[48];
@@ -166,9 +167,10 @@ static ssize_t log_index_pwrite(int fd, const void *data, size_t size, off_t at)
     return written;
 }
 
-/* Maps for SQLite, which gives its index only one block in each 4 KiB. Smaller blocks leave holes between those. It
- * allocates only if there is a hole, because a full XFS refuses that even for blocks that the file has. posix_fallocate()
- * would not do: its substitute writes to the file, and so races with the other users of the index. */
+/* Maps for SQLite, which gives its index only one block in each 4 KiB. Smaller blocks leave holes
+ * between those. It allocates only if there is a hole, because a full XFS refuses that even for
+ * blocks that the file has. posix_fallocate() would not do: its substitute writes to the file, and
+ * so races with the other users of the index. */
 static void *log_index_mmap(void *address, size_t size, int protection, int flags, int fd, off_t at)
 {
     if ((protection & PROT_WRITE) && lseek(fd, at, SEEK_HOLE) < at + (off_t)size &&
@@ -179,8 +181,9 @@ static void *log_index_mmap(void *address, size_t size, int protection, int flag
     return mmap(address, size, protection, flags, fd, at);
 }
 
-/* Truncates for SQLite, but empties an index by zeros. It keeps its blocks, which it might not get back on a full disk.
- * A new index gets them here, because ext3 has no fallocate(), and nobody else uses the index yet. */
+/* Truncates for SQLite, but empties an index by zeros. It keeps its blocks, which it might not get
+ * back on a full disk. A new index gets them here, because ext3 has no fallocate(), and nobody else
+ * uses the index yet. */
 static int log_index_ftruncate(int fd, off_t size)
 {
     static const char zeros[4096];

@@ -4,8 +4,8 @@
 #include "change/change.h"
 #include "journal/parts.h"
 
-/* A change is similar to the one before it, and has many zeroes. So a packed change has only the words that
- * differ: for each line of 64 bytes a byte that marks them, then the words. */
+/* A change is similar to the one before it, and has many zeroes. So a packed change has only the
+ * words that differ: for each line of 64 bytes a byte that marks them, then the words. */
 #define WORD_SIZE sizeof(uint64_t)
 #define LINE_SIZE (8 * WORD_SIZE)
 static_assert(CHANGE_ALIGNMENT % LINE_SIZE == 0, "a change consists of lines");

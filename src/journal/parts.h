@@ -4,12 +4,11 @@
 
 #include "base/buffer.h"
 
-/* A part of a copy has the u64 id of the copy, the u32 number of the part, its u32 kind, and then
- * - BEGIN: u64 entry and u64 revision after which the copy begins; 0, 0 for a complete copy
- * - ROWS: each with u64 entry, u32 type, u32 size of the key, u32 size of the JSON, key, JSON
- * - CHANGES: journal_pack_change()
- * - GAP: u64 revision of the next change. It comes among CHANGES, and never to release 1.1.0 or older
- * - END: u64 applied, u64 history, the head of the applied entry */
+/* A part of a copy has the u64 id of the copy, the u32 number of the part, its u32 kind, and then -
+ * BEGIN: u64 entry and u64 revision after which the copy begins; 0, 0 for a complete copy - ROWS:
+ * each with u64 entry, u32 type, u32 size of the key, u32 size of the JSON, key, JSON - CHANGES:
+ * journal_pack_change() - GAP: u64 revision of the next change. It comes among CHANGES, and never
+ * to release 1.1.0 or older - END: u64 applied, u64 history, the head of the applied entry */
 enum copy_part { COPY_BEGIN, COPY_ROWS, COPY_CHANGES, COPY_END, COPY_ENDED, COPY_GAP };
 
 #define COPY_HEAD_SIZE 16

@@ -54,7 +54,8 @@ static int check_record(const void *record, size_t size, uint64_t proof)
                : -EUCLEAN;
 }
 
-/* SQLite calls this for each row of a scan. That takes less time than returning each row to the caller. */
+/* SQLite calls this for each row of a scan. That takes less time than returning each row to the
+ * caller. */
 static void sql_ends_scan(sqlite3_context *call, _unused_ int count, sqlite3_value **arguments)
 {
     struct journal_change_scan *scan = ((struct journal *)sqlite3_user_data(call))->scan;

@@ -10,8 +10,9 @@
 #include "journal/entries.h"
 #include "journal/internal.h"
 
-/* SQLite does not notice a changed bit in the content of its file. So each change, object and entry has a checksum in its row, and
- * the seal, which is one row of the table `meta`, covers the rest. Each node computes its own: none of this is sent to others. */
+/* SQLite does not notice a changed bit in the content of its file. So each change, object and entry
+ * has a checksum in its row, and the seal, which is one row of the table `meta`, covers the rest.
+ * Each node computes its own: none of this is sent to others. */
 
 /* The stored seal consists of these little-endian numbers. */
 enum { SEAL_FIRST, SEAL_LAST, SEAL_BYTES, SEAL_COMMITS, SEAL_OBJECTS, SEAL_CHECKSUM, SEAL_COUNT };

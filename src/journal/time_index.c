@@ -3,9 +3,10 @@
 
 #include "journal/internal.h"
 
-/* Finds changes by their time. Times grow with the revisions until a clock is set back, so the changes form runs that can be
- * searched by halves. The table `meta` has a row for the first revision of each run. A row too many does no harm, so a
- * writer begins a run whenever it does not know the time of the last change. The row 'has_runs' says that no run is missing. */
+/* Finds changes by their time. Times grow with the revisions until a clock is set back, so the
+ * changes form runs that can be searched by halves. The table `meta` has a row for the first
+ * revision of each run. A row too many does no harm, so a writer begins a run whenever it does not
+ * know the time of the last change. The row 'has_runs' says that no run is missing. */
 
 #define SCAN_SIZE (256u << 10)
 
@@ -71,7 +72,8 @@ int journal_index_times(struct journal *j)
     return r < 0 ? r : journal_try_transaction(j, false, store_found_runs, &found);
 }
 
-/* Returns 1 if the change is known to be older than time_ns, otherwise 0 or -errno. A gap has the time of the next change. */
+/* Returns 1 if the change is known to be older than time_ns, otherwise 0 or -errno. A gap has the
+ * time of the next change. */
 static int is_change_older(struct journal *j, uint64_t revision, int64_t time_ns)
 {
     _cleanup_(buffer_fini) struct buffer record = {0};

@@ -23,8 +23,8 @@ static void append_verifier_trailer(struct buffer *out, const struct verifier *v
     buffer_append_u32(out, v->id);
 }
 
-/* Reads the verifier of a fragment that has at least `least` bytes before its padding. Returns the size of the fragment
- * without the verifier, or -EBADMSG. */
+/* Reads the verifier of a fragment that has at least `least` bytes before its padding. Returns the
+ * size of the fragment without the verifier, or -EBADMSG. */
 static int verifier_decode(uint8_t *fragment, const struct pdu_header *h, size_t least,
                            struct verifier *ret)
 {
@@ -104,7 +104,8 @@ static size_t seal_begin_own(struct seal *s, enum seal_end end)
                : 0;
 }
 
-/* Returns the size of a token, or 0. It asks for it, because making a token would use up a sequence number. */
+/* Returns the size of a token, or 0. It asks for it, because making a token would use up a sequence
+ * number. */
 static size_t seal_begin_gssapi(const struct seal *s)
 {
     uint8_t sample[PDU_RESPONSE_HEADER_SIZE + STUB_ALIGNMENT + TRAILER_SIZE] = {0};
@@ -158,7 +159,8 @@ static bool unseal_parts(struct seal *s, gss_iov_buffer_desc parts[SEALED_PARTS]
     if (s->id == KERBEROS_OWN_ID)
         return parts[SEALED_TOKEN].buffer.length == CIPHER_TOKEN_SIZE &&
                cipher_decrypt(&s->receiving, parts);
-    /* GSS_ERROR() is not enough: it is false for a repeated or reordered token, and for one that is only signed. */
+    /* GSS_ERROR() is not enough: it is false for a repeated or reordered token, and for one that is
+     * only signed. */
     return gss_unwrap_iov(&minor, s->context, &was_encrypted, NULL, parts, SEALED_PARTS) ==
                GSS_S_COMPLETE &&
            was_encrypted;

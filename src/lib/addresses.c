@@ -78,8 +78,8 @@ static bool parse_port_number(const char *text, uint16_t *ret)
     return port > 0 && port <= UINT16_MAX;
 }
 
-/* Converts a host name to lower case. Returns false if it has a character that means something in a principal, or that
- * DNS does not have. */
+/* Converts a host name to lower case. Returns false if it has a character that means something in a
+ * principal, or that DNS does not have. */
 static bool normalize_host_name(char *host)
 {
     for (char *c = host; *c; c++)
@@ -137,7 +137,8 @@ static int load_clusters_file(const char *path, struct buffer *text)
     return buffer_append(text, "", 1);
 }
 
-/* Replaces the byte order marks, and the no-break and zero-width spaces, that editors and web pages leave in a text. */
+/* Replaces the byte order marks, and the no-break and zero-width spaces, that editors and web pages
+ * leave in a text. */
 static void blank_invisible_characters(char *text)
 {
     static const char *const invisible[] = {"\xef\xbb\xbf", "\xc2\xa0", "\xe2\x80\x8b"};

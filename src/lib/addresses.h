@@ -22,7 +22,8 @@ struct address_list {
 
 void address_list_fini(struct address_list *l);
 bool address_list_has(const struct address_list *l, const char *path);
-/* Appends an address, unless the list has its path or is full (MAX_ADDRESSES). Returns 0 or -ENOMEM. */
+/* Appends an address, unless the list has its path or is full (MAX_ADDRESSES). Returns 0 or
+ * -ENOMEM. */
 int address_list_add(struct address_list *l, const char *path, const char *host);
 int address_list_add_all(struct address_list *l, const struct address_list *from);
 /* Appends the sockets in a value of CLUSPORT_SOCKET. Returns 0 or -ENOMEM. */
@@ -40,9 +41,9 @@ int address_list_add_host(struct address_list *l, const struct host_and_port *h,
 
 /* Returns the path of the file that lists the nodes of clusters. */
 const char *clusters_file_path(void);
-/* Appends the nodes that the file of clusters_file_path() lists for a cluster. Their default port is the cluster's.
- * Returns a Win32 code, and sets the thread's reason if the file is unreadable or wrong. A missing file lists
- * nothing. */
+/* Appends the nodes that the file of clusters_file_path() lists for a cluster. Their default port
+ * is the cluster's. Returns a Win32 code, and sets the thread's reason if the file is unreadable or
+ * wrong. A missing file lists nothing. */
 uint32_t clusters_file_read(const struct host_and_port *cluster, struct address_list *nodes);
 
 #endif

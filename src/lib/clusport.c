@@ -147,8 +147,8 @@ DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource)
 
 /* ---- the list of ports ---- */
 
-/* Collects the array of ports and its texts. The result has the texts behind the array. Until then the pointers
- * to texts contain offsets. */
+/* Collects the array of ports and its texts. The result has the texts behind the array. Until then
+ * the pointers to texts contain offsets. */
 struct port_list {
     CLUSPORT_PORT *ports;
     size_t count, capacity;

@@ -8,7 +8,8 @@
 #include "clusport.h"
 #include "lib/api.h"
 
-/* The functions of clusport.h that say what would happen and what has happened, and the remedies. */
+/* The functions of clusport.h that say what would happen and what has happened, and the
+ * remedies. */
 
 #define LONGEST_REASON 1000
 #define MAX_OTHERS 16384 /* a cluster has no more objects */
@@ -127,7 +128,8 @@ static size_t count_lines(const struct rpc_bytes *text)
     return count;
 }
 
-/* Collects a line for each incident, the newest first, and the JSON of the times without a record. */
+/* Collects a line for each incident, the newest first, and the JSON of the times without a
+ * record. */
 static uint32_t read_incident_lines(struct api_object *cluster, struct private_ReadIncidents asked,
                                     struct buffer *lines, struct buffer *gaps)
 {

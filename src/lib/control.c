@@ -16,7 +16,8 @@
 /* The library refuses a larger input without copying it. */
 #define MAX_CONTROL_INPUT (2 * MAX_CAPACITY)
 
-/* The arguments of every control operation end with these fields: CONTROL_PARAMETERS of rpc/cmrp.def. */
+/* The arguments of every control operation end with these fields: CONTROL_PARAMETERS of
+ * rpc/cmrp.def. */
 struct control_fields {
     uint32_t code;
     struct rpc_bytes input, output;
@@ -66,7 +67,8 @@ static uint32_t call_control(struct control_request *q, struct rpc_arena *arena)
     return error;
 }
 
-/* Calls the operation with a larger capacity until the whole answer fits. Its bytes are in `arena`. */
+/* Calls the operation with a larger capacity until the whole answer fits. Its bytes are in
+ * `arena`. */
 static uint32_t call_for_all(struct control_request *q, uint32_t capacity, struct rpc_arena *arena)
 {
     capacity = MIN(MAX(capacity, FIRST_CAPACITY), MAX_CAPACITY);
@@ -122,8 +124,8 @@ static uint32_t copy_to_caller(const void *data, size_t size, void *out, uint32_
     return 0;
 }
 
-/* Runs a control code whose output needs no translation. One call is sufficient, because the service returns
- * the caller's sizes. */
+/* Runs a control code whose output needs no translation. One call is sufficient, because the
+ * service returns the caller's sizes. */
 static uint32_t run_untranslated_control(struct control_request *q, void *out, uint32_t out_size,
                                          uint32_t *ret_size, struct rpc_arena *arena)
 {

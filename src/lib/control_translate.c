@@ -11,8 +11,8 @@
 
 /* ---- shape of a buffer ---- */
 
-/* The table has a line for each control code whose buffers contain text. The codes are without the bits of the
- * object. */
+/* The table has a line for each control code whose buffers contain text. The codes are without the
+ * bits of the object. */
 static const struct {
     uint32_t code;
     enum shape in, out;
@@ -104,9 +104,10 @@ enum shape registry_shape(uint32_t type)
 
 typedef int (*text_fn)(const uint8_t *data, size_t size, struct buffer *out);
 
-/* Converts all bytes, including NULs, and never fails because of its input. A registry value may contain
- * invalid text, and the value of one program must not prevent another program from reading its events. An
- * unpaired surrogate becomes U+FFFD, and an odd last byte becomes a WCHAR of its own. */
+/* Converts all bytes, including NULs, and never fails because of its input. A registry value may
+ * contain invalid text, and the value of one program must not prevent another program from reading
+ * its events. An unpaired surrogate becomes U+FFFD, and an odd last byte becomes a WCHAR of its
+ * own. */
 static int text_from_wire(const uint8_t *data, size_t size, struct buffer *out)
 {
     for (size_t at = 0; at + 1 < size; at += 2) {
@@ -146,7 +147,8 @@ static int text_to_wire(const uint8_t *data, size_t size, struct buffer *out)
     return buffer_failed(out) ? -ENOMEM : 0;
 }
 
-/* ---- lists, whose entries have a DWORD syntax, a DWORD length without padding, and the data ---- */
+/* ---- lists, whose entries have a DWORD syntax, a DWORD length without padding, and the data
+ * ---- */
 
 static bool is_text_syntax(uint32_t syntax)
 {
@@ -161,7 +163,8 @@ static bool is_text_syntax(uint32_t syntax)
     }
 }
 
-/* Converts a WCHAR[units]. A pair of surrogates becomes one WCHAR, so zeroes fill the rest of the array. */
+/* Converts a WCHAR[units]. A pair of surrogates becomes one WCHAR, so zeroes fill the rest of the
+ * array. */
 static int array_from_wire(struct reader *r, size_t units, struct buffer *out)
 {
     const size_t end = out->size + 4 * units;
@@ -173,8 +176,8 @@ static int array_from_wire(struct reader *r, size_t units, struct buffer *out)
 /* The fields that CLUS_PARTITION_INFO_EX adds; they contain no text. */
 #define EX_BYTES (2 * 8 + 2 * 4 + 16)
 
-/* Converts CLUS_PARTITION_INFO, _EX and _EX2, the only structs that contain text. Each begins with the fields
- * of the previous one. */
+/* Converts CLUS_PARTITION_INFO, _EX and _EX2, the only structs that contain text. Each begins with
+ * the fields of the previous one. */
 static int partition_from_wire(uint32_t syntax, const uint8_t *data, size_t size,
                                struct buffer *out)
 {
@@ -196,7 +199,8 @@ static int partition_from_wire(uint32_t syntax, const uint8_t *data, size_t size
     return e < 0 ? e : buffer_append(out, r.data + r.at, reader_left(&r));
 }
 
-/* Converts one entry. Its padding depends on the distance from `start`, the position of the list in `out`. */
+/* Converts one entry. Its padding depends on the distance from `start`, the position of the list in
+ * `out`. */
 static int translate_entry(struct reader *r, uint32_t syntax, text_fn text, size_t start,
                            struct buffer *out)
 {

@@ -7,8 +7,8 @@
 
 #include "base/buffer.h"
 
-/* Translation of buffers between the wire, where texts are UTF-16LE, and the API, where they are WCHARs. Only
- * the width of the texts differs. If a WCHAR has 16 bits, both forms are equal. */
+/* Translation of buffers between the wire, where texts are UTF-16LE, and the API, where they are
+ * WCHARs. Only the width of the texts differs. If a WCHAR has 16 bits, both forms are equal. */
 
 enum shape {
     SHAPE_BYTES,         /* numbers, structs or unknown data; not changed */
@@ -24,8 +24,8 @@ enum shape control_out_shape(uint32_t code);
 /* Returns the shape of a registry value from its REG_* type. */
 enum shape registry_shape(uint32_t type);
 
-/* These append the translated buffer. They return 0, -ENOMEM, -EBADMSG if the data does not have this shape, or
- * -ENOBUFS if a list is longer than `size`. */
+/* These append the translated buffer. They return 0, -ENOMEM, -EBADMSG if the data does not have
+ * this shape, or -ENOBUFS if a list is longer than `size`. */
 int translate_to_wire(enum shape shape, const void *data, size_t size, struct buffer *out);
 int translate_from_wire(enum shape shape, const void *data, size_t size, struct buffer *out);
 

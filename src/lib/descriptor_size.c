@@ -21,7 +21,8 @@ static uint32_t acl_size(const uint8_t *acl)
     return size >= 8 ? size : 0;
 }
 
-/* Extends *end to the end of the part at `offset`. An offset of 0 means that the part is missing. */
+/* Extends *end to the end of the part at `offset`. An offset of 0 means that the part is
+ * missing. */
 static bool include_descriptor_part(const uint8_t *base, uint32_t offset,
                                     uint32_t (*part_size)(const uint8_t *), uint32_t *end)
 {

@@ -5,8 +5,8 @@
 #include "lib/api.h"
 #include "windows/wide.h"
 
-/* Contains the entries at the time when the program opened the enumeration. It needs no connection to the
- * cluster. */
+/* Contains the entries at the time when the program opened the enumeration. It needs no connection
+ * to the cluster. */
 struct enumeration {
     struct handle_object handle; /* the first field */
     struct entry {

@@ -60,7 +60,8 @@
         return api_call(handle, LIB_HANDLE_##kind, &cmrp_op_##operation, &a, &arena);              \
     }
 
-/* `input` contains instructions for the resources. No agent supports them, so the library ignores them. */
+/* `input` contains instructions for the resources. No agent supports them, so the library ignores
+ * them. */
 #define CALL_INPUT(family, function, handle_type, kind, operation)                                 \
     DWORD WINAPI function(handle_type handle, DWORD flags, PBYTE input, DWORD input_size)          \
     {                                                                                              \
@@ -174,8 +175,8 @@
 #define WRITTEN(family, function, ...)
 #define UNTESTED(family, function)
 
-/* A function that is only declared. Programs that use it can be built and run, and learn at run time that it is
- * not implemented. */
+/* A function that is only declared. Programs that use it can be built and run, and learn at run
+ * time that it is not implemented. */
 #define NOT_BUILT(family, function, returned, returns, parameters)                                 \
     returned WINAPI function parameters                                                            \
     {                                                                                              \

@@ -113,8 +113,8 @@ static DWORD is_group_owner(struct api_object *group, struct api_object *node, b
     return ERROR_SUCCESS;
 }
 
-/* Brings a group online on a node. The operation of MS-CMRP has no parameter for the node, so the group is
- * moved there first. */
+/* Brings a group online on a node. The operation of MS-CMRP has no parameter for the node, so the
+ * group is moved there first. */
 static DWORD bring_group_online(HGROUP hGroup, HNODE hDestinationNode, DWORD flags)
 {
     _cleanup_(object_unrefp) struct api_object *group = object_acquire(hGroup, LIB_HANDLE_GROUP);
@@ -127,7 +127,8 @@ static DWORD bring_group_online(HGROUP hGroup, HNODE hDestinationNode, DWORD fla
         return ERROR_INVALID_HANDLE;
     bool there = true, is_offline = false;
     DWORD error = node ? is_group_owner(group, node, &there, &is_offline) : ERROR_SUCCESS;
-    /* Pacemaker chooses where a new group starts, unless it has been moved, if only to its owner. */
+    /* Pacemaker chooses where a new group starts, unless it has been moved, if only to its
+     * owner. */
     if (error == ERROR_SUCCESS && (!there || is_offline))
         error = move_group_to_node(hGroup, hDestinationNode, 0);
     const bool is_moving = error == ERROR_IO_PENDING;

@@ -2,8 +2,8 @@
 #include "base/error.h"
 #include "lib/api.h"
 
-/* Sets of groups, and the order in which groups start. Requests to the service contain the ids of groups and
- * sets. */
+/* Sets of groups, and the order in which groups start. Requests to the service contain the ids of
+ * groups and sets. */
 
 static DWORD open_group_set(const void *cluster, LPCWSTR name, bool is_new, void **ret_handle)
 {

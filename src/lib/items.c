@@ -6,16 +6,17 @@
 #include "lib/control_translate.h"
 #include "windows/wide.h"
 
-/* Enumerations of items. All items come in one answer of the service, so they show the cluster at one point in
- * time. An item is stored in the form that the program gets. Only its pointers are still offsets from its
- * beginning, until it is copied to the program's buffer. */
+/* Enumerations of items. All items come in one answer of the service, so they show the cluster at
+ * one point in time. An item is stored in the form that the program gets. Only its pointers are
+ * still offsets from its beginning, until it is copied to the program's buffer. */
 
 /* In bytes, for a list of property names; the service accepts no more. */
 #define MAX_NAMES (64u << 10)
 
 /* ---- creation of items ---- */
 
-/* Begins a part of an item, and returns its offset. It is aligned, because a property list contains numbers. */
+/* Begins a part of an item, and returns its offset. It is aligned, because a property list contains
+ * numbers. */
 static void *item_begin_part(struct buffer *item)
 {
     buffer_align(item, sizeof(void *));
@@ -40,8 +41,8 @@ static void *item_add_properties(struct buffer *item, const struct rpc_bytes *li
     return at;
 }
 
-/* Copies the struct to the beginning of the item, which was reserved for it, and adds the item to the
- * enumeration. */
+/* Copies the struct to the beginning of the item, which was reserved for it, and adds the item to
+ * the enumeration. */
 static DWORD item_finish(struct enumeration *e, struct buffer *item, const void *head, size_t size)
 {
     if (buffer_failed(item))

@@ -14,8 +14,9 @@
 
 /* The notification functions of Windows, versions 1 and 2. */
 
-/* Implements CreateClusterNotifyPort and CreateClusterNotifyPortV2. Creates a port, or registers an existing
- * one for more events of the whole cluster. On failure it sets the last error and returns NULL. */
+/* Implements CreateClusterNotifyPort and CreateClusterNotifyPortV2. Creates a port, or registers an
+ * existing one for more events of the whole cluster. On failure it sets the last error and returns
+ * NULL. */
 static HCHANGE create_or_extend_port(HCHANGE hChange, HCLUSTER hCluster, enum port_version version,
                                      struct port_registration *registrations, size_t count)
 {
@@ -46,8 +47,8 @@ static HCHANGE create_or_extend_port(HCHANGE hChange, HCLUSTER hCluster, enum po
     return NULL;
 }
 
-/* Implements RegisterClusterNotify and RegisterClusterNotifyV2, which register a port for the events of one
- * object. */
+/* Implements RegisterClusterNotify and RegisterClusterNotifyV2, which register a port for the
+ * events of one object. */
 static DWORD register_port_for_object(HCHANGE hChange, HANDLE hObject, enum port_version version,
                                       struct port_registration r)
 {
@@ -218,9 +219,9 @@ static uint32_t copy_change_data(const struct change *c, void *buffer, DWORD cap
     return 0;
 }
 
-/* Returns the size of a text or of the data. If something does not fit, programs enlarge that buffer and call
- * again with the same size variables. So in that case the variables of the buffers that are large enough keep
- * their capacity. */
+/* Returns the size of a text or of the data. If something does not fit, programs enlarge that
+ * buffer and call again with the same size variables. So in that case the variables of the buffers
+ * that are large enough keep their capacity. */
 static void set_needed_size(DWORD *size, bool has_buffer, DWORD needed, bool again)
 {
     if (size && !(again && has_buffer && needed <= *size))

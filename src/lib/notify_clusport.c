@@ -35,8 +35,8 @@ DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pKind)
 
 /* ---- creation of a port ---- */
 
-/* Adds the kinds that match a name or pattern, such as "resource.state", "resource.*" or "*". Returns false if
- * no kind matches. */
+/* Adds the kinds that match a name or pattern, such as "resource.state", "resource.*" or "*".
+ * Returns false if no kind matches. */
 static bool add_pattern(uint64_t *kinds, const char *pattern, size_t length)
 {
     bool star = length > 0 && pattern[length - 1] == '*';
@@ -141,9 +141,10 @@ static uint32_t read_snapshot(struct session *s, struct new_port *p)
     return 0;
 }
 
-/* Reads the revision after which the port begins. If this node does not have it, only other nodes may have it,
- * or the whole cluster may lack it. That is an error for a bare revision, and a rollback for a
- * position. If the cluster cannot be asked now, notify_rollback.c does that later. */
+/* Reads the revision after which the port begins. If this node does not have it, only other nodes
+ * may have it, or the whole cluster may lack it. That is an error for a bare revision, and a
+ * rollback for a position. If the cluster cannot be asked now, notify_rollback.c does that
+ * later. */
 static uint32_t read_since(const CLUSPORT_OPTIONS *o, struct session *s, struct new_port *new)
 {
     _cleanup_(feed_unrefp) struct feed *feed = NULL;
@@ -249,8 +250,9 @@ DWORD WINAPI ClusportGetFd(HCHANGE hPort, int *pfd)
 
 /* ---- notifications ---- */
 
-/* Builds a notification, which has its texts and values behind the struct. They are collected in a buffer,
- * which becomes the notification. Until they have their final address, the pointers contain offsets. */
+/* Builds a notification, which has its texts and values behind the struct. They are collected in a
+ * buffer, which becomes the notification. Until they have their final address, the pointers contain
+ * offsets. */
 
 #define USUAL_NOTIFICATION_SIZE 1024
 
@@ -443,7 +445,8 @@ static void set_addresses(CLUSPORT_NOTIFICATION *n)
     set_value_address(&n->NewValue, base);
 }
 
-/* Copies all details of a notification into one piece of memory. Returns 0, -ENOMEM, -EILSEQ or -EBADMSG. */
+/* Copies all details of a notification into one piece of memory. Returns 0, -ENOMEM, -EILSEQ or
+ * -EBADMSG. */
 static int build_notification(const struct port_notification *n, const char *history,
                               CLUSPORT_NOTIFICATION **ret)
 {

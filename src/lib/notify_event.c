@@ -9,13 +9,13 @@
 #include "base/own_fd.h"
 #include "lib/notify_port.h"
 
-/* The descriptor of a port is one end of a pair of sockets. It is readable while a call on the port would not
- * wait. A thread that reads a notification updates the descriptor. When the service publishes changes, the
- * event-fd thread updates it. Each session has one such thread for all its ports, which waits on the feed.
- * Ports without a descriptor cost it no time.
+/* The descriptor of a port is one end of a pair of sockets. It is readable while a call on the port
+ * would not wait. A thread that reads a notification updates the descriptor. When the service
+ * publishes changes, the event-fd thread updates it. Each session has one such thread for all its
+ * ports, which waits on the feed. Ports without a descriptor cost it no time.
  *
- * If the program closes all its descriptors, the other socket is closed too, which wakes the waiting threads.
- * The next call for the descriptor then returns a new one. */
+ * If the program closes all its descriptors, the other socket is closed too, which wakes the
+ * waiting threads. The next call for the descriptor then returns a new one. */
 
 struct notify_event {
     struct lib_event event; /* the handle has the first reference */
@@ -53,7 +53,8 @@ static void notify_event_set(struct notify_event *e, bool set)
 
     if (e->set == set)
         return;
-    /* This can fail only if the program has closed the sockets, and then no thread waits for them. */
+    /* This can fail only if the program has closed the sockets, and then no thread waits for
+     * them. */
     ssize_t n = set ? send(own_fd_get(&e->writer), &byte, 1, MSG_NOSIGNAL)
                     : recv(own_fd_get(&e->fd), &byte, 1, 0);
     if (n == 1)
@@ -126,7 +127,8 @@ uint32_t notify_event_get(struct notify_port *p, int *ret_fd, HANDLE *ret_handle
 
 /* ---- the event-fd thread ---- */
 
-/* Updates the descriptors of all ports of a session, and returns the bits that the thread has to wait for. */
+/* Updates the descriptors of all ports of a session, and returns the bits that the thread has to
+ * wait for. */
 static uint32_t update_port_events(const struct notify_session *ns)
 {
     uint32_t bits = 0;

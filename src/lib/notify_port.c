@@ -10,8 +10,8 @@
 #include "base/error.h"
 #include "base/macro.h"
 
-/* A port has registrations and a position (src/port), a reader that gets the changes from the feed or the
- * journal, and threads that wait for the next notification.
+/* A port has registrations and a position (src/port), a reader that gets the changes from the feed
+ * or the journal, and threads that wait for the next notification.
  *
  *                  first registration
  *   NOTIFY_UNBOUND ──────────────────► NOTIFY_BOUND     the port has a cluster
@@ -21,20 +21,23 @@
  *                             ▼
  *                       NOTIFY_CLOSED                   only the memory remains
  *
- * A waiting thread waits on the feed itself. The service wakes it when it publishes a change that one of the
- * registrations may match. All other events that end a wait (a close, a registration, another connection, a
- * chunk of the journal) change the port under its lock, and then call notify_port_changed_locked().
+ * A waiting thread waits on the feed itself. The service wakes it when it publishes a change that
+ * one of the registrations may match. All other events that end a wait (a close, a registration,
+ * another connection, a chunk of the journal) change the port under its lock, and then call
+ * notify_port_changed_locked().
  *
- * (1) Locks are taken in this order: the port's; the event-fd thread's; the lists of ports and sessions; the
- *     session's own; the handle table's. No lock is held during a call to the service, or while a handle is
- *     released.
- * (2) Closing a port releases everything except its memory. So any thread may release the last reference, even
- *     a thread of the session, for which the end of the session waits.
+ * (1) Locks are taken in this order: the port's; the event-fd thread's; the lists of ports and
+ *     sessions; the session's own; the handle table's. No lock is held during a call to the
+ *     service, or while a handle is released.
+ * (2) Closing a port releases everything except its memory. So any thread may release the last
+ *     reference, even a thread of the session, for which the end of the session waits.
  *
- * tests/long/model-checking/port.pml models this with the same state names. Its README lists what the model omits. */
+ * tests/long/model-checking/port.pml models this with the same state names. Its README lists what
+ * the model omits. */
 
 #define FEED_CHUNK (32u << 10)
-/* After a failure, the port reads the journal again after this time, if nothing else wakes it earlier. */
+/* After a failure, the port reads the journal again after this time, if nothing else wakes it
+ * earlier. */
 #define RETRY_NS 1000000000ll
 
 static pthread_mutex_t list_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -132,8 +135,9 @@ void notify_port_close(HCHANGE h)
     if (!p)
         return;
 
-    /* The handle and the state change in one step. notify_port_after() skips a port without a handle, so such a port
-     * no longer learns that another handle is closed, and must not deliver. */
+    /* The handle and the state change in one step. notify_port_after() skips a port without a
+     * handle, so such a port no longer learns that another handle is closed, and must not
+     * deliver. */
     pthread_mutex_lock(&p->lock);
     struct handle_object *o = lib_handle_remove(h, LIB_HANDLE_PORT);
     if (!o) { /* another thread closes the port */
@@ -173,8 +177,9 @@ void notify_port_changed_locked(struct notify_port *p)
         feed_wake_waiters(&p->waiters, &p->lock);
 }
 
-/* Returns where a port continues in another history, whose next change is `next`, if its own had reached `reached`. The changes after
- * a restore above that are new to it. Any others may be old ones. */
+/* Returns where a port continues in another history, whose next change is `next`, if its own had
+ * reached `reached`. The changes after a restore above that are new to it. Any others may be old
+ * ones. */
 static uint64_t start_in_new_history(uint64_t reached, uint64_t restore_revision, uint64_t next)
 {
     return restore_revision > reached ? MIN(restore_revision, next) : next;
@@ -316,8 +321,10 @@ static uint32_t notify_port_register_locked(struct notify_port *p, struct notify
     if (p->state >= NOTIFY_CLOSING)
         return ERR_INVALID_HANDLE;
     if (p->session && !session_same_history(p->session->session, (*session)->session))
-        return ERR_INVALID_PARAMETER; /* another thread has just bound the port to another cluster */
-    /* An unbound port does not learn of new connections, so take the newest feed from the session. */
+        /* another thread has just bound the port to another cluster */
+        return ERR_INVALID_PARAMETER;
+    /* An unbound port does not learn of new connections, so take the newest feed from the
+     * session. */
     feed = session_mapped_feed((p->session ? p->session : *session)->session, &generation);
     if (p->state == NOTIFY_UNBOUND)
         error = notify_port_bind_locked(p, session, feed, generation);
@@ -393,8 +400,8 @@ uint32_t notify_port_register(struct notify_port *p, struct api_object *o,
 
 /* ---- waiting ---- */
 
-/* Returns the next notification without waiting. After PORT_UNAVAILABLE with *ret_error 0, the port recovers by
- * itself and then wakes its threads. */
+/* Returns the next notification without waiting. After PORT_UNAVAILABLE with *ret_error 0, the port
+ * recovers by itself and then wakes its threads. */
 static enum port_result notify_port_peek_locked(struct notify_port *p,
                                                 struct port_notification *ret, uint32_t *ret_error)
 {
@@ -402,8 +409,8 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
 
     if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);
-    /* A handle was closed, and the revision of that is not known yet. It may have come before the changes that
-     * the feed does not have yet. */
+    /* A handle was closed, and the revision of that is not known yet. It may have come before the
+     * changes that the feed does not have yet. */
     r->published_only = p->port->unresolved_count > 0;
     port_set_quorum(p->port, feed_has_quorum(r->feed));
     /* Without quorum the program could not read the states that its events were about. Without

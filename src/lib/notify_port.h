@@ -64,38 +64,40 @@ struct notify_port *notify_port_acquire(HCHANGE h, unsigned versions);
 void notify_port_unref(struct notify_port *p); /* p may be NULL; the caller holds no lock */
 void notify_port_close(HCHANGE h);
 
-/* Adds all registrations or none of them, through the handle o. It sets their owner, parent and owner_name. A
- * `from` of 0 becomes the next revision. `snapshot` is for port_set_snapshot(), or NULL. Returns a Win32 code. */
+/* Adds all registrations or none of them, through the handle o. It sets their owner, parent and
+ * owner_name. A `from` of 0 becomes the next revision. `snapshot` is for port_set_snapshot(), or
+ * NULL. Returns a Win32 code. */
 uint32_t notify_port_register(struct notify_port *p, struct api_object *o,
                               struct port_registration *registrations, size_t count,
                               struct buffer *snapshot);
 
-/* Makes the port first report a new history, because the program asked for the events after `reached` in a different one. */
+/* Makes the port first report a new history, because the program asked for the events after
+ * `reached` in a different one. */
 void notify_port_forget_history(struct notify_port *p, uint64_t reached, uint64_t restore_revision);
 
 /* Makes a new port keep its position in `history`, or in any for "", until its node's journal has a
  * change. Returns 0 or ERROR_NOT_ENOUGH_MEMORY. */
 uint32_t notify_port_await_history(struct notify_port *p, const char *history);
 
-/* Waits for the next notification. After 0, *ret is valid, and the port is locked until notify_port_unlock().
- * After other results it is not locked: WAIT_TIMEOUT, ERROR_INVALID_HANDLE if the port was closed, or the
- * reason why the changes could not be read. With report_lost, a range of lost changes causes a notification
- * even if no registration asks for it. */
+/* Waits for the next notification. After 0, *ret is valid, and the port is locked until
+ * notify_port_unlock(). After other results it is not locked: WAIT_TIMEOUT, ERROR_INVALID_HANDLE if
+ * the port was closed, or the reason why the changes could not be read. With report_lost, a range
+ * of lost changes causes a notification even if no registration asks for it. */
 uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bool report_lost,
                                    struct port_notification *ret);
-/* Unlocks the port. `consume` means that the program has received the notification, so that the next call returns the
- * next one. */
+/* Unlocks the port. `consume` means that the program has received the notification, so that the
+ * next call returns the next one. */
 void notify_port_unlock(struct notify_port *p, bool consume);
 
 /* ---- with the port locked ---- */
 
 bool notify_port_ready_locked(struct notify_port *p); /* returns whether a call would not wait */
-/* Switches to the feed of a newer connection. The port reports RECONNECT after all changes of the old feed. If
- * the new node lacks changes that the old one had, the port waits for it, unless the whole
- * cluster lacks them. */
+/* Switches to the feed of a newer connection. The port reports RECONNECT after all changes of the
+ * old feed. If the new node lacks changes that the old one had, the port waits for it, unless the
+ * whole cluster lacks them. */
 void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, uint64_t generation);
-/* Makes waiting threads check the port again after a change outside the feed. It releases the lock in the
- * meantime. */
+/* Makes waiting threads check the port again after a change outside the feed. It releases the lock
+ * in the meantime. */
 void notify_port_changed_locked(struct notify_port *p);
 
 /* ---- notify_rollback.c: tells a cluster that was rolled back from a node that lags ---- */
@@ -116,7 +118,8 @@ struct notify_session {
     struct session *session; /* a reference */
     struct notify_session *next;
     uint32_t references;
-    /* The table lists the session's ports for the service. It is NULL for a remote cluster, or if its allocation failed. */
+    /* The table lists the session's ports for the service. It is NULL for a remote cluster, or if
+     * its allocation failed. */
     struct port_table *table;
     uint64_t shared; /* generation of the connection whose service reads the table */
     /* notify_event.c */
@@ -128,15 +131,17 @@ struct notify_session {
     } events;
 };
 
-/* The caller of these functions holds no lock, except where noted. The first notify_session_open() begins to
- * watch the connection, and shares the table of ports with the service. It returns a Win32 code. */
+/* The caller of these functions holds no lock, except where noted. The first notify_session_open()
+ * begins to watch the connection, and shares the table of ports with the service. It returns a
+ * Win32 code. */
 uint32_t notify_session_open(struct session *s, struct notify_session **ret);
 /* The caller may hold locks. */
 struct notify_session *notify_session_ref(struct notify_session *ns);
 void notify_session_unref(struct notify_session *ns); /* accepts NULL */
 
-/* Iterates over all open ports: for (p = NULL; (p = notify_port_after(p));). Each call releases its argument
- * and references the next port, so the loop must run to its end. The caller holds no lock. */
+/* Iterates over all open ports: for (p = NULL; (p = notify_port_after(p));). Each call releases its
+ * argument and references the next port, so the loop must run to its end. The caller holds no
+ * lock. */
 struct notify_port *notify_port_after(struct notify_port *previous);
 
 /* ---- notify_event.c: a descriptor that is readable while a call would not wait ---- */
@@ -144,10 +149,11 @@ struct notify_port *notify_port_after(struct notify_port *previous);
 uint32_t notify_event_get(struct notify_port *p, int *ret_fd, HANDLE *ret_handle);
 void notify_event_update_locked(struct notify_port *p); /* the port must have a descriptor */
 void notify_event_close(struct notify_event *e);        /* accepts NULL */
-/* Starts the thread that updates the descriptors of a session's ports. The caller may hold the locks of ports. Returns
- * a Win32 code. */
+/* Starts the thread that updates the descriptors of a session's ports. The caller may hold the
+ * locks of ports. Returns a Win32 code. */
 uint32_t notify_event_thread_start(struct notify_session *ns);
-/* Makes the thread check the ports again. Call it when a port has new wake bits or a different feed. */
+/* Makes the thread check the ports again. Call it when a port has new wake bits or a different
+ * feed. */
 void notify_event_thread_look(struct notify_session *ns);
 void notify_event_thread_stop(struct notify_session *ns); /* the caller holds no lock */
 

@@ -9,8 +9,8 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
-/* The common data of the ports of a session, and the events that concern all of them: the connection is lost or
- * restored, or the program closes a handle. */
+/* The common data of the ports of a session, and the events that concern all of them: the
+ * connection is lost or restored, or the program closes a handle. */
 
 static pthread_mutex_t sessions_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct notify_session *first_session;
@@ -32,8 +32,8 @@ static struct notify_session *find_notify_session_locked(const struct session *s
     return ns;
 }
 
-/* Moves the table to memory that the service reads, once for each connection. If this fails, the service cannot
- * list these ports, but they work, and the next new port tries again. */
+/* Moves the table to memory that the service reads, once for each connection. If this fails, the
+ * service cannot list these ports, but they work, and the next new port tries again. */
 static void share_port_table(struct session *s)
 {
     uint64_t generation = session_generation(s);
@@ -115,7 +115,8 @@ static struct notify_session *notify_session_create(struct session *s)
         return NULL;
     }
     pthread_mutex_init(&ns->events.lock, NULL);
-    /* Without the table the service cannot list these ports. It cannot read the memory of another machine. */
+    /* Without the table the service cannot list these ports. It cannot read the memory of another
+     * machine. */
     if (!s->remote)
         port_table_create(&ns->table);
     ns->session = session_ref(s);
@@ -208,8 +209,8 @@ void notify_handle_closed(const void *handle)
         pthread_mutex_lock(&p->lock);
         if (notify_port_has_owner_locked(p, owner) &&
             (notify_port_is_behind_locked(p) || session_copies_feed(p->session->session))) {
-            /* The registrations end after all changes so far, so the port needs the complete feed of the
-             * current service. One attempt must be sufficient. */
+            /* The registrations end after all changes so far, so the port needs the complete feed
+             * of the current service. One attempt must be sufficient. */
             ns = notify_session_ref(p->session);
             pthread_mutex_unlock(&p->lock);
             changed = session_feed_now(ns->session, &feed, &generation) == 0;

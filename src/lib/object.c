@@ -11,8 +11,8 @@
 #include "rpc/rpc_interface.h"
 #include "windows/last_error.h"
 
-/* Protects the `list` of every object. While it is held, no other lock is taken and no function outside this
- * file is called. */
+/* Protects the `list` of every object. While it is held, no other lock is taken and no function
+ * outside this file is called. */
 static pthread_mutex_t lists_lock = PTHREAD_MUTEX_INITIALIZER;
 
 static void forget_lists(void)
@@ -119,9 +119,9 @@ static void object_list_remove(struct api_object *o)
     pthread_mutex_unlock(&lists_lock);
 }
 
-/* Removes an object from the cluster's list, and returns its handle. Returns NULL if the list is empty; no
- * object can be added after that. Objects on the list are valid, because they are removed before they are
- * released. */
+/* Removes an object from the cluster's list, and returns its handle. Returns NULL if the list is
+ * empty; no object can be added after that. Objects on the list are valid, because they are removed
+ * before they are released. */
 static void *object_list_take(struct api_object *cluster)
 {
     void *api_handle = NULL;
@@ -160,7 +160,9 @@ static uint32_t object_open_context(struct api_object *o)
 {
     const struct object_kind *kind = object_kind(o->handle.kind);
     if (!o->cluster)
-        return 0; /* a cluster's context is opened when needed, because programs often leave such handles open */
+        /* a cluster's context is opened when needed, because programs often leave such handles
+         * open */
+        return 0;
     if (!kind->read_id)
         return session_context_open(o->session, &o->context);
     /* Replace the name by the object's id, so that the object is found after it is renamed. */
@@ -385,7 +387,8 @@ static uint32_t open_Cluster(const struct session_context *c, struct rpc_client 
     return error;
 }
 
-/* The result is the same for all objects, because the service grants access to a program and not to a handle. */
+/* The result is the same for all objects, because the service grants access to a program and not to
+ * a handle. */
 uint32_t object_grant(struct session *session, uint32_t desired, uint32_t *ret_access)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};

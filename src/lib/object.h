@@ -10,9 +10,9 @@
 #include "lib/session.h"
 #include "windows/handles.h"
 
-/* The object behind an HCLUSTER, HNODE, HGROUP, HGROUPSET, HRESOURCE, HNETWORK, HNETINTERFACE or HKEY. Each
- * handle has an object of its own, even if two handles refer to the same cluster object. Only the fields with a
- * lock in their comment change after the creation. */
+/* The object behind an HCLUSTER, HNODE, HGROUP, HGROUPSET, HRESOURCE, HNETWORK, HNETINTERFACE or
+ * HKEY. Each handle has an object of its own, even if two handles refer to the same cluster object.
+ * Only the fields with a lock in their comment change after the creation. */
 struct api_object {
     struct handle_object handle; /* the first field; handle.kind is an enum lib_handle_kind */
     struct session *session;     /* a reference */
@@ -20,11 +20,12 @@ struct api_object {
     struct api_object *cluster;
     enum object_type type;
     void *api_handle;
-    /* Identifies the object on a new connection: a GUID, a node's number, a key's path from the root, or "" for
-     * the cluster. While the object is being opened, this is the name from the caller. */
+    /* Identifies the object on a new connection: a GUID, a node's number, a key's path from the
+     * root, or "" for the cluster. While the object is being opened, this is the name from the
+     * caller. */
     char *id;
-    /* For a key, the requested access. For others, GENERIC_READ or GENERIC_ALL as granted by the service, or 0
-     * if the API function has no such parameter. */
+    /* For a key, the requested access. For others, GENERIC_READ or GENERIC_ALL as granted by the
+     * service, or 0 if the API function has no such parameter. */
     uint32_t access;
     struct session_context context; /* under the session's lock */
     struct object_list {            /* under the lists_lock of object.c */
@@ -35,8 +36,8 @@ struct api_object {
     } list;
 };
 
-/* Returns the object of a handle of this kind, or NULL. LIB_HANDLE_ANY means all kinds above. The caller
- * releases it with object_unref(). */
+/* Returns the object of a handle of this kind, or NULL. LIB_HANDLE_ANY means all kinds above. The
+ * caller releases it with object_unref(). */
 struct api_object *object_acquire(const void *handle, enum lib_handle_kind kind);
 static inline void object_unref(struct api_object *o) /* o may be NULL */
 {
@@ -52,43 +53,43 @@ uint32_t object_read_name(struct api_object *o, char **ret);
 
 /* ---- opening and closing; these functions return Win32 codes ---- */
 
-/* Returns which part of the desired access the service grants this program, GENERIC_READ or GENERIC_ALL.
- * Returns ERROR_INVALID_PARAMETER if `desired` is empty or has a different access, and ERROR_ACCESS_DENIED if the
- * program may not have that access. */
+/* Returns which part of the desired access the service grants this program, GENERIC_READ or
+ * GENERIC_ALL. Returns ERROR_INVALID_PARAMETER if `desired` is empty or has a different access, and
+ * ERROR_ACCESS_DENIED if the program may not have that access. */
 uint32_t object_grant(struct session *session, uint32_t desired, uint32_t *ret_access);
 /* Opens a handle to the session's cluster. Takes the session's reference. */
 uint32_t object_open_cluster(struct session *session, uint32_t access, void **ret_handle);
 /* Opens an object by its name or id, or a key by its path from the root. */
 uint32_t object_open(struct api_object *cluster, enum lib_handle_kind kind, const char *name,
                      uint32_t access, void **ret_handle);
-/* Opens an object that an operation has just created, and closes the context handle that the operation
- * returned. */
+/* Opens an object that an operation has just created, and closes the context handle that the
+ * operation returned. */
 uint32_t object_open_created(struct api_object *cluster, enum lib_handle_kind kind,
                              const char *name, struct rpc_context *created, void **ret_handle);
 /* Closes a context handle that an operation opened and that is not needed. */
 void object_close_context(struct api_object *cluster, enum lib_handle_kind kind,
                           struct rpc_context *opened);
-/* Closes a handle. Returns 0 or ERROR_INVALID_HANDLE. Closing a cluster handle also closes all objects opened through
- * it, without notifications. */
+/* Closes a handle. Returns 0 or ERROR_INVALID_HANDLE. Closing a cluster handle also closes all
+ * objects opened through it, without notifications. */
 uint32_t object_close(const void *handle, enum lib_handle_kind kind);
 
-/* Tells the notification ports that the program has closed this handle. notify_session.c implements it. The
- * caller holds no lock. */
+/* Tells the notification ports that the program has closed this handle. notify_session.c implements
+ * it. The caller holds no lock. */
 void notify_handle_closed(const void *handle);
 
 /* ---- calls ---- */
 
-/* Calls an operation of MS-CMRP. Its context handles are those of o and then of `other`, which may be NULL.
- * Returns ERROR_INVALID_HANDLE if they belong to different clusters, and ERROR_ACCESS_DENIED if o's handle
- * allows only reading and the operation changes the cluster. */
+/* Calls an operation of MS-CMRP. Its context handles are those of o and then of `other`, which may
+ * be NULL. Returns ERROR_INVALID_HANDLE if they belong to different clusters, and
+ * ERROR_ACCESS_DENIED if o's handle allows only reading and the operation changes the cluster. */
 uint32_t object_call(struct api_object *o, struct api_object *other, const struct rpc_op *op,
                      void *args, struct rpc_arena *arena);
 /* Calls an operation of private.def that needs no context handle. */
 uint32_t object_ask(struct api_object *o, const struct rpc_op *op, void *args,
                     struct rpc_arena *arena);
 
-/* A control operation, and the offset of `code` in its arguments. From there on, all control operations have
- * the same fields. */
+/* A control operation, and the offset of `code` in its arguments. From there on, all control
+ * operations have the same fields. */
 struct control_op {
     const struct rpc_op *op;
     size_t code;

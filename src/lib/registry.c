@@ -34,8 +34,8 @@ static DWORD open_key_at(struct api_object *o, enum object_type type, const char
                 : ERROR_NOT_ENOUGH_MEMORY;
 }
 
-/* Opens the key of an object. The object is read first, because a deleted object and a missing key have
- * different errors. */
+/* Opens the key of an object. The object is read first, because a deleted object and a missing key
+ * have different errors. */
 static HKEY open_key_of_object(const void *handle, enum lib_handle_kind kind, REGSAM access)
 {
     _cleanup_(object_unrefp) struct api_object *o = object_acquire(handle, kind);
@@ -93,7 +93,8 @@ HKEY WINAPI GetClusterResourceTypeKey(HCLUSTER hCluster, LPCWSTR lpszTypeName, R
                       key);
 }
 
-/* When this node has all changes committed in the cluster, it also has those of its own programs. */
+/* When this node has all changes committed in the cluster, it also has those of its own
+ * programs. */
 LONG WINAPI ClusterRegSyncDatabase(HCLUSTER hCluster, DWORD flags)
 {
     API_CALL;
@@ -115,8 +116,8 @@ static char *join_key_path(const char *path, const char *subkey)
     return text_format("%s%s%s", path, *path && *subkey ? "\\" : "", subkey);
 }
 
-/* Opens a subkey. The parent is read first, because a deleted parent and a missing subkey have different
- * errors. */
+/* Opens a subkey. The parent is read first, because a deleted parent and a missing subkey have
+ * different errors. */
 static DWORD open_subkey(struct api_object *parent, const char *subkey, REGSAM access, void **ret)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
@@ -382,8 +383,8 @@ DWORD WINAPI ClusterRegEnumValue(HKEY hKey, DWORD dwIndex, LPWSTR lpszValueName,
     return error != ERROR_SUCCESS ? error : data_error;
 }
 
-/* Returns the size of the largest value with the caller's WCHARs. The service's answer has the size of UTF-16
- * texts. */
+/* Returns the size of the largest value with the caller's WCHARs. The service's answer has the size
+ * of UTF-16 texts. */
 static DWORD find_largest_value(struct api_object *key, uint32_t *ret)
 {
     uint32_t largest = 0;

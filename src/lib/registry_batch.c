@@ -11,8 +11,8 @@
 #include "lib/control_translate.h"
 #include "windows/wide.h"
 
-/* Batches for the cluster's registry. A program collects commands in a handle, and sends them when it closes
- * the handle. The answer is another handle, from which it reads commands one by one. */
+/* Batches for the cluster's registry. A program collects commands in a handle, and sends them when
+ * it closes the handle. The answer is another handle, from which it reads commands one by one. */
 
 /* ---- commands to send ---- */
 
@@ -76,8 +76,8 @@ static DWORD batch_append(struct batch *b, const struct registry_command *c)
     return r < 0 ? error_from_errno(r) : ERROR_SUCCESS;
 }
 
-/* Marks the batch as failed if memory was short for one command. It is then never sent, because the service
- * must carry out all commands or none of them. */
+/* Marks the batch as failed if memory was short for one command. It is then never sent, because the
+ * service must carry out all commands or none of them. */
 static DWORD batch_check_memory(struct batch *b, DWORD error)
 {
     b->commands.failed = b->commands.failed || error == ERROR_NOT_ENOUGH_MEMORY;
@@ -232,7 +232,8 @@ static int answer_add_command(struct registry_answer *a, const struct registry_c
     return r == -ENOMEM || !out->wzValueName || (out->cbData > 0 && !out->lpData) ? -ENOMEM : 0;
 }
 
-/* Adds all commands. READ_KEY is not a command of the API, but contains the subkey of the following commands. */
+/* Adds all commands. READ_KEY is not a command of the API, but contains the subkey of the following
+ * commands. */
 static int answer_add_commands(struct registry_answer *a, const struct registry_batch *b)
 {
     const WCHAR *subkey = answer_keep_text(a, "");
@@ -303,7 +304,8 @@ LONG WINAPI ClusterRegCreateReadBatch(HKEY hKey, HREGREADBATCH *phRegReadBatch)
     return (LONG)error;
 }
 
-/* Adds a command to read a value. The subkey is sent only if it differs from that of the previous command. */
+/* Adds a command to read a value. The subkey is sent only if it differs from that of the previous
+ * command. */
 static DWORD batch_add_read(struct batch *b, LPCWSTR subkey_name, LPCWSTR value_name)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};

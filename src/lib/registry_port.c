@@ -9,8 +9,9 @@
 #include "lib/notify_port.h"
 #include "port/filter.h"
 
-/* Ports for registry batches. Such a port reads all changes of the registry, and reconstructs the commands of a
- * batch from them. The changes of one transaction follow each other, and show whether they come from a batch. */
+/* Ports for registry batches. Such a port reads all changes of the registry, and reconstructs the
+ * commands of a batch from them. The changes of one transaction follow each other, and show whether
+ * they come from a batch. */
 
 struct batch_port {
     struct handle_object handle; /* the first field */
@@ -40,7 +41,8 @@ static void batch_port_unrefp(struct batch_port **b)
         handle_unref(&(*b)->handle);
 }
 
-/* Creates a port for the whole registry, because the filter of a port cannot select a key with its subkeys. */
+/* Creates a port for the whole registry, because the filter of a port cannot select a key with its
+ * subkeys. */
 static DWORD watch_registry(struct api_object *cluster, HCHANGE *ret)
 {
     struct port_registration r = {0};
@@ -154,8 +156,8 @@ static int batch_port_add_command(struct batch_port *b, const struct change *c)
                                            : batch_port_append(b, REGISTRY_DELETE_KEY, key, NULL);
 }
 
-/* Adds the commands for a change. After -ENOMEM the commands are the same as before the call, so the change can
- * be added later. */
+/* Adds the commands for a change. After -ENOMEM the commands are the same as before the call, so
+ * the change can be added later. */
 static int batch_port_add_change(struct batch_port *b, const struct change *c)
 {
     const size_t size = b->commands.size;

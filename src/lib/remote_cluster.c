@@ -233,7 +233,8 @@ static bool has_same_first_label(const char *a, const char *b)
     return length == strcspn(b, ".") && strncmp(a, b, length) == 0;
 }
 
-/* Makes a node's name as long as the name that the program has opened: both are short, or both have a domain. */
+/* Makes a node's name as long as the name that the program has opened: both are short, or both have
+ * a domain. */
 static bool spell_node_name(const struct learned_nodes *l, const char *node,
                             struct host_and_port *ret)
 {
@@ -298,7 +299,8 @@ static void shuffle_addresses(struct address_list *l)
     }
 }
 
-/* Appends those of the first `count` addresses of `from` that the connected node does not have. Returns 0 or -ENOMEM. */
+/* Appends those of the first `count` addresses of `from` that the connected node does not have.
+ * Returns 0 or -ENOMEM. */
 static int add_addresses_of_others(struct address_list *to, const struct address_list *from,
                                    size_t count, const struct learned_nodes *l)
 {
@@ -309,10 +311,11 @@ static int add_addresses_of_others(struct address_list *to, const struct address
     return r;
 }
 
-/* Puts the addresses in order for the next connection. Addresses that have worked or that the user gave come first, because
- * a node also names those of networks that this machine cannot reach. Within both parts the connected node comes last,
- * because the list is needed when that node is lost. The others are in random order, so that its programs do not all turn to
- * the same one. Returns 0 or -ENOMEM. */
+/* Puts the addresses in order for the next connection. Addresses that have worked or that the user
+ * gave come first, because a node also names those of networks that this machine cannot reach.
+ * Within both parts the connected node comes last, because the list is needed when that node is
+ * lost. The others are in random order, so that its programs do not all turn to the same one.
+ * Returns 0 or -ENOMEM. */
 static int order_next_addresses(struct learned_nodes *l, const struct service_address *current,
                                 struct address_list *next)
 {

@@ -54,8 +54,8 @@ static bool identity_equal(const struct identity *a, const struct identity *b)
 
 /* ---- creation and destruction ---- */
 
-/* Protects the list of sessions that cluster handles can share, and the reference counts of all sessions. It is
- * held only briefly. A session's lock may be taken while it is held. */
+/* Protects the list of sessions that cluster handles can share, and the reference counts of all
+ * sessions. It is held only briefly. A session's lock may be taken while it is held. */
 static pthread_mutex_t sessions_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct session *sessions;
 
@@ -66,7 +66,8 @@ static void forget_sessions(void)
 }
 FORGET_AFTER_FORK(forget_sessions)
 
-/* A child with its parent's descriptors would keep the parent's connections and ports alive in the service. */
+/* A child with its parent's descriptors would keep the parent's connections and ports alive in the
+ * service. */
 __attribute__((constructor)) static void keep_descriptors_from_children(void)
 {
     own_fd_close_in_children();
@@ -80,8 +81,8 @@ static void close_client(struct rpc_client *c)
     rpc_client_unref(c);
 }
 
-/* Destroys a session. Its threads may wait in a call that the service does not answer, so closing the client
- * aborts the call. */
+/* Destroys a session. Its threads may wait in a call that the service does not answer, so closing
+ * the client aborts the call. */
 static void session_destroy(struct session *s)
 {
     pthread_mutex_lock(&s->lock);
@@ -154,7 +155,8 @@ static unsigned call_timeout_ms(void)
     return (unsigned)seconds * 1000;
 }
 
-/* Creates a session without addresses. It takes `target`, which may be NULL after a failed allocation. */
+/* Creates a session without addresses. It takes `target`, which may be NULL after a failed
+ * allocation. */
 static struct session *session_create(char *target)
 {
     struct session *s = target ? calloc(1, sizeof(*s)) : NULL;
@@ -214,8 +216,8 @@ static void adopt_connection_locked(struct session *s, struct attempt_result *fo
     session_majority_reset_locked(s, found);
 }
 
-/* Connects the session. The caller holds the lock, which is released during the attempt. The caller closes
- * *ret_surplus later. */
+/* Connects the session. The caller holds the lock, which is released during the attempt. The caller
+ * closes *ret_surplus later. */
 static uint32_t connect_locked(struct session *s, struct rpc_client **ret_surplus)
 {
     s->connecting = true;
@@ -273,9 +275,9 @@ uint32_t session_attach(struct session *s, struct rpc_client **ret, uint64_t *re
     uint64_t before = s->attempts;
     while (s->connecting && !s->client) /* a connection stays in use during session_change_node() */
         pthread_cond_wait(&s->settled, &s->lock);
-    /* The result of an attempt that began before this call may be about an old service, which has since been
-     * replaced. So only its time-out counts, because otherwise each thread in turn would wait for an
-     * unresponsive service. */
+    /* The result of an attempt that began before this call may be about an old service, which has
+     * since been replaced. So only its time-out counts, because otherwise each thread in turn would
+     * wait for an unresponsive service. */
     bool known = s->attempts != before || (waited && s->connect_error == ERR_TIMEOUT);
     if (!s->client && s->ending)
         error = ERR_RPC_S_SERVER_UNAVAILABLE;
@@ -334,9 +336,9 @@ uint64_t session_generation(struct session *s)
 
 /* ---- opening ---- */
 
-/* Returns a reference to a connected session that is equal to a new one, or NULL. A session without a
- * connection is not suitable, because it waits for its old service, and a new handle needs the service that
- * runs now. */
+/* Returns a reference to a connected session that is equal to a new one, or NULL. A session without
+ * a connection is not suitable, because it waits for its old service, and a new handle needs the
+ * service that runs now. */
 static struct session *find_connected(const struct session *wanted)
 {
     struct session *found = NULL;
@@ -377,16 +379,16 @@ static uint32_t share_session(struct session *s, const char *cluster_name)
     return 0;
 }
 
-/* Connects the new session *own, or finds an equal one. It may take *own. If `name` is not NULL, the cluster or the node
- * must have this name. */
+/* Connects the new session *own, or finds an equal one. It may take *own. If `name` is not NULL,
+ * the cluster or the node must have this name. */
 static uint32_t connect_or_share(struct session **own, const char *name, struct session **ret)
 {
     _cleanup_(session_unrefp) struct session *shared = find_connected(*own);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct cmrp_GetClusterName a = {0};
     uint32_t error = shared ? read_cluster_names(shared, &a, &arena) : 0;
-    /* A shared session is not suitable if the cluster was renamed, because ports use the session's first name,
-     * or if it has just lost its service. */
+    /* A shared session is not suitable if the cluster was renamed, because ports use the session's
+     * first name, or if it has just lost its service. */
     const bool needs_own =
         !shared || error == ERR_RPC_S_SERVER_UNAVAILABLE ||
         (error == 0 && strcmp(shared->cluster_name, a.cluster_name ? a.cluster_name : "") != 0);
@@ -469,7 +471,8 @@ uint32_t session_open(const char *name, struct session **ret)
     const uint32_t error = blame_missing_descriptors(open_by_tcp(name, &is_known, ret));
     if (error == 0 || is_known || local_error == ERR_RPC_S_SERVER_UNAVAILABLE)
         return error;
-    /* The name may be that of the local cluster, whose service does not tell its name to this user. */
+    /* The name may be that of the local cluster, whose service does not tell its name to this
+     * user. */
     reason_set(local_reason);
     return local_error;
 }

@@ -21,8 +21,8 @@ struct retry_state {
     unsigned unanswered;
 };
 
-/* Waits before another attempt. Returns false if there should be no further attempt. If the service was lost
- * long before the call, one attempt is enough. */
+/* Waits before another attempt. Returns false if there should be no further attempt. If the service
+ * was lost long before the call, one attempt is enough. */
 static bool wait_before_retry(struct session *s, struct retry_state *p)
 {
     int64_t now = clock_now_ms(CLOCK_MONOTONIC);
@@ -42,8 +42,9 @@ static bool wait_before_retry(struct session *s, struct retry_state *p)
     return again;
 }
 
-/* Returns whether the service could not store its state, and so loads the last state from disk. A repeated read
- * then gets its answer. So the API can open an object that it has just created, and the creation does not fail. */
+/* Returns whether the service could not store its state, and so loads the last state from disk. A
+ * repeated read then gets its answer. So the API can open an object that it has just created, and
+ * the creation does not fail. */
 static bool is_reloading(uint32_t error)
 {
     return error == ERR_IO_DEVICE || error == ERR_DISK_FULL;
@@ -102,7 +103,8 @@ void session_context_close(struct session *s, struct session_context *c)
 
 /* ---- calls ---- */
 
-/* Gives a new connection the reason for commands. A command goes on without it if the service is too old for that. */
+/* Gives a new connection the reason for commands. A command goes on without it if the service is
+ * too old for that. */
 static uint32_t repeat_request_reason(struct session *s, struct rpc_client *client,
                                       uint64_t generation)
 {
@@ -120,8 +122,8 @@ static uint32_t repeat_request_reason(struct session *s, struct rpc_client *clie
     return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE ? 0 : error;
 }
 
-/* Calls the operation once on this connection. *ret_sent is true as soon as the service may have carried it
- * out. */
+/* Calls the operation once on this connection. *ret_sent is true as soon as the service may have
+ * carried it out. */
 static uint32_t try_session_call(struct session *s, const struct session_call *c,
                                  struct rpc_client *client, uint64_t generation, bool *ret_sent)
 {
@@ -181,7 +183,8 @@ uint32_t session_call(struct session *s, const struct session_call *c)
             error = try_session_call(s, c, client, generation, &sent);
         if (error == 0 && c->ret_generation)
             *c->ret_generation = generation;
-        /* Ports have the events of a command when it returns, as on a node. If that fails, they come later. */
+        /* Ports have the events of a command when it returns, as on a node. If that fails, they
+         * come later. */
         if (sent && (!repeatable || c->op == &private_op_Sync) && session_copies_feed(s))
             session_catch_up(s, generation);
         if (sent && c->arena && c->arena->reason)
@@ -248,7 +251,8 @@ static bool find_mapped_feed(struct session *s, uint64_t generation, struct feed
     return mapped;
 }
 
-/* Stores a mapped feed in the session. If another thread has stored one earlier, *feed is replaced by that one. */
+/* Stores a mapped feed in the session. If another thread has stored one earlier, *feed is replaced
+ * by that one. */
 static void store_mapped_feed(struct session *s, uint64_t generation, struct feed **feed)
 {
     pthread_mutex_lock(&s->lock);
@@ -265,8 +269,8 @@ static void store_mapped_feed(struct session *s, uint64_t generation, struct fee
     feed_unref(old);
 }
 
-/* Calls an operation whose answer contains a descriptor. *ret_fd is -1 if the connection cannot transfer
- * descriptors. */
+/* Calls an operation whose answer contains a descriptor. *ret_fd is -1 if the connection cannot
+ * transfer descriptors. */
 static uint32_t ask_for_fd(struct session *s, bool once, const struct rpc_op *op, void *args,
                            int *ret_fd, uint64_t *ret_generation)
 {
@@ -321,8 +325,9 @@ static uint32_t map_session_feed(struct session *s, bool once, bool *is_refused,
     return 0;
 }
 
-/* Notes a failure to get the feed. A service up to version 1.1.0 sends 16 descriptors on a connection, and counts those that
- * the process could not take. So a refusal after such failures closes the connection. Returns whether it has. */
+/* Notes a failure to get the feed. A service up to version 1.1.0 sends 16 descriptors on a
+ * connection, and counts those that the process could not take. So a refusal after such failures
+ * closes the connection. Returns whether it has. */
 static bool leave_used_up_connection(struct session *s, bool is_refused)
 {
     pthread_mutex_lock(&s->lock);

@@ -8,7 +8,8 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
-/* The choice among the addresses of a session. Only one thread at a time runs here, because s->connecting is set. */
+/* The choice among the addresses of a session. Only one thread at a time runs here, because
+ * s->connecting is set. */
 
 #define FIRST_ANSWER_MS 5000 /* as long as a login over the network may take */
 
@@ -59,8 +60,9 @@ static uint32_t try_address(const struct session *s, size_t index, unsigned bind
     return error;
 }
 
-/* Connects to one address, and tries a socket a second time if the service is unavailable. A restarting service closes
- * its connections but keeps its socket, on which the next connection waits. */
+/* Connects to one address, and tries a socket a second time if the service is unavailable. A
+ * restarting service closes its connections but keeps its socket, on which the next connection
+ * waits. */
 static uint32_t connect_to_address(const struct session *s, size_t index, unsigned bind_timeout_ms,
                                    int cancel_fd, struct rpc_login *login,
                                    struct attempt_result *ret)
@@ -82,9 +84,9 @@ uint32_t service_check_quorum(struct rpc_client *client)
     return error == 0 && a.is_away ? ERR_CLUSTER_NODE_NOT_READY : 0;
 }
 
-/* Returns whether another history has replaced the session's. That is so if it was the only one to answer in
- * all attempts for a certain time. This time is longer if a service did not answer, because it may be
- * unavailable only for a while. */
+/* Returns whether another history has replaced the session's. That is so if it was the only one to
+ * answer in all attempts for a certain time. This time is longer if a service did not answer,
+ * because it may be unavailable only for a while. */
 static bool history_is_replaced(struct session *s, const struct attempt_result *other,
                                 bool all_answered)
 {
@@ -131,7 +133,8 @@ static void try_address_in_round(struct session *s, size_t index, int cancel_fd,
     const uint32_t error = connect_to_address(s, index, r->bind_timeout_ms, cancel_fd, &login, &f);
     if (error != 0) {
         note_failed_address(r, error, &login);
-        /* The next round begins with the next address, for which the user may still have a ticket. */
+        /* The next round begins with the next address, for which the user may still have a
+         * ticket. */
         r->is_decided = login.is_kdc_silent;
         if (login.is_kdc_silent)
             s->first_address = index + 1;
@@ -165,7 +168,8 @@ static size_t find_last_address(const struct session *s)
     return SIZE_MAX;
 }
 
-/* Known addresses come first, so that a program reaches the next node even if DNS was lost with its own. */
+/* Known addresses come first, so that a program reaches the next node even if DNS was lost with its
+ * own. */
 static void try_all_addresses(struct session *s, int cancel_fd, struct connect_round *r)
 {
     const size_t known = s->addresses.count, first = s->first_address;
@@ -186,7 +190,8 @@ uint32_t session_find_service(struct session *s, enum node_search search, int ca
 {
     const struct connect_round patient = {.search = search, .error = ERR_RPC_S_SERVER_UNAVAILABLE};
     struct connect_round r = patient;
-    /* A service that hangs must not keep a program from the other nodes. If none answers at once, each gets its full time. */
+    /* A service that hangs must not keep a program from the other nodes. If none answers at once,
+     * each gets its full time. */
     if (!s->remote && s->addresses.count > 1 &&
         (s->timeout_ms == 0 || s->timeout_ms > FIRST_ANSWER_MS))
         r.bind_timeout_ms = FIRST_ANSWER_MS;

@@ -9,13 +9,15 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
-/* A service on another machine, reached by TCP or a forwarded socket, cannot send the descriptor of its feed. So the
- * library creates a feed in this process, and copies to it the changes that the service commits. Ports work as usual, and
- * read older changes from the journal. Each connection has its own copy, which begins with the next change.
+/* A service on another machine, reached by TCP or a forwarded socket, cannot send the descriptor of
+ * its feed. So the library creates a feed in this process, and copies to it the changes that the
+ * service commits. Ports work as usual, and read older changes from the journal. Each connection
+ * has its own copy, which begins with the next change.
  *
- * The session's watch thread follows the service. A thread that waits for events receives the answers to that call itself
- * (struct feed_supply). The copy is a little behind the service. A thread that must know all earlier changes, for a
- * registration say, catches up: it asks for the last revision, and copies what is still missing. */
+ * The session's watch thread follows the service. A thread that waits for events receives the
+ * answers to that call itself (struct feed_supply). The copy is a little behind the service. A
+ * thread that must know all earlier changes, for a registration say, catches up: it asks for the
+ * last revision, and copies what is still missing. */
 
 #define RING_SIZE (1u << 20)
 #define CHUNK (256u << 10)
@@ -30,8 +32,8 @@ struct feed_copy {
     struct feed_writer *writer;
     uint64_t next; /* revision of the first change that the copy lacks */
     bool has_quorum;
-    bool
-        is_followed; /* then only the follower sets the quorum, so that no older answer overwrites it */
+    /* then only the follower sets the quorum, so that no older answer overwrites it */
+    bool is_followed;
 };
 
 /* ---- the supply of a copy, which lives as long as its feed ---- */
@@ -171,8 +173,8 @@ struct copy_call {
     bool has_gap;
 };
 
-/* Publishes the changes that another thread has not copied in the meantime. Returns false if the answer does not consist
- * of complete changes that begin with revision `a->from`. */
+/* Publishes the changes that another thread has not copied in the meantime. Returns false if the
+ * answer does not consist of complete changes that begin with revision `a->from`. */
 static bool publish_changes_locked(struct feed_copy *c, struct private_FollowJournal *a)
 {
     const uint8_t *data = a->changes.data;
@@ -224,7 +226,8 @@ static uint32_t ask_without_waiting(struct copy_call *call)
         rpc_client_call(client, &rpc_private, &private_op_FollowJournal, &call->a, &arena);
     if (error == 0)
         error = copy_answer(&call->a);
-    /* A thread that attends waits for the socket. The follower's next call may begin after these changes. */
+    /* A thread that attends waits for the socket. The follower's next call may begin after these
+     * changes. */
     if (rpc_client_is_remote(client))
         rpc_client_interrupt(client);
     return error;
@@ -232,8 +235,8 @@ static uint32_t ask_without_waiting(struct copy_call *call)
 
 /* Copies the next changes. Only the follower passes a time to wait for them. Returns a Win32 code.
  *
- * After a gap, when the journal no longer has the next change, it closes the connection. The next copy then begins after
- * the gap, and the ports report the lost changes. */
+ * After a gap, when the journal no longer has the next change, it closes the connection. The next
+ * copy then begins after the gap, and the ports report the lost changes. */
 static uint32_t copy_next_changes(struct feed_copy *c, uint32_t max_wait_ms, bool *ret_had_none)
 {
     pthread_mutex_lock(&c->lock);
@@ -291,7 +294,8 @@ uint32_t session_catch_up(struct session *s, uint64_t generation)
             set_copied_quorum_locked(c, head.quorate);
         pthread_mutex_unlock(&c->lock);
     } else if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) {
-        /* An older service does not tell its last revision, so the copy continues until no change is left. */
+        /* An older service does not tell its last revision, so the copy continues until no change
+         * is left. */
         head.revision = INT64_MAX;
         error = 0;
     }

@@ -33,13 +33,14 @@ struct session {
     pthread_cond_t settled; /* signalled when `connecting` becomes false; uses CLOCK_MONOTONIC */
     unsigned references;    /* `references` and `next` are under the sessions_lock of session.c */
     struct session *next;
-    /* Sessions with the same target are equal. It is the value of CLUSPORT_SOCKET, or the name of a remote cluster with
-     * the Kerberos user. */
+    /* Sessions with the same target are equal. It is the value of CLUSPORT_SOCKET, or the name of a
+     * remote cluster with the Kerberos user. */
     char *target;
     bool is_named_by_user; /* the target comes from CLUSPORT_SOCKET */
-    struct remote_cluster
-        *remote; /* NULL if the addresses are sockets; set once, by session_open() */
-    /* Only the connecting thread uses the addresses, and the index of the one that it tries first. */
+    /* NULL if the addresses are sockets; set once, by session_open() */
+    struct remote_cluster *remote;
+    /* Only the connecting thread uses the addresses, and the index of the one that it tries
+     * first. */
     struct address_list addresses;
     size_t first_address;
     char address[SESSION_ADDRESS_SIZE]; /* see session_address() */
@@ -79,8 +80,9 @@ struct session {
     pthread_cond_t read_wanted; /* uses CLOCK_MONOTONIC */
 };
 
-/* Returns the current connection, or makes one attempt to connect. If another thread has begun an attempt after
- * this call, its result counts. The caller releases *ret with rpc_client_unref(). Returns a Win32 code. */
+/* Returns the current connection, or makes one attempt to connect. If another thread has begun an
+ * attempt after this call, its result counts. The caller releases *ret with rpc_client_unref().
+ * Returns a Win32 code. */
 uint32_t session_attach(struct session *s, struct rpc_client **ret, uint64_t *ret_generation);
 /* Returns the current connection if it works, or NULL. It never connects. */
 struct rpc_client *session_present_client(struct session *s);
@@ -88,7 +90,8 @@ struct rpc_client *session_present_client(struct session *s);
 bool session_unresponsive(struct session *s);
 /* Closes the connection with this generation, if it is still the current one. */
 void session_detach(struct session *s, uint64_t generation);
-/* Replaces the connection with this generation by one to another node that has quorum, if there is such a node. */
+/* Replaces the connection with this generation by one to another node that has quorum, if there is
+ * such a node. */
 void session_change_node(struct session *s, uint64_t generation);
 
 static inline void session_client_unrefp(struct rpc_client **c)
@@ -106,8 +109,8 @@ struct attempt_result {
     char address[SESSION_ADDRESS_SIZE]; /* see session_address() */
     bool has_quorum;                    /* false also if the node was not asked */
     bool has_other_nodes;
-    bool
-        may_have_better_node; /* the node may lack quorum, and has named addresses that were not tried */
+    /* the node may lack quorum, and has named addresses that were not tried */
+    bool may_have_better_node;
 };
 
 enum node_search {
@@ -117,31 +120,38 @@ enum node_search {
 };
 
 void attempt_result_fini(struct attempt_result *f);
-/* Tries all addresses. It prefers the first node that has the session's history and is up to date, and otherwise takes
- * the first node with that history. If there is none, it returns the first error other than RPC_S_SERVER_UNAVAILABLE, and
- * sets the thread's reason. The caller has set s->connecting, and holds no lock. */
+/* Tries all addresses. It prefers the first node that has the session's history and is up to date,
+ * and otherwise takes the first node with that history. If there is none, it returns the first
+ * error other than RPC_S_SERVER_UNAVAILABLE, and sets the thread's reason. The caller has set
+ * s->connecting, and holds no lock. */
 uint32_t session_find_service(struct session *s, enum node_search search, int cancel_fd,
                               struct attempt_result *ret);
-/* Returns ERROR_CLUSTER_NODE_NOT_READY if the node has no quorum, ERROR_TIMEOUT if its service hangs, and otherwise 0. */
+/* Returns ERROR_CLUSTER_NODE_NOT_READY if the node has no quorum, ERROR_TIMEOUT if its service
+ * hangs, and otherwise 0. */
 uint32_t service_check_quorum(struct rpc_client *client);
 
 /* ---- session_majority.c ---- */
 
-/* Leaves an unusable node before a call, unless the session has a thread for that. Returns ERROR_TIMEOUT if the node
- * hangs and no other one is better, and otherwise 0. */
+/* Leaves an unusable node before a call, unless the session has a thread for that. Returns
+ * ERROR_TIMEOUT if the node hangs and no other one is better, and otherwise 0. */
 uint32_t session_majority_check(struct session *s);
-/* Starts that thread if the session needs it. The caller has blocked all signals. session_watch_stop() joins it. */
+/* Starts that thread if the session needs it. The caller has blocked all signals.
+ * session_watch_stop() joins it. */
 void session_majority_start(struct session *s);
 void session_majority_reset_locked(struct session *s, const struct attempt_result *connected);
 
-/* ---- session_copy.c: the feed of a service that cannot send its own; the caller holds no lock ---- */
+/* ---- session_copy.c: the feed of a service that cannot send its own; the caller holds no lock
+ * ---- */
 
-/* Returns the copy for this connection, and creates it unless another thread has done so. Returns a Win32 code. */
+/* Returns the copy for this connection, and creates it unless another thread has done so. Returns a
+ * Win32 code. */
 uint32_t session_open_copy(struct session *s, uint64_t generation, uint64_t head_revision,
                            struct feed **ret);
-/* Copies changes as they come, until a call fails. Returns at once if the connection has no copy. */
+/* Copies changes as they come, until a call fails. Returns at once if the connection has no
+ * copy. */
 void session_follow_copy(struct session *s, uint64_t generation);
-/* Copies all changes that the service has published so far, if the connection has a copy. Returns a Win32 code. */
+/* Copies all changes that the service has published so far, if the connection has a copy. Returns a
+ * Win32 code. */
 uint32_t session_catch_up(struct session *s, uint64_t generation);
 /* Returns whether ports read a copy of the current connection's feed. */
 bool session_copies_feed(struct session *s);

@@ -7,8 +7,9 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
-/* Reads changes from the journal for ports that need changes which the feed no longer has. Each such session
- * has one thread that waits for the service's answers, so that no port's lock is held during that time. */
+/* Reads changes from the journal for ports that need changes which the feed no longer has. Each
+ * such session has one thread that waits for the service's answers, so that no port's lock is held
+ * during that time. */
 
 /* Reads a chunk. It never reconnects, so it does not wait for an unavailable service. */
 static uint32_t read_journal_chunk(struct session *s, struct session_read *r)
@@ -60,8 +61,8 @@ static void run_due_task_locked(struct session *s)
     s->task_due_ms = clock_now_ms(CLOCK_MONOTONIC) + SESSION_RETRY_STEP_MS;
 }
 
-/* Waits for the next request. Returns NULL when the session ends and no request remains. The caller holds the
- * session's lock. */
+/* Waits for the next request. Returns NULL when the session ends and no request remains. The caller
+ * holds the session's lock. */
 static struct session_read *next_read_locked(struct session *s)
 {
     run_due_task_locked(s);

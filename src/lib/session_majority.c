@@ -8,17 +8,19 @@
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
-/* A session that knows several nodes leaves a node that has no quorum or hangs, as soon as another node has quorum. It
- * keeps its connection during the search, so it loses nothing if no node is better.
+/* A session that knows several nodes leaves a node that has no quorum or hangs, as soon as another
+ * node has quorum. It keeps its connection during the search, so it loses nothing if no node is
+ * better.
  *
- * A session with ports checks its node in a thread of its own, because a search must delay neither events nor calls. A
- * session without ports has no threads, and checks before a call. */
+ * A session with ports checks its node in a thread of its own, because a search must delay neither
+ * events nor calls. A session without ports has no threads, and checks before a call. */
 
 #define CHECK_INTERVAL_MS 1000
 #define GRACE_MS 3000         /* before the first search of a session with ports */
 #define LONGEST_PAUSE_MS 8000 /* between two searches that find no better node */
 
-/* Returns 0 if the node has quorum, ERROR_CLUSTER_NODE_NOT_READY if it has none, or the error of the call. */
+/* Returns 0 if the node has quorum, ERROR_CLUSTER_NODE_NOT_READY if it has none, or the error of
+ * the call. */
 static uint32_t check_connected_node(struct session *s, struct rpc_client *client)
 {
     uint64_t generation;
@@ -29,8 +31,9 @@ static uint32_t check_connected_node(struct session *s, struct rpc_client *clien
     return service_check_quorum(client);
 }
 
-/* Searches for a better node if the check is due and the connected node is unusable. If `waits_first` is true, the first
- * check without quorum only starts a pause. Returns ERROR_TIMEOUT if the node hangs and the session stays there, and otherwise 0. */
+/* Searches for a better node if the check is due and the connected node is unusable. If
+ * `waits_first` is true, the first check without quorum only starts a pause. Returns ERROR_TIMEOUT
+ * if the node hangs and the session stays there, and otherwise 0. */
 static uint32_t leave_unusable_node(struct session *s, bool waits_first)
 {
     struct majority_search *m = &s->majority;
@@ -76,7 +79,8 @@ uint32_t session_majority_check(struct session *s)
     return is_needed ? leave_unusable_node(s, false) : 0;
 }
 
-/* Pauses before the first search. Ports report the loss in that time, and an election ends without moving programs. */
+/* Pauses before the first search. Ports report the loss in that time, and an election ends without
+ * moving programs. */
 static void *majority_thread(void *argument)
 {
     struct session *s = argument;

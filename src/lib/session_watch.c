@@ -11,20 +11,20 @@
 #include "base/macro.h"
 #include "lib/session_internal.h"
 
-/* Each session with a port has a watch thread. It waits on the connection's descriptor and on a pipe, and
- * reconnects after a loss, so that ports continue even if the program calls no function. If the service is on another
- * machine, the thread follows its changes instead (session_copy.c).
+/* Each session with a port has a watch thread. It waits on the connection's descriptor and on a
+ * pipe, and reconnects after a loss, so that ports continue even if the program calls no function.
+ * If the service is on another machine, the thread follows its changes instead (session_copy.c).
  *
- * If the program closes all its descriptors, as daemons do, the closed pipe wakes the thread. It then creates
- * another pipe and reconnects. */
+ * If the program closes all its descriptors, as daemons do, the closed pipe wakes the thread. It
+ * then creates another pipe and reconnects. */
 
-/* The program may close the descriptors just before the thread waits on their numbers. So the thread wakes up
- * regularly and checks them, at first after a short time. */
+/* The program may close the descriptors just before the thread waits on their numbers. So the
+ * thread wakes up regularly and checks them, at first after a short time. */
 #define FIRST_LOOK_MS 4
 #define LAST_LOOK_MS 1024
 
-/* Returns whether the watch must end. If not, *ret_fd hangs up when it must, or is -1 if the process has too
- * many open files. */
+/* Returns whether the watch must end. If not, *ret_fd hangs up when it must, or is -1 if the
+ * process has too many open files. */
 static bool watch_is_stopped(struct session *s, int *ret_fd)
 {
     pthread_mutex_lock(&s->lock);
@@ -36,9 +36,10 @@ static bool watch_is_stopped(struct session *s, int *ret_fd)
     return stopped;
 }
 
-/* Makes *copy a copy of the descriptor that hangs up when the connection of this generation ends. With a copy, another thread
- * can close the client in the meantime. A copy that is still valid stays: the program could take its number while it is made
- * or closed. There is no copy if the connection is not the current one any more. Returns whether the program has closed the
+/* Makes *copy a copy of the descriptor that hangs up when the connection of this generation ends.
+ * With a copy, another thread can close the client in the meantime. A copy that is still valid
+ * stays: the program could take its number while it is made or closed. There is no copy if the
+ * connection is not the current one any more. Returns whether the program has closed the
  * connection's descriptor. */
 static bool copy_hang_up_fd(struct session *s, uint64_t generation, struct own_fd *copy)
 {
@@ -136,8 +137,8 @@ static bool connect_again(struct session *s, struct connection_loss *loss, uint6
     }
 }
 
-/* Reports the new connection until the callback succeeds or the connection is lost too. Returns true if the
- * watch must end. */
+/* Reports the new connection until the callback succeeds or the connection is lost too. Returns
+ * true if the watch must end. */
 static bool report_connection(struct session *s, struct connection_loss *loss, uint64_t generation)
 {
     for (int step = SESSION_RETRY_FIRST_MS; session_generation(s) == generation;

@@ -74,7 +74,8 @@ bool is_this_machine(const char *name)
     host[strcspn(host, ".")] = '\0';
     if (text_equal(name, host))
         return true;
-    /* The name service may answer slowly, so ask it only about a name that begins with the machine's name. */
+    /* The name service may answer slowly, so ask it only about a name that begins with the
+     * machine's name. */
     const size_t length = strlen(host);
     return strncasecmp(name, host, length) == 0 && name[length] == '.' && is_full_name(name, host);
 }

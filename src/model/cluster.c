@@ -6,8 +6,8 @@
 #define CORE_GROUP "Cluster Group"
 #define REG_SZ 1
 
-/* Derives the id of the core group from the cluster's, by changing its last digit. The model makes no random
- * ids, and this one is as unique as the cluster's. */
+/* Derives the id of the core group from the cluster's, by changing its last digit. The model makes
+ * no random ids, and this one is as unique as the cluster's. */
 static char *derive_core_group_id(struct model *m, const char *cluster_id)
 {
     char *id = text_copy(m, cluster_id);
@@ -63,8 +63,8 @@ uint32_t handle_form_cluster(struct model *m, const struct model_command *in)
     return ERR_SUCCESS;
 }
 
-/* Renames the cluster. The result is always "stored", as on Windows, where the name takes effect when its name
- * resource is next brought online. */
+/* Renames the cluster. The result is always "stored", as on Windows, where the name takes effect
+ * when its name resource is next brought online. */
 uint32_t handle_set_cluster_name(struct model *m, const struct model_command *in)
 {
     struct cluster *c = m->cluster;
@@ -265,7 +265,8 @@ uint32_t handle_describe_node(struct model *m, const struct model_command *in)
     return ERR_SUCCESS;
 }
 
-/* Removes all references to a node that has left. Its groups and resources now run elsewhere, or are offline. */
+/* Removes all references to a node that has left. Its groups and resources now run elsewhere, or
+ * are offline. */
 static void clear_references_to_node(struct model *m, struct node *n)
 {
     while (n->groups.count > 0 && !m->failed)

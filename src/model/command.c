@@ -3,9 +3,9 @@
 
 #include <errno.h>
 
-/* Encodes commands for another node, which may have another version. So the kind of a command is sent as a
- * name: the numbers change whenever commands.def does. After it come the numbers, then the texts, then the
- * data, each with its size. */
+/* Encodes commands for another node, which may have another version. So the kind of a command is
+ * sent as a name: the numbers change whenever commands.def does. After it come the numbers, then
+ * the texts, then the data, each with its size. */
 
 #define MAX_ENCODED CHANGE_MAX_SIZE /* a larger command could not become a change */
 
@@ -16,7 +16,8 @@
             &(c).name, &(c).type_name, &(c).detail                                                 \
     }
 
-/* Up to release 1.1.0 a leader would ignore the properties of a new resource. With another name it refuses the command. */
+/* Up to release 1.1.0 a leader would ignore the properties of a new resource. With another name it
+ * refuses the command. */
 static const char *encoded_command_name(enum command_kind kind, size_t data_size)
 {
     return kind == COMMAND_CREATE_RESOURCE && data_size > 0 ? "create_resource_with_properties"

@@ -4,10 +4,11 @@
 
 #include "model/model.h"
 
-/* The data of COMMAND_CREATE_RESOURCE is empty, or has the resource's first properties: the size of the common list in 32 bits, that
- * list, and the private list. Either list may have no bytes. */
+/* The data of COMMAND_CREATE_RESOURCE is empty, or has the resource's first properties: the size of
+ * the common list in 32 bits, that list, and the private list. Either list may have no bytes. */
 struct creation {
-    /* The draft is the resource before it gets them, so that they can be checked. It is not in the model, and owns nothing. */
+    /* The draft is the resource before it gets them, so that they can be checked. It is not in the
+     * model, and owns nothing. */
     struct resource draft;
     struct model_command common, private_; /* the commands that set them */
 };

@@ -79,8 +79,8 @@ static void emit_dependents(struct model *m, struct resource *provider, struct r
              value_text_list(new_ids.data, new_ids.size), REASON_NONE);
 }
 
-/* Sets the dependencies of r, and emits a change for r and for each provider that it gains or loses. *d then
- * has the old dependencies. */
+/* Sets the dependencies of r, and emits a change for r and for each provider that it gains or
+ * loses. *d then has the old dependencies. */
 static void resource_set_dependencies(struct model *m, struct resource *r, struct dependencies *d)
 {
     _cleanup_free_ char *old_expression = check_memory(m, dependency_expression(r));
@@ -134,8 +134,9 @@ void dependency_unlink(struct model *m, struct resource *r, struct resource *pro
     resource_set_dependencies(m, r, &d);
 }
 
-/* Returns the number of resources on the longest path from r in one direction. `known` has the results so far, because
- * following every path would take forever in a tree with many diamonds. The recursion ends at MAX_DEPTH. */
+/* Returns the number of resources on the longest path from r in one direction. `known` has the
+ * results so far, because following every path would take forever in a tree with many diamonds. The
+ * recursion ends at MAX_DEPTH. */
 static unsigned find_longest_path(struct model *m, const struct resource *r,
                                   enum dependency_direction direction, unsigned level,
                                   struct map *known)
@@ -177,8 +178,8 @@ static uint32_t check_provider(struct model *m, struct resource *r, struct resou
     return ERR_SUCCESS;
 }
 
-/* Returns whether r can keep its state with these dependencies. Only a resource that is down can lack an online
- * provider. */
+/* Returns whether r can keep its state with these dependencies. Only a resource that is down can
+ * lack an online provider. */
 static bool can_keep_state(const struct resource *r, const struct dependencies *d)
 {
     bool has_one = true;

@@ -4,14 +4,16 @@
 
 #include "model/model.h"
 
-/* A resource of ocf:heartbeat:Filesystem on a block device is a disk. It has the storage class, and on request programs see it as a
- * "Physical Disk". Its real type still decides about its agent and its properties.
+/* A resource of ocf:heartbeat:Filesystem on a block device is a disk. It has the storage class, and
+ * on request programs see it as a "Physical Disk". Its real type still decides about its agent and
+ * its properties.
  *
  * Only the configuration counts, so all nodes agree, also those that lack the device. */
 
 #define SHOW_PHYSICAL_DISKS "ShowPhysicalDisks" /* a private property of the cluster */
 #define RESOURCE_CLASS_STORAGE 1u
-/* The detail of COMMAND_CREATE_RESOURCE if the parameters of a block device follow in the same transaction. */
+/* The detail of COMMAND_CREATE_RESOURCE if the parameters of a block device follow in the same
+ * transaction. */
 #define CREATED_ON_BLOCK_DEVICE "block device"
 
 /* Returns whether these parameters of the agent mount a block device. A missing one is "". */
@@ -29,9 +31,11 @@ uint32_t resource_subclass(const struct resource *r);
 /* Returns the type that programs see. */
 const struct resource_type *resource_shown_type(const struct model *m, const struct resource *r);
 
-/* Returns whether the object's private properties ask for "Physical Disk": the cluster's setting, or a resource's device. */
+/* Returns whether the object's private properties ask for "Physical Disk": the cluster's setting,
+ * or a resource's device. */
 bool selects_physical_disk(const struct object *o);
-/* Emits the changes of the property "Type" after selects_physical_disk() has changed for the object. */
+/* Emits the changes of the property "Type" after selects_physical_disk() has changed for the
+ * object. */
 void emit_shown_types(struct model *m, const struct object *o);
 
 /* ---- one disk, one owner ----

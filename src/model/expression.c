@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
 
-/* Parses dependency expressions of resources, groups and sets of groups: "[A] and ([B] or [C])". Brackets
- * contain names or ids. Parentheses must separate "and" from "or", and an "or" contains no "and". [MS-CMRP]
- * 3.1.4.2.109 */
+/* Parses dependency expressions of resources, groups and sets of groups: "[A] and ([B] or [C])".
+ * Brackets contain names or ids. Parentheses must separate "and" from "or", and an "or" contains no
+ * "and". [MS-CMRP] 3.1.4.2.109 */
 
 #define MAX_PARENTHESES 16
 #define MAX_NAME 1024 /* in bytes; no name is longer */
@@ -31,7 +31,8 @@ static bool expression_take(struct expression_parser *p, const char *word)
     return true;
 }
 
-/* Parses a name. It may contain brackets, so it ends at the first "]" with which an object of that name exists. */
+/* Parses a name. It may contain brackets, so it ends at the first "]" with which an object of that
+ * name exists. */
 static uint32_t expression_parse_name(struct expression_parser *p)
 {
     const char *begin = p->at, *end = begin;
@@ -113,8 +114,8 @@ uint32_t expression_parse(const struct model *m, const char *text, size_t size,
     return expression_read(m, find_resource_for_expression, text, size, ret);
 }
 
-/* Writes the expression with as few parentheses as possible: "([A] and [B])", "([A] or [B])", "([A]) and ([B]
- * or [C])". */
+/* Writes the expression with as few parentheses as possible: "([A] and [B])", "([A] or [B])",
+ * "([A]) and ([B] or [C])". */
 char *dependency_expression(const struct resource *r)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};

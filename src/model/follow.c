@@ -3,9 +3,10 @@
 
 #include <errno.h>
 
-/* Updates a model from the rows of another node's model. Each row has the current state of an object, so only
- * the last row of each object counts. First the deleted objects are removed, then load.c creates or updates the
- * others. An object that referred to a deleted one has changed too, so it also has a row. */
+/* Updates a model from the rows of another node's model. Each row has the current state of an
+ * object, so only the last row of each object counts. First the deleted objects are removed, then
+ * load.c creates or updates the others. An object that referred to a deleted one has changed too,
+ * so it also has a row. */
 
 static struct object *find_present(const struct model *m, enum object_type type, const char *key)
 {
@@ -20,8 +21,8 @@ static struct object *find_present(const struct model *m, enum object_type type,
     return model_objects(m, type) ? map_get(model_objects(m, type), key) : NULL;
 }
 
-/* Prepares a row. Adds an object to `gone` if the row deletes it, or replaces it by a new one with the same
- * key. */
+/* Prepares a row. Adds an object to `gone` if the row deletes it, or replaces it by a new one with
+ * the same key. */
 static int prepare_followed_row(struct model *m, const struct model_row *row,
                                 struct pointer_list *gone)
 {
@@ -86,7 +87,8 @@ static int remove_followed_object(struct model *m, struct object *o)
     return m->failed ? -ENOMEM : 0;
 }
 
-/* Removes the names of the present objects from the map, because objects may have exchanged their names. */
+/* Removes the names of the present objects from the map, because objects may have exchanged their
+ * names. */
 static void release_present_names(struct model *m)
 {
     for (size_t i = 0; i < m->loading.count; i++) {
@@ -96,8 +98,8 @@ static void release_present_names(struct model *m)
     }
 }
 
-/* Returns whether another object refers to a node or type. They have no lists of such objects, because they are
- * rarely removed. */
+/* Returns whether another object refers to a node or type. They have no lists of such objects,
+ * because they are rarely removed. */
 static bool is_node_or_type_used(const struct model *m, const struct object *o)
 {
     const struct map *resources = m->by_id[OBJECT_RESOURCE];

@@ -15,8 +15,8 @@ static bool is_resource_pending(const struct resource *r)
            r->o.state != RESOURCE_FAILED;
 }
 
-/* Derives the state of a group by [MS-CMRP] 3.1.4.2.46. Only resources without dependents count for Online and
- * Offline. */
+/* Derives the state of a group by [MS-CMRP] 3.1.4.2.46. Only resources without dependents count for
+ * Online and Offline. */
 static enum group_state group_derive_state(const struct group *g)
 {
     size_t top = 0, online = 0;
@@ -45,8 +45,8 @@ void group_refresh(struct model *m, struct group *g, enum change_reason reason)
         object_set_state(m, &g->o, group_derive_state(g), NULL, reason);
 }
 
-/* A pending group has no failed resource. So it stays pending while any resource is. The search begins at the end,
- * because those tend to finish last. */
+/* A pending group has no failed resource. So it stays pending while any resource is. The search
+ * begins at the end, because those tend to finish last. */
 void group_follow_resource(struct model *m, const struct resource *r, enum change_reason reason)
 {
     struct group *g = r->group;

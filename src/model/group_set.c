@@ -5,9 +5,9 @@
 #include "model/internal.h"
 #include "model/size_limits.h"
 
-/* Groups start after other groups and sets of groups, and sets start after other sets. Sets are no objects of
- * the model, and make no changes: only the engine uses them. Their lists have ids, and ids of deleted groups
- * are skipped, so that nothing has to be updated when a group is deleted. */
+/* Groups start after other groups and sets of groups, and sets start after other sets. Sets are no
+ * objects of the model, and make no changes: only the engine uses them. Their lists have ids, and
+ * ids of deleted groups are skipped, so that nothing has to be updated when a group is deleted. */
 
 #define MAX_LIST_SIZE (MAX_LISTED_GROUPS * GUID_TEXT_SIZE)
 
@@ -166,7 +166,8 @@ static int start_order_add_before_set(const struct model *m, const struct group_
     return r;
 }
 
-/* Adds what starts directly before g. Skips what starts before g's set if that is in `done`, and adds it there. */
+/* Adds what starts directly before g. Skips what starts before g's set if that is in `done`, and
+ * adds it there. */
 static int start_order_add_before_group(const struct model *m, const struct group *g,
                                         struct pointer_list *done, struct start_order *o)
 {
@@ -227,8 +228,8 @@ static bool group_set_has_any(const struct model *m, const struct group_set *s,
     return found;
 }
 
-/* Returns whether a set would start after itself. One check is enough, because all its groups start after the
- * same others. */
+/* Returns whether a set would start after itself. One check is enough, because all its groups start
+ * after the same others. */
 static bool set_starts_after_itself(struct model *m, const struct group_set *s)
 {
     const struct cluster *c = m->cluster;
@@ -264,7 +265,8 @@ static int set_order_list(struct property_table *t, const char *name, const stru
     return property_set_multi(t, name, ids->size > 0 ? (const char *)ids->data : "", ids->size);
 }
 
-/* Stores a list unless that would close a circle. `member` is a group that joins or leaves the set, or NULL. */
+/* Stores a list unless that would close a circle. `member` is a group that joins or leaves the set,
+ * or NULL. */
 static uint32_t store_order_list(struct model *m, const struct order_list_owner *o,
                                  const char *name, const struct buffer *ids,
                                  const struct group *member)

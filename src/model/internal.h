@@ -10,9 +10,10 @@
 #include "model/model.h"
 #include "model/shown_state.h"
 
-/* The internal functions of the model. A handler first checks everything and returns a code if it refuses, then
- * calls CHECKED, then changes the model. After that it can no longer refuse. When memory runs out then, the
- * model notes it and model_end() reports it, so the functions here need not return it. */
+/* The internal functions of the model. A handler first checks everything and returns a code if it
+ * refuses, then calls CHECKED, then changes the model. After that it can no longer refuse. When
+ * memory runs out then, the model notes it and model_end() reports it, so the functions here need
+ * not return it. */
 
 struct model {
     struct cluster *cluster;
@@ -68,7 +69,8 @@ static inline const char *text_or_empty(const char *s)
     return s ? s : "";
 }
 
-/* changes.c: each function emits one change of the transaction. REASON_NONE stands for the actor's reason. */
+/* changes.c: each function emits one change of the transaction. REASON_NONE stands for the actor's
+ * reason. */
 void emit(struct model *m, enum change_kind kind, const struct object *o,
           struct change_value old_value, struct change_value new_value, enum change_reason reason);
 void emit_properties(struct model *m, enum change_kind kind, const struct object *o,
@@ -83,14 +85,15 @@ void emit_quorum(struct model *m, struct change_value old_value, struct change_v
                  enum change_reason reason);
 /* Sets ids, parent, node, name and type. */
 void change_describe(const struct model *m, const struct object *o, struct change *c);
-/* Sets the state of a group, resource, network, interface or node. A new detail alone is a change of the
- * property that shows it. Returns whether the state has changed. */
+/* Sets the state of a group, resource, network, interface or node. A new detail alone is a change
+ * of the property that shows it. Returns whether the state has changed. */
 bool object_set_state(struct model *m, struct object *o, uint32_t state, const char *detail,
                       enum change_reason reason);
 uint32_t object_derive_shown_state(const struct model *m, const struct object *o);
 const char *detail_property(enum object_type type); /* returns the property that shows the detail */
-/* Returns a text about the object for people: its detail, that its state is being checked, or else what a
- * resource waits for and its last failure. The text is malloc'ed, or NULL if out of memory. */
+/* Returns a text about the object for people: its detail, that its state is being checked, or else
+ * what a resource waits for and its last failure. The text is malloc'ed, or NULL if out of
+ * memory. */
 char *object_status(const struct model *m, const struct object *o);
 enum change_kind change_added_kind(enum object_type type);
 enum change_kind change_property_kind(enum object_type type, enum property_scope scope);
@@ -105,7 +108,8 @@ void notes_free(struct model *m);
 
 /* loss.c */
 void loss_forget(struct resource *r);
-/* Keeps the detail, and returns it together with the resource's loss; malloc'ed, or NULL if out of memory. */
+/* Keeps the detail, and returns it together with the resource's loss; malloc'ed, or NULL if out of
+ * memory. */
 char *loss_add_to_detail(struct model *m, struct resource *r, const char *detail);
 
 /* group.c */
@@ -123,8 +127,8 @@ void load_forget(struct model *m);
 void group_set_fini(struct group_set *s);
 void group_set_drop_index(struct cluster *c); /* called when the sets change */
 
-/* expression.c: parses an expression as expression_parse() does, for objects that find() returns by name or id,
- * or NULL. */
+/* expression.c: parses an expression as expression_parse() does, for objects that find() returns by
+ * name or id, or NULL. */
 typedef void *expression_find(const struct model *m, const char *name);
 uint32_t expression_read(const struct model *m, expression_find *find, const char *text,
                          size_t size, struct dependencies *ret);
@@ -148,7 +152,8 @@ void registry_part_remove(struct registry_key *k,
                           const struct registry_value *v);
 /* Redistributes the values if necessary, when one of the part `changed` is set or removed. */
 void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed);
-/* Marks the row of one part to be stored, or of all parts. The first part is in the key's own row. */
+/* Marks the row of one part to be stored, or of all parts. The first part is in the key's own
+ * row. */
 void registry_part_touch(struct model *m, const struct registry_key *k, size_t part);
 void registry_part_touch_all(struct model *m, const struct registry_key *k);
 /* Removes the values of a part that another model has deleted. */
@@ -175,8 +180,8 @@ void registry_delete(struct model *m,
 void registry_value_free(struct registry_value *v);
 const struct registry_value *registry_value(const struct model *m, const char *path,
                                             const char *name);
-/* Requests have two steps. First a check returns a Win32 code, and adds the needed size to *cost. Then the
- * change is made. */
+/* Requests have two steps. First a check returns a Win32 code, and adds the needed size to *cost.
+ * Then the change is made. */
 bool registry_has_room(const struct model *m, size_t size);
 uint32_t registry_check_create(const struct model *m, const char *path, size_t *cost);
 void registry_create(struct model *m, const char *path);
@@ -187,8 +192,8 @@ void registry_set(struct model *m, const char *path, const struct registry_comma
 void registry_unset(struct model *m, const char *path, const char *name);
 
 /* object_key.c */
-/* Returns whether programs may write a value of the key, or create and delete the key if `value` is NULL.
- * Returns a Win32 code. */
+/* Returns whether programs may write a value of the key, or create and delete the key if `value` is
+ * NULL. Returns a Win32 code. */
 uint32_t object_key_check(const struct model *m, const char *path, const char *value);
 /* Deletes the values and subkeys of programs. */
 void object_key_remove(struct model *m, const struct object *o);

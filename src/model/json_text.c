@@ -258,8 +258,8 @@ static json_t *json_read_value(struct json_parser *p)
 
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
-/* Returns whether the text is UTF-16: its ASCII characters have a zero byte, and its byte order mark is invalid
- * UTF-8. */
+/* Returns whether the text is UTF-16: its ASCII characters have a zero byte, and its byte order
+ * mark is invalid UTF-8. */
 static bool is_utf16(const char *text, size_t size)
 {
     return size >= 2 && (!text[0] || !text[1] || memcmp(text, "\xFF\xFE", 2) == 0 ||

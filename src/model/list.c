@@ -58,8 +58,8 @@ int list_append_once(struct pointer_list *l, void *item)
     return r == -ENOMEM ? r : 0; /* a list with duplicates works without an index */
 }
 
-/* Inserts an object in the order of creation, even if it was moved or loaded later. So the lists have the same
- * order after a load. */
+/* Inserts an object in the order of creation, even if it was moved or loaded later. So the lists
+ * have the same order after a load. */
 int list_insert_object(struct pointer_list *l, void *object)
 {
     int r = list_reserve(l);

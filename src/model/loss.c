@@ -3,11 +3,12 @@
 
 #include "model/internal.h"
 
-/* A loss is something that an online resource relies on, and that its node has seen disappear: "process 4711 is gone". It is
- * part of the resource's detail until it is back, or until Pacemaker reports another state or node. On one machine it lasts
- * until the agent has answered.
+/* A loss is something that an online resource relies on, and that its node has seen disappear:
+ * "process 4711 is gone". It is part of the resource's detail until it is back, or until Pacemaker
+ * reports another state or node. On one machine it lasts until the agent has answered.
  *
- * A node always sends all its losses. So a command that is lost or repeated does no harm: the node compares, and sends again. */
+ * A node always sends all its losses. So a command that is lost or repeated does no harm: the node
+ * compares, and sends again. */
 
 void loss_forget(struct resource *r)
 {

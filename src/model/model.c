@@ -156,7 +156,8 @@ int model_end(struct model *m)
     if (out->change_count > 0)
         change_put_revision(out->changes.data + m->last_change, m->revision,
                             m->revision - out->change_count + 1, true);
-    /* Deletions come first, because an object may have been deleted and recreated with the same key. */
+    /* Deletions come first, because an object may have been deleted and recreated with the same
+     * key. */
     for (size_t i = 0; i < m->removed.count; i++)
         store_row(m, ((const struct object *)m->removed.items[i])->type,
                   ((const struct object *)m->removed.items[i])->id, NULL);
@@ -384,8 +385,8 @@ static size_t count_objects(const struct model *m)
     return count;
 }
 
-/* Checks that an object can have this name, and returns a Win32 code. Names and ids of a type must differ, because
- * programs can open objects by either. */
+/* Checks that an object can have this name, and returns a Win32 code. Names and ids of a type must
+ * differ, because programs can open objects by either. */
 uint32_t name_check(const struct model *m, const struct object *self, enum object_type type,
                     const char *name)
 {

@@ -10,9 +10,10 @@
 #include "change/change.h"
 #include "model/objects.h"
 
-/* The model of the cluster. An engine applies its decisions and reports in transactions, and the model returns
- * change records and rows to store. It has no I/O, no clock, no threads and no random numbers. The model stores
- * the states and derives those of groups; the engine decides which state may follow. */
+/* The model of the cluster. An engine applies its decisions and reports in transactions, and the
+ * model returns change records and rows to store. It has no I/O, no clock, no threads and no random
+ * numbers. The model stores the states and derives those of groups; the engine decides which state
+ * may follow. */
 
 struct model;
 
@@ -28,7 +29,8 @@ enum command_kind {
 
 const char *command_name(enum command_kind kind);
 
-/* Values of a command's `number`, each for one kind; 0 is that kind's usual form. Nodes send each other the numbers. */
+/* Values of a command's `number`, each for one kind; 0 is that kind's usual form. Nodes send each
+ * other the numbers. */
 enum {
     FORM_AS_MIRROR = 1,       /* FORM_CLUSTER */
     DESTROY_WITHOUT_STOP = 1, /* DESTROY_GROUP */
@@ -39,8 +41,8 @@ enum {
 };
 enum maintenance_mode { MAINTENANCE_MODE_OFF = 0, MAINTENANCE_MODE_ON = 1 };
 
-/* All kinds of commands have this struct; commands.def names the fields that each kind uses. The texts are
- * borrowed, and NULL means "". */
+/* All kinds of commands have this struct; commands.def names the fields that each kind uses. The
+ * texts are borrowed, and NULL means "". */
 struct model_command {
     enum command_kind kind;
     struct change_actor actor; /* the program or engine, and its reason */
@@ -58,10 +60,11 @@ struct model_command {
     const char *request_id; /* the same on each leader; NULL on a single node. It is not encoded */
 };
 
-/* Appends a command in a form for other nodes, which may have another version. Returns 0, -EMSGSIZE or -ENOMEM. */
+/* Appends a command in a form for other nodes, which may have another version. Returns 0, -EMSGSIZE
+ * or -ENOMEM. */
 int model_command_encode(const struct model_command *in, struct buffer *out);
-/* Decodes a command, which borrows from data. Checks everything that the handlers do not check. Returns 0, or
- * -EBADMSG also for an unknown command. */
+/* Decodes a command, which borrows from data. Checks everything that the handlers do not check.
+ * Returns 0, or -EBADMSG also for an unknown command. */
 int model_command_decode(const void *data, size_t size, struct model_command *ret);
 
 struct model_output {
@@ -86,31 +89,33 @@ void model_destroy(struct model *m);
 
 /* ---- A transaction: begin, apply and record, end ----
  *
- * The changes of a transaction get consecutive revisions after model_revision(). Their time gives no order,
- * because a clock may be set back. */
+ * The changes of a transaction get consecutive revisions after model_revision(). Their time gives
+ * no order, because a clock may be set back. */
 
-/* Begins a transaction. The texts of the actor and `out` must stay valid until model_end(). *out is empty. */
+/* Begins a transaction. The texts of the actor and `out` must stay valid until model_end(). *out is
+ * empty. */
 void model_begin(struct model *m, int64_t time_ns, const struct change_actor *actor,
                  struct model_output *out);
 /* Validates a command and carries it out. Returns a Win32 code. After any other code than 0 and
- * ERROR_RESOURCE_PROPERTIES_STORED nothing has changed. ERROR_INVALID_FUNCTION means that an engine must
- * decide, and then record the result. */
+ * ERROR_RESOURCE_PROPERTIES_STORED nothing has changed. ERROR_INVALID_FUNCTION means that an engine
+ * must decide, and then record the result. */
 uint32_t model_apply(struct model *m, const struct model_command *in);
-/* Returns the code with which model_apply() would refuse a command, or ERROR_SUCCESS. Changes nothing, and
- * needs no transaction. The Pacemaker engine uses it, because Pacemaker carries out its requests. */
+/* Returns the code with which model_apply() would refuse a command, or ERROR_SUCCESS. Changes
+ * nothing, and needs no transaction. The Pacemaker engine uses it, because Pacemaker carries out
+ * its requests. */
 uint32_t model_check(struct model *m, const struct model_command *in);
-/* Returns the number of the command, from 1, for which EXECUTE_BATCH was refused. Returns 0 if the batch has no refused
- * command, or no longer has one. */
+/* Returns the number of the command, from 1, for which EXECUTE_BATCH was refused. Returns 0 if the
+ * batch has no refused command, or no longer has one. */
 size_t model_refused_command(const struct model *m, const struct model_command *in);
-/* Ends the transaction. Returns 0, or -ENOMEM if the model may have only a part of the changes. Then the caller
- * destroys it and loads it again. */
+/* Ends the transaction. Returns 0, or -ENOMEM if the model may have only a part of the changes.
+ * Then the caller destroys it and loads it again. */
 int model_end(struct model *m);
 
 /* ---- reports of an engine, also about decisions of Pacemaker ----
  *
  * Each function makes the change records, and none if the model already has the reported value. */
-/* Records the state of a resource, from which the group's state follows. `detail` is a sentence for people with
- * the reason and the next step, or NULL. */
+/* Records the state of a resource, from which the group's state follows. `detail` is a sentence for
+ * people with the reason and the next step, or NULL. */
 void model_record_state(struct model *m, const struct resource *r, enum resource_state state,
                         const char *detail, enum change_reason reason);
 /* Makes the engine report the states of groups, which otherwise follow from their resources. */
@@ -122,8 +127,8 @@ void model_record_unplaced(struct model *m, const struct group *g, bool is_unpla
 void model_record_owner(struct model *m, const struct group *g, const struct node *n);
 /* Records the node that runs r, or NULL if that is the owner of its group. */
 void model_record_node(struct model *m, const struct resource *r, const struct node *n);
-/* Records the dependencies of r. *d then has the old ones. Skips providers of another group, and those that
- * would close a circle. */
+/* Records the dependencies of r. *d then has the old ones. Skips providers of another group, and
+ * those that would close a circle. */
 void model_record_dependencies(struct model *m, const struct resource *r, struct dependencies *d);
 void model_record_independence(struct model *m, const struct resource *r,
                                const struct resource *provider);
@@ -138,11 +143,12 @@ void model_record_wanted(struct model *m, const struct object *o, bool online);
 void model_record_verified(struct model *m, const struct resource *r, bool verified);
 /* Records a warning about the whole cluster, a sentence for people, or "". */
 void model_record_warning(struct model *m, const char *detail);
-/* Records whether r is an instance of a clone. Such an instance has no owner while it is offline; other
- * resources have the owner of their group. */
+/* Records whether r is an instance of a clone. Such an instance has no owner while it is offline;
+ * other resources have the owner of their group. */
 void model_record_instance(struct model *m, const struct resource *r, bool is_instance,
                            bool is_promotable);
-/* Records whether the instance of a promotable clone is promoted, and emits an event when that changes. */
+/* Records whether the instance of a promotable clone is promoted, and emits an event when that
+ * changes. */
 void model_record_role(struct model *m, const struct resource *r, bool is_promoted,
                        enum change_reason reason);
 /* Records whether a resource that is online has a problem. */
@@ -152,8 +158,8 @@ void model_record_maintenance(struct model *m, const struct resource *r, bool is
 void model_record_management(struct model *m, const struct resource *r, enum management management);
 /* Records the fencing that a node still needs, which may be NULL: see struct node. */
 void model_record_due_fencing(struct model *m, const struct node *n, const char *fencing);
-/* Records the last failure. The time is in nanoseconds since 1970, or 0 for now. The reason is a sentence for
- * people. */
+/* Records the last failure. The time is in nanoseconds since 1970, or 0 for now. The reason is a
+ * sentence for people. */
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns);
 /* Records a failure that the transaction's actor has asked for. */
@@ -168,7 +174,8 @@ bool model_shows_losses(const struct model *m, const struct node *n,
                         const struct property_table *losses);
 /* Records that r starts, with its current private properties, or that a stop has succeeded. */
 void model_record_may_run(struct model *m, const struct resource *r, bool may_run);
-/* Records the number of restarts in the current RestartPeriod, which began period_ms after the machine's start. */
+/* Records the number of restarts in the current RestartPeriod, which began period_ms after the
+ * machine's start. */
 void model_record_restarts(struct model *m, const struct resource *r, uint32_t count,
                            uint64_t period_ms);
 /* Records that g has moved to another node because its resources failed too often. */
@@ -180,24 +187,27 @@ void model_record_restarting(struct model *m, const struct resource *r, bool res
 void model_record_remedy(struct model *m, const struct resource *r, bool has_remedy);
 /* Records that the agent has just checked the resource. */
 void model_record_checked(struct model *m, const struct resource *r);
-/* Keeps the last line of the agent that starts or stops the resource, until its next state. This makes no
- * change, and needs no transaction. */
+/* Keeps the last line of the agent that starts or stops the resource, until its next state. This
+ * makes no change, and needs no transaction. */
 void model_record_progress(const struct resource *r, const char *line);
-/* Keeps why the resource's agent cannot be run, or NULL if it can. This needs no transaction either. */
+/* Keeps why the resource's agent cannot be run, or NULL if it can. This needs no transaction
+ * either. */
 void model_record_obstacle(const struct resource *r, const char *obstacle);
 /* Records the failures that Pacemaker counts for r, as "NODE=COUNT" with spaces between them. */
 void model_record_fail_counts(struct model *m, const struct resource *r, const char *counts);
-/* Emits an event that changes no object. `c` has its kind, names and detail, and `values` become its new value. */
+/* Emits an event that changes no object. `c` has its kind, names and detail, and `values` become
+ * its new value. */
 void model_record_event(struct model *m, const struct change *c,
                         const struct property_table *values);
-/* Notes that the engine ran out of memory within the transaction, so that model_end() reports it. */
+/* Notes that the engine ran out of memory within the transaction, so that model_end() reports
+ * it. */
 void model_fail(struct model *m);
 
 /* ---- notes and the archive ----
  *
- * Both hold JSON that is derived from the objects, under a key. The model of every node has the notes. The rows of the archive
- * exist only on disk. For the functions that record them, a `json` of NULL deletes the row, and a failed buffer fails the
- * transaction. */
+ * Both hold JSON that is derived from the objects, under a key. The model of every node has the
+ * notes. The rows of the archive exist only on disk. For the functions that record them, a `json`
+ * of NULL deletes the row, and a failed buffer fails the transaction. */
 struct json_t;
 void model_record_note(struct model *m, const char *key, const struct buffer *json);
 void model_record_json_note(struct model *m, const char *key, const struct json_t *value);
@@ -211,8 +221,8 @@ int64_t model_time(const struct model *m);      /* time of the last transaction 
 
 /* Appends an object as JSON. */
 int model_object_encode(const struct object *o, struct buffer *out);
-/* Loads a model: objects in any order, then model_load_done(), which connects them. The revision and time are
- * those of the last change. Returns 0, -EBADMSG or -ENOMEM. */
+/* Loads a model: objects in any order, then model_load_done(), which connects them. The revision
+ * and time are those of the last change. Returns 0, -EBADMSG or -ENOMEM. */
 int model_load_object(struct model *m, enum object_type type, const char *key, const char *json,
                       size_t size);
 int model_load_done(struct model *m, uint64_t revision, int64_t time_ns);
@@ -229,13 +239,14 @@ struct model_row {
 #define MODEL_ROW_NOTE ((enum object_type)101)
 #define MODEL_ROW_ARCHIVE ((enum object_type)102)
 #define MODEL_ROW_REGISTRY_PART ((enum object_type)10) /* further values of a key */
-/* Appends the current JSON text of a row, or nothing if its object was deleted. Returns 0 or -ENOMEM. */
+/* Appends the current JSON text of a row, or nothing if its object was deleted. Returns 0 or
+ * -ENOMEM. */
 int model_row_encode(const struct model *m, enum object_type type, const char *key,
                      struct buffer *out);
-/* Updates a model with the rows of one or several transactions, in the order in which they were stored. Then
- * the model is as if it had been loaded from all rows. Borrowed objects stay valid as after model_begin(). Must
- * not be called within a transaction. Returns 0, or -EBADMSG or -ENOMEM, and then the caller destroys the model
- * and loads it again. */
+/* Updates a model with the rows of one or several transactions, in the order in which they were
+ * stored. Then the model is as if it had been loaded from all rows. Borrowed objects stay valid as
+ * after model_begin(). Must not be called within a transaction. Returns 0, or -EBADMSG or -ENOMEM,
+ * and then the caller destroys the model and loads it again. */
 int model_follow(struct model *m, const struct model_row *rows, size_t count, uint64_t revision,
                  int64_t time_ns);
 struct model_damage {
@@ -243,13 +254,14 @@ struct model_damage {
     char *key;  /* key of its row */
     char *name; /* its type, name and key, for people */
 };
-/* Returns the object that caused -EBADMSG. Returns NULL if the cluster's own objects are missing. */
+/* Returns the object that caused -EBADMSG. Returns NULL if the cluster's own objects are
+ * missing. */
 const struct model_damage *model_damaged(const struct model *m);
 
 /* Appends all objects as encoded changes with `initial` set. They have the ADDED kind (the cluster:
- * CLUSTER_RENAME), the state as the new value, and the current revision. Their order is: cluster, nodes,
- * networks, interfaces, types, groups, resources, registry keys (REGISTRY_NAME) with their values
- * (REGISTRY_VALUE). So objects come before those that refer to them. */
+ * CLUSTER_RENAME), the state as the new value, and the current revision. Their order is: cluster,
+ * nodes, networks, interfaces, types, groups, resources, registry keys (REGISTRY_NAME) with their
+ * values (REGISTRY_VALUE). So objects come before those that refer to them. */
 int model_snapshot(const struct model *m, struct buffer *out, size_t *ret_count);
 
 /* ---- reading: these find an object by its id or name, ignoring case, or return NULL ---- */
@@ -262,8 +274,8 @@ const struct network *model_network(const struct model *m, const char *id_or_nam
 const struct netinterface *model_netinterface(const struct model *m, const char *id_or_name);
 const struct registry_key *model_key(const struct model *m, const char *path);
 const struct cluster_reader *model_reader(const struct model *m, const char *name);
-/* Returns the id after `id` in a list of ids, the first one for NULL, or NULL at the end. The list may be NULL.
- * Objects with these ids may have been deleted. */
+/* Returns the id after `id` in a list of ids, the first one for NULL, or NULL at the end. The list
+ * may be NULL. Objects with these ids may have been deleted. */
 const char *id_list_next(const struct property *list, const char *id);
 bool id_list_has(const struct property *list, const char *id);
 /* Appends a copy of the list, with that id at its end or without it. */
@@ -278,8 +290,9 @@ uint32_t group_set_number(const struct group_set *s, const char *name);
 int group_set_properties(const struct group_set *s, struct property_table *ret); /* 0, -ENOMEM */
 /* Finds the set of a group, or NULL. Returns 0 or -ENOMEM. */
 int group_set_of(const struct model *m, const struct group *g, const struct group_set **ret);
-/* The groups and sets that start before a group. start_order_of() finds those of the group and its set.
- * start_order_closure() also finds those before them, and the groups of all sets. Both return 0 or -ENOMEM. */
+/* The groups and sets that start before a group. start_order_of() finds those of the group and its
+ * set. start_order_closure() also finds those before them, and the groups of all sets. Both return
+ * 0 or -ENOMEM. */
 struct start_order {
     struct pointer_list groups, sets;
 };
@@ -290,7 +303,8 @@ int start_order_closure(const struct model *m, const struct group *g, struct sta
 void start_order_fini(struct start_order *o);
 /* Returns the object of any type that has exactly this id, or NULL. */
 const struct object *model_object(const struct model *m, enum object_type type, const char *id);
-/* Returns the objects of one type by their ids, in order of creation. The type is not REGISTRY or CLUSTER. */
+/* Returns the objects of one type by their ids, in order of creation. The type is not REGISTRY or
+ * CLUSTER. */
 const struct map *model_objects(const struct model *m, enum object_type type);
 
 /* The place of a path in the registry, where objects have keys named FOLDER\ID. */
@@ -303,8 +317,8 @@ struct key_place {
 };
 struct key_place model_key_place(const struct model *m, const char *path);
 bool model_key_exists(const struct model *m, const char *path); /* includes the keys of objects */
-/* Returns the values that an object's key shows, including a group's "Contains", or those of the root for the
- * cluster. Returns 0 or -ENOMEM. */
+/* Returns the values that an object's key shows, including a group's "Contains", or those of the
+ * root for the cluster. Returns 0 or -ENOMEM. */
 int model_key_properties(const struct model *m, const struct object *o, struct property_table *ret);
 
 /* Returns the node that runs the resource or will run it, or NULL if it is unknown. */
@@ -315,11 +329,11 @@ enum dependency_direction { PROVIDERS = 1, DEPENDENTS = 2, BOTH = 3 };
 int dependency_closure(const struct resource *r, enum dependency_direction direction,
                        struct pointer_list *ret);
 
-/* Returns the index after the last alternative to r's provider at index `first`. That provider is no alternative
- * itself. */
+/* Returns the index after the last alternative to r's provider at index `first`. That provider is
+ * no alternative itself. */
 size_t dependency_alternatives(const struct resource *r, size_t first);
-/* Returns the dependencies of a resource as the API writes them: "([A] and [B])", "([A] or [B])", "([A]) and
- * ([B] or [C])". The text is malloc'ed, or NULL if out of memory. */
+/* Returns the dependencies of a resource as the API writes them: "([A] and [B])", "([A] or [B])",
+ * "([A]) and ([B] or [C])". The text is malloc'ed, or NULL if out of memory. */
 char *dependency_expression(const struct resource *r);
 /* Parses such an expression. Appends to *ret, also before an error. Returns a Win32 code. */
 uint32_t expression_parse(const struct model *m, const char *text, size_t size,
@@ -333,8 +347,8 @@ bool resource_may_run_on(const struct resource *r, const struct node *n);
 
 /* Returns the effective value of a common property. The schema must have it as a number. */
 uint32_t object_dword(const struct object *o, const char *name);
-/* Returns the properties of an object as the control codes do, with defaults and read-only ones. The caller
- * calls property_table_fini(). Returns 0 or -ENOMEM. */
+/* Returns the properties of an object as the control codes do, with defaults and read-only ones.
+ * The caller calls property_table_fini(). Returns 0 or -ENOMEM. */
 enum property_scope {
     PROPERTIES_COMMON,
     PROPERTIES_COMMON_READ_ONLY,
@@ -345,16 +359,16 @@ int model_properties(const struct model *m, const struct object *o, enum propert
                      struct property_table *ret);
 /* ---- secrets ----
  *
- * A secret is a private property that its type marks, or a value with a name like a password's, in the registry
- * too. No change record contains it, because every reader sees all of them. */
+ * A secret is a private property that its type marks, or a value with a name like a password's, in
+ * the registry too. No change record contains it, because every reader sees all of them. */
 bool model_is_secret(const struct object *o, const char *property);
 /* Empties the values of secrets, and masks the passwords inside other values. */
 void model_blank_secrets(const struct object *o, struct property_table *t);
-/* Empties values in stored changes that have become secret since. `records` has whole records. Returns 0 or
- * -ENOMEM. */
+/* Empties values in stored changes that have become secret since. `records` has whole records.
+ * Returns 0 or -ENOMEM. */
 int model_hide_in_changes(const struct model *m, struct buffer *records);
-/* Returns whether a type has marked more secrets since the model was loaded. Then the feed may have values that
- * readers must no longer see. */
+/* Returns whether a type has marked more secrets since the model was loaded. Then the feed may have
+ * values that readers must no longer see. */
 bool model_has_new_secrets(const struct model *m);
 /* Hides the secrets of o in a message about it. Accepts a text of NULL. */
 void hide_secrets(const struct object *o, char *text);
@@ -379,9 +393,9 @@ uint32_t model_validate_properties(const struct model *m, const struct object *o
  * properties, or its dependency expression. They return false on failure. */
 bool model_has_properties(const struct model *m, const struct model_command *in);
 bool model_has_dependencies(const struct model *m, const struct model_command *in);
-/* Returns ERROR_INVALID_PARAMETER if the list changes a private property to a text that is not the address or netmask
- * that its type demands. A common property outside Microsoft's range is accepted. In both cases *ret_reason has a text
- * for people, which the caller frees, or NULL. */
+/* Returns ERROR_INVALID_PARAMETER if the list changes a private property to a text that is not the
+ * address or netmask that its type demands. A common property outside Microsoft's range is
+ * accepted. In both cases *ret_reason has a text for people, which the caller frees, or NULL. */
 uint32_t model_check_documented(const struct model *m, const struct object *o,
                                 enum property_scope scope, const void *list, size_t size,
                                 char **ret_reason);

@@ -4,7 +4,8 @@
 #include "model/internal.h"
 #include "model/json_text.h"
 
-/* Keeps what the layers above derive from the objects. The model stores and replicates it, and does not read it. */
+/* Keeps what the layers above derive from the objects. The model stores and replicates it, and does
+ * not read it. */
 
 const struct map *model_notes(const struct model *m)
 {

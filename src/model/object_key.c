@@ -6,12 +6,12 @@
 
 #include "change/parameters.h"
 
-/* Objects have keys in the registry, FOLDER\ID, as on Windows. The service shows their properties there
- * (src/service/ops/key_view.c), and sets the properties when programs write these values. Other values and subkeys
- * of programs are stored as in any key, and are deleted with the object.
+/* Objects have keys in the registry, FOLDER\ID, as on Windows. The service shows their properties
+ * there (src/service/ops/key_view.c), and sets the properties when programs write these values.
+ * Other values and subkeys of programs are stored as in any key, and are deleted with the object.
  *
- * In version 0.2.0 only Groups and Resources were such folders. Programs made keys of their own in the others,
- * also at paths where an object's key is now, and keep these keys. */
+ * In version 0.2.0 only Groups and Resources were such folders. Programs made keys of their own in
+ * the others, also at paths where an object's key is now, and keep these keys. */
 
 #define CLUSTER_NAME "ClusterName"
 
@@ -89,9 +89,9 @@ static bool may_have_own_keys(enum object_type folder)
     return folder != OBJECT_GROUP && folder != OBJECT_RESOURCE;
 }
 
-/* Returns whether programs may write a value at or below "Parameters", or the key if `value` is NULL. The key
- * shows private properties, so programs own only the values and subkeys that they have had there since version
- * 0.2.0. */
+/* Returns whether programs may write a value at or below "Parameters", or the key if `value` is
+ * NULL. The key shows private properties, so programs own only the values and subkeys that they
+ * have had there since version 0.2.0. */
 static bool is_in_own_parameters(const struct model *m, const char *path, bool is_parameters,
                                  const char *value)
 {

@@ -22,7 +22,8 @@ static bool persistent_state(const struct object *o)
                                       : ((const struct group *)o)->want_online;
 }
 
-/* Returns the default of a property. A resource takes it from its type, and a type from its definition. */
+/* Returns the default of a property. A resource takes it from its type, and a type from its
+ * definition. */
 static uint64_t default_number(const struct object *o, const struct property_schema *s)
 {
     if (o->type == OBJECT_GROUP && text_equal(s->name, "DefaultOwner")) {
@@ -143,8 +144,8 @@ static int set_status_information(uint64_t bits, struct property_table *ret)
                                                 .number = bits});
 }
 
-/* Returns whether the running resource has another value of this private property. A property that its type has gained
- * since the start had its default then. */
+/* Returns whether the running resource has another value of this private property. A property that
+ * its type has gained since the start had its default then. */
 static bool differs_from_start(const struct resource *r, const char *name)
 {
     const struct property *now = property_effective_private(&r->o, name);
@@ -155,7 +156,8 @@ static bool differs_from_start(const struct resource *r, const char *name)
            !(now && then && property_equal(now, then));
 }
 
-/* Counts the private properties whose values wait for a restart. *ret_first is the name of one of them, if there is any. */
+/* Counts the private properties whose values wait for a restart. *ret_first is the name of one of
+ * them, if there is any. */
 static size_t count_unapplied(const struct resource *r, const char **ret_first)
 {
     size_t count = 0;

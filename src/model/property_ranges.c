@@ -8,7 +8,8 @@
 
 #include "model/schema.h"
 
-/* Microsoft's pages allow less than the model does. Other values have an effect too, so they only cause a warning. */
+/* Microsoft's pages allow less than the model does. Other values have an effect too, so they only
+ * cause a warning. */
 static const struct {
     enum object_type type;
     const char *name;
@@ -38,7 +39,8 @@ static int find_range(const struct object *o, const char *name)
     return -ENOENT;
 }
 
-/* Returns whether a common property is outside its range. Then *ret has a text for people, or NULL if out of memory. */
+/* Returns whether a common property is outside its range. Then *ret has a text for people, or NULL
+ * if out of memory. */
 static bool complain_of_range(const struct object *o, const struct property *p, char **ret)
 {
     int r = find_range(o, p->name);
@@ -54,7 +56,8 @@ static bool complain_of_range(const struct object *o, const struct property *p, 
 
 /* ---- addresses ---- */
 
-/* Reads four decimal numbers with dots between them. Unlike inet_pton() it accepts leading zeros, as agents do in masks. */
+/* Reads four decimal numbers with dots between them. Unlike inet_pton() it accepts leading zeros,
+ * as agents do in masks. */
 static bool parse_dotted_mask(const char *text, uint32_t *ret)
 {
     uint32_t mask = 0;
@@ -71,7 +74,8 @@ static bool parse_dotted_mask(const char *text, uint32_t *ret)
     return true;
 }
 
-/* Returns whether the text is an IPv4 mask, or a number of bits. Agents ignore spaces after the number. */
+/* Returns whether the text is an IPv4 mask, or a number of bits. Agents ignore spaces after the
+ * number. */
 static bool is_netmask(const char *text)
 {
     uint32_t mask;
@@ -84,8 +88,8 @@ static bool is_netmask(const char *text)
            strtoul(text, NULL, 10) <= 128;
 }
 
-/* Returns whether the text is an address. A mask may follow it, as in the output of `ip`. That is not checked, because the
- * agent ignores it if the resource has a mask of its own. */
+/* Returns whether the text is an address. A mask may follow it, as in the output of `ip`. That is
+ * not checked, because the agent ignores it if the resource has a mask of its own. */
 static bool is_address(const char *text)
 {
     char address[INET6_ADDRSTRLEN] = "";
@@ -121,7 +125,8 @@ static bool complain_of_choice(const struct property *p, const char *choices, ch
     return true;
 }
 
-/* Returns whether a private property lacks the content that its type demands. Sets *ret as complain_of_range() does. */
+/* Returns whether a private property lacks the content that its type demands. Sets *ret as
+ * complain_of_range() does. */
 static bool complain_of_content(const struct object *o, const struct property *p, char **ret)
 {
     const struct property *content =

@@ -2,9 +2,9 @@
 #include "model/internal.h"
 #include "model/size_limits.h"
 
-/* Named readers of the history, each held by one program of the cluster. A reader has a name, a holder and a
- * position. Readers are no objects, and make no changes: saving a position would be a change after that
- * position. */
+/* Named readers of the history, each held by one program of the cluster. A reader has a name, a
+ * holder and a position. Readers are no objects, and make no changes: saving a position would be a
+ * change after that position. */
 
 #define MAX_HOLDER 1024
 
@@ -41,7 +41,8 @@ static struct cluster_reader *reader_add(struct model *m, const char *name, uint
     return &readers[c->reader_count++];
 }
 
-/* Gives a reader to a program. The holder may claim it again, because the first answer may have been lost. */
+/* Gives a reader to a program. The holder may claim it again, because the first answer may have
+ * been lost. */
 uint32_t handle_claim_reader(struct model *m, const struct model_command *in)
 {
     struct cluster_reader *r = (struct cluster_reader *)model_reader(m, in->name);
@@ -67,8 +68,8 @@ uint32_t handle_claim_reader(struct model *m, const struct model_command *in)
     return ERR_SUCCESS;
 }
 
-/* Saves the position of a reader. A program that has lost the reader, because its node seemed to have stopped,
- * must not move it. */
+/* Saves the position of a reader. A program that has lost the reader, because its node seemed to
+ * have stopped, must not move it. */
 uint32_t handle_save_reader(struct model *m, const struct model_command *in)
 {
     struct cluster_reader *r = (struct cluster_reader *)model_reader(m, in->name);
@@ -84,8 +85,8 @@ uint32_t handle_save_reader(struct model *m, const struct model_command *in)
     return ERR_SUCCESS;
 }
 
-/* Returns whether a holder begins with whole parts of a name: "node/run" begins with "node", but "node2/run"
- * does not. */
+/* Returns whether a holder begins with whole parts of a name: "node/run" begins with "node", but
+ * "node2/run" does not. */
 static bool holder_begins_with(const char *holder, const char *beginning)
 {
     size_t size = strlen(beginning);

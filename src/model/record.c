@@ -18,8 +18,8 @@ static struct change_actor *model_copy_actor(const struct change_actor *actor)
     return copy;
 }
 
-/* Returns the actor of a resource's new state. A start or stop ends in a later transaction than the request, so the resource
- * remembers the client until its state changes for another reason. */
+/* Returns the actor of a resource's new state. A start or stop ends in a later transaction than the
+ * request, so the resource remembers the client until its state changes for another reason. */
 static const struct change_actor *choose_state_actor(struct model *m, struct resource *r,
                                                      enum resource_state state,
                                                      enum change_reason reason)

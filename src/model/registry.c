@@ -4,10 +4,11 @@
 
 #include <errno.h>
 
-#define RECORD_COST                                                                                \
-    256 /* size of the record of a key or value in a snapshot, without its texts and data */
+/* size of the record of a key or value in a snapshot, without its texts and data */
+#define RECORD_COST 256
 
-/* Copies the first part of a path and returns the rest, or NULL if the part is empty or too long. */
+/* Copies the first part of a path and returns the rest, or NULL if the part is empty or too
+ * long. */
 static const char *next_path_part(const char *path, char part[MAX_KEY_NAME * 4 + 1])
 {
     size_t length = strcspn(path, "\\");
@@ -206,8 +207,8 @@ static size_t creation_cost(const struct model *m, const char *path)
     return cost;
 }
 
-/* Returns a key. Creates it and its missing parents, each with its own change. Returns NULL if out of memory.
- * The path must be valid. */
+/* Returns a key. Creates it and its missing parents, each with its own change. Returns NULL if out
+ * of memory. The path must be valid. */
 static struct registry_key *registry_find_or_create(struct model *m, const char *path)
 {
     char part[MAX_KEY_NAME * 4 + 1];

@@ -4,8 +4,8 @@
 
 #include <errno.h>
 
-/* Carries out many changes of the registry as one transaction. All commands are checked before the first one is
- * carried out, so that nothing has to be undone. */
+/* Carries out many changes of the registry as one transaction. All commands are checked before the
+ * first one is carried out, so that nothing has to be undone. */
 
 #define REG_DWORD 4
 #define REG_QWORD 11
@@ -22,7 +22,8 @@ static bool names_key(uint32_t kind)
            kind == REGISTRY_IF_KEY_EXISTS || kind == REGISTRY_IF_KEY_NOT_EXISTS;
 }
 
-/* Returns the path of a command's key, malloc'ed. Returns NULL if there is none, or if out of memory. */
+/* Returns the path of a command's key, malloc'ed. Returns NULL if there is none, or if out of
+ * memory. */
 static char *path_of_command(const struct batch_cursor *at, const struct registry_command *c)
 {
     if (!names_key(c->kind))

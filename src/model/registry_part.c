@@ -4,12 +4,14 @@
 
 #include "model/internal.h"
 
-/* Distributes the values of a key among rows of the journal. Each change of a value writes a whole row, so a
- * row has a limited number of values and bytes, or one large value. The first values are in the key's own row,
- * part 0, and the others in rows of parts. Each change writes part 0 too, so it has no large value. Values keep the order in which they were set, so those of a part are neighbours.
+/* Distributes the values of a key among rows of the journal. Each change of a value writes a whole
+ * row, so a row has a limited number of values and bytes, or one large value. The first values are
+ * in the key's own row, part 0, and the others in rows of parts. Each change writes part 0 too, so
+ * it has no large value. Values keep the order in which they were set, so those of a part are
+ * neighbours.
  *
- * In a cluster all values are in the key's own row, because nodes with an older release do not know the rows of
- * parts. */
+ * In a cluster all values are in the key's own row, because nodes with an older release do not know
+ * the rows of parts. */
 
 #define PART_VALUES 128
 #define PART_BYTES (32u << 10)
@@ -128,8 +130,9 @@ static bool is_part_overfull(const struct registry_key *k, size_t part)
            (fill.bytes > MAX_PART_BYTES && (fill.values > 1 || part == 0));
 }
 
-/* Returns whether there are too many parts with few values, which is so after many deletions. Two neighbours of a new
- * distribution have more than PART_BYTES, unless the first one is full of values. */
+/* Returns whether there are too many parts with few values, which is so after many deletions. Two
+ * neighbours of a new distribution have more than PART_BYTES, unless the first one is full of
+ * values. */
 static bool has_sparse_parts(const struct registry_key *k)
 {
     return k->part_count > 16 + 2 * (map_count(k->values) / PART_VALUES + 2 * k->size / PART_BYTES);
@@ -155,8 +158,8 @@ static struct part_fill number_parts(struct registry_key *k, bool is_whole, size
     return fill;
 }
 
-/* Redistributes the values if an older release has stored them, if the cluster was a single machine, if values have grown,
- * or after many deletions. */
+/* Redistributes the values if an older release has stored them, if the cluster was a single
+ * machine, if values have grown, or after many deletions. */
 void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed)
 {
     const bool is_whole = is_in_cluster(m);

@@ -6,7 +6,8 @@
 #include "model/creation.h"
 #include "model/disk.h"
 
-/* CLUSTER_RESOURCE_SEPARATE_MONITOR, which has no effect, because agents are separate processes anyway */
+/* CLUSTER_RESOURCE_SEPARATE_MONITOR, which has no effect, because agents are separate processes
+ * anyway */
 #define FLAG_SEPARATE_MONITOR 1u
 
 uint32_t creation_read(const struct model *m, const struct model_command *in, struct creation *ret)
@@ -72,7 +73,8 @@ static uint32_t check_create_resource(struct model *m, const struct model_comman
     return code ? code : creation_check_list(m, c, &c->common);
 }
 
-/* The event of a new resource names its type, which for a disk depends on the properties that follow. */
+/* The event of a new resource names its type, which for a disk depends on the properties that
+ * follow. */
 static bool is_created_on_block_device(struct model *m, const struct model_command *in,
                                        const struct creation *c)
 {

@@ -48,7 +48,8 @@ static int type_read_characteristics(struct resource_type *t, const json_t *j)
     return 0;
 }
 
-/* Reads the default value, which must have the property's format. Without one it is 0, "" or empty. */
+/* Reads the default value, which must have the property's format. Without one it is 0, "" or
+ * empty. */
 static int type_read_default(const json_t *v, struct property *p, struct buffer *bytes)
 {
     switch (p->format) {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/schema.h"
 
-/* The common properties, by the pages "<object> Common Properties" and the CLUSREG_NAME constants of the SDK,
- * with the defaults of Windows Server 2022. Properties without a meaning here keep the value that was set, so
- * that a list that was read from a Windows cluster can be set. properties.c makes the read-only ones that
- * differ from object to object. */
+/* The common properties, by the pages "<object> Common Properties" and the CLUSREG_NAME constants
+ * of the SDK, with the defaults of Windows Server 2022. Properties without a meaning here keep the
+ * value that was set, so that a list that was read from a Windows cluster can be set. properties.c
+ * makes the read-only ones that differ from object to object. */
 
 #define TEXT(name)                                                                                 \
     {                                                                                              \
@@ -72,8 +72,8 @@ static const struct property_schema cluster_schema[] = {
     NUMBER("SameSubnetDelay", 1000, 250, 2000),
     NUMBER("SameSubnetThreshold", 20, 1, 120),
     {"Security Descriptor", PROPERTY_BINARY},
-    /* The next properties belong to shared volumes, Storage Spaces, cloud machines and witnesses, which do not
-     * exist here. */
+    /* The next properties belong to shared volumes, Storage Spaces, cloud machines and witnesses,
+     * which do not exist here. */
     NUMBER("AutoAssignNodeSite", 0, 0, 1),
     NUMBER("BackupInProgress", 0, 0, 1),
     NUMBER("CsvBalancer", 0, 0, 1),

@@ -4,8 +4,8 @@
 
 #include "model/internal.h"
 
-#define PERSISTENT_STATE                                                                           \
-    "PersistentState" /* has the value of want_online, and is not stored itself */
+/* has the value of want_online, and is not stored itself */
+#define PERSISTENT_STATE "PersistentState"
 
 #define RESOURCE_TYPE_NAME "Type" /* has the resource's type, and is not stored itself */
 
@@ -21,8 +21,8 @@ struct property_schema {
 
 #define ANY_FORMAT 0
 
-/* A list of texts with operations of its own, for example owners. COMMAND_SET_LIST sets it. Lists are stored in
- * `common`, but no control code shows or sets them. */
+/* A list of texts with operations of its own, for example owners. COMMAND_SET_LIST sets it. Lists
+ * are stored in `common`, but no control code shows or sets them. */
 struct list_schema {
     const char *name; /* NULL ends the table */
     enum object_type type;
@@ -35,7 +35,8 @@ extern const struct list_schema schema_lists[];
 const struct property_schema *schema_common(enum object_type type);
 const struct property_schema *schema_find(enum object_type type, const char *name);
 
-/* properties.c: the values that hold for an object, whether they are set or not. The properties borrow their data. */
+/* properties.c: the values that hold for an object, whether they are set or not. The properties
+ * borrow their data. */
 bool schema_is_number(const struct property_schema *s);
 struct property property_default_common(const struct object *o, const struct property_schema *s);
 struct property property_effective_common(const struct object *o, const struct property_schema *s);

@@ -125,8 +125,8 @@ static void hide_long_secret(char *text, const char *part, size_t size)
     }
 }
 
-/* Hides a short secret only where a text shows a value: NAME=x, 'x', "x". Anywhere else it occurs by chance,
- * and each mark would tell a reader which letters it has. */
+/* Hides a short secret only where a text shows a value: NAME=x, 'x', "x". Anywhere else it occurs
+ * by chance, and each mark would tell a reader which letters it has. */
 static void hide_short_secret(char *text, const char *secret, size_t size)
 {
     for (char *at = text; (at = memmem(at, strlen(at), secret, size)); at++) {
@@ -190,8 +190,8 @@ void hide_secrets(const struct object *o, char *text)
 
 /* ---- changes that were stored before their values were secret ---- */
 
-/* Replaces a value by one without secrets, whose data is in `list`. Returns 0, 1 if there were no secrets, or
- * -ENOMEM. `t` is the type of a resource, or NULL. */
+/* Replaces a value by one without secrets, whose data is in `list`. Returns 0, 1 if there were no
+ * secrets, or -ENOMEM. `t` is the type of a resource, or NULL. */
 static int blank_value(const struct change *c, const struct resource_type *t,
                        struct change_value *v, struct buffer *list)
 {
@@ -224,7 +224,8 @@ static bool may_have_secret(const struct change_value *v)
     return v->kind == VALUE_PROPERTIES || v->kind == VALUE_REGISTRY;
 }
 
-/* Most changes have neither properties nor a detail. Finding their resource costs more than reading them. */
+/* Most changes have neither properties nor a detail. Finding their resource costs more than reading
+ * them. */
 static bool may_need_hiding(const void *record, struct change *ret)
 {
     return change_peek_bytes(record) && change_decode(record, change_size(record), ret) == 0 &&

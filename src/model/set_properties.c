@@ -44,8 +44,8 @@ static uint32_t check_private(const struct object *o, const struct property *p)
     return both_text || p->format == known->format ? ERR_SUCCESS : ERR_INVALID_DATA;
 }
 
-#define SMALLEST_PROPERTY                                                                          \
-    24 /* bytes in a list: a name of one letter, an empty value and the end mark */
+/* bytes in a list: a name of one letter, an empty value and the end mark */
+#define SMALLEST_PROPERTY 24
 
 static uint32_t decode_property_list(const void *list, size_t size, struct property_table *ret)
 {

@@ -21,9 +21,9 @@ struct loading {
 /* Adds a row to m->loading. Returns 0, -EBADMSG or -ENOMEM. */
 int load_prepare(struct model *m, enum object_type type, const char *key, const char *json,
                  size_t size, struct loading **ret);
-/* Creates or updates the objects of all rows in m->loading, and frees the rows. The caller has removed the
- * names of present objects from the model's map. Returns 0, or -EBADMSG or -ENOMEM, and then the model can only
- * be destroyed. */
+/* Creates or updates the objects of all rows in m->loading, and frees the rows. The caller has
+ * removed the names of present objects from the model's map. Returns 0, or -EBADMSG or -ENOMEM, and
+ * then the model can only be destroyed. */
 int load_all(struct model *m);
 
 #endif

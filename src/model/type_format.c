@@ -75,8 +75,8 @@ static bool is_true_word(const json_t *value)
     return is_one_of_words(value, words);
 }
 
-/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of their own: comments such as
- * "_secret", and words with another meaning. */
+/* Returns whether a key is "secret" or "secrets", perhaps with a typo. Authors also have keys of
+ * their own: comments such as "_secret", and words with another meaning. */
 static bool is_secret_key(const char *key)
 {
     static const char *const others[] = {"secur", "socket", "street", "no", "x-"};
@@ -97,7 +97,8 @@ static int add_secret_names(const json_t *value, struct property_table *names)
     return r;
 }
 
-/* Adds the names of all secrets in a value. is_marked: an object around the value is marked as secret. */
+/* Adds the names of all secrets in a value. is_marked: an object around the value is marked as
+ * secret. */
 static int find_secrets(json_t *value, bool is_marked, struct property_table *names)
 {
     const char *key;
@@ -222,7 +223,8 @@ static void check_word(const struct type_check *c, unsigned line, const char *na
     report_mistake(c, line, text_format("\"%s\" must be one of %s", name, all));
 }
 
-/* Returns the known word that equals the written one, ignoring letter case and spaces around it, or NULL. */
+/* Returns the known word that equals the written one, ignoring letter case and spaces around it, or
+ * NULL. */
 static const struct type_word *known_word(const struct type_word *words, const json_t *value)
 {
     const char *written = text_or_empty(json_string_value(value));
@@ -392,7 +394,8 @@ static bool read_misspelt_number(const json_t *value, json_int_t *ret)
     return true;
 }
 
-/* Returns a new reference to the value that the author has meant, or to the written one. Returns NULL if out of memory. */
+/* Returns a new reference to the value that the author has meant, or to the written one. Returns
+ * NULL if out of memory. */
 static json_t *meant_default(uint32_t format, json_t *value)
 {
     json_int_t number;
@@ -438,8 +441,8 @@ static bool is_valid_value(const struct type_field *f, const json_t *object, con
     return !wrong_kind(f->kind, object, value);
 }
 
-/* Corrects one field. A key in another letter case counts only with a valid value: otherwise it may be the author's own, and
- * must not make the type unusable. */
+/* Corrects one field. A key in another letter case counts only with a valid value: otherwise it may
+ * be the author's own, and must not make the type unusable. */
 static int correct_field(json_t *object, const struct type_field *f)
 {
     const char *name;

@@ -11,7 +11,8 @@
 #include <glib.h>
 #include <jansson.h>
 
-/* All parts of the adapter share the libraries above, and the client name and the clocks below. README.md describes the layers. */
+/* All parts of the adapter share the libraries above, and the client name and the clocks below.
+ * README.md describes the layers. */
 
 /* Pacemaker writes this client name into the CIB with each change. */
 #define ADAPTER_NAME "clusport"

@@ -7,7 +7,8 @@
 
 #include "base/json_read.h"
 
-/* Builds and reads JSON objects. Running out of memory ends the program, as in Pacemaker's libraries. */
+/* Builds and reads JSON objects. Running out of memory ends the program, as in Pacemaker's
+ * libraries. */
 
 static inline json_t *json_must(json_t *o)
 {

@@ -25,8 +25,9 @@
 #include "pacemaker-adapter/watch/risk_watch.h"
 #include "pacemaker-adapter/watch/running.h"
 
-/* The adapter connects Pacemaker's libraries with the service. README.md describes its protocol and its layers. This file
- * creates the parts, and passes commands and events on to them. They run in one thread, in GLib's default main loop. */
+/* The adapter connects Pacemaker's libraries with the service. README.md describes its protocol and
+ * its layers. This file creates the parts, and passes commands and events on to them. They run in
+ * one thread, in GLib's default main loop. */
 
 struct adapter {
     struct cluster_snapshot snapshot;
@@ -55,7 +56,8 @@ static void handle_lead_command(struct adapter *a, const json_t *in)
     cause_watch_lead(a->causes, in);
 }
 
-/* Handles a command that does not change the cluster, and does not need Pacemaker. Returns whether `in` was one. */
+/* Handles a command that does not change the cluster, and does not need Pacemaker. Returns whether
+ * `in` was one. */
 static bool handle_plain_command(struct adapter *a, const json_t *in)
 {
     const char *command = json_string_value(json_object_get(in, "command"));
@@ -180,7 +182,8 @@ static void on_cause_reported(void *adapter, json_t *line)
     report_output_line(a->output, line);
 }
 
-/* knet notices a silence before Corosync gives the node up, so a node whose link still worked has announced its departure. */
+/* knet notices a silence before Corosync gives the node up, so a node whose link still worked has
+ * announced its departure. */
 static int64_t on_silence_asked(void *adapter, bool had_link)
 {
     const struct external_state *external = &((const struct adapter *)adapter)->snapshot.external;
@@ -249,7 +252,8 @@ int main(int argc, char *argv[])
              "prints what it sees: clusport-pacemaker | jq .");
         return strcmp(argv[1], "--help") == 0 ? 0 : 2;
     }
-    /* Each change needs some megabytes for a moment. Getting them from the kernel again would take half of its time. */
+    /* Each change needs some megabytes for a moment. Getting them from the kernel again would take
+     * half of its time. */
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
     mallopt(M_MXFAST, 0); /* these bins only put off the work for a freed XML tree, and add to it */
     crm_log_init("clusport-pacemaker", 3, FALSE, FALSE, 0, NULL, TRUE); /* errors go to syslog */

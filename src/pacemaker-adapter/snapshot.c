@@ -53,7 +53,8 @@ static bool erases_history_below(const xmlNode *change, const char *prefix)
            strstr(path, "/lrm_resource[") && !strstr(path, "/lrm_rsc_op[");
 }
 
-/* Returns whether the change erases the history of a resource, while its patch leaves others on that node. */
+/* Returns whether the change erases the history of a resource, while its patch leaves others on
+ * that node. */
 static bool is_partial_erasure(const xmlNode *cib, const xmlNode *change, const char *node_id)
 {
     g_autofree char *prefix = g_strdup_printf("/cib/status/node_state[@id='%s']", node_id);
@@ -72,8 +73,8 @@ static bool is_partial_erasure(const xmlNode *cib, const xmlNode *change, const 
     return left > 0;
 }
 
-/* A node that has come back has its old history until Pacemaker has probed it. The first change ends the holds of all its
- * resources, but the cleanup of one says nothing about the others. */
+/* A node that has come back has its old history until Pacemaker has probed it. The first change
+ * ends the holds of all its resources, but the cleanup of one says nothing about the others. */
 bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNode *patch)
 {
     json_t *heard = snapshot->external.heard;
@@ -112,7 +113,8 @@ static bool has_completed_promotion(const struct cib_resource *r)
            (r->condition == CIB_ONLINE || g_strcmp0(r->failed_operation, "promote") != 0);
 }
 
-/* Only an unbroken watch proves anything. Without quorum, other nodes may promote an instance unseen. */
+/* Only an unbroken watch proves anything. Without quorum, other nodes may promote an instance
+ * unseen. */
 static void note_last_primaries(struct cluster_snapshot *snapshot)
 {
     const struct cluster_state *s = snapshot->state;

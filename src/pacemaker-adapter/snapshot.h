@@ -4,17 +4,22 @@
 
 #include "pacemaker-adapter/report/report.h"
 
-/* The snapshot is what the adapter knows about the cluster now. It is only data, and leads to no other part.
+/* The snapshot is what the adapter knows about the cluster now. It is only data, and leads to no
+ * other part.
  *
- * The tree, the state and the objects belong together. They change only between two callbacks of the main loop: a function may
- * use any of them during one callback, but keeps only copies of ids until the next. Only cib_connection.c changes them, or a replay
- * of files; a write goes through cib_connection_write(). */
+ * The tree, the state and the objects belong together. They change only between two callbacks of
+ * the main loop: a function may use any of them during one callback, but keeps only copies of ids
+ * until the next. Only cib_connection.c changes them, or a replay of files; a write goes through
+ * cib_connection_write(). */
 struct cluster_snapshot {
     xmlNode *tree;                    /* <cib>; NULL while not connected to Pacemaker */
     struct cluster_state *state;      /* derived from `tree`; NULL if `tree` is NULL */
     struct reported_objects *objects; /* objects as they were last reported */
     struct external_state external;
-    /* This object maps the id of a clone to an object whose keys are the names of the nodes where the clone was last promoted. The value is empty if the clone was never promoted, and JSON null if the nodes are unknown. The CIB cannot tell: a stop replaces the record of a promotion, and a fencing erases it. */
+    /* This object maps the id of a clone to an object whose keys are the names of the nodes where
+     * the clone was last promoted. The value is empty if the clone was never promoted, and JSON
+     * null if the nodes are unknown. The CIB cannot tell: a stop replaces the record of a
+     * promotion, and a fencing erases it. */
     json_t *last_primaries;
 };
 
@@ -34,9 +39,11 @@ bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
 
 /* The following functions are for the owner of the snapshot. */
 
-/* Frees the tree, the state derived from it, `last_primaries`, and the author of the last change. */
+/* Frees the tree, the state derived from it, `last_primaries`, and the author of the last
+ * change. */
 void cluster_snapshot_forget(struct cluster_snapshot *snapshot);
-/* Notes the nodes whose history a patch is about to change. Returns whether all objects must then be compared. */
+/* Notes the nodes whose history a patch is about to change. Returns whether all objects must then
+ * be compared. */
 bool cluster_snapshot_note_heard(struct cluster_snapshot *snapshot, const xmlNode *patch);
 /* Applies a patch for the tree's version. Returns 0 or Pacemaker's code. */
 int cluster_snapshot_patch(struct cluster_snapshot *snapshot, xmlNode *patch);

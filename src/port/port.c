@@ -12,37 +12,41 @@
 
 /* How a port delivers.
  *
- * `revision` is the port's position in the history. The change there is delivered to one registration after the
- * other; `next_registration` is the next one to try. All other notifications come before the change, in this
- * order:
+ * `revision` is the port's position in the history. The change there is delivered to one
+ * registration after the other; `next_registration` is the next one to try. All other notifications
+ * come before the change, in this order:
  *
  *   1. the snapshot's records
  *   2. a lost range        to each registration that asks for losses
- *   3. synthetic events    of this revision or earlier ones: HANDLE_CLOSE, RECONNECT, CLUSTER_STATE,
- *                          QUORUM_STATE
+ *   3. synthetic events    of this revision or earlier ones: HANDLE_CLOSE, RECONNECT,
+ *                          CLUSTER_STATE, QUORUM_STATE
  *   4. the change itself   to each registration that matches
  *
- * A registration on the key that shows an object's private properties gets their change as one notification for
- * each value. `next_registration` moves on with the first of them, and `values_left` counts the rest.
+ * A registration on the key that shows an object's private properties gets their change as one
+ * notification for each value. `next_registration` moves on with the first of them, and
+ * `values_left` counts the rest.
  *
- * port_peek() finds the next notification and remembers in `peeked` which of the four it is. port_consume()
- * moves past it. A reader whose buffer was too small peeks again, and must get the same notification although a
- * handle was closed or the connection came back in between. So a new synthetic event is placed after what was
- * peeked (next_moment()), and one that was peeked goes before all others (peeked_registration, peeked_event).
+ * port_peek() finds the next notification and remembers in `peeked` which of the four it is.
+ * port_consume() moves past it. A reader whose buffer was too small peeks again, and must get the
+ * same notification although a handle was closed or the connection came back in between. So a new
+ * synthetic event is placed after what was peeked (next_moment()), and one that was peeked goes
+ * before all others (peeked_registration, peeked_event).
  *
- * A registration ends in two steps. When its handle is closed, `until` is set to the current end of the
- * history. It is removed when the port has passed that revision and HANDLE_CLOSE is delivered. While
- * disconnected the end of the history is unknown, and `until` is PORT_UNRESOLVED.
+ * A registration ends in two steps. When its handle is closed, `until` is set to the current end of
+ * the history. It is removed when the port has passed that revision and HANDLE_CLOSE is delivered.
+ * While disconnected the end of the history is unknown, and `until` is PORT_UNRESOLVED.
  *
- * A pending QUORUM_STATE means that the last state that the registration got is outdated. So when quorum
- * changes back, the event is cancelled. If the program has peeked at it, it stays, and says the current state.
+ * A pending QUORUM_STATE means that the last state that the registration got is outdated. So when
+ * quorum changes back, the event is cancelled. If the program has peeked at it, it stays, and says
+ * the current state.
  *
  * RECONNECT and CLUSTER_STATE each have one place, so the order of the two may be outdated when the
  * program reads them. After an outdated one the port repeats the other (repeat_true_event()).
  *
- * (1) Every change before `revision` was delivered to all matching registrations, or reported as lost.
- * (2) The registrations before `next_registration` have got the change at `revision`, except for `values_left`,
- *     or do not match it.
+ * (1) Every change before `revision` was delivered to all matching registrations, or reported as
+ *     lost.
+ * (2) The registrations before `next_registration` have got the change at `revision`, except for
+ *     `values_left`, or do not match it.
  * (3) Registrations leave the list only when `next_registration` is 0, so (2) keeps its meaning.
  * (4) pending_count, closed_count and unresolved_count are sums over `registrations`. */
 
@@ -190,8 +194,8 @@ void port_set_snapshot(struct port *p, struct buffer *records)
 
 /* ---- events outside the history ---- */
 
-/* Removes ended registrations without pending events, as (3) allows. A registration that must still get a
- * report of a loss stays. */
+/* Removes ended registrations without pending events, as (3) allows. A registration that must still
+ * get a report of a loss stays. */
 static void remove_ended(struct port *p)
 {
     size_t kept = 0;
@@ -216,8 +220,9 @@ static void remove_ended(struct port *p)
     port_add_kinds(p, 0);
 }
 
-/* Returns the revision for a synthetic event that happens before next_revision. It must come after a
- * notification that the program has peeked at, and after a change that some registrations have already got. */
+/* Returns the revision for a synthetic event that happens before next_revision. It must come after
+ * a notification that the program has peeked at, and after a change that some registrations have
+ * already got. */
 static uint64_t next_moment(const struct port *p, uint64_t next_revision)
 {
     bool half_delivered = p->next_registration > 0 && p->lost_first == 0 && p->snapshot.size == 0;
@@ -283,8 +288,9 @@ void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_
     remove_ended(p);
 }
 
-/* Adds an event of the whole port for each registration that asks for it. While one is still pending, the event stays
- * where it is: later it would come after the HANDLE_CLOSE of a registration that ended since. */
+/* Adds an event of the whole port for each registration that asks for it. While one is still
+ * pending, the event stays where it is: later it would come after the HANDLE_CLOSE of a
+ * registration that ended since. */
 static void add_synthetic(struct port *p, uint8_t event, struct port_moment *at,
                           uint64_t next_revision)
 {
@@ -440,8 +446,8 @@ static void notification_of_event(const struct registration *r, uint32_t v1_flag
     };
 }
 
-/* Finds the next record of the snapshot for a registration. Skips unreadable records, because the model still
- * has their objects. */
+/* Finds the next record of the snapshot for a registration. Skips unreadable records, because the
+ * model still has their objects. */
 static bool peek_initial(struct port *p, struct port_notification *ret)
 {
     while (p->snapshot_at < p->snapshot.size) {
@@ -471,8 +477,8 @@ static bool peek_initial(struct port *p, struct port_notification *ret)
     return false;
 }
 
-/* Returns whether the loss still has to be reported. *ret_registration is the next registration that asks for
- * it, or the number of registrations if the report belongs to none. */
+/* Returns whether the loss still has to be reported. *ret_registration is the next registration
+ * that asks for it, or the number of registrations if the report belongs to none. */
 static bool must_report_loss(const struct port *p, size_t *ret_registration)
 {
     for (size_t i = p->next_registration; i < p->registration_count; i++) {
@@ -561,8 +567,8 @@ static void describe_synthetic_event(const struct port *p, const struct registra
     }
 }
 
-/* Finds the first pending event at or before revision `limit`. At the same moment the first registration comes
- * first. An event that the program has peeked at comes before all others. */
+/* Finds the first pending event at or before revision `limit`. At the same moment the first
+ * registration comes first. An event that the program has peeked at comes before all others. */
 static bool peek_synthetic(struct port *p, uint64_t limit, unsigned events,
                            struct port_notification *ret)
 {
@@ -595,8 +601,9 @@ static bool peek_synthetic(struct port *p, uint64_t limit, unsigned events,
     return true;
 }
 
-/* Derives the records of values from a change, if a registration needs them. That happens before any registration
- * gets the change, because only then can a failure be reported as a loss. Returns 0 or -errno. */
+/* Derives the records of values from a change, if a registration needs them. That happens before
+ * any registration gets the change, because only then can a failure be reported as a loss. Returns
+ * 0 or -errno. */
 static int port_derive_values(struct port *p, const struct change *c, const char *path)
 {
     if (p->next_registration > 0 || p->values.size > 0)
@@ -607,8 +614,8 @@ static int port_derive_values(struct port *p, const struct change *c, const char
     return 0;
 }
 
-/* Peeks at the change in *ret for a registration. If `left` is not 0, the derived record that begins so many bytes
- * before the end of `values` takes its place. */
+/* Peeks at the change in *ret for a registration. If `left` is not 0, the derived record that
+ * begins so many bytes before the end of `values` takes its place. */
 static void peek_for_registration(struct port *p, size_t registration, size_t left,
                                   struct port_notification *ret)
 {
@@ -625,8 +632,8 @@ static void peek_for_registration(struct port *p, size_t registration, size_t le
     notification_of_change(p, p->registrations[registration], ret);
 }
 
-/* Finds the next registration for a change. Returns false if there is none, or if the record is unreadable and
- * so lost. */
+/* Finds the next registration for a change. Returns false if there is none, or if the record is
+ * unreadable and so lost. */
 static bool peek_change(struct port *p, const void *record, size_t size,
                         struct port_notification *ret)
 {
@@ -700,8 +707,8 @@ enum port_result port_peek(struct port *p, struct port_source *s, struct port_no
         case SOURCE_BEHIND:
             if (next > p->revision)
                 port_advance(p, next);
-            /* Events of the connection do not wait for the missing changes. A close does, because it comes
-             * after them. */
+            /* Events of the connection do not wait for the missing changes. A close does, because
+             * it comes after them. */
             return peek_synthetic(p, UINT64_MAX, SYNTHETIC_CLUSTER_STATE | SYNTHETIC_RECONNECT, ret)
                        ? PORT_NOTIFICATION
                        : PORT_EMPTY;

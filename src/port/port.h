@@ -8,17 +8,17 @@
 #include "base/buffer.h"
 #include "change/change.h"
 
-/* A notification port has registrations and a position, but no queue. It turns changes into notifications. The
- * library uses it, and the service for clients that cannot map the feed. Its changes come from a source
- * (port/reader.h). It is not thread-safe: its owner locks.
+/* A notification port has registrations and a position, but no queue. It turns changes into
+ * notifications. The library uses it, and the service for clients that cannot map the feed. Its
+ * changes come from a source (port/reader.h). It is not thread-safe: its owner locks.
  *
- * A registration is valid for a range of revisions: from its creation until its handle is closed. So earlier
- * changes are not delivered, HANDLE_CLOSE comes after all changes before the close, and closing needs no
- * memory.
+ * A registration is valid for a range of revisions: from its creation until its handle is closed.
+ * So earlier changes are not delivered, HANDLE_CLOSE comes after all changes before the close, and
+ * closing needs no memory.
  *
- * Notifications come in the order of revisions, and those of one change in the order of the registrations.
- * Synthetic events belong to no change (a handle was closed, the connection was restored). They get a revision,
- * and come before the change with that revision. */
+ * Notifications come in the order of revisions, and those of one change in the order of the
+ * registrations. Synthetic events belong to no change (a handle was closed, the connection was
+ * restored). They get a revision, and come before the change with that revision. */
 
 /* The source of a port's changes. */
 struct port_source {
@@ -39,16 +39,17 @@ enum port_source_result {
 #define PORT_KIND_WORDS ((CHANGE_KIND_COUNT + 63) / 64)
 
 struct port_source_methods {
-    /* Finds the first change with a revision >= from and a kind in `kinds` (a bit array of CHANGE_KIND_COUNT
-     * bits). With SOURCE_RECORD *ret is valid until the next call on this source. The source returns the same
-     * record as long as its revision is requested, even if the feed and the journal no longer have it. So a
-     * record stays that a reader has peeked at, or that some registrations have got. */
+    /* Finds the first change with a revision >= from and a kind in `kinds` (a bit array of
+     * CHANGE_KIND_COUNT bits). With SOURCE_RECORD *ret is valid until the next call on this source.
+     * The source returns the same record as long as its revision is requested, even if the feed and
+     * the journal no longer have it. So a record stays that a reader has peeked at, or that some
+     * registrations have got. */
     enum port_source_result (*next)(struct port_source *s, uint64_t from, const uint64_t *kinds,
                                     const void **ret, size_t *ret_size, uint64_t *ret_next);
 };
 
-/* PORT_CLUSPORT is our addition (clusport.h): it registers by kinds, and its notifications have the whole
- * change. */
+/* PORT_CLUSPORT is our addition (clusport.h): it registers by kinds, and its notifications have the
+ * whole change. */
 enum port_version { PORT_V1 = 1, PORT_V2 = 2, PORT_CLUSPORT = 3 };
 
 struct port {
@@ -113,27 +114,29 @@ struct port_registration {
     uint32_t v2_type;
     int64_t v2_flags;
     uint64_t kinds[PORT_KIND_WORDS]; /* for PORT_CLUSPORT */
-    /* The objects. OBJECT_NONE is all objects. Otherwise the flags must be valid for handles of that type, and
-     * object_id is an id, the path of a registry key, the name of a resource type, or NULL for all objects of
-     * the type. PORT_CLUSPORT uses only object_id. */
+    /* The objects. OBJECT_NONE is all objects. Otherwise the flags must be valid for handles of
+     * that type, and object_id is an id, the path of a registry key, the name of a resource type,
+     * or NULL for all objects of the type. PORT_CLUSPORT uses only object_id. */
     enum object_type handle_type;
     const char *object_id;
     uint64_t key;   /* chosen by the caller, and returned with each notification */
     uint64_t owner; /* the handle whose close ends the registration, or 0 */
-    /* The handle through which `owner` was opened; its close ends the registration without an event. */
+    /* The handle through which `owner` was opened; its close ends the registration without an
+     * event. */
     uint64_t parent;
     const char *owner_name; /* the name in HANDLE_CLOSE; NULL is "" */
     uint64_t from;          /* the first revision to be delivered */
 };
 
-/* Adds all of the registrations or none. Returns 0, -ENOMEM, -EINVAL for flags that are undefined or of several types, or
- * -EBADF for flags that are invalid for that type of handle. HANDLE_CLOSE is valid for any handle. Registry flags for all
- * objects watch the root key, and with SUBTREE all keys. */
+/* Adds all of the registrations or none. Returns 0, -ENOMEM, -EINVAL for flags that are undefined
+ * or of several types, or -EBADF for flags that are invalid for that type of handle. HANDLE_CLOSE
+ * is valid for any handle. Registry flags for all objects watch the root key, and with SUBTREE all
+ * keys. */
 int port_add(struct port *p, const struct port_registration *registrations, size_t count);
 /* Returns whether the registration asks for HANDLE_CLOSE, and so needs owner_name. */
 bool port_registration_has_close(const struct port_registration *r, enum port_version version);
-/* Takes the records of a snapshot, which the port delivers first. Each goes to every registration with a kind
- * of the same type of object. */
+/* Takes the records of a snapshot, which the port delivers first. Each goes to every registration
+ * with a kind of the same type of object. */
 void port_set_snapshot(struct port *p, struct buffer *records);
 
 /* ---- events outside the history ---- */
@@ -142,40 +145,43 @@ void port_set_snapshot(struct port *p, struct buffer *records);
 bool port_has_owner(const struct port *p, uint64_t owner);
 /* Ends the registrations of a closed handle before next_revision. HANDLE_CLOSE follows there. */
 void port_handle_closed(struct port *p, uint64_t owner, uint64_t next_revision);
-/* Ends the registrations of a handle that was closed while disconnected, when the end of the history is
- * unknown. port_resolve_closes() sets it later. Until then the source must return no change that may be from
- * after the close. */
+/* Ends the registrations of a handle that was closed while disconnected, when the end of the
+ * history is unknown. port_resolve_closes() sets it later. Until then the source must return no
+ * change that may be from after the close. */
 void port_handle_closed_disconnected(struct port *p, uint64_t owner, int64_t closed_ns);
-/* Ends the registrations that were closed while disconnected. The current run of the service began at began_ns
- * with incarnation_revision, and its next change is next_revision. Registrations that were closed before it
- * began end with its first revision, and all others before next_revision, so that no change is missing. */
+/* Ends the registrations that were closed while disconnected. The current run of the service began
+ * at began_ns with incarnation_revision, and its next change is next_revision. Registrations that
+ * were closed before it began end with its first revision, and all others before next_revision, so
+ * that no change is missing. */
 void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_revision,
                          uint64_t next_revision);
-/* These add RECONNECT when a lost connection is restored, or CLUSTER_STATE when it is given up, for each registration
- * that asks for the event. An event that is still pending is not doubled. But if the last one that is
- * delivered is no longer true, the other follows again. */
+/* These add RECONNECT when a lost connection is restored, or CLUSTER_STATE when it is given up, for
+ * each registration that asks for the event. An event that is still pending is not doubled. But if
+ * the last one that is delivered is no longer true, the other follows again. */
 void port_reconnected(struct port *p, uint64_t next_revision);
 void port_cluster_lost(struct port *p, uint64_t next_revision);
-/* Sets whether the node has quorum. The caller does that before each port_peek(). A registration that asks for
- * QUORUM_STATE begins as if there was quorum, and gets an event when that is wrong. The event comes before all
- * unread changes: a slow reader must not act for minutes on a node that has no quorum. A loss that ends before
- * the program peeks at its event is not delivered. */
+/* Sets whether the node has quorum. The caller does that before each port_peek(). A registration
+ * that asks for QUORUM_STATE begins as if there was quorum, and gets an event when that is wrong.
+ * The event comes before all unread changes: a slow reader must not act for minutes on a node that
+ * has no quorum. A loss that ends before the program peeks at its event is not delivered. */
 void port_set_quorum(struct port *p, bool quorate);
-/* Continues the port in a different history, with the change next_revision. All undelivered changes are
- * lost. The port reports that with `new_history`. */
+/* Continues the port in a different history, with the change next_revision. All undelivered changes
+ * are lost. The port reports that with `new_history`. */
 void port_begin_history(struct port *p, uint64_t next_revision);
 
-/* Returns the revision up to which everything was delivered, so that another port can continue after it.
- * Returns false while the port still has to deliver a snapshot, or to report a new history. */
+/* Returns the revision up to which everything was delivered, so that another port can continue
+ * after it. Returns false while the port still has to deliver a snapshot, or to report a new
+ * history. */
 bool port_position(const struct port *p, uint64_t *ret_revision);
 
 /* ---- delivery ---- */
 
 /* A notification. It borrows from the port and its source until the next call on the port.
  *
- * For a lost range version 1 gets CLUSTER_RECONNECT for each registration with that flag, version 2 gets
- * LOST_NOTIFICATIONS for each registration with that flag, and PORT_CLUSPORT always gets one notification.
- * Version 1 cannot report it to a reader that did not ask for RECONNECT, but `lost` counts the range. */
+ * For a lost range version 1 gets CLUSTER_RECONNECT for each registration with that flag, version 2
+ * gets LOST_NOTIFICATIONS for each registration with that flag, and PORT_CLUSPORT always gets one
+ * notification. Version 1 cannot report it to a reader that did not ask for RECONNECT, but `lost`
+ * counts the range. */
 struct port_notification {
     uint64_t key;
     /* Exactly one bit; 0 if version 1 has no such event (only for PORT_CLUSPORT). */
@@ -197,8 +203,8 @@ enum port_result {
     PORT_UNAVAILABLE, /* the source is fetching changes, or failed */
 };
 
-/* Returns the next notification, again and again until port_consume() moves past it, whatever happens in
- * between. An unreadable record is skipped and counted as lost. */
+/* Returns the next notification, again and again until port_consume() moves past it, whatever
+ * happens in between. An unreadable record is skipped and counted as lost. */
 enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret);
 void port_consume(struct port *p);
 

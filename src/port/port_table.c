@@ -21,7 +21,8 @@ struct port_table_head {
     uint64_t reserved[6];
 };
 
-/* The numbers have the machine's byte order, because the program and the service are on one machine. */
+/* The numbers have the machine's byte order, because the program and the service are on one
+ * machine. */
 struct port_table_slot {
     _Atomic uint64_t id; /* 0 if the slot is free */
     _Atomic uint64_t created_ns;

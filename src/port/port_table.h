@@ -10,9 +10,10 @@
 #include "base/buffer.h"
 #include "port/port.h"
 
-/* The counters of a process's ports. The service makes a memfd for them, the process writes it with plain
- * atomic stores, and the service reads it with pread() when a client lists the ports. So counting costs no
- * call, a process can only lie about its own ports, and no process can harm the service through a mapping. */
+/* The counters of a process's ports. The service makes a memfd for them, the process writes it with
+ * plain atomic stores, and the service reads it with pread() when a client lists the ports. So
+ * counting costs no call, a process can only lie about its own ports, and no process can harm the
+ * service through a mapping. */
 
 #define PORT_TABLE_MAX 16383 /* further ports are not listed */
 
@@ -22,8 +23,9 @@ struct port_table_slot; /* belongs to one port; all functions accept NULL */
 /* Creates a table in the memory of this process. Returns 0 or -errno. */
 int port_table_create(struct port_table **ret);
 void port_table_destroy(struct port_table *t); /* accepts NULL */
-/* Moves the counters to memory that the service can read. The descriptor still belongs to the caller. Numbers
- * that other threads count meanwhile may be missing until the next port_table_update(). Returns 0 or -errno. */
+/* Moves the counters to memory that the service can read. The descriptor still belongs to the
+ * caller. Numbers that other threads count meanwhile may be missing until the next
+ * port_table_update(). Returns 0 or -errno. */
 int port_table_move(struct port_table *t, int fd);
 
 /* Returns the slot of a new port, or NULL if the table is full. */
@@ -47,14 +49,14 @@ struct port_info {
 
 /* Creates the memory for the table of another process. Returns a descriptor or -errno. */
 int port_table_memory(void);
-/* Reads the table of another process, which may have any content, and calls each() for each port until a result
- * is not 0. Each read reduces *budget. Returns that result, 0, -EBADMSG, -errno, or -ENOSPC if the budget is
- * too small. */
+/* Reads the table of another process, which may have any content, and calls each() for each port
+ * until a result is not 0. Each read reduces *budget. Returns that result, 0, -EBADMSG, -errno, or
+ * -ENOSPC if the budget is too small. */
 int port_table_read(int fd, size_t *budget,
                     int (*each)(void *context, const struct port_info *info), void *context);
 
-/* A line of the service's list of all ports, and its form on the private interface. Its text is borrowed from
- * the bytes. */
+/* A line of the service's list of all ports, and its form on the private interface. Its text is
+ * borrowed from the bytes. */
 struct port_listing {
     uint32_t pid, uid;
     const char *program;

@@ -7,8 +7,8 @@
 #include "base/macro.h"
 #include "port/filter.h"
 
-/* The reader copies a chunk of changes, and the next one when the last one is used up. So it keeps the change
- * that the port has peeked at, even if the feed is overrun or the service ends.
+/* The reader copies a chunk of changes, and the next one when the last one is used up. So it keeps
+ * the change that the port has peeked at, even if the feed is overrun or the service ends.
  *
  * A chunk of the feed needs no state. The owner fetches one from the journal:
  *
@@ -17,7 +17,8 @@
  *        ▲                  │        └──► FETCH_FAILED
  *        └──────────────────┴──────────────────┘ port_reader_retry(), or another feed
  *
- * A port waits for at most one fetch. The result of an earlier one has an old number and is ignored. */
+ * A port waits for at most one fetch. The result of an earlier one has an old number and is
+ * ignored. */
 
 static void port_reader_drop_chunk(struct port_reader *r)
 {
@@ -26,7 +27,8 @@ static void port_reader_drop_chunk(struct port_reader *r)
     r->next = 0;
 }
 
-/* Finds the next record of the chunk with a revision from `from` on. Returns false if the chunk is used up. */
+/* Finds the next record of the chunk with a revision from `from` on. Returns false if the chunk is
+ * used up. */
 static bool port_reader_find_in_chunk(struct port_reader *r, uint64_t from, const uint64_t *kinds,
                                       const void **ret, size_t *ret_size)
 {
@@ -92,8 +94,8 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
         if (r->state == FETCH_FAILED)
             return SOURCE_ERROR;
         if (r->state == FETCH_HELD) {
-            /* An older service may answer from tables that are behind its feed, and an empty chunk must not
-             * cause another fetch at once. */
+            /* An older service may answer from tables that are behind its feed, and an empty chunk
+             * must not cause another fetch at once. */
             bool had_nothing = r->at == 0;
             port_reader_drop_chunk(r);
             r->state = FETCH_NONE;

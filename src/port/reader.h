@@ -5,9 +5,9 @@
 #include "feed/feed.h"
 #include "port/port.h"
 
-/* The reader is the source of a port's changes. It reads the feed, and the journal for changes that the feed no
- * longer has. It never waits: the owner fetches from the journal in its own way, and then calls
- * port_reader_fetched(). It is not thread-safe: the port's owner locks. */
+/* The reader is the source of a port's changes. It reads the feed, and the journal for changes that
+ * the feed no longer has. It never waits: the owner fetches from the journal in its own way, and
+ * then calls port_reader_fetched(). It is not thread-safe: the port's owner locks. */
 
 enum port_fetch { FETCH_NONE, FETCH_ASKED, FETCH_HELD, FETCH_FAILED };
 
@@ -16,8 +16,8 @@ struct port_reader {
     struct feed *feed; /* the reader holds a reference */
     struct feed_cursor cursor;
     size_t max_chunk; /* bytes to copy from the feed at a time */
-    /* Begins to read the journal from revision `from` on. The owner calls port_reader_fetched() later, with the
-     * same number. Returns 0 or a Win32 code. */
+    /* Begins to read the journal from revision `from` on. The owner calls port_reader_fetched()
+     * later, with the same number. Returns 0 or a Win32 code. */
     uint32_t (*fetch)(struct port_reader *r, uint64_t from, uint32_t number);
 
     enum port_fetch state;
@@ -46,13 +46,14 @@ void port_reader_init(struct port_reader *r, struct feed *feed, size_t max_chunk
                       uint32_t (*fetch)(struct port_reader *r, uint64_t from, uint32_t number));
 void port_reader_fini(struct port_reader *r); /* ignores the result of a running fetch */
 
-/* Takes the result of a fetch: a Win32 code, or records. first_kept is the oldest revision in the journal.
- * Returns false if the reader no longer waits for this fetch. */
+/* Takes the result of a fetch: a Win32 code, or records. first_kept is the oldest revision in the
+ * journal. Returns false if the reader no longer waits for this fetch. */
 bool port_reader_fetched(struct port_reader *r, uint32_t number, uint32_t error,
                          struct buffer *records, uint64_t first_kept);
 /* Forgets a failed or unanswered fetch, so that the next port_peek() fetches again. */
 void port_reader_retry(struct port_reader *r);
-/* Continues with another feed of the same history, perhaps of a node that is behind. The current chunk stays. */
+/* Continues with another feed of the same history, perhaps of a node that is behind. The current
+ * chunk stays. */
 void port_reader_set_feed(struct port_reader *r, struct feed *feed);
 /* Continues with the feed of a different history, and drops the current chunk. */
 void port_reader_begin_history(struct port_reader *r, struct feed *feed);

@@ -12,7 +12,8 @@
     "the node has no usable keytab; its administrator can find the cause in the log of "           \
     "clusport-remote"
 
-/* SPNEGO renumbers the error codes of Kerberos, so causes are known by their texts. The first match counts. */
+/* SPNEGO renumbers the error codes of Kerberos, so causes are known by their texts. The first match
+ * counts. */
 static const struct login_failure {
     const char *text, *cause, *advice;
 } login_failures[] = {
@@ -37,7 +38,8 @@ static const struct login_failure {
      "the client's token is not a Kerberos token for DCE/RPC; NTLM is not accepted"},
 };
 
-/* A replay cache would cost a file and prevent nothing: the third leg answers a random number of this login. */
+/* A replay cache would cost a file and prevent nothing: the third leg answers a random number of
+ * this login. */
 static OM_uint32 acquire_from_keytab(const char *keytab, OM_uint32 *ret_minor, gss_cred_id_t *ret)
 {
     gss_OID_desc mechanisms[] = {*gss_mech_krb5, {6, "\x2b\x06\x01\x05\x05\x02"} /* SPNEGO */};
@@ -49,7 +51,8 @@ static OM_uint32 acquire_from_keytab(const char *keytab, OM_uint32 *ret_minor, g
                                  &store, ret, NULL, NULL);
 }
 
-/* Returns whether the file can be read, and logs why not: Kerberos has only vague words for that. */
+/* Returns whether the file can be read, and logs why not: Kerberos has only vague words for
+ * that. */
 static bool keytab_is_readable(const char *keytab)
 {
     if (access(keytab, R_OK) == 0)
@@ -64,8 +67,8 @@ static bool keytab_is_readable(const char *keytab)
     return false;
 }
 
-/* Returns whether the keytab has keys, and logs why not. Any key is accepted, because Active Directory gives all names of an
- * account the same one. */
+/* Returns whether the keytab has keys, and logs why not. Any key is accepted, because Active
+ * Directory gives all names of an account the same one. */
 static bool keytab_load_credentials(const char *keytab, gss_cred_id_t *ret)
 {
     gss_OID_set_desc only_kerberos = {1, (gss_OID)gss_mech_krb5};
@@ -94,7 +97,8 @@ static bool acceptor_load_credentials(struct acceptor *a)
                                              keytab_load_credentials(a->keytab, &a->credentials));
 }
 
-/* Credentials only name their file, which may have been replaced by an unusable one since they were loaded. */
+/* Credentials only name their file, which may have been replaced by an unusable one since they were
+ * loaded. */
 static bool keytab_is_still_usable(const char *keytab)
 {
     gss_cred_id_t credentials;
@@ -157,7 +161,8 @@ void acceptor_fini(struct acceptor *a)
 static enum leg_outcome report_failed_leg(const char *peer, const char *text,
                                           struct leg_result *result)
 {
-    /* Each cause has a limit of its own, so that garbage does not hide the mistake of a real user. */
+    /* Each cause has a limit of its own, so that garbage does not hide the mistake of a real
+     * user. */
     static struct log_limit limits[ARRAY_SIZE(login_failures)];
     const struct login_failure *f = login_failures;
 

@@ -4,8 +4,8 @@
 
 #include "kerberos/kerberos.h"
 
-/* Checks the tokens of clients with the keys in a keytab. Kerberos reads the file for each login, so a new key needs no
- * restart. */
+/* Checks the tokens of clients with the keys in a keytab. Kerberos reads the file for each login,
+ * so a new key needs no restart. */
 struct acceptor {
     const char *keytab;
     bool is_fips_mode;
@@ -24,7 +24,8 @@ struct leg_result {
 /* Logs what is wrong with the keytab, if anything is. */
 void acceptor_check_keytab(struct acceptor *a);
 void acceptor_fini(struct acceptor *a);
-/* Takes one token of the client at `peer`, and logs a failure. With LEG_COMPLETE the seal is ready for use. */
+/* Takes one token of the client at `peer`, and logs a failure. With LEG_COMPLETE the seal is ready
+ * for use. */
 enum leg_outcome acceptor_take_leg(struct acceptor *a, struct seal *seal, gss_buffer_desc token,
                                    const char *peer, struct leg_result *result);
 void leg_result_fini(struct leg_result *result);

@@ -11,23 +11,23 @@
 #include "remote/log_limit.h"
 #include "rpc/rpc_interface.h"
 
-/* Gives a user who has logged in a connection to the service. SpeakFor tells the service the user's names, and the service
- * decides by the groups of the local one. */
+/* Gives a user who has logged in a connection to the service. SpeakFor tells the service the user's
+ * names, and the service decides by the groups of the local one. */
 
-#define MAX_LOOKUPS                                                                                \
-    8192 /* lookups pile up behind a directory that hangs, also those of clients that have left */
+/* lookups pile up behind a directory that hangs, also those of clients that have left */
+#define MAX_LOOKUPS 8192
 #define BIND_CALL_ID 1
 #define UNKNOWN_ACCOUNT                                                                            \
     "clusportd does not know the account of clusport-remote; run systemctl reload clusportd on "   \
     "the node, or see its --remote-user"
 
-/* The work of a thread: a plugin of Kerberos may ask a directory for the local name, and connect() waits while the
- * service's queue is full. */
+/* The work of a thread: a plugin of Kerberos may ask a directory for the local name, and connect()
+ * waits while the service's queue is full. */
 struct user_lookup {
     struct worker_job job;
     struct remote *remote;
-    struct remote_connection
-        *connection; /* NULL once it is cancelled; the thread reads it atomically */
+    /* NULL once it is cancelled; the thread reads it atomically */
+    struct remote_connection *connection;
     struct sockaddr_un service;
     struct timeval timeout;
     gss_name_t user;
@@ -56,7 +56,8 @@ void admission_refuse(struct remote_connection *c, uint32_t status, const char *
         remote_connection_enter(c, REMOTE_REFUSED);
 }
 
-/* Frees a name that GSSAPI has made, and returns a copy. Returns NULL for an invalid string or if out of memory. */
+/* Frees a name that GSSAPI has made, and returns a copy. Returns NULL for an invalid string or if
+ * out of memory. */
 static char *take_gss_text(gss_buffer_t text)
 {
     const bool is_text = text->length > 0 && !memchr(text->value, 0, text->length) &&

@@ -5,7 +5,8 @@
 #include <string.h>
 #include <sys/random.h>
 
-/* Numbers are random, so that a client does not find another association under its number after a restart. */
+/* Numbers are random, so that a client does not find another association under its number after a
+ * restart. */
 struct remote_association *remote_association_create(struct map *all)
 {
     _cleanup_free_ struct remote_association *a = calloc(1, sizeof(*a));
@@ -23,7 +24,8 @@ struct remote_association *remote_association_create(struct map *all)
     return r < 0 ? NULL : TAKE_PTR(a);
 }
 
-/* The maker's last leg may be overtaken by that of the client's next connection, so either can name the user. */
+/* The maker's last leg may be overtaken by that of the client's next connection, so either can name
+ * the user. */
 int remote_association_join(struct map *all, uint32_t number, const char *user,
                             struct remote_association **member)
 {

@@ -124,7 +124,8 @@ static void handle_whole_fragments(struct remote_connection *c, struct stream *s
         c->state = REMOTE_ENDED;
 }
 
-/* One side is read only while the other takes its output. So a connection holds only a few fragments. */
+/* One side is read only while the other takes its output. So a connection holds only a few
+ * fragments. */
 static int send_and_watch(struct remote_connection *c)
 {
     /* A service that refuses a connection closes it at once, and its reason is still to be read. */

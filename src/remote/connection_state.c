@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MIT */
 #include "remote/connection.h"
 
-/* Changes the state of a connection. Nothing here destroys one, so the caller can still use it afterwards. */
+/* Changes the state of a connection. Nothing here destroys one, so the caller can still use it
+ * afterwards. */
 
 #define USEC_PER_S 1000000u
 
-/* Changes the connection's state. The login's time limit keeps running from UNBOUND to LOGIN, and the admission's from
- * LOOKING_UP to ADMITTING. */
+/* Changes the connection's state. The login's time limit keeps running from UNBOUND to LOGIN, and
+ * the admission's from LOOKING_UP to ADMITTING. */
 void remote_connection_enter(struct remote_connection *c, enum remote_state state)
 {
     const uint64_t seconds =

@@ -26,7 +26,8 @@ void context_set_result(struct pdu_bind_ack *ack, unsigned index, const struct p
     }
 }
 
-/* Returns whether the context is accepted. MS-CMRP has only one number, so that an answer can be given it again. */
+/* Returns whether the context is accepted. MS-CMRP has only one number, so that an answer can be
+ * given it again. */
 static bool contexts_accept(struct client_contexts *contexts, const struct pdu_context *context)
 {
     if (contexts->is_own && context->id != CONTEXT_CMRP) {
@@ -62,7 +63,8 @@ static void add_offered_context(struct pdu_bind *bind, const struct rpc_interfac
     memcpy(context->uuid, interface->uuid, sizeof(context->uuid));
 }
 
-/* The third context only tells the service which results the client expects. An older service rejects it. */
+/* The third context only tells the service which results the client expects. An older service
+ * rejects it. */
 void contexts_encode_service_bind(const struct client_contexts *contexts, uint32_t call_id,
                                   uint16_t max_received, struct buffer *out)
 {

@@ -4,8 +4,9 @@
 
 #include "rpc/pdu.h"
 
-/* The presentation contexts of a client: the numbers by which its requests name an interface. The service hears of a
- * client only after the login, so binds are answered here. Towards the service the numbers are always the same. */
+/* The presentation contexts of a client: the numbers by which its requests name an interface. The
+ * service hears of a client only after the login, so binds are answered here. Towards the service
+ * the numbers are always the same. */
 
 #define CONTEXT_CMRP 0
 #define CONTEXT_PRIVATE 1
@@ -14,8 +15,8 @@ struct client_contexts {
     bool is_own; /* the client is our own library: see KERBEROS_OWN_ID */
     bool has_cmrp;
     uint16_t cmrp_id; /* the client's number for MS-CMRP */
-    uint16_t
-        private_minor; /* the highest minor version of the private interface that it has offered */
+    /* the highest minor version of the private interface that it has offered */
+    uint16_t private_minor;
 };
 
 bool context_offers(const struct pdu_context *context, const struct rpc_interface *interface);

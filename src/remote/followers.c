@@ -80,7 +80,8 @@ static int dismiss_follower(struct remote_connection *c)
     return r < 0 ? r : send_to_follower(c, &stub, true);
 }
 
-/* The answer is the call's last one if the next may exceed its credit, or the client does not keep up. */
+/* The answer is the call's last one if the next may exceed its credit, or the client does not keep
+ * up. */
 static int answer_follower(struct followers *all, struct remote_connection *c)
 {
     struct follower *f = &c->follower;

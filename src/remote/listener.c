@@ -11,13 +11,15 @@
 #include "remote/connection.h"
 #include "remote/log_limit.h"
 
-#define ACCEPTS_AT_A_TIME                                                                          \
-    16                     /* fewer than STREAM_BATCH, so that logins end faster than they begin */
-#define PAUSE_USEC 100000u /* a listener stays readable while a connection cannot be accepted */
+/* fewer than STREAM_BATCH, so that logins end faster than they begin */
+#define ACCEPTS_AT_A_TIME 16
+/* a listener stays readable while a connection cannot be accepted */
+#define PAUSE_USEC 100000u
 #define MAPPER_FD_NAME "mapper"
 #define WITHOUT_MAPPER "clients must be given the port; ClusPort's own clients know it"
 
-/* A client that has vanished or does not read must not keep its handles. The kernel gives it up after 90 seconds. */
+/* A client that has vanished or does not read must not keep its handles. The kernel gives it up
+ * after 90 seconds. */
 #define KEEPALIVE_IDLE_S 60
 #define KEEPALIVE_INTERVAL_S 10
 #define SILENCE_LIMIT_MS 90000
@@ -55,7 +57,8 @@ static void set_client_socket_options(int fd)
     setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &(int){SILENCE_LIMIT_MS}, sizeof(int));
 }
 
-/* Closes an unauthenticated client if the newest connection exceeds a limit. That may be the newest one itself. */
+/* Closes an unauthenticated client if the newest connection exceeds a limit. That may be the newest
+ * one itself. */
 static void enforce_connection_limits(struct remote *remote)
 {
     const bool is_full = map_count(remote->connections) > remote->max_connections;

@@ -7,8 +7,8 @@
 
 #include "base/log.h"
 
-/* Unauthenticated clients cause most warnings of this program, and must not fill the disk or hide other warnings. So each
- * place in the code logs only some lines per minute. */
+/* Unauthenticated clients cause most warnings of this program, and must not fill the disk or hide
+ * other warnings. So each place in the code logs only some lines per minute. */
 struct log_limit {
     time_t begun_s;
     unsigned count;

@@ -38,7 +38,8 @@ static int append_bind_answer(struct remote_connection *c, const struct pdu_head
     return token.length > 0 ? verifier_append(out, start, &v) : 0;
 }
 
-/* Returns why the protection that a bind asks for is too weak, or NULL. `v` is NULL if the bind has no verifier. */
+/* Returns why the protection that a bind asks for is too weak, or NULL. `v` is NULL if the bind has
+ * no verifier. */
 static const char *find_weak_protection(const struct pdu_header *h, const struct verifier *v)
 {
     if (!v)
@@ -47,7 +48,8 @@ static const char *find_weak_protection(const struct pdu_header *h, const struct
         return "the client must use Kerberos; NTLM is not accepted";
     if (v->level != VERIFIER_LEVEL_PRIVACY)
         return "the client must seal its calls (packet privacy)";
-    /* The operation's number is in the header: an attacker could turn OnlineResource into OfflineResource. */
+    /* The operation's number is in the header: an attacker could turn OnlineResource into
+     * OfflineResource. */
     if (!(h->flags & PDU_SIGNS_HEADER))
         return "the client must sign the headers of its calls";
     return NULL;
@@ -123,7 +125,8 @@ int login_handle_leg(struct remote_connection *c, uint8_t *fragment, struct pdu_
             return r;
         c->welcome_call_id = h->call_id;
     } else {
-        /* Without an answer the kernel delays its acknowledgement, and the client's first call would wait 40 ms for it. */
+        /* Without an answer the kernel delays its acknowledgement, and the client's first call
+         * would wait 40 ms for it. */
         setsockopt(c->client.fd, IPPROTO_TCP, TCP_QUICKACK, &(int){1}, sizeof(int));
     }
     c->lifetime_s = leg.lifetime_s;

@@ -40,7 +40,8 @@ static int handle_remote_signals(struct remote *remote)
     return r;
 }
 
-/* A keytab that is missing does not stop the program: clients are told, and the file may come later. */
+/* A keytab that is missing does not stop the program: clients are told, and the file may come
+ * later. */
 static int serve_remote_users(struct remote *remote)
 {
     if (geteuid() == 0)

@@ -13,7 +13,8 @@
 #define UUID_SIZE 16
 #define REFERENT 3 /* any pointer but NULL and those of the request, which usually are 1 and 2 */
 
-/* The arguments of ept_lookup ([MS-RPCE] 2.2.1.2.4). An inquiry with neither bit asks for all entries. */
+/* The arguments of ept_lookup ([MS-RPCE] 2.2.1.2.4). An inquiry with neither bit asks for all
+ * entries. */
 enum { INQUIRY_BY_INTERFACE = 1, INQUIRY_BY_OBJECT = 2 };
 enum version_option {
     VERSIONS_ALL = 1,
@@ -23,7 +24,8 @@ enum version_option {
     VERSIONS_UP_TO
 };
 
-/* A tower describes an endpoint in floors. Each floor has a left side, which begins with one of these, and a right side. */
+/* A tower describes an endpoint in floors. Each floor has a left side, which begins with one of
+ * these, and a right side. */
 enum floor_protocol {
     FLOOR_TCP = 0x07,
     FLOOR_IP = 0x09,
@@ -69,7 +71,8 @@ static int mapper_answer_bind(const uint8_t *fragment, const struct pdu_header *
     return 0;
 }
 
-/* Reads a floor, and returns whether it is of this protocol, and of this interface unless that is NULL. */
+/* Reads a floor, and returns whether it is of this protocol, and of this interface unless that is
+ * NULL. */
 static bool floor_matches(struct reader *tower, enum floor_protocol protocol,
                           const struct rpc_interface *interface)
 {
@@ -128,7 +131,8 @@ static void append_tower(struct buffer *out, const struct mapped_endpoint *endpo
     buffer_align(out, 4);
 }
 
-/* An answer without a handle is the last one. The mapper keeps no state, so its only handle means "after the entry". */
+/* An answer without a handle is the last one. The mapper keeps no state, so its only handle means
+ * "after the entry". */
 static const uint8_t no_handle[RPC_CONTEXT_SIZE], end_handle[RPC_CONTEXT_SIZE] = {[4] = 1};
 
 static void append_list_head(struct buffer *out, const uint8_t *handle, uint32_t count,
@@ -187,7 +191,8 @@ static bool cmrp_has_version(uint32_t option, uint16_t major, uint16_t minor)
     }
 }
 
-/* Reads the criteria of ept_lookup, and returns whether the only entry meets them. Its object is the nil UUID. */
+/* Reads the criteria of ept_lookup, and returns whether the only entry meets them. Its object is
+ * the nil UUID. */
 static bool inquiry_matches_cmrp(struct reader *arguments)
 {
     static const uint8_t nil[UUID_SIZE];
@@ -221,7 +226,8 @@ static int look_up_endpoint(const struct mapped_endpoint *endpoint, struct reade
     if (arguments.failed)
         return -EBADMSG;
 
-    /* A client whose list is full may ask again until it gets an error, and would start over without a handle. */
+    /* A client whose list is full may ask again until it gets an error, and would start over
+     * without a handle. */
     append_list_head(out, count > 0 && count == max_entries ? end_handle : no_handle, count,
                      max_entries);
     if (count > 0) {

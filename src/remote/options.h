@@ -12,7 +12,8 @@ struct remote_options {
     unsigned login_timeout_s;
 };
 
-/* Returns 0; 1 if the program has nothing more to do, as after --help; or -EINVAL after printing what is wrong. */
+/* Returns 0; 1 if the program has nothing more to do, as after --help; or -EINVAL after printing
+ * what is wrong. */
 int remote_options_parse(int argc, char **argv, struct remote_options *ret);
 
 #endif

@@ -4,7 +4,8 @@
 #include "remote/connection.h"
 #include "remote/log_limit.h"
 
-/* Passes the fragments of an admitted user on, one by one. The service gets only what the user has sealed. */
+/* Passes the fragments of an admitted user on, one by one. The service gets only what the user has
+ * sealed. */
 
 #define CONTEXT_ID_OFFSET 20 /* in a request, response or fault */
 
@@ -32,7 +33,8 @@ int relay_to_service(struct remote_connection *c, uint8_t *fragment, const struc
     if (size < 0) {
         log_limited("call_refused client=%s user=%s reason=%s", c->peer, log_quote(c->user),
                     log_quote("a fragment is not sealed, or was modified or replayed in transit"));
-        /* The fault is not sealed: if this repeats a call, it must not pass for the word that the call was not made. */
+        /* The fault is not sealed: if this repeats a call, it must not pass for the word that the
+         * call was not made. */
         pdu_fault_encode(&c->client.output, h->call_id, 0, NCA_ACCESS_DENIED);
         remote_connection_enter(c, REMOTE_CLOSING);
         return 0;

@@ -12,7 +12,8 @@
 #define MAX_UNAUTHENTICATED 4096u /* each can hold a fragment of 64 KiB */
 /* The service admits no more than 20,480 connections. */
 #define MAX_CONNECTIONS (20480u + MAX_UNAUTHENTICATED)
-/* Kerberos opens the keytab and its configuration for each login, and reports a lack of descriptors as a missing key. */
+/* Kerberos opens the keytab and its configuration for each login, and reports a lack of descriptors
+ * as a missing key. */
 #define RESERVED_DESCRIPTORS 64u
 
 /* A connection needs two descriptors. */

@@ -9,8 +9,9 @@
 #include "remote/log_limit.h"
 #include "rpc/rpc_interface.h"
 
-/* The connection on which clusport-remote follows the journal for all. Its own account may read nothing, so it speaks for
- * the user who needed it first. Each admitted user may read the same changes. */
+/* The connection on which clusport-remote follows the journal for all. Its own account may read
+ * nothing, so it speaks for the user who needed it first. Each admitted user may read the same
+ * changes. */
 
 #define RETRY_US 1000000u
 #define HEAD_CALL_ID (SPEAK_FOR_CALL_ID + 1)
@@ -77,7 +78,8 @@ static int decode_shared_answer(const struct rpc_op *op, const struct pdu_stub *
     return r == 0 && rpc_op_status(op, args) != ERR_SUCCESS ? -EREMOTEIO : r;
 }
 
-/* Moves `next` behind the changes. Returns -ERANGE after a gap, which each client must find for itself. */
+/* Moves `next` behind the changes. Returns -ERANGE after a gap, which each client must find for
+ * itself. */
 static int count_shared_changes(struct followers *all, const struct rpc_bytes *changes)
 {
     const uint8_t *data = changes->data;

@@ -7,8 +7,9 @@
 
 #include "base/buffer.h"
 
-/* Sockets with buffers. They have an epoll set of their own, which is one source of the loop: sd-event checks all ready
- * sources before it dispatches each one, and a single event of the cluster makes thousands ready. */
+/* Sockets with buffers. They have an epoll set of their own, which is one source of the loop:
+ * sd-event checks all ready sources before it dispatches each one, and a single event of the
+ * cluster makes thousands ready. */
 
 #define STREAM_BATCH 256
 
@@ -24,7 +25,8 @@ struct stream {
     int fd;
     uint32_t events;
     struct buffer input, output; /* both hold no memory while they are empty */
-    /* The callback may close any stream. `has_input` is also true at the end of the input and after an error. */
+    /* The callback may close any stream. `has_input` is also true at the end of the input and after
+     * an error. */
     void (*on_ready)(struct stream *s, bool has_input);
 };
 
@@ -37,10 +39,12 @@ void stream_set_serve(struct stream_set *set);
 int stream_open(struct stream *s, struct stream_set *set, int fd,
                 void (*on_ready)(struct stream *s, bool has_input));
 void stream_close(struct stream *s); /* accepts a closed stream */
-/* Appends what has arrived to the input. Returns 0, -ECONNRESET at the end of the input, or another -errno. */
+/* Appends what has arrived to the input. Returns 0, -ECONNRESET at the end of the input, or another
+ * -errno. */
 int stream_receive(struct stream *s);
 void stream_drop_input(struct stream *s, size_t size);
-/* Sends as much of the output as the socket takes. Returns 0 or -errno; an error discards the output. */
+/* Sends as much of the output as the socket takes. Returns 0 or -errno; an error discards the
+ * output. */
 int stream_send(struct stream *s);
 /* Waits for room if there is output, and for input if it is wanted. Returns 0 or -errno. */
 int stream_watch(struct stream *s, bool wants_input);

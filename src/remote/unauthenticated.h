@@ -6,9 +6,9 @@
 
 #include "base/map.h"
 
-/* A client counts as unauthenticated before the service admits it, and again while its connection closes. Any machine can
- * connect, so the number of these clients is limited. They are counted by address: a machine that floods the port
- * displaces only its own connections. */
+/* A client counts as unauthenticated before the service admits it, and again while its connection
+ * closes. Any machine can connect, so the number of these clients is limited. They are counted by
+ * address: a machine that floods the port displaces only its own connections. */
 
 struct unauthenticated_client {
     struct unauthenticated_origin *origin;        /* NULL if the client is not counted */

@@ -36,8 +36,8 @@ static void collect_clock_evidence(GArray *all, const struct input *before,
     }
 }
 
-/* The first operation of a transition begins at once, so `most` is the closer one. Evidence that contradicts itself comes from a
- * clock that was set meanwhile. */
+/* The first operation of a transition begins at once, so `most` is the closer one. Evidence that
+ * contradicts itself comes from a clock that was set meanwhile. */
 static int estimate_clock_lead(const struct clock_evidence *e)
 {
     const int64_t lead = e->least > e->most + ROUNDING_S ? 0

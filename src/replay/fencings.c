@@ -6,7 +6,8 @@
 #define SPREAD_MS 3000    /* each node dates a fencing when it hears of its end */
 #define MAX_ENTRIES 10000 /* the fencer keeps 500 */
 
-/* Pacemaker has a detailed form and a brief one. Before 2.0.3 the date is that of ctime(), on a line of its own. */
+/* Pacemaker has a detailed form and a brief one. Before 2.0.3 the date is that of ctime(), on a
+ * line of its own. */
 #define WORD "[!-~]{0,255}?"
 #define CLIENT "(?<client>" WORD ")(\\.\\d+)?"
 #define OUTCOME " (?<outcome>successful|failed)( \\((?<error>[ -~]{0,255}?)\\))?"

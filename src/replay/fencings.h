@@ -11,7 +11,8 @@ struct recorded_fencing {
     int64_t ended_ms;
 };
 
-/* Returns an array of struct recorded_fencing in chronological order. Each fencing appears once, even if several texts list it. */
+/* Returns an array of struct recorded_fencing in chronological order. Each fencing appears once,
+ * even if several texts list it. */
 GArray *fencings_read(const GPtrArray *texts);
 /* Returns the first successful fencing of a node between two files, or NULL. */
 const struct recorded_fencing *fencings_find(const GArray *all, const char *node, int64_t since_ms,

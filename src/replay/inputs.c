@@ -13,9 +13,11 @@
 #define LATEST_TIME INT64_C(7000000000) /* its nanoseconds still fit into 64 bits */
 #define MAX_VALUE 256
 
-/* ---- the facts, which are read from the text because parsing each file twice would double the time ---- */
+/* ---- the facts, which are read from the text because parsing each file twice would double the
+ * time ---- */
 
-/* Returns the value of an attribute in the tag that begins at `tag`, or NULL. `key` is like ` id="`. */
+/* Returns the value of an attribute in the tag that begins at `tag`, or NULL. `key` is like
+ * ` id="`. */
 static const char *find_tag_value(const char *tag, const char *key, char value[MAX_VALUE])
 {
     const char *at = tag ? memmem(tag, strcspn(tag + 1, "<") + 1, key, strlen(key)) : NULL;
@@ -151,7 +153,8 @@ static bool read_input_facts(struct input *i, const char *text, size_t size)
 
 /* ---- keeping the text ---- */
 
-/* Returns the text without comments, and without the whitespace between tags. Pacemaker's patches count neither. */
+/* Returns the text without comments, and without the whitespace between tags. Pacemaker's patches
+ * count neither. */
 static GString *strip_markup(const char *text, size_t size)
 {
     GString *out = g_string_sized_new(size);
@@ -166,7 +169,8 @@ static GString *strip_markup(const char *text, size_t size)
     return out;
 }
 
-/* Returns the text as libxml2 writes it, for g_free(), because an editor may have changed quotes and lines; or NULL. */
+/* Returns the text as libxml2 writes it, for g_free(), because an editor may have changed quotes
+ * and lines; or NULL. */
 static char *normalize_saved_cib(const struct found_file *file)
 {
     xmlDoc *doc;

@@ -5,8 +5,9 @@
 #include "pacemaker-adapter/adapter.h"
 #include "replay/files/files.h"
 
-/* Keeps the CIBs that were found. Their order is known only when all have been read, so each is kept in a form that unpacks
- * quickly, beside the few facts that decide its place. Ids and names are interned strings. */
+/* Keeps the CIBs that were found. Their order is known only when all have been read, so each is
+ * kept in a form that unpacks quickly, beside the few facts that decide its place. Ids and names
+ * are interned strings. */
 
 /* The state of a Corosync node according to one CIB. */
 struct input_node {
@@ -15,8 +16,8 @@ struct input_node {
     bool is_dismissed; /* Pacemaker does not expect it: it has left, or is fenced */
     bool is_stopping, has_history;
     bool awaits_fencing; /* it is lost, and the cluster has fencing */
-    int64_t
-        newest_result; /* when its last operation began, by its own clock; 0 if that is unknown */
+    /* when its last operation began, by its own clock; 0 if that is unknown */
+    int64_t newest_result;
 };
 
 struct input {
@@ -33,7 +34,8 @@ struct input {
     const char *dc;            /* id of the node that has written a scheduler input, or NULL */
     bool has_quorum;           /* the partition has quorum, or no-quorum-policy is "ignore" */
     const char *quorum_policy; /* no-quorum-policy, or NULL */
-    /* This hash of the CIB ignores the attributes of <cib>, such as its version, and the values of all node attributes except standby, maintenance, shutdown and terminate. */
+    /* This hash of the CIB ignores the attributes of <cib>, such as its version, and the values of
+     * all node attributes except standby, maintenance, shutdown and terminate. */
     uint64_t essence;
     struct input_node *nodes;
     size_t node_count;
@@ -55,7 +57,8 @@ struct inputs {
     char *skipped;     /* why the first file was not read, or NULL */
     /* This set detects duplicates. It has a hash of each saved CIB together with its directory. */
     GHashTable *saved;
-    /* This set has the name of each directory that contains pengine or var/lib/pacemaker/pengine. In a report, these are node names. */
+    /* This set has the name of each directory that contains pengine or var/lib/pacemaker/pengine.
+     * In a report, these are node names. */
     GHashTable *owners;
     struct secrets *secrets;
     struct ZSTD_CCtx_s *packer;
@@ -65,8 +68,9 @@ struct inputs {
 void inputs_init(struct inputs *in);
 void inputs_fini(struct inputs *in);
 void inputs_add(struct inputs *in, const struct found_file *file);
-/* Returns a message for g_free() if there is nothing to replay, or the files are of several clusters. Otherwise returns NULL.
- * It sets TZ to the cluster's zone, unless the user has set it. */
+/* Returns a message for g_free() if there is nothing to replay, or the files are of several
+ * clusters. Otherwise returns NULL. It sets TZ to the cluster's zone, unless the user has set
+ * it. */
 char *inputs_check(const struct inputs *in);
 /* Returns the CIB after exit_reasons_rewrite(), or NULL if it is not well-formed. */
 xmlDoc *inputs_parse(const struct inputs *in, const struct input *which);

@@ -165,7 +165,8 @@ static bool replay_paths(const struct replay_options *o, char **paths)
     sequence_init(&sequence, &in);
     if (!send_replay_answer(replay_inputs(o, &in, &sequence)))
         return false;
-    /* The command finds its incident in the journal, and sends it back through our output, which is a socket. */
+    /* The command finds its incident in the journal, and sends it back through our output, which is
+     * a socket. */
     json_auto_t *incident = o->wants_logs ? json_loadfd(STDOUT_FILENO, 0, NULL) : NULL;
     return !incident ||
            send_replay_answer(evidence_collect(spooled_logs, &in, &sequence, incident));
@@ -220,7 +221,8 @@ int main(int argc, char *argv[])
               stderr);
         return 2;
     }
-    /* Each file needs its memory for a moment. Getting that from the kernel again would take half of the time. */
+    /* Each file needs its memory for a moment. Getting that from the kernel again would take half
+     * of the time. */
     mallopt(M_TRIM_THRESHOLD, 16 << 20);
     mallopt(M_MMAP_THRESHOLD, 8 << 20);
     log_set_level(LOG_LEVEL_ERROR);

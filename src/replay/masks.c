@@ -20,7 +20,8 @@ static bool list_pair_names(const xmlNode *n, GString *names)
     return has_mask;
 }
 
-/* crm_simulate overlooks a change if the digest of the parameters that are not private fits. So all of them become private. */
+/* crm_simulate overlooks a change if the digest of the parameters that are not private fits. So all
+ * of them become private. */
 static void correct_digests(xmlNode *record, const json_t *then, json_t *now, const char *names)
 {
     bool has_mask = false, has_changed = json_object_size(then) != json_object_size(now);

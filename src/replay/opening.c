@@ -65,7 +65,8 @@ static void rewind_element(struct rewinding *w, xmlNode *element, const char *co
     w->has_edits = true;
 }
 
-/* A failed stop or demotion is under way again. Its copy stands for the start or promotion whose record it has replaced. */
+/* A failed stop or demotion is under way again. Its copy stands for the start or promotion whose
+ * record it has replaced. */
 static void rewind_failed_stop(struct rewinding *w, const xmlNode *history)
 {
     int64_t last_call = 0;

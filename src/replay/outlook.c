@@ -48,8 +48,9 @@ json_t *outlook_compute(const struct cluster_snapshot *snapshot, const char *cor
 
 /* ---- the installed scheduler ---- */
 
-/* A scheduler misreads some of what newer versions write, and reports no error. Distributions backport features, so its version
- * tells little. Instead it gets a tiny CIB in the dialect of the file, whose one resource it must start. */
+/* A scheduler misreads some of what newer versions write, and reports no error. Distributions
+ * backport features, so its version tells little. Instead it gets a tiny CIB in the dialect of the
+ * file, whose one resource it must start. */
 
 #define USE_NEWER "; use a machine whose Pacemaker is at least as new as the cluster's"
 

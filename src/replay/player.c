@@ -65,7 +65,8 @@ static struct transition *on_replayed_schedule(void *player, xmlNode *cib,
     if (++p->run_count == RUNS_BEFORE_WORKERS)
         workers_start();
     masks_correct_digests(p->parameters, cib, options.time);
-    /* Validation takes two thirds of a run, and the cluster has done it. Only a CIB of an older major version needs its schema, to be upgraded. */
+    /* Validation takes two thirds of a run, and the cluster has done it. Only a CIB of an older
+     * major version needs its schema, to be upgraded. */
     const char *schema = cib_attribute(cib, "validate-with");
     if (schema && ((PACEMAKER_VERSION[0] == '2' && g_str_has_prefix(schema, "pacemaker-3.")) ||
                    (PACEMAKER_VERSION[0] == '3' && g_str_has_prefix(schema, "pacemaker-4."))))

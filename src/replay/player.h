@@ -8,7 +8,10 @@
 #include "replay/recording.h"
 #include "replay/scrutiny.h"
 
-/* The player replaces the adapter's connections to the cluster. It feeds timestamped CIB changes to the adapter code that builds reports and finds causes, and passes the results to a recording. The adapter's clock stands still while that code runs. A process has only one player at a time. Times are milliseconds since 1970, and a time in the past is treated as the player's current time. */
+/* The player replaces the adapter's connections to the cluster. It feeds timestamped CIB changes to
+ * the adapter code that builds reports and finds causes, and passes the results to a recording. The
+ * adapter's clock stands still while that code runs. A process has only one player at a time. Times
+ * are milliseconds since 1970, and a time in the past is treated as the player's current time. */
 
 struct player_options {
     const char *cluster; /* the ids of all objects follow from this name */
@@ -34,9 +37,11 @@ struct replayed_change {
 struct replayed_gap {
     int64_t began_ms;
     const char *text;
-    /* The cluster kept running during the gap, so a clone instance that has disappeared has stopped. */
+    /* The cluster kept running during the gap, so a clone instance that has disappeared has
+     * stopped. */
     bool keeps_objects;
-    /* These two explain why groups stopped during the gap. They are ignored if `summary` is NULL. */
+    /* These two explain why groups stopped during the gap. They are ignored if `summary` is
+     * NULL. */
     enum incident_cause cause;
     const char *summary;
 };
@@ -62,10 +67,13 @@ void player_fence(struct player *p, const char *node, const struct fencing_event
                   int64_t began_ms, int64_t ended_ms);
 /* While this is on, new incidents are marked as possibly having begun earlier. */
 void player_doubt_beginnings(struct player *p, bool is_on);
-/* Returns an object with the groups that should have been online in the first CIB, but were not. It maps each group's name to the time when the group came online or was no longer wanted, or to null if neither has happened. */
+/* Returns an object with the groups that should have been online in the first CIB, but were not. It
+ * maps each group's name to the time when the group came online or was no longer wanted, or to null
+ * if neither has happened. */
 const json_t *player_list_unsettled(const struct player *p);
 bool player_has_lost_node(const struct player *p);
-/* Advances the clock. Meanwhile failures can expire, and time-based rules can change their result. */
+/* Advances the clock. Meanwhile failures can expire, and time-based rules can change their
+ * result. */
 void player_wait(struct player *p, int64_t until_ms);
 
 #endif

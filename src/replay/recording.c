@@ -17,8 +17,8 @@ struct recording {
     struct change_actor actor; /* of the open transaction, like `out` */
     struct model_output out;
     int64_t now_ms;
-    int64_t
-        origin_ms; /* the tracker's clock counts from here, as if it were the time since a boot */
+    /* the tracker's clock counts from here, as if it were the time since a boot */
+    int64_t origin_ms;
     int64_t gap_began_ms;
     char *gap_text; /* NULL unless the next state follows a gap */
     uint64_t last_question;
@@ -44,7 +44,8 @@ static void begin_transaction(struct recording *r, int64_t now_ms, enum change_r
     incidents_set_time(r->tracker, r->now_ms - r->origin_ms);
 }
 
-/* Nobody reads the changes, so the journal gets only the last ones. They have the time of the end. */
+/* Nobody reads the changes, so the journal gets only the last ones. They have the time of the
+ * end. */
 static void keep_output(struct recording *r)
 {
     const struct model_output *out = &r->out;

@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* A recording processes the adapter's reports as the service on the leader does: it feeds them to a model and an incident tracker. Times are milliseconds since 1970, and never go back. */
+/* A recording processes the adapter's reports as the service on the leader does: it feeds them to a
+ * model and an incident tracker. Times are milliseconds since 1970, and never go back. */
 struct recording;
 
 struct recording *recording_create(void);
@@ -16,7 +17,8 @@ void recording_note_gap(struct recording *r, int64_t began_ms, const char *text)
 void recording_set_blur(struct recording *r, int64_t earliest_ms, int64_t latest_ms);
 /* Takes a report: `state`, `cause` or `fenced`. */
 void recording_take(struct recording *r, int64_t now_ms, const json_t *report);
-/* Returns the tracker's next question about a cause, as a `why` command for the adapter, or NULL. */
+/* Returns the tracker's next question about a cause, as a `why` command for the adapter, or
+ * NULL. */
 json_t *recording_next_question(struct recording *r);
 /* Marks the end of the files, and stores the `forecast` report as if the node `dc` had sent it. */
 void recording_finish(struct recording *r, int64_t now_ms, const char *dc, const json_t *forecast);

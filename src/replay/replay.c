@@ -21,8 +21,8 @@ struct replay_run {
     int64_t unprobed_ms;       /* see struct file_step; INT64_MAX if no history has been erased */
     enum gap_reason gap;       /* the record has ended at `gap_began_ms` */
     int64_t gap_began_ms;
-    enum gap_reason
-        stop_reason; /* the first one, which has stopped the groups; NO_GAP for a shutdown */
+    /* the first one, which has stopped the groups; NO_GAP for a shutdown */
+    enum gap_reason stop_reason;
 };
 
 char *replay_name_collection(int64_t since_ms)
@@ -44,7 +44,8 @@ static void begin_gap(struct replay_run *r, enum gap_reason reason, int64_t bega
     r->gap = MAX(r->gap, reason);
 }
 
-/* The report holds the last state of what has no history, but the node may have been restarted in the gap. */
+/* The report holds the last state of what has no history, but the node may have been restarted in
+ * the gap. */
 static bool have_members_history(const struct input *i)
 {
     for (const struct input_node *n = i->nodes; n < i->nodes + i->node_count; n++)
@@ -83,7 +84,8 @@ static enum gap_reason compare_neighbours(const struct replay_run *r, guint inde
     return i->kind == FOUND_CIB && i->dc != before->dc ? FILES_MISSING : NO_GAP;
 }
 
-/* A node in between may have been the DC for one transition, which only its time tells from that of the earlier file. */
+/* A node in between may have been the DC for one transition, which only its time tells from that of
+ * the earlier file. */
 static bool begins_late(const struct file_step *s)
 {
     const struct result *first = (const void *)s->results.all->data;
@@ -107,7 +109,8 @@ static int count_membership_rounds(const struct input *before, const struct inpu
     return MAX(count, 1);
 }
 
-/* A member that loses its history may have rebooted unnoticed. That time is blind until the probes are over. */
+/* A member that loses its history may have rebooted unnoticed. That time is blind until the probes
+ * are over. */
 static void note_erased_histories(struct replay_run *r, const struct file_step *s,
                                   const struct input *i)
 {
@@ -122,7 +125,8 @@ static void note_erased_histories(struct replay_run *r, const struct file_step *
     }
 }
 
-/* Plays the fencings of which no file shows an effect: those that have failed, and those in a gap. */
+/* Plays the fencings of which no file shows an effect: those that have failed, and those in a
+ * gap. */
 static void play_unseen_fencings(struct replay_run *r, int64_t until_ms, bool is_gap)
 {
     for (GArray *all = r->sequence->fencings; r->next_fencing < all->len; r->next_fencing++) {
@@ -226,7 +230,8 @@ static void end_gap(struct replay_run *r, const struct input *i, const xmlNode *
     play_unseen_fencings(r, i->time * 1000 - 1, true);
 }
 
-/* A CIB without histories shows all as stopped. That is true only if probes follow, and they wait for each member's Pacemaker. */
+/* A CIB without histories shows all as stopped. That is true only if probes follow, and they wait
+ * for each member's Pacemaker. */
 static bool stays_unprobed(const struct sequence *s, guint index)
 {
     return index + 1 < s->links->len && !input_has_history(sequence_at(s, index)->input) &&

@@ -37,7 +37,8 @@ static enum probing find_probe_result(const xmlNode *history)
     return found;
 }
 
-/* Returns whether the DC that has planned an operation had planned one in the earlier file. A key ends with the id of its term. */
+/* Returns whether the DC that has planned an operation had planned one in the earlier file. A key
+ * ends with the id of its term. */
 static bool is_of_same_term(const struct neighbours *pair, const xmlNode *record)
 {
     const char *key = cib_attribute(record, "transition-key"),
@@ -52,7 +53,8 @@ static bool is_of_same_term(const struct neighbours *pair, const xmlNode *record
     return false;
 }
 
-/* One node must have been probed for all that ran there. For NULL, the first results of any node decide. */
+/* One node must have been probed for all that ran there. For NULL, the first results of any node
+ * decide. */
 static enum probing read_probes(const struct neighbours *pair, const xmlNode *cib,
                                 const struct cib_node *n)
 {
@@ -107,7 +109,8 @@ bool restart_of_one_node(const struct neighbours *pair)
 {
     const struct cluster_state *s = pair->snapshot->state;
     const struct input *i = sequence_at(pair->sequence, pair->index)->input;
-    /* A node that returns can replace all histories. So does a refresh, which may well find one resource dead. */
+    /* A node that returns can replace all histories. So does a refresh, which may well find one
+     * resource dead. */
     const unsigned needed = input_has_history(i) ? 1 : 2;
     for (size_t k = 0; s && k < s->node_count; k++) {
         const struct cib_node *n = &s->nodes[k];

@@ -5,7 +5,9 @@
 #include "pacemaker-adapter/snapshot.h"
 #include "replay/sequence.h"
 
-/* Detects restarts of Pacemaker that no file shows directly. Both a restart and a refresh erase the operation histories, so the next probes decide: it was a refresh if they find a resource running, or if the same run of the DC scheduled them. */
+/* Detects restarts of Pacemaker that no file shows directly. Both a restart and a refresh erase the
+ * operation histories, so the next probes decide: it was a refresh if they find a resource running,
+ * or if the same run of the DC scheduled them. */
 
 struct neighbours {
     const struct inputs *in;

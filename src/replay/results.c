@@ -118,7 +118,8 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
         CIB_FOREACH (record, id ? history : NULL, "lrm_rsc_op") {
             if (!cib_attribute(record, "id") || has_result(old, record))
                 continue;
-            /* A clock may have been set between the transition and the failure that has caused the next one. */
+            /* A clock may have been set between the transition and the failure that has caused the
+             * next one. */
             const struct link *l =
                 phase_of_record(record) == OTHER && is_failure_copy(record) ? s->to : s->from;
             const int64_t lead = l->lead + clocks_read_lead(l->clocks, node_id);
@@ -140,7 +141,8 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
 
 /* ---- holes ---- */
 
-/* Returns the run of the scheduler that has planned the operation, for g_free(); or NULL if a tool has made up the record. */
+/* Returns the run of the scheduler that has planned the operation, for g_free(); or NULL if a tool
+ * has made up the record. */
 static char *name_transition(const xmlNode *record)
 {
     const char *key = cib_attribute(record, "transition-key");
@@ -150,7 +152,8 @@ static char *name_transition(const xmlNode *record)
                : NULL;
 }
 
-/* A probe needs an empty history, and a node renumbers its operations only after one. That would have made a file. */
+/* A probe needs an empty history, and a node renumbers its operations only after one. That would
+ * have made a file. */
 static bool has_replaced_history(const struct fresh_record *f)
 {
     return f->before && f->phase != OTHER && !is_record_pending(f->record) && f->call >= 0 &&
@@ -158,7 +161,8 @@ static bool has_replaced_history(const struct fresh_record *f)
            (f->phase == PROBE || f->call < record_number(f->before, "call-id"));
 }
 
-/* Only the transition of the earlier file acts between two neighbours. Older ones may still bring results. */
+/* Only the transition of the earlier file acts between two neighbours. Older ones may still bring
+ * results. */
 static bool shows_hole(const struct search_for_results *s)
 {
     g_autoptr(GHashTable) known = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -225,8 +229,9 @@ static int64_t *find_end_of(const struct search_for_results *s, const char *grou
     return end;
 }
 
-/* Records have whole seconds. The operations of a group follow each other, as do those of a clone on one node, and its demotion and
- * promotion. So each begins when the last has ended, if that is within its second. Returns that beginning. */
+/* Records have whole seconds. The operations of a group follow each other, as do those of a clone
+ * on one node, and its demotion and promotion. So each begins when the last has ended, if that is
+ * within its second. Returns that beginning. */
 static int64_t find_free_time(const struct search_for_results *s, const struct fresh_record *f,
                               int64_t duration_ms)
 {
@@ -265,7 +270,8 @@ static enum cib_role role_after_record(const xmlNode *last)
                                                                             : CIB_STARTED;
 }
 
-/* Pacemaker records a reload as a start, with other parameters but those that need a restart unchanged. */
+/* Pacemaker records a reload as a start, with other parameters but those that need a restart
+ * unchanged. */
 static bool is_reload(const struct fresh_record *f)
 {
     return f->phase == START && cib_has(f->record, "rc-code", "0") &&
@@ -275,7 +281,8 @@ static bool is_reload(const struct fresh_record *f)
            !have_same_value(f->before, f->record, "op-digest");
 }
 
-/* Begins an operation without a record before all others. It ends at `at_ms`, or at once for 0, and by `latest_ms` in any case. */
+/* Begins an operation without a record before all others. It ends at `at_ms`, or at once for 0, and
+ * by `latest_ms` in any case. */
 static void prepend_inferred(struct search_for_results *s, struct result r)
 {
     r.at_ms = MAX(r.at_ms, s->since_ms);
@@ -297,8 +304,8 @@ static int64_t find_end_of_stops(const struct search_for_results *s, const struc
     return *end;
 }
 
-/* A history keeps only its last operation, so a start hides the stop before it, and a promotion a start or demotion. Resources
- * stop in the reverse order of their start. */
+/* A history keeps only its last operation, so a start hides the stop before it, and a promotion a
+ * start or demotion. Resources stop in the reverse order of their start. */
 static void infer_hidden_operation(struct search_for_results *s, const struct fresh_record *f,
                                    int64_t began_ms)
 {
@@ -356,7 +363,8 @@ static int compare_results(const void *left, const void *right)
 
 /* ---- nodes that go ---- */
 
-/* Returns whether the result begins a start or promotion for which the scheduler has had to wait until the node was off. */
+/* Returns whether the result begins a start or promotion for which the scheduler has had to wait
+ * until the node was off. */
 static bool needs_fencing(const struct search_for_results *s, const struct result *r,
                           const struct cib_node *n)
 {
@@ -381,8 +389,9 @@ static void insert_result(GArray *all, struct result r, guint limit)
     g_array_insert_val(all, limit, r);
 }
 
-/* Returns whether the node was fenced, which erases its history. Without the fencer's record, an unclean node was if Pacemaker no longer
- * expects it, or has started its resources elsewhere. That has taken as long as the files and its timeout allow. */
+/* Returns whether the node was fenced, which erases its history. Without the fencer's record, an
+ * unclean node was if Pacemaker no longer expects it, or has started its resources elsewhere. That
+ * has taken as long as the files and its timeout allow. */
 static bool add_fencing(struct search_for_results *s, const struct cib_node *n, const xmlNode *node)
 {
     GArray *all = s->results.all;
@@ -416,7 +425,8 @@ static bool add_fencing(struct search_for_results *s, const struct cib_node *n, 
     return true;
 }
 
-/* Returns the time by which the resource has stopped, or has been demoted: when another node has taken over. */
+/* Returns the time by which the resource has stopped, or has been demoted: when another node has
+ * taken over. */
 static int64_t find_takeover(const struct search_for_results *s, const struct cib_resource *hosted)
 {
     const enum phase phase = hosted->role == CIB_PROMOTED ? PROMOTE : START;
@@ -429,8 +439,8 @@ static int64_t find_takeover(const struct search_for_results *s, const struct ci
     return s->until_ms;
 }
 
-/* Returns whether the resources of a sound node have started elsewhere, and its history is gone. The file that shows its loss is
- * missing then, or the records of their stops are. */
+/* Returns whether the resources of a sound node have started elsewhere, and its history is gone.
+ * The file that shows its loss is missing then, or the records of their stops are. */
 static bool is_replaced_unseen(const struct search_for_results *s, const struct cib_node *n,
                                const xmlNode *node)
 {
@@ -489,8 +499,8 @@ static void add_departure(struct search_for_results *s, const struct cib_node *n
     insert_result(all, r, all->len);
 }
 
-/* Pacemaker erases the history of a deleted resource when it has stopped it. The end of a shutdown makes no file, and the node's
- * return erases all its histories. */
+/* Pacemaker erases the history of a deleted resource when it has stopped it. The end of a shutdown
+ * makes no file, and the node's return erases all its histories. */
 static void add_erased_stops(struct search_for_results *s, const struct cib_node *n,
                              const xmlNode *node)
 {

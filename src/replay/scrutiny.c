@@ -9,8 +9,8 @@
 #include "replay/workers.h"
 
 #define SLACK_MS 2000
-#define RELATED_MS                                                                                 \
-    600000 /* `why` lists what one cause has affected, and groups leave long before their node shuts down */
+/* `why` lists what one cause has affected, and groups leave long before their node shuts down */
+#define RELATED_MS 600000
 
 /* A question whose answer needed the scheduler, and has not got it. */
 struct spared {
@@ -31,7 +31,8 @@ static char *name_moment(int64_t at_ms, const char *group)
     return g_strdup_printf("%" PRId64 " %s", at_ms, group);
 }
 
-/* Returns a name that is the same in each replay, or NULL. The time alone is not enough, because several states can share it. */
+/* Returns a name that is the same in each replay, or NULL. The time alone is not enough, because
+ * several states can share it. */
 static char *name_question(const json_t *question)
 {
     json_auto_t *rest = json_must(json_deep_copy(question));
@@ -72,7 +73,8 @@ bool scrutiny_admits(struct scrutiny *s, const json_t *question)
            (is_setback || selects_all(&s->selection) || g_hash_table_contains(s->admitted, moment));
 }
 
-/* The tracker asks about each setback of planned work, so an answer that says "planned" hides none. */
+/* The tracker asks about each setback of planned work, so an answer that says "planned" hides
+ * none. */
 void scrutiny_note_answer(struct scrutiny *s, const json_t *question, json_t *answer)
 {
     const struct spared spared = {(char *)json_text_field(question, "group"), adapter_now_ms()};
@@ -119,7 +121,8 @@ static bool matches_row(const struct archive_filter *f, const char *index)
     return index && archive_matches(f, index, strlen(index));
 }
 
-/* Returns the time around the one incident or outage that `why` would explain. It is empty if there is none. */
+/* Returns the time around the one incident or outage that `why` would explain. It is empty if there
+ * is none. */
 static struct archive_period find_explained(const struct selection *s, GHashTable *rows,
                                             const struct archive_filter *f, bool is_outage)
 {

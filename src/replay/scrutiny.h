@@ -4,7 +4,11 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* Decides which questions about causes are worth a run of the scheduler, which takes far longer than everything else. It is known only at the end of a replay which incidents will be shown. So the first replay avoids the scheduler, and the next replay runs it where it matters: for the incidents that will be shown, and for any incident whose cause affects the number of incidents. That keeps the incident ids the same for every selection. */
+/* Decides which questions about causes are worth a run of the scheduler, which takes far longer
+ * than everything else. It is known only at the end of a replay which incidents will be shown. So
+ * the first replay avoids the scheduler, and the next replay runs it where it matters: for the
+ * incidents that will be shown, and for any incident whose cause affects the number of incidents.
+ * That keeps the incident ids the same for every selection. */
 
 /* This selects the incidents that will be shown. If all fields are zero, it selects all of them. */
 struct selection {
@@ -19,7 +23,8 @@ struct scrutiny;
 struct scrutiny *scrutiny_create(const struct selection *selection);
 void scrutiny_destroy(struct scrutiny *s);
 
-/* Returns the answer (a `cause` report) that an earlier replay or a worker has found for this `why` command, or NULL. */
+/* Returns the answer (a `cause` report) that an earlier replay or a worker has found for this `why`
+ * command, or NULL. */
 json_t *scrutiny_recall(const struct scrutiny *s, const json_t *question, bool is_admitted);
 /* Returns whether the scheduler may run for the question. */
 bool scrutiny_admits(struct scrutiny *s, const json_t *question);

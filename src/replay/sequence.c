@@ -8,9 +8,9 @@
 #define DOUBT_S 2 /* within this time the versions of two writers are better than their clocks */
 #define COLLECTION_S 600 /* a report reads the CIBs of all nodes within this time */
 #define WRITING_S 60     /* a file that is this much younger than its date has been copied */
-#define LONGEST_S                                                                                  \
-    (INT64_C(20) * 366 * 24 * 3600) /* an older file is from a clock that was never set */
-#define ROOM_S 30                   /* is left for the transition before a clock was set back */
+/* an older file is from a clock that was never set */
+#define LONGEST_S (INT64_C(20) * 366 * 24 * 3600)
+#define ROOM_S 30 /* is left for the transition before a clock was set back */
 #define KIND_COUNT (FOUND_ERROR + 1)
 
 static int compare_numbers(int64_t a, int64_t b)
@@ -48,7 +48,8 @@ static bool is_next_of_series(const struct input *before, const struct input *i)
     return before->dc == i->dc && before->kind == i->kind && before->number + 1 == i->number;
 }
 
-/* Returns whether a file was written after that at `index`, whose successor shows that the clock was set back. */
+/* Returns whether a file was written after that at `index`, whose successor shows that the clock
+ * was set back. */
 static bool follows_setback(struct input *const *numbered, guint index, const struct input *i)
 {
     const struct input *last = numbered[index], *next = numbered[index + 1];
@@ -63,7 +64,8 @@ static bool follows_setback(struct input *const *numbered, guint index, const st
     return input_compare_versions(i, numbered[index]) > 0;
 }
 
-/* Returns the scheduler inputs by writer, each in the order of writing. A file that was given twice is there once. */
+/* Returns the scheduler inputs by writer, each in the order of writing. A file that was given twice
+ * is there once. */
 static GPtrArray *sort_by_writer(const GPtrArray *all)
 {
     g_autoptr(GPtrArray) numbered = g_ptr_array_new();
@@ -94,7 +96,8 @@ static bool are_numbers_apart(const struct input *before, const struct input *i)
     return before && i->number != before->number + 1 && i->number > 1; /* they wrap to 0 or 1 */
 }
 
-/* Each kind of file has numbers of its own, and is kept for a time of its own. Old warnings outlive the inputs around them. */
+/* Each kind of file has numbers of its own, and is kept for a time of its own. Old warnings outlive
+ * the inputs around them. */
 static GArray *link_by_numbers(const GPtrArray *sorted)
 {
     GArray *links = g_array_new(FALSE, TRUE, sizeof(struct link));
@@ -148,8 +151,8 @@ static void merge_writers(GArray *links, const GPtrArray *sorted, GPtrArray *era
     }
 }
 
-/* The newer clock is taken to be right. The files before it move back together, as far as a pause in which the older one can have
- * jumped ahead. */
+/* The newer clock is taken to be right. The files before it move back together, as far as a pause
+ * in which the older one can have jumped ahead. */
 static void join_eras(GArray *links)
 {
     for (guint k = links->len; k > 1; k--) {
@@ -172,7 +175,8 @@ static int64_t find_newest_result(const struct input *i, GHashTable *clocks)
     return newest;
 }
 
-/* Such a CIB has no date. That of its file is of no use if the scheduler's inputs show that the files were copied. */
+/* Such a CIB has no date. That of its file is of no use if the scheduler's inputs show that the
+ * files were copied. */
 static void date_saved_cib(struct input *cib, GArray *links, GHashTable *clocks)
 {
     const struct input *last = links->len > 0 ? link_at(links, links->len - 1)->input : NULL;
@@ -226,7 +230,8 @@ static void remove_dropped_links(GArray *links)
     g_array_set_size(links, kept);
 }
 
-/* Returns the writer whose side has lasted longer, of the two that begin at `first`. *ret_end is the link where they meet. */
+/* Returns the writer whose side has lasted longer, of the two that begin at `first`. *ret_end is
+ * the link where they meet. */
 static const char *find_lasting_side(GArray *links, guint first, const char *one, const char *other,
                                      guint *ret_end)
 {
@@ -291,8 +296,9 @@ bool sequence_is_left_alone(const struct input *i)
     return absent > 0 && departed == absent;
 }
 
-/* A file without quorum says something about the cluster only if its writer was a part of the majority before and after. Otherwise
- * that majority has gone on without it, unless it has shut down. */
+/* A file without quorum says something about the cluster only if its writer was a part of the
+ * majority before and after. Otherwise that majority has gone on without it, unless it has shut
+ * down. */
 static void drop_minorities(GArray *links)
 {
     const struct input *before = NULL;
@@ -324,8 +330,8 @@ static bool is_quiet_link(GArray *links, guint index)
            l->input->has_quorum == before->has_quorum;
 }
 
-/* Most files exist because an agent has set an attribute, and nothing has followed. The last two of such a run stay, because their
- * difference may be the cause of what follows. */
+/* Most files exist because an agent has set an attribute, and nothing has followed. The last two of
+ * such a run stay, because their difference may be the cause of what follows. */
 static void drop_quiet_links(GArray *links)
 {
     guint kept = 0;

@@ -127,7 +127,8 @@ static void add_fencing_wait(json_t *waits, const char *node, json_t *began, jso
                                                      began, "ended", ended)));
 }
 
-/* Lists each long run of files that show a node as unclean, and then the nodes that are unclean at the end. */
+/* Lists each long run of files that show a node as unclean, and then the nodes that are unclean at
+ * the end. */
 static json_t *list_fencing_waits(const struct sequence *sequence, const struct cluster_state *end)
 {
     json_t *waits = json_must(json_array());
@@ -165,7 +166,8 @@ static int compare_failure_times(const void *left, const void *right)
     return strcmp(json_text_field(left, "began"), json_text_field(right, "began"));
 }
 
-/* Lists the failures and fencings before the first file, after the last, and where files are missing. */
+/* Lists the failures and fencings before the first file, after the last, and where files are
+ * missing. */
 static json_t *list_earlier_failures(const struct inputs *in, const struct sequence *sequence,
                                      const struct replay_result *played)
 {

@@ -9,9 +9,10 @@
 
 #define ROUNDING_MS 999
 #define LAST_CALL "2000000000"
-#define REACTION_MS                                                                                \
-    3000 /* an idle DC runs the scheduler within this time after a change and transition-delay */
-#define ELECTION_MS 20000 /* the same with an election */
+/* an idle DC runs the scheduler within this time after a change and transition-delay */
+#define REACTION_MS 3000
+/* the same with an election */
+#define ELECTION_MS 20000
 
 static const xmlNode *present_status(const struct file_step *s)
 {
@@ -61,7 +62,8 @@ static xmlNode *rebuild_record(const struct result *r)
     return record;
 }
 
-/* Returns the twin of an element of the later CIB in the present one, and creates it without children if there is none. */
+/* Returns the twin of an element of the later CIB in the present one, and creates it without
+ * children if there is none. */
 static const xmlNode *reach_element(const struct file_step *s, const xmlNode *element,
                                     int64_t at_ms)
 {
@@ -129,7 +131,8 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r, 
     /* Its attributes go with it. Otherwise it would still be shutting down when it returns. */
     if (!erases_history && cib_first(n->state, "transient_attributes"))
         patch_add_deletion(c.patch, cib_first(n->state, "transient_attributes"));
-    /* The fencer records only the end. A member is off before that, for as long as its loss can go without a file. */
+    /* The fencer records only the end. A member is off before that, for as long as its loss can go
+     * without a file. */
     if (r->fencing && !n->unclean) {
         c.earliest_ms = MAX(s->since_ms, step_find_earliest_loss(s) - (s->until_ms - r->at_ms));
         player_expect_fencing(s->player, &r->fencing->event);
@@ -147,7 +150,8 @@ static bool play_end_of_node(const struct file_step *s, const struct result *r, 
     return true;
 }
 
-/* Returns the deletion of the records of monitors that the transition has cancelled. It does that before all else. */
+/* Returns the deletion of the records of monitors that the transition has cancelled. It does that
+ * before all else. */
 static xmlNode *find_cancellations(const struct file_step *s)
 {
     xmlNode *patch = patch_create();
@@ -194,7 +198,8 @@ void step_play_departures(const struct file_step *s)
 
 /* ---- what has made the scheduler run again ---- */
 
-/* The DC waits for the operations and fencings that are under way before it runs the scheduler again. */
+/* The DC waits for the operations and fencings that are under way before it runs the scheduler
+ * again. */
 static int64_t find_earliest_change(const struct file_step *s, int64_t reaction_ms)
 {
     const struct cluster_state *state = player_snapshot(s->player)->state;
@@ -245,8 +250,8 @@ static bool play_cause(const struct file_step *s, struct replayed_change c)
     return player_apply(s->player, &c);
 }
 
-/* A node that returns loses its history with that, or its resources would seem to be back. Corosync has been waiting for a lost
- * node, unless a fencing on request has told Pacemaker first. */
+/* A node that returns loses its history with that, or its resources would seem to be back. Corosync
+ * has been waiting for a lost node, unless a fencing on request has told Pacemaker first. */
 static bool play_memberships(const struct file_step *s, int64_t earliest_ms, int64_t lost_ms)
 {
     struct replayed_change c = {patch_create(), .earliest_ms = earliest_ms};

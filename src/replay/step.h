@@ -5,7 +5,9 @@
 #include "replay/player.h"
 #include "replay/results.h"
 
-/* Replays the changes between two consecutive files: first the results of the transition that the scheduler computed from the earlier file, and then the events that made it run again. The functions return false if a patch failed to apply. */
+/* Replays the changes between two consecutive files: first the results of the transition that the
+ * scheduler computed from the earlier file, and then the events that made it run again. The
+ * functions return false if a patch failed to apply. */
 
 struct file_step {
     struct player *player;
@@ -18,15 +20,18 @@ struct file_step {
     const struct cluster_timing *timing;
     /* Corosync needs at most this long to declare the silent nodes lost. */
     int64_t most_silence_ms;
-    /* After a history was erased, the state that its first operation finds may date back to this time. */
+    /* After a history was erased, the state that its first operation finds may date back to this
+     * time. */
     int64_t unprobed_ms;
 };
 
 bool step_play_results(const struct file_step *s);
-/* Replays only the departures of the nodes that were shutting down. This is for a period in which no file shows whether their stop operations completed. */
+/* Replays only the departures of the nodes that were shutting down. This is for a period in which
+ * no file shows whether their stop operations completed. */
 void step_play_departures(const struct file_step *s);
 bool step_play_causes(const struct file_step *s);
-/* Returns the earliest time at which a node that the later file shows as lost can have gone down. The results must have been played first. */
+/* Returns the earliest time at which a node that the later file shows as lost can have gone down.
+ * The results must have been played first. */
 int64_t step_find_earliest_loss(const struct file_step *s);
 
 #endif

@@ -37,7 +37,8 @@ static void offer_zone_name(struct inputs *in, const struct found_file *file, co
         offer_zone(in, name, rank);
 }
 
-/* An offset says nothing of summer time. So the latest one wins, and this machine's zone stands for it if that fits. */
+/* An offset says nothing of summer time. So the latest one wins, and this machine's zone stands for
+ * it if that fits. */
 static void offer_zone_offset(struct inputs *in, int64_t offset_s, int64_t at)
 {
     g_autoptr(GDateTime) local = g_date_time_new_from_unix_local(at);
@@ -80,7 +81,8 @@ void zone_learn(struct inputs *in, const struct found_file *file)
         if (rest && strptime(strpbrk(rest, "+-"), "%z", &fields))
             offer_zone_offset(in, fields.tm_gmtoff, local - fields.tm_gmtoff);
     } else if (file->kind <= FOUND_ERROR && file->text) {
-        /* A change of the configuration sets cib-last-written in local time, and runs the scheduler at once. */
+        /* A change of the configuration sets cib-last-written in local time, and runs the scheduler
+         * at once. */
         g_autofree char *at = find_in_head(
             file, "\\A<cib(?=[^>]* num_updates=\"0\")[^>]* execution-date=\"(\\d{1,10})\"");
         if (at)

@@ -398,7 +398,8 @@ static bool is_own_journal_replaced_by(const struct replica *r, const struct can
     return is_recovered_from(c, &own);
 }
 
-/* Up to release 1.3.0 only one node of two continues. Returns a member with such a release, or 0. */
+/* Up to release 1.3.0 only one node of two continues. Returns a member with such a release,
+ * or 0. */
 static uint32_t find_old_member(const struct replica *r)
 {
     for (size_t i = 0; i < r->admission.count; i++)

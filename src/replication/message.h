@@ -6,13 +6,13 @@
 
 #include "base/buffer.h"
 
-/* Encodes the messages with which the nodes of a cluster keep one journal, and the heads of its entries. Numbers are
- * little-endian, and every length is checked. */
+/* Encodes the messages with which the nodes of a cluster keep one journal, and the heads of its
+ * entries. Numbers are little-endian, and every length is checked. */
 
 #define MAX_VOTERS 64
 
-/* This version writes and reads entries of this format. In tests a build with another number stands for another
- * version. */
+/* This version writes and reads entries of this format. In tests a build with another number stands
+ * for another version. */
 #ifndef REPLICATION_FORMAT
 #define REPLICATION_FORMAT 1
 #endif
@@ -21,8 +21,8 @@
 struct voter {
     uint32_t node;
     uint32_t format; /* highest format that its service can read */
-    uint64_t
-        journal; /* the journal's random number; 0 if the configured node has not been present yet */
+    /* the journal's random number; 0 if the configured node has not been present yet */
+    uint64_t journal;
 };
 
 struct voters {
@@ -80,8 +80,9 @@ struct message {
     uint32_t format; /* STATE: the highest readable format; FOLLOW: that of the entries */
     bool formed;     /* STATE: the journal has been in a cluster, whose voters are listed */
     bool can_lead;   /* STATE */
-    bool
-        misses_journal; /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its own */
+    /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its
+     * own */
+    bool misses_journal;
     bool says_hello;   /* STATE: the sender sends a HELLO whenever it meets other members */
     bool has_served;   /* HELLO: this service has followed an epoch */
     bool has_yielded;  /* HELLO: its journal was kept out of the last election */

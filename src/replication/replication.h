@@ -12,15 +12,16 @@
 #include "journal/journal.h"
 #include "model/model.h"
 
-/* Brings requests to the leader, and makes the decisions of its engine durable: on this node (local/), or on a
- * majority of a cluster's nodes (corosync/). The leader stores batches, and the other nodes receive them. All
- * methods and callbacks run on the loop's thread; none blocks.
+/* Brings requests to the leader, and makes the decisions of its engine durable: on this node
+ * (local/), or on a majority of a cluster's nodes (corosync/). The leader stores batches, and the
+ * other nodes receive them. All methods and callbacks run on the loop's thread; none blocks.
  *
- * A request goes this way: request() → execute() on the leader → answer() → store() with its changes → stored() →
- * answered().
+ * A request goes this way: request() → execute() on the leader → answer() → store() with its
+ * changes → stored() → answered().
  *
- * On a single node the replication owns the journal from store() to stored(), and the service at all other times. In
- * a cluster the replication always owns it, but the service may read it within load() and stuck(). */
+ * On a single node the replication owns the journal from store() to stored(), and the service at
+ * all other times. In a cluster the replication always owns it, but the service may read it within
+ * load() and stuck(). */
 
 struct replication;
 
@@ -33,13 +34,13 @@ enum replication_end {
     END_AND_START_EMPTY, /* it sets the journal aside and starts again */
 };
 
-/* Holds a program's request on its way to the leader. The caller embeds it in its own struct. One of the two
- * callbacks follows, never within request(). reason is a sentence for people, or "". */
+/* Holds a program's request on its way to the leader. The caller embeds it in its own struct. One
+ * of the two callbacks follows, never within request(). reason is a sentence for people, or "". */
 struct replication_request {
     /* Reports the engine's answer. The request's changes are durable and published. */
     void (*answered)(struct replication_request *q, uint32_t code, const char *reason);
-    /* Reports that the engine's answer is unknown. With ERROR_RPC_S_CALL_FAILED the request may still be carried
-     * out. */
+    /* Reports that the engine's answer is unknown. With ERROR_RPC_S_CALL_FAILED the request may
+     * still be carried out. */
     void (*failed)(struct replication_request *q, uint32_t error, const char *reason);
 
     /* Only the replication uses these fields. */
@@ -50,11 +51,11 @@ struct replication_request {
     char *reason;
 };
 
-/* Holds a question to the service of one node. A question changes nothing, is not stored, and is asked once. The
- * caller embeds it in its own struct. */
+/* Holds a question to the service of one node. A question changes nothing, is not stored, and is
+ * asked once. The caller embeds it in its own struct. */
 struct replication_call {
-    /* code is that node's answer, ERROR_HOST_NODE_NOT_AVAILABLE if it has left, or ERROR_TIMEOUT. The answer is
-     * valid until this returns. */
+    /* code is that node's answer, ERROR_HOST_NODE_NOT_AVAILABLE if it has left, or ERROR_TIMEOUT.
+     * The answer is valid until this returns. */
     void (*answered)(struct replication_call *q, uint32_t code, const void *answer, size_t size);
     struct replication_call *next;
     uint32_t node, token;
@@ -64,35 +65,38 @@ struct replication_call {
 
 struct replication_host {
     void *context;
-    /* The batch of store() is durable, or failed as journal_commit() says. The service may store the next one within
-     * the call. */
+    /* The batch of store() is durable, or failed as journal_commit() says. The service may store
+     * the next one within the call. */
     void (*stored)(void *context, int result, enum journal_room room);
-    /* This node leads from now on, or no longer. If it no longer does, it gets no stored() for its last batch: the
-     * next leader knows the outcome. */
+    /* This node leads from now on, or no longer. If it no longer does, it gets no stored() for its
+     * last batch: the next leader knows the outcome. */
     void (*lead)(void *context, bool leads);
     /* The journal differs from the service's model. The service reads it within the call. */
     void (*load)(void *context);
     /* Delivers a committed batch that this node did not make. */
     void (*committed)(void *context, const struct journal_batch *b);
-    /* The leader's service carries out the command, then calls answer() with the number. If command is NULL, the
-     * sender only waits for all earlier commits. */
+    /* The leader's service carries out the command, then calls answer() with the number. If command
+     * is NULL, the sender only waits for all earlier commits. */
     void (*execute)(void *context, uint64_t number, const struct model_command *command);
-    /* Tells why the cluster has no leader and what to do, in a sentence for people. reason is NULL when it has one
-     * again. The call is repeated when set_able() or set_quorum() may have changed the reason. */
+    /* Tells why the cluster has no leader and what to do, in a sentence for people. reason is NULL
+     * when it has one again. The call is repeated when set_able() or set_quorum() may have changed
+     * the reason. */
     void (*away)(void *context, const char *reason);
     /* Tells the leader that a node's service is absent. */
     void (*gone)(void *context, const char *node_name);
-    /* Another node's service has joined. From now on the service reports its fencing by fenced(). */
+    /* Another node's service has joined. From now on the service reports its fencing by
+     * fenced(). */
     void (*met)(void *context, uint32_t node);
-    /* Delivers another node's question. The service calls reply() with the number, then or later. Slow work runs on
-     * a thread. */
+    /* Delivers another node's question. The service calls reply() with the number, then or later.
+     * Slow work runs on a thread. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);
-    /* Ends the service: it is unknown whether the last write is on disk, the journal is damaged (-EUCLEAN), or the service has to read its journal
-     * again. */
+    /* Ends the service: it is unknown whether the last write is on disk, the journal is damaged
+     * (-EUCLEAN), or the service has to read its journal again. */
     void (*ended)(void *context, int error, enum replication_end end);
     /* Reports that Corosync waits: every second, and once when that has ended. */
     void (*waits)(void *context, const struct corosync_wait *wait);
-    /* Reports every second that the batch of store() waits for other nodes. The journal has exactly what is published. */
+    /* Reports every second that the batch of store() waits for other nodes. The journal has exactly
+     * what is published. */
     void (*stuck)(void *context);
 };
 
@@ -105,29 +109,33 @@ static inline uint32_t replication_error(int result)
 }
 
 struct replication_methods {
-    /* Has the leader carry out the command, or only answer if it is NULL. Returns 0, or a Win32 code if there has been no
-     * leader for some time. */
+    /* Has the leader carry out the command, or only answer if it is NULL. Returns 0, or a Win32
+     * code if there has been no leader for some time. */
     uint32_t (*request)(struct replication *r, const struct model_command *command,
                         struct replication_request *q);
-    /* Writes the request_id that the command of a waiting request has on each leader. It is NULL for a single node. */
+    /* Writes the request_id that the command of a waiting request has on each leader. It is NULL
+     * for a single node. */
     void (*identify)(const struct replication *r, const struct replication_request *q,
                      char id[REPLICATION_ID_SIZE]);
-    /* Stops waiting for the answer, so that no callback of q follows. A leader that has begun the command still finishes it. It
-     * is NULL for a single node. */
+    /* Stops waiting for the answer, so that no callback of q follows. A leader that has begun the
+     * command still finishes it. It is NULL for a single node. */
     void (*withdraw)(struct replication *r, struct replication_request *q);
     /* Answers execute(). The command's changes are in the next batch, or were stored before. */
     void (*answer)(struct replication *r, uint64_t number, uint32_t code, const char *reason);
-    /* Takes over, within lead(), the request whose command had this request_id on an earlier leader. Returns the number for
-     * answer(), or 0 if out of memory. It is NULL for a single node. */
+    /* Takes over, within lead(), the request whose command had this request_id on an earlier
+     * leader. Returns the number for answer(), or 0 if out of memory. It is NULL for a single
+     * node. */
     uint64_t (*adopt)(struct replication *r, const char *request_id);
-    /* Returns whether there are answers that no batch has yet. The service then stores one, even if it is empty. */
+    /* Returns whether there are answers that no batch has yet. The service then stores one, even if
+     * it is empty. */
     bool (*has_answers)(const struct replication *r);
-    /* Stores one batch at a time; stored() follows, maybe within the call if the batch is empty. The batch stays the
-     * caller's and may not change until then. seeks_room: the journal looks for room first. */
+    /* Stores one batch at a time; stored() follows, maybe within the call if the batch is empty.
+     * The batch stays the caller's and may not change until then. seeks_room: the journal looks for
+     * room first. */
     void (*store)(struct replication *r, struct journal_batch *b, bool seeks_room);
-    /* The service's model is wrong, because a batch was not stored or memory ran out. load() follows, or ended() where
-     * other nodes can lead meanwhile. Requests without a durable answer fail; `error` is for those that the engine has
-     * answered. */
+    /* The service's model is wrong, because a batch was not stored or memory ran out. load()
+     * follows, or ended() where other nodes can lead meanwhile. Requests without a durable answer
+     * fail; `error` is for those that the engine has answered. */
     void (*reload)(struct replication *r, uint32_t error);
 
     /* Asks one node. Returns 0, and then q->answered() follows, or a Win32 code. */
@@ -143,22 +151,24 @@ struct replication_methods {
     void (*set_able)(struct replication *r, bool is_able);
     /* Tells whether Corosync has quorum. It changes only explanations. May be NULL. */
     void (*set_quorum)(struct replication *r, bool has_quorum);
-    /* Tells whether this node's engine may miss changes. If the leader's does for long, all nodes get away(). */
+    /* Tells whether this node's engine may miss changes. If the leader's does for long, all nodes
+     * get away(). */
     void (*set_lagging)(struct replication *r, bool lags);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */
     uint32_t (*leader)(const struct replication *r);
-    /* Returns why the node cannot leave the cluster permanently, as a malloc'ed sentence for people, or NULL if its
-     * service no longer takes part. The service asks this on the leader. */
+    /* Returns why the node cannot leave the cluster permanently, as a malloc'ed sentence for
+     * people, or NULL if its service no longer takes part. The service asks this on the leader. */
     char *(*needs)(const struct replication *r, uint32_t node);
-    /* Describes the replication as JSON for people. `trouble` says why the service cannot continue, and is used if
-     * this module knows no reason. */
+    /* Describes the replication as JSON for people. `trouble` says why the service cannot continue,
+     * and is used if this module knows no reason. */
     int (*describe)(const struct replication *r, const char *trouble, struct buffer *json);
     /* See pipeline_recover(). */
     uint32_t (*recover)(struct replication *r, uint32_t flags, struct buffer *text);
     /* See pipeline_restore(). */
     uint32_t (*restore)(struct replication *r, struct journal *restored, bool is_forced,
                         struct buffer *text);
-    /* Leaves the group cleanly. Returns whether this node can still store, because it has no peers that take over. */
+    /* Leaves the group cleanly. Returns whether this node can still store, because it has no peers
+     * that take over. */
     bool (*leave)(struct replication *r);
     void (*free)(struct replication *r); /* waits for the disk */
 };
@@ -176,7 +186,8 @@ struct replication_corosync_options {
     const char *journal_path;
     const char *module;    /* NULL for the installed module */
     bool has_lost_journal; /* see struct replica_disk */
-    /* Reports this node's name in corosync.conf each time that the configuration is read, before the node leads. May be NULL. */
+    /* Reports this node's name in corosync.conf each time that the configuration is read, before
+     * the node leads. May be NULL. */
     void (*named)(void *context, const char *name);
     /* Reports each part of a copy. This node may wait for another node's too. May be NULL. */
     void (*copying)(void *context);

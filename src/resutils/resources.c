@@ -226,8 +226,8 @@ struct resource_search {
     struct resource_visit *last; /* the resource visited last */
 };
 
-/* Records the visit of a resource, and takes ownership of the name. Returns ERROR_ALREADY_EXISTS if another
- * path has already led to that resource. */
+/* Records the visit of a resource, and takes ownership of the name. Returns ERROR_ALREADY_EXISTS if
+ * another path has already led to that resource. */
 static DWORD add_visit(struct resource_search *w, LPWSTR name)
 {
     struct resource_visit *v = w->last;
@@ -265,8 +265,8 @@ static BOOL resource_matches_search(HRESOURCE resource, const struct resource_se
                    : ResUtilIsResourceClassEqual(w->class_info, resource);
 }
 
-/* Searches the providers of a resource. The recursion ends, because the cluster allows no cycles and limits the
- * depth. */
+/* Searches the providers of a resource. The recursion ends, because the cluster allows no cycles
+ * and limits the depth. */
 static HRESOURCE find_provider(HCLUSTER cluster, HRESOURCE dependent, struct resource_search *w,
                                BOOL recurse)
 {
@@ -344,9 +344,9 @@ HRESOURCE WINAPI ResUtilGetResourceDependencyByClass(HCLUSTER hCluster, HANDLE h
     return ResUtilGetResourceDependencyByClassEx(hCluster, hSelf, prci, bRecurse, MAXIMUM_ALLOWED);
 }
 
-/* Returns a cluster handle that the process never closes. Closing it would also close the resources opened
- * through it, and the caller closes only the resource. After fork() the handle is invalid, so the child opens
- * another one. */
+/* Returns a cluster handle that the process never closes. Closing it would also close the resources
+ * opened through it, and the caller closes only the resource. After fork() the handle is invalid,
+ * so the child opens another one. */
 static HCLUSTER local_cluster(void)
 {
     static HCLUSTER kept;
@@ -396,8 +396,8 @@ HRESOURCE WINAPI ResUtilGetResourceNameDependency(LPCWSTR lpszResourceName,
     return ResUtilGetResourceNameDependencyEx(lpszResourceName, lpszResourceType, MAXIMUM_ALLOWED);
 }
 
-/* Copies a text property to the caller. On input *cch is the capacity, and on output the length, both with the
- * NUL. */
+/* Copies a text property to the caller. On input *cch is the capacity, and on output the length,
+ * both with the NUL. */
 static DWORD copy_property_to_caller(void *list, DWORD size, LPCWSTR name, LPWSTR buffer,
                                      DWORD *cch)
 {

@@ -4,8 +4,8 @@
 #include "resutils/list.h"
 #include "resutils/values.h"
 
-/* A parameter block contains numbers as they are, and pointers to texts and data. After the pointer of a
- * MULTI_SZ or BINARY value comes its size in bytes. */
+/* A parameter block contains numbers as they are, and pointers to texts and data. After the pointer
+ * of a MULTI_SZ or BINARY value comes its size in bytes. */
 struct value_data {
     const void *at;
     DWORD size;

@@ -12,11 +12,12 @@
 
 #define MAX_CONNECTIONS 64 /* the most connections for calls, beside the watched one */
 
-/* On this machine the watched connection makes the association and carries no calls, so that a hang-up is all that ever
- * happens on it. The others are made as threads need them. One that breaks during a call breaks the whole client, because
- * the client's handles may be gone.
+/* On this machine the watched connection makes the association and carries no calls, so that a
+ * hang-up is all that ever happens on it. The others are made as threads need them. One that breaks
+ * during a call breaks the whole client, because the client's handles may be gone.
  *
- * To another machine the watched connection is the only one, and a multiplexer lets it carry all calls. */
+ * To another machine the watched connection is the only one, and a multiplexer lets it carry all
+ * calls. */
 struct rpc_client {
     atomic_uint references;
     char *path;
@@ -162,7 +163,8 @@ void rpc_client_unref(struct rpc_client *c)
     free(c);
 }
 
-/* Breaks the client, and wakes the threads that poll the watched connection or wait for an idle one. */
+/* Breaks the client, and wakes the threads that poll the watched connection or wait for an idle
+ * one. */
 static void mark_broken(struct rpc_client *c)
 {
     pthread_mutex_lock(&c->lock);
@@ -364,7 +366,8 @@ static uint32_t exchange_in_pool(struct rpc_client *c, const struct rpc_interfac
     return error;
 }
 
-/* A timeout breaks the client too. So the service forgets the call, and the caller can turn to another node. */
+/* A timeout breaks the client too. So the service forgets the call, and the caller can turn to
+ * another node. */
 static uint32_t exchange_multiplexed(struct rpc_client *c, const struct rpc_interface *interface,
                                      struct client_request *request, struct client_answer *answer)
 {

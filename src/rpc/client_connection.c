@@ -12,8 +12,8 @@
 #include "rpc/client_internal.h"
 #include "rpc/ndr.h"
 
-#define MAX_HINT                                                                                   \
-    (1u << 20)          /* the most bytes that are allocated because the sender announces them */
+/* the most bytes that are allocated because the sender announces them */
+#define MAX_HINT (1u << 20)
 #define READ_AHEAD 1024 /* one read gets a usual answer */
 
 const struct rpc_interface *const client_interfaces[CLIENT_INTERFACES] = {&rpc_cmrp, &rpc_private};
@@ -25,7 +25,8 @@ int64_t client_deadline(unsigned timeout_ms)
     return timeout_ms != 0 ? clock_now_ms(CLOCK_MONOTONIC) + timeout_ms : INT64_MAX;
 }
 
-/* Rounds a future deadline up, so that no wait ends early. One that has passed stays in the past. */
+/* Rounds a future deadline up, so that no wait ends early. One that has passed stays in the
+ * past. */
 int64_t client_deadline_at(const struct timespec *time)
 {
     if (!time)
@@ -91,7 +92,8 @@ int client_send(struct client_connection *c, struct buffer *fragments, int64_t d
     return 0;
 }
 
-/* Waits in poll(), because a thread that blocks in recvmsg() also wakes when the service reads the request. */
+/* Waits in poll(), because a thread that blocks in recvmsg() also wakes when the service reads the
+ * request. */
 int client_wait_for_input(const struct client_connection *c, int64_t deadline_ms, int cancel_fd)
 {
     struct pollfd fds[] = {{.fd = c->fd, .events = POLLIN}, {.fd = cancel_fd, .events = POLLIN}};
@@ -136,7 +138,8 @@ static int receive_until(struct client_connection *c, size_t size, int64_t deadl
     return 0;
 }
 
-/* Returns the size of the input's first fragment; that of a header if it is incomplete or damaged. */
+/* Returns the size of the input's first fragment; that of a header if it is incomplete or
+ * damaged. */
 static size_t first_fragment_size(const struct client_connection *c)
 {
     struct pdu_header h;
@@ -192,8 +195,8 @@ static void offer_interface(struct pdu_bind *bind, const struct rpc_interface *i
     context->minor = minor;
 }
 
-/* Calls use the first contexts, which each service accepts. The last one tells newer services what this client expects; an
- * older one rejects it. */
+/* Calls use the first contexts, which each service accepts. The last one tells newer services what
+ * this client expects; an older one rejects it. */
 void client_encode_bind(struct client_connection *c, uint32_t group, struct buffer *out)
 {
     struct pdu_bind bind = {

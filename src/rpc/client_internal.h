@@ -46,20 +46,22 @@ struct client_answer {
     struct buffer stub;
     uint32_t fault; /* 0 if the stub is the answer */
     int fd;         /* descriptor that came with the answer, or -1 */
-    /* A followed call has this: the multiplexer's receiver calls it with each whole answer. It returns 0 or -errno. */
+    /* A followed call has this: the multiplexer's receiver calls it with each whole answer. It
+     * returns 0 or -errno. */
     int (*take)(struct client_answer *answer, const void *stub, size_t size, bool is_last);
 };
 
-/* Binds the interfaces, in a new association if group is 0. cancel_fd and refusal are those of rpc_client_options.
- * Returns a Win32 code. */
+/* Binds the interfaces, in a new association if group is 0. cancel_fd and refusal are those of
+ * rpc_client_options. Returns a Win32 code. */
 uint32_t client_bind(struct client_connection *c, uint32_t group, int64_t deadline_ms,
                      int cancel_fd, char *refusal);
-/* Sends a request and waits for its answer. Returns 0, or a Win32 code after which the connection is unusable.
- * *ret_sent is true if the service may have seen the request. */
+/* Sends a request and waits for its answer. Returns 0, or a Win32 code after which the connection
+ * is unusable. *ret_sent is true if the service may have seen the request. */
 uint32_t client_exchange(struct client_connection *c, const struct client_request *request,
                          struct client_answer *answer, bool *ret_sent);
 
-/* These are the steps of both. Those that return int return 0 or -errno, and -EAGAIN after the deadline. */
+/* These are the steps of both. Those that return int return 0 or -errno, and -EAGAIN after the
+ * deadline. */
 void client_encode_bind(struct client_connection *c, uint32_t group, struct buffer *out);
 uint32_t client_accept_bind_ack(struct client_connection *c, const struct pdu_header *h);
 int client_send(struct client_connection *c, struct buffer *fragments, int64_t deadline_ms,
@@ -68,29 +70,33 @@ int client_send(struct client_connection *c, struct buffer *fragments, int64_t d
 uint32_t client_send_request(struct client_connection *c, const struct client_request *request,
                              int64_t deadline_ms, bool *ret_sent);
 int client_wait_for_input(const struct client_connection *c, int64_t deadline_ms, int cancel_fd);
-/* Receives one whole fragment, which stays at the start of c->input until client_drop_fragment(). */
+/* Receives one whole fragment, which stays at the start of c->input until
+ * client_drop_fragment(). */
 int client_receive_fragment(struct client_connection *c, int64_t deadline_ms,
                             struct pdu_header *ret);
-/* These receive a fragment without blocking: the first reads once from a readable connection, and when the second is
- * true, client_receive_fragment() reads nothing. */
+/* These receive a fragment without blocking: the first reads once from a readable connection, and
+ * when the second is true, client_receive_fragment() reads nothing. */
 int client_receive_some(struct client_connection *c);
 bool client_has_whole_fragment(const struct client_connection *c);
 void client_drop_fragment(struct client_connection *c);
-/* Adds the current fragment to an answer. Returns 0, 1 after the last fragment, -EBADMSG or -ENOMEM. */
+/* Adds the current fragment to an answer. Returns 0, 1 after the last fragment, -EBADMSG or
+ * -ENOMEM. */
 int client_add_fragment(struct client_connection *c, const struct pdu_header *h,
                         struct client_answer *answer);
-/* Copies a text of the other end without control characters, because it may end up on a terminal. */
+/* Copies a text of the other end without control characters, because it may end up on a
+ * terminal. */
 void client_copy_foreign_text(const char *text, size_t size, char *out, size_t out_size);
 
 /* ---- client_trust.c ---- */
 
-/* Checks who runs a local service. Returns a Win32 code, and sets o->refusal with ERROR_ACCESS_DENIED. */
+/* Checks who runs a local service. Returns a Win32 code, and sets o->refusal with
+ * ERROR_ACCESS_DENIED. */
 uint32_t client_check_service(const struct rpc_transport *t, const struct rpc_client_options *o);
 
 /* ---- client_login.c ---- */
 
-/* Connects to clusport-remote, logs in and binds the interfaces. Returns a Win32 code. It may have set c->transport
- * even if it fails. */
+/* Connects to clusport-remote, logs in and binds the interfaces. Returns a Win32 code. It may have
+ * set c->transport even if it fails. */
 uint32_t client_log_in(struct client_connection *c, const struct rpc_client_options *o);
 
 /* ---- client_multiplex.c ---- */

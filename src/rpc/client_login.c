@@ -12,18 +12,21 @@
 #include "rpc/kerberos_module.h"
 #include "rpc/slow_job.h"
 
-/* The login at clusport-remote, whose legs kerberos/kerberos.h draws. Until the node has proved that it has the key of
- * the service, the client sends nothing but its ticket. */
+/* The login at clusport-remote, whose legs kerberos/kerberos.h draws. Until the node has proved
+ * that it has the key of the service, the client sends nothing but its ticket. */
 
-/* The limits are short, because another node may answer instead. The first allows for one lost packet. */
+/* The limits are short, because another node may answer instead. The first allows for one lost
+ * packet. */
 #define CONNECT_TIMEOUT_MS 2000
 #define LOGIN_TIMEOUT_S 5
 #define RENEWAL_TIMEOUT_S 5
 
-/* Kerberos waits 10 seconds for a KDC that hangs before it asks the next one, and does so for each request of a login: up
- * to three with a keytab. It gives up by itself after about 30 seconds, so this limit is mostly for DNS. */
+/* Kerberos waits 10 seconds for a KDC that hangs before it asks the next one, and does so for each
+ * request of a login: up to three with a keytab. It gives up by itself after about 30 seconds, so
+ * this limit is mostly for DNS. */
 #define KDC_TIMEOUT_S 60
-/* The node limits the time from the connection to the end of the login, so a longer wait for the KDC needs a new one. */
+/* The node limits the time from the connection to the end of the login, so a longer wait for the
+ * KDC needs a new one. */
 #define IDLE_CONNECTION_MS 500
 
 #define PDU_TYPE_OFFSET 2

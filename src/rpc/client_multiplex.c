@@ -7,23 +7,26 @@
 #include "base/macro.h"
 #include "rpc/client_internal.h"
 
-/* A connection to another machine costs a login, and descriptors in two programs there. So a client has only one, on
- * which calls overlap. No thread exists for it: one of the waiting callers receives the answers of all, until its own is
- * complete. Then another one takes over.
+/* A connection to another machine costs a login, and descriptors in two programs there. So a client
+ * has only one, on which calls overlap. No thread exists for it: one of the waiting callers
+ * receives the answers of all, until its own is complete. Then another one takes over.
  *
- * The attendant is a thread without a call, which waits for the effect of a followed call's answers. It receives when no
- * caller does, and the follower steps back for it. When the attendant leaves with one of several answers, the follower is
- * not woken, because the attendant usually comes back soon. Then each answer wakes one thread only. Until then, or the
- * follower's next look, the socket keeps what arrives. */
+ * The attendant is a thread without a call, which waits for the effect of a followed call's
+ * answers. It receives when no caller does, and the follower steps back for it. When the attendant
+ * leaves with one of several answers, the follower is not woken, because the attendant usually
+ * comes back soon. Then each answer wakes one thread only. Until then, or the follower's next look,
+ * the socket keeps what arrives. */
 
-/* A waiting thread looks up from time to time: the attendant may have left, or the program may have closed the descriptors
- * just before the thread waited on their numbers. Daemons do that at their start, so the follower's first looks come soon.
- * Later ones are rare, because ten thousand idle programs may share a machine. They still come before a resting follower's
- * deadline: only a call that may last 40 seconds gets several answers, and at least one in 20. */
+/* A waiting thread looks up from time to time: the attendant may have left, or the program may have
+ * closed the descriptors just before the thread waited on their numbers. Daemons do that at their
+ * start, so the follower's first looks come soon. Later ones are rare, because ten thousand idle
+ * programs may share a machine. They still come before a resting follower's deadline: only a call
+ * that may last 40 seconds gets several answers, and at least one in 20. */
 #define CALLER_LOOK_MS 1000u
 #define FIRST_FOLLOWER_LOOK_MS 4u
 #define LAST_FOLLOWER_LOOK_MS 10000u
-/* After its deadline the attendant still takes the fragments that have arrived, but no more than these. */
+/* After its deadline the attendant still takes the fragments that have arrived, but no more than
+ * these. */
 #define MAX_LATE_FRAGMENTS 1024
 #define SHORT_REQUEST_SIZE 1024 /* the socket takes this without blocking */
 
@@ -74,8 +77,9 @@ static bool has_interrupt_pipe(const struct multiplexer *m)
     return own_fd_get(&m->interrupted) >= 0 && own_fd_get(&m->interrupt) >= 0;
 }
 
-/* Waits once for input, and reads it. Returns 1 with a whole fragment, 0 with part of one or after an interruption,
- * -EAGAIN if nothing has come, or another -errno. It never blocks in the middle of a fragment. */
+/* Waits once for input, and reads it. Returns 1 with a whole fragment, 0 with part of one or after
+ * an interruption, -EAGAIN if nothing has come, or another -errno. It never blocks in the middle of
+ * a fragment. */
 static int try_to_receive(struct client_connection *c, int timeout_ms, int interrupted_fd,
                           struct pdu_header *ret)
 {
@@ -128,8 +132,9 @@ static int give_fragment_to_call_locked(struct multiplexer *m, const struct pdu_
                : 0;
 }
 
-/* Receives up to one fragment and gives it to its call. The lock is released meanwhile. Returns as try_to_receive().
- * Takes every damaged fragment for a lost connection, because an attacker on the network may have made it. */
+/* Receives up to one fragment and gives it to its call. The lock is released meanwhile. Returns as
+ * try_to_receive(). Takes every damaged fragment for a lost connection, because an attacker on the
+ * network may have made it. */
 static int receive_for_all_locked(struct multiplexer *m, int timeout_ms)
 {
     const int interrupted_fd = m->interrupted.number;
@@ -146,7 +151,8 @@ static int receive_for_all_locked(struct multiplexer *m, int timeout_ms)
         client_drop_fragment(m->connection);
         r = given < 0 ? given : 1;
     }
-    /* If the program closes all descriptors, the pipe wakes the receiver. If it closes only the pipe, that must end. */
+    /* If the program closes all descriptors, the pipe wakes the receiver. If it closes only the
+     * pipe, that must end. */
     if (r != 1 && timeout_ms != 0 && !has_interrupt_pipe(m)) {
         own_fd_close(&m->interrupted);
         own_fd_close(&m->interrupt);
@@ -205,7 +211,8 @@ uint32_t multiplexer_exchange(struct multiplexer *m, const struct client_request
     call.id = ++m->connection->last_call;
     call.next = m->calls;
     m->calls = &call;
-    /* The other end stops reading while its output is not read, so somebody must receive during a long send. */
+    /* The other end stops reading while its output is not read, so somebody must receive during a
+     * long send. */
     if (request->stub->size > SHORT_REQUEST_SIZE && !m->has_receiver)
         pthread_cond_broadcast(&m->changed);
     pthread_mutex_unlock(&m->lock);

@@ -11,10 +11,12 @@
 #include "base/macro.h"
 #include "rpc/client_internal.h"
 
-/* Anyone can listen at a free path, read requests and answer them. So a client trusts only root and its own user.
+/* Anyone can listen at a free path, read requests and answer them. So a client trusts only root and
+ * its own user.
  *
- * A rootless container shows all users that it does not map as nobody, including the host's root. There the program's user
- * vouches for the service by naming its socket, and the directory keeps other users from taking that place. */
+ * A rootless container shows all users that it does not map as nobody, including the host's root.
+ * There the program's user vouches for the service by naming its socket, and the directory keeps
+ * other users from taking that place. */
 
 /* How the user namespace of a process maps one uid. */
 enum uid_mapping { UID_UNMAPPED, UID_TRANSLATED, UID_UNCHANGED, UID_ALL_MAPPED };
@@ -56,7 +58,8 @@ static int may_be_root_of_host(const struct principal *service)
     int r = read_uid_mapping(0, service->uid);
     if (r != UID_TRANSLATED)
         return r < 0 ? r : r == UID_UNMAPPED;
-    /* The container has a nobody of its own, so the service must be outside: it is invisible, or has all users. */
+    /* The container has a nobody of its own, so the service must be outside: it is invisible, or
+     * has all users. */
     if (service->pid == 0)
         return 1;
     r = read_uid_mapping((uint32_t)getpid(), service->uid);
@@ -66,7 +69,8 @@ static int may_be_root_of_host(const struct principal *service)
     return r < 0 ? r : r == UID_ALL_MAPPED;
 }
 
-/* Returns whether only a trusted owner can write the socket's directory. A link could lead into another directory. */
+/* Returns whether only a trusted owner can write the socket's directory. A link could lead into
+ * another directory. */
 static bool is_socket_protected(const char *path, uid_t service)
 {
     char copy[PATH_MAX];

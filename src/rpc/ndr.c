@@ -421,7 +421,8 @@ int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void
     return ndr_decode_and_measure(op, direction, data, size, arena, args, &used);
 }
 
-/* A reason is read from the end of the stub: its text, its length, and this number, which is no operation's result. */
+/* A reason is read from the end of the stub: its text, its length, and this number, which is no
+ * operation's result. */
 #define REASON_MARK 0x59485721u
 
 int ndr_append_reason(struct buffer *stub, const char *reason)

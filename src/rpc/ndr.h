@@ -5,52 +5,53 @@
 #include "base/buffer.h"
 #include "rpc/rpc.h"
 
-/* The types of parameters, as T(type, its field in the argument struct). The comments give the wire form in NDR32,
- * little-endian. A buffer and its sizes are one parameter here, although the IDL has several. */
-#define RPC_TYPES(T)                                                                                 \
-    /* Context handles, 20 bytes. In: not null, of this kind (ANY: of any) and this association's. \
-     * Out: may be null. In and out: a close; the walker zeroes nothing, rpc_context_close() does. \
-     */ \
-    T(CONTEXT_CLUSTER, struct rpc_context)                                                           \
-    T(CONTEXT_NODE, struct rpc_context)                                                              \
-    T(CONTEXT_GROUP, struct rpc_context)                                                             \
-    T(CONTEXT_RESOURCE, struct rpc_context)                                                          \
-    T(CONTEXT_KEY, struct rpc_context)                                                               \
-    T(CONTEXT_NETWORK, struct rpc_context)                                                           \
-    T(CONTEXT_NETINTERFACE, struct rpc_context)                                                      \
-    T(CONTEXT_GROUP_SET, struct rpc_context)                                                         \
-    T(CONTEXT_NOTIFY, struct rpc_context)                                                            \
-    T(CONTEXT_BATCH_PORT, struct rpc_context)                                                        \
-    T(CONTEXT_ANY, struct rpc_context)                                                               \
-    T(U16, uint16_t)                                                                                 \
-    T(U32, uint32_t)                                                                                 \
-    T(STATUS, uint32_t) /* the operation's own Win32 code: `result`, or `status` of an Open */       \
-    T(BOOL, uint32_t)                                                                                \
-    T(I64, int64_t)       /* aligned 8 */                                                            \
-    T(FILETIME, uint64_t) /* two 32-bit halves, aligned 4 */                                         \
-    /* In: by reference, never NULL. Out: by pointer, NULL allowed. */                               \
-    T(STRING, char *)                                                                                \
-    T(UNIQUE_STRING, char *)           /* in, by pointer, NULL allowed */                            \
-    T(BYTES, struct rpc_bytes)         /* in: [size_is] array, then its size */                      \
-    T(UNIQUE_BYTES, struct rpc_bytes)  /* in: by pointer, then its size */                           \
-    T(COUNTED_BYTES, struct rpc_bytes) /* size first; in by reference, out by pointer */             \
-    /* In and out, data goes out only; the caller states `capacity`, the server returns `size`     \
-     * <= capacity bytes. */ \
-    T(BUFFER, struct rpc_bytes)         /* control codes: max = capacity, actual = size */           \
-    T(FULL_BUFFER, struct rpc_bytes)    /* all of capacity travels; size is capacity at the end */   \
-    T(RESIZED_BUFFER, struct rpc_bytes) /* the size itself is in and out */                          \
-    /* capacity: cbIn, size: cbOut; data may be NULL with a size, to tell the size needed. */        \
-    T(SECURITY_DESCRIPTOR, struct rpc_bytes)                                                         \
-    T(SECURITY_ATTRIBUTES, struct rpc_security_attributes *) /* in, by pointer, NULL allowed */      \
-    T(GROUP_INFO, struct rpc_group_info *)                   /* in, by pointer, NULL allowed */      \
-    T(ENUM_LIST, struct rpc_enum_list)                                                               \
-    T(GROUP_ENUM_LIST, struct rpc_group_enum_list)                                                   \
-    T(RESOURCE_ENUM_LIST, struct rpc_resource_enum_list)                                             \
-    T(MULTI_SZ, struct rpc_texts)     /* in, by pointer, then its size in units */                   \
-    T(STRING_ARRAY, struct rpc_texts) /* in: count, then an array of pointers to strings */          \
-    T(FILTER, struct rpc_filter)                                                                     \
-    T(NOTIFICATIONS, struct rpc_notifications)       /* out: array by pointer, then its count */     \
-    T(NOTIFICATIONS_V2, struct rpc_notifications_v2) /* as NOTIFICATIONS */                          \
+/* The types of parameters, as T(type, its field in the argument struct). The comments give the wire
+ * form in NDR32, little-endian. A buffer and its sizes are one parameter here, although the IDL has
+ * several. */
+#define RPC_TYPES(T)                                                                               \
+    /* Context handles, 20 bytes. In: not null, of this kind (ANY: of any) and this */             \
+    /* association's. Out: may be null. In and out: a close; the walker zeroes nothing, */         \
+    /* rpc_context_close() does. */                                                                \
+    T(CONTEXT_CLUSTER, struct rpc_context)                                                         \
+    T(CONTEXT_NODE, struct rpc_context)                                                            \
+    T(CONTEXT_GROUP, struct rpc_context)                                                           \
+    T(CONTEXT_RESOURCE, struct rpc_context)                                                        \
+    T(CONTEXT_KEY, struct rpc_context)                                                             \
+    T(CONTEXT_NETWORK, struct rpc_context)                                                         \
+    T(CONTEXT_NETINTERFACE, struct rpc_context)                                                    \
+    T(CONTEXT_GROUP_SET, struct rpc_context)                                                       \
+    T(CONTEXT_NOTIFY, struct rpc_context)                                                          \
+    T(CONTEXT_BATCH_PORT, struct rpc_context)                                                      \
+    T(CONTEXT_ANY, struct rpc_context)                                                             \
+    T(U16, uint16_t)                                                                               \
+    T(U32, uint32_t)                                                                               \
+    T(STATUS, uint32_t) /* the operation's own Win32 code: `result`, or `status` of an Open */     \
+    T(BOOL, uint32_t)                                                                              \
+    T(I64, int64_t)       /* aligned 8 */                                                          \
+    T(FILETIME, uint64_t) /* two 32-bit halves, aligned 4 */                                       \
+    /* In: by reference, never NULL. Out: by pointer, NULL allowed. */                             \
+    T(STRING, char *)                                                                              \
+    T(UNIQUE_STRING, char *)           /* in, by pointer, NULL allowed */                          \
+    T(BYTES, struct rpc_bytes)         /* in: [size_is] array, then its size */                    \
+    T(UNIQUE_BYTES, struct rpc_bytes)  /* in: by pointer, then its size */                         \
+    T(COUNTED_BYTES, struct rpc_bytes) /* size first; in by reference, out by pointer */           \
+    /* In and out, data goes out only; the caller states `capacity`, the server returns */         \
+    /* `size` <= capacity bytes. */                                                                \
+    T(BUFFER, struct rpc_bytes)         /* control codes: max = capacity, actual = size */         \
+    T(FULL_BUFFER, struct rpc_bytes)    /* all of capacity travels; size is capacity at the end */ \
+    T(RESIZED_BUFFER, struct rpc_bytes) /* the size itself is in and out */                        \
+    /* capacity: cbIn, size: cbOut; data may be NULL with a size, to tell the size needed. */      \
+    T(SECURITY_DESCRIPTOR, struct rpc_bytes)                                                       \
+    T(SECURITY_ATTRIBUTES, struct rpc_security_attributes *) /* in, by pointer, NULL allowed */    \
+    T(GROUP_INFO, struct rpc_group_info *)                   /* in, by pointer, NULL allowed */    \
+    T(ENUM_LIST, struct rpc_enum_list)                                                             \
+    T(GROUP_ENUM_LIST, struct rpc_group_enum_list)                                                 \
+    T(RESOURCE_ENUM_LIST, struct rpc_resource_enum_list)                                           \
+    T(MULTI_SZ, struct rpc_texts)     /* in, by pointer, then its size in units */                 \
+    T(STRING_ARRAY, struct rpc_texts) /* in: count, then an array of pointers to strings */        \
+    T(FILTER, struct rpc_filter)                                                                   \
+    T(NOTIFICATIONS, struct rpc_notifications)       /* out: array by pointer, then its count */   \
+    T(NOTIFICATIONS_V2, struct rpc_notifications_v2) /* as NOTIFICATIONS */                        \
     T(VERSION_INFO, struct rpc_version_info)         /* out, by pointer */
 
 struct rpc_security_attributes {
@@ -145,21 +146,22 @@ struct rpc_param {
 #define RPC_MAX_BYTES (64u << 20)   /* bytes of a reply's buffers */
 #define RPC_MAX_REPLY (RPC_MAX_BYTES + (1u << 20))
 
-/* Encodes the parameters of a request (RPC_IN) or a response (RPC_OUT) into `out`, which must be empty. Returns 0, -ENOMEM,
- * or -EINVAL for a NULL where none is allowed, text that is not UTF-8, or a string or list over the limit. */
+/* Encodes the parameters of a request (RPC_IN) or a response (RPC_OUT) into `out`, which must be
+ * empty. Returns 0, -ENOMEM, or -EINVAL for a NULL where none is allowed, text that is not UTF-8,
+ * or a string or list over the limit. */
 int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void *args,
                struct buffer *out);
-/* Decodes the fields of one direction, and leaves the others unchanged. Their data is in `arena`, which may be NULL
- * if they are only numbers and bytes; then the bytes stay in `data`. Bytes after the last
- * parameter are ignored. Returns 0, -EBADMSG, or -ENOMEM, also at the arena's limit. */
+/* Decodes the fields of one direction, and leaves the others unchanged. Their data is in `arena`,
+ * which may be NULL if they are only numbers and bytes; then the bytes stay in `data`. Bytes after
+ * the last parameter are ignored. Returns 0, -EBADMSG, or -ENOMEM, also at the arena's limit. */
 int ndr_decode(const struct rpc_op *op, enum rpc_direction direction, const void *data, size_t size,
                struct rpc_arena *arena, void *args);
 /* Works like ndr_decode(), and also returns the offset at which the last parameter ends. */
 int ndr_decode_and_measure(const struct rpc_op *op, enum rpc_direction direction, const void *data,
                            size_t size, struct rpc_arena *arena, void *args, size_t *ret_used);
 
-/* A reply may end with a sentence for the user that explains its code. Other clients ignore it, as they do all bytes after
- * the last parameter. */
+/* A reply may end with a sentence for the user that explains its code. Other clients ignore it, as
+ * they do all bytes after the last parameter. */
 #define NDR_REASON_MAX 1000                                     /* bytes; a longer reason is cut */
 int ndr_append_reason(struct buffer *stub, const char *reason); /* returns 0 or -ENOMEM */
 /* Returns a reply's reason in `arena`, or NULL if there is none or if out of memory. */

@@ -4,8 +4,9 @@
 
 #include "rpc/ndr.h"
 
-/* One pass over a stub in either direction. Each ndr_X() writes *v if `out` is set, and otherwise reads into *v, so the wire
- * form of a type is described once. The first error stays, and ends the pass. */
+/* One pass over a stub in either direction. Each ndr_X() writes *v if `out` is set, and otherwise
+ * reads into *v, so the wire form of a type is described once. The first error stays, and ends the
+ * pass. */
 struct ndr {
     struct buffer *out; /* NULL when reading */
     struct reader in;
@@ -30,7 +31,8 @@ void ndr_expect(struct ndr *n, uint32_t v);
 void ndr_raw(struct ndr *n, void **data, uint32_t size);
 /* Walks a unique pointer, and returns whether it is not NULL. */
 bool ndr_pointer(struct ndr *n, bool present);
-/* Walks a pointer in a struct. Its target comes later, so after reading *p only says whether there is one. */
+/* Walks a pointer in a struct. Its target comes later, so after reading *p only says whether there
+ * is one. */
 void ndr_pointer_field(struct ndr *n, void **p);
 /* Allocates `count` elements of `size`, if the stub still has `wire` bytes for each. */
 void *ndr_alloc(struct ndr *n, uint32_t count, size_t size, size_t wire);

@@ -6,7 +6,8 @@
 #include "base/text.h"
 #include "rpc/ndr_internal.h"
 
-/* Walks an RPC_SECURITY_DESCRIPTOR: a pointer to a conformant varying array, its capacity, and its length. */
+/* Walks an RPC_SECURITY_DESCRIPTOR: a pointer to a conformant varying array, its capacity, and its
+ * length. */
 static void descriptor_struct(struct ndr *n, struct rpc_bytes *b)
 {
     ndr_pointer_field(n, &b->data);
@@ -63,8 +64,9 @@ void ndr_group_info(struct ndr *n, struct rpc_group_info **info)
     ndr_u32(n, &(*info)->group_type);
 }
 
-/* Walks the head of a pointer to {conformance, EntryCount, entries}, and allocates the entries. Returns whether there is a
- * list to walk. An empty list is not written as NULL, which some clients take for a failure. */
+/* Walks the head of a pointer to {conformance, EntryCount, entries}, and allocates the entries.
+ * Returns whether there is a list to walk. An empty list is not written as NULL, which some clients
+ * take for a failure. */
 static bool list_head(struct ndr *n, uint32_t *count, void **entries, size_t size, size_t wire)
 {
     if (!ndr_writing(n)) {
@@ -277,7 +279,8 @@ void ndr_filter(struct ndr *n, struct rpc_filter *f)
     ndr_u64(n, (uint64_t *)&f->flags, 8);
 }
 
-/* Walks the head of a [size_is(,*count)] T **, which is a pointer to a conformant array. Returns as list_head(). */
+/* Walks the head of a [size_is(,*count)] T **, which is a pointer to a conformant array. Returns as
+ * list_head(). */
 static bool array_head(struct ndr *n, uint32_t *count, void **entries, size_t size, size_t wire)
 {
     if (!ndr_writing(n)) {

@@ -56,8 +56,8 @@ struct pdu_header {
     uint32_t call_id;
 };
 
-/* Returns 0, or -EBADMSG for another protocol. Returns -EPROTO, with a decoded header, if the data is not little-endian,
- * ASCII and IEEE. */
+/* Returns 0, or -EBADMSG for another protocol. Returns -EPROTO, with a decoded header, if the data
+ * is not little-endian, ASCII and IEEE. */
 int pdu_header_decode(const uint8_t data[PDU_HEADER_SIZE], struct pdu_header *ret);
 
 enum pdu_transfer { PDU_TRANSFER_OTHER, PDU_TRANSFER_NDR32, PDU_TRANSFER_FEATURES };
@@ -95,10 +95,11 @@ int pdu_bind_ack_decode(const void *fragment, const struct pdu_header *h, struct
 void pdu_bind_encode(struct buffer *out, uint32_t call_id, const struct pdu_bind *bind);
 void pdu_bind_ack_encode(struct buffer *out, enum pdu_type type, uint32_t call_id,
                          const struct pdu_bind_ack *ack);
-/* Appends a refusal with a text for the user, which may be NULL. The text has a signature of our own, and is where Windows
- * has its extended error information. */
+/* Appends a refusal with a text for the user, which may be NULL. The text has a signature of our
+ * own, and is where Windows has its extended error information. */
 void pdu_bind_nak_encode(struct buffer *out, uint32_t call_id, uint16_t reason, const char *text);
-/* Returns the size of a refusal's text, or 0 if it has none. *ret_text points into the fragment, and has no NUL. */
+/* Returns the size of a refusal's text, or 0 if it has none. *ret_text points into the fragment,
+ * and has no NUL. */
 size_t pdu_bind_nak_text(const void *fragment, const struct pdu_header *h, const char **ret_text);
 
 /* A request's or response's part of the stub in one fragment. */

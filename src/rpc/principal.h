@@ -12,9 +12,9 @@ struct principal_id {
     uint8_t bytes[136];
 };
 
-/* A principal identifies the other end of a connection: the client that the transport found when it accepted the connection,
- * or the user for whom a program speaks (rpc_call_speak_for()). Quotas, access and joining an association depend on nothing
- * else. A principal does not change. */
+/* A principal identifies the other end of a connection: the client that the transport found when it
+ * accepted the connection, or the user for whom a program speaks (rpc_call_speak_for()). Quotas,
+ * access and joining an association depend on nothing else. A principal does not change. */
 struct principal {
     unsigned references;         /* used by one thread only */
     struct principal_id user;    /* ids of different transports differ */
@@ -23,8 +23,8 @@ struct principal {
     bool local;                  /* the client is on this machine */
     bool privileged;             /* root, or the user that this process runs as */
 
-    /* Records of changes and the list of ports show these. They are UINT32_MAX, 0 and "" if unknown. For a client on another
-     * machine `program` is the user's name. */
+    /* Records of changes and the list of ports show these. They are UINT32_MAX, 0 and "" if
+     * unknown. For a client on another machine `program` is the user's name. */
     uint32_t uid, pid;
     char program[128];
 

@@ -5,13 +5,15 @@
 #include "rpc/ndr.h"
 #include "rpc/rpc.h"
 
-/* This DWORD in the property list of MoveGroupEx and MoveGroupToNodeEx asks for ERROR_IO_PENDING after so many milliseconds, if
- * the move has begun. Without it, and up to release 1.4.0, the service answers when the group has arrived. */
+/* This DWORD in the property list of MoveGroupEx and MoveGroupToNodeEx asks for ERROR_IO_PENDING
+ * after so many milliseconds, if the move has begun. Without it, and up to release 1.4.0, the
+ * service answers when the group has arrived. */
 #define CMRP_MOVE_MAX_WAIT "ClusportMaxWait"
 
-/* The argument structs and operations of both interfaces, made from the .def files. Each operation X has a struct cmrp_X
- * with its parameters as fields, a const struct rpc_op cmrp_op_X, and the number CMRP_OPNUM_X. Its code is in `result`, or
- * in `status` if it returns a context handle. The private interface has private_X, private_op_X and PRIVATE_OPNUM_X. */
+/* The argument structs and operations of both interfaces, made from the .def files. Each operation
+ * X has a struct cmrp_X with its parameters as fields, a const struct rpc_op cmrp_op_X, and the
+ * number CMRP_OPNUM_X. Its code is in `result`, or in `status` if it returns a context handle. The
+ * private interface has private_X, private_op_X and PRIVATE_OPNUM_X. */
 
 /* RPC_EACH(M, args, (a, b, c), ...) is M(args, a, b, c) for each of up to 12 parameters. */
 #define RPC_EACH(M, args, ...)                                                                     \

@@ -10,7 +10,8 @@
 #include "base/macro.h"
 #include "rpc/server_internal.h"
 
-/* A listener stays readable while a connection cannot be accepted, so it is not polled for this long. */
+/* A listener stays readable while a connection cannot be accepted, so it is not polled for this
+ * long. */
 #define PAUSE_USEC 100000u
 
 struct listener {
@@ -78,7 +79,8 @@ int rpc_server_create(const struct rpc_server_options *options, struct rpc_serve
         free(s);
         return r;
     }
-    /* Each start of the service has other numbers of associations, so that an old one is not taken for a new one. */
+    /* Each start of the service has other numbers of associations, so that an old one is not taken
+     * for a new one. */
     if (getrandom(&s->last_group, sizeof(s->last_group), 0) < 0)
         s->last_group = (uint32_t)getpid();
     s->spare_fd = -1;
@@ -109,8 +111,8 @@ void rpc_server_destroy(struct rpc_server *s)
     free(s);
 }
 
-/* Accepts and closes a connection when there are no descriptors left, so that the client does not wait. Returns false if
- * even that is impossible. */
+/* Accepts and closes a connection when there are no descriptors left, so that the client does not
+ * wait. Returns false if even that is impossible. */
 static bool refuse_one_connection(const struct listener *l)
 {
     struct rpc_server *s = l->server;
@@ -236,7 +238,8 @@ int rpc_server_listen(struct rpc_server *s, int fd)
     l->server = s;
     l->fd = fd;
     l->transport = find_transport(s, fd);
-    /* Clients may not send descriptors. If the kernel cannot refuse them, server_dispose.c closes them. */
+    /* Clients may not send descriptors. If the kernel cannot refuse them, server_dispose.c closes
+     * them. */
     setsockopt(fd, SOL_SOCKET, SO_PASSRIGHTS, &(int){0}, sizeof(int));
     /* accept() must not block the loop if a connection has ended before it. */
     if (l->transport)

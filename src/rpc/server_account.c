@@ -87,7 +87,8 @@ struct account *account_create(const uint64_t max[RPC_LIMIT_COUNT])
     return a;
 }
 
-/* Returns the account of all untrusted users. Only their accounts hold it, so it ends with the last of them. */
+/* Returns the account of all untrusted users. Only their accounts hold it, so it ends with the last
+ * of them. */
 static struct account *account_of_untrusted(struct account *root)
 {
     struct account *a = account_find_or_add(root, &untrusted_id, root, 1);
@@ -132,8 +133,8 @@ struct account *account_ref(struct account *a)
     return a;
 }
 
-/* Logs quota that is still taken when an account ends, which is a bug. That amount counts against the user's other programs
- * as long as one of them runs. */
+/* Logs quota that is still taken when an account ends, which is a bug. That amount counts against
+ * the user's other programs as long as one of them runs. */
 static void report_leaked_quota(const struct account *a)
 {
     for (unsigned i = 0; i < RPC_LIMIT_COUNT; i++)

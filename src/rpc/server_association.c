@@ -60,7 +60,8 @@ int association_join(struct connection *c, uint32_t group)
             return r;
     } else {
         a = map_get_number(s->associations, association_key(c->principal, group));
-        /* The numbers of associations are no secret, so only the process that created one may join it. */
+        /* The numbers of associations are no secret, so only the process that created one may join
+         * it. */
         if (!a || !principal_is_same_process(a->principal, c->principal))
             return -ENOENT;
     }
@@ -136,7 +137,8 @@ static uint64_t load_le64(const uint8_t *from)
     return v;
 }
 
-/* A context handle on the wire has 4 bytes of attributes, which are 0, the handle, and the association's nonce. */
+/* A context handle on the wire has 4 bytes of attributes, which are 0, the handle, and the
+ * association's nonce. */
 static handle_t handle_of_context(const struct rpc_association *a, const struct rpc_context *c)
 {
     static const uint8_t no_attributes[4];

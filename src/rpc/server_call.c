@@ -100,7 +100,8 @@ static bool resolve_contexts(struct rpc_call *call)
     return true;
 }
 
-/* Decodes the parameters, and checks the bytes behind them. Returns the fault for a bad request, or 0. */
+/* Decodes the parameters, and checks the bytes behind them. Returns the fault for a bad request,
+ * or 0. */
 static uint32_t call_decode_stub(struct rpc_call *call)
 {
     const struct buffer *stub = &call->stub;

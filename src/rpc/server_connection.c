@@ -13,8 +13,8 @@
 
 #define READ_AHEAD 1024 /* one read() is enough for a usual request */
 
-/* Returns whether to read from the client. No new request is read from one that does not read its answers, but a request
- * that has begun is read to its end. */
+/* Returns whether to read from the client. No new request is read from one that does not read its
+ * answers, but a request that has begun is read to its end. */
 static bool wants_input(const struct connection *c)
 {
     if (c->is_closing)
@@ -27,14 +27,16 @@ static bool has_fragment(const struct connection *c)
     return c->has_header && c->input.size >= c->header.fragment_size;
 }
 
-/* Shuts the connection down. The loop sees the hang-up and destroys it, which nothing below rpc_reply() may do. */
+/* Shuts the connection down. The loop sees the hang-up and destroys it, which nothing below
+ * rpc_reply() may do. */
 static void connection_break(struct connection *c)
 {
     c->is_broken = true;
     c->transport->methods->shut_down(c->transport);
 }
 
-/* The kernel does not report a fragment that was read ahead, so the connection waits for EPOLLOUT, which comes soon. */
+/* The kernel does not report a fragment that was read ahead, so the connection waits for EPOLLOUT,
+ * which comes soon. */
 void connection_update_events(struct connection *c)
 {
     bool wants = wants_input(c);
@@ -122,7 +124,8 @@ bool connection_send(struct connection *c, struct buffer *bytes, int fd)
     return true;
 }
 
-/* Sends a short PDU that must arrive, even beyond the process's quota. If other output waits too, the connection ends. */
+/* Sends a short PDU that must arrive, even beyond the process's quota. If other output waits too,
+ * the connection ends. */
 static void send_anyway(struct connection *c, struct buffer *bytes)
 {
     if (c->is_broken)
@@ -403,8 +406,8 @@ static bool connection_read(struct connection *c)
     return !c->is_broken && !c->is_closing;
 }
 
-/* Returns whether another read is worthwhile. Few clients send a request before they have the last answer. The loop reports
- * those, and the others cost no read that finds nothing. */
+/* Returns whether another read is worthwhile. Few clients send a request before they have the last
+ * answer. The loop reports those, and the others cost no read that finds nothing. */
 static bool may_be_more(const struct connection *c)
 {
     return c->assembling || c->input.size > 0;
@@ -476,7 +479,8 @@ int connection_create(struct rpc_server *s, struct rpc_transport *t, struct prin
     return 0;
 }
 
-/* The connection's calls and output count against the speaker's account, so there must be no others. */
+/* The connection's calls and output count against the speaker's account, so there must be no
+ * others. */
 int rpc_call_speak_for(struct rpc_call *call, struct principal *client, uint32_t number)
 {
     struct connection *c = call->connection;

@@ -7,11 +7,12 @@
 #include "base/macro.h"
 #include "rpc/server_internal.h"
 
-/* close() can block for a long time: a socket may linger, a file may be on a FUSE file system. A client
- * can send any descriptor, and the service closes those that it did not read with the connection.
- * So a thread closes them, not the main loop, and another thread continues if it hangs. close() frees
- * the number before it blocks: a hanging one costs a thread, but no entry in the descriptor table.
- * Descriptors that are not closed yet count for the client that sent them. */
+/* close() can block for a long time: a socket may linger, a file may be on a FUSE file system. A
+ * client can send any descriptor, and the service closes those that it did not read with the
+ * connection.
+ * So a thread closes them, not the main loop, and another thread continues if it hangs. close()
+ * frees the number before it blocks: a hanging one costs a thread, but no entry in the descriptor
+ * table. Descriptors that are not closed yet count for the client that sent them. */
 
 #define MAX_LINGER_NS 100000
 #define MAX_CLOSE_NS 2000000 /* after this time another thread continues */
@@ -33,8 +34,8 @@ static void on_linger_signal(int signal)
     (void)signal;
 }
 
-/* Closes a descriptor while a timer sends signals. They end a wait for lingering data, also that of sockets inside an unread
- * connection. */
+/* Closes a descriptor while a timer sends signals. They end a wait for lingering data, also that of
+ * sockets inside an unread connection. */
 static void close_soon(int fd, timer_t *timer)
 {
     const struct itimerspec off = {0}, on = {.it_value.tv_nsec = MAX_LINGER_NS,

@@ -11,25 +11,28 @@
 #include "rpc/server_account.h"
 #include "rpc/transport.h"
 
-/* The files of the server: server.c has the listeners, server_connection.c the bytes, fragments and binds of a connection,
- * server_poll.c the order of ready connections, server_call.c one request, server_association.c what the connections of a
- * client share, server_account.c the quotas, and server_dispose.c the descriptors that clients send.
+/* The files of the server: server.c has the listeners, server_connection.c the bytes, fragments and
+ * binds of a connection, server_poll.c the order of ready connections, server_call.c one request,
+ * server_association.c what the connections of a client share, server_account.c the quotas, and
+ * server_dispose.c the descriptors that clients send.
  *
- * A connection owns its calls until it breaks. After that they exist alone until they are answered. An association exists as
- * long as one of its connections or calls, so a handler's objects outlast its call. Only the loop destroys connections,
- * never a function below rpc_reply(). */
+ * A connection owns its calls until it breaks. After that they exist alone until they are answered.
+ * An association exists as long as one of its connections or calls, so a handler's objects outlast
+ * its call. Only the loop destroys connections, never a function below rpc_reply(). */
 
-/* One user who is not trusted can have half of them: 10,000 programs on other machines may share an account. */
+/* One user who is not trusted can have half of them: 10,000 programs on other machines may share an
+ * account. */
 #define MAX_CONNECTIONS 20480
 #define MAX_CONTEXTS (256u << 10)
 #define MAX_MEMORY (1u << 30)
-/* The limit of descriptors that are not closed yet. One message may bring 253 beyond a user's half, which is still less than
- * the share of all untrusted users. */
+/* The limit of descriptors that are not closed yet. One message may bring 253 beyond a user's half,
+ * which is still less than the share of all untrusted users. */
 #define MAX_DESCRIPTORS 1024
 #define MAX_REGISTRATIONS (16u << 10) /* each commit may have to check all of them */
 #define MAX_QUESTIONS 128             /* a node accepts 256 at a time from all others */
-#define MAX_CALLS                                                                                  \
-    64 /* The server reads no further request from a connection with this many calls, or with this many bytes of output. */
+/* The server reads no further request from a connection with this many calls, or with this many
+ * bytes of output. */
+#define MAX_CALLS 64
 #define PENDING_OUTPUT (1u << 20)
 #define MAX_CALL_MEMORY (128u << 20) /* memory of one call, with its decoded request */
 #define MAX_CONTEXTS_OF_OP 4
@@ -125,9 +128,11 @@ struct rpc_association {
 };
 
 void dispose_start(void); /* starts the closing threads */
-/* Closes a client's descriptor on another thread. It counts against the account until then, unless that is NULL. */
+/* Closes a client's descriptor on another thread. It counts against the account until then, unless
+ * that is NULL. */
 void dispose_descriptor(struct account *account, int fd);
-/* Returns whether the process, its user or all untrusted users have too many descriptors that are not closed yet. */
+/* Returns whether the process, its user or all untrusted users have too many descriptors that are
+ * not closed yet. */
 bool dispose_is_behind(struct account *account);
 
 int poller_create(struct poller *p, sd_event *loop); /* returns 0 or -errno */
@@ -142,8 +147,8 @@ int connection_create(struct rpc_server *s, struct rpc_transport *t, struct prin
                       struct account *account);
 void server_connection_destroy(struct connection *c);
 void connection_serve(struct connection *c, uint32_t events); /* may destroy the connection */
-/* Takes the bytes and fd, which may be -1, and begins to send them. Returns false, and takes nothing, if the process has too
- * many unread answers. */
+/* Takes the bytes and fd, which may be -1, and begins to send them. Returns false, and takes
+ * nothing, if the process has too many unread answers. */
 bool connection_send(struct connection *c, struct buffer *bytes, int fd);
 void connection_send_fault(struct connection *c, uint32_t call_id, uint16_t context_id,
                            uint32_t status);
@@ -160,14 +165,15 @@ void call_abandon(struct rpc_call *call); /* its connection broke, or the client
 
 /* Joins an association, or creates one if `group` is 0. Returns 0, -ENOMEM or -ENOENT. */
 int association_join(struct connection *c, uint32_t group);
-/* Finds or creates the association with this number among those of clients on other machines. Returns 0, -ENOMEM, or -EEXIST
- * if it is another client's. */
+/* Finds or creates the association with this number among those of clients on other machines.
+ * Returns 0, -ENOMEM, or -EEXIST if it is another client's. */
 int association_of_remote(struct rpc_server *s, struct principal *client, struct account *account,
                           uint32_t number, struct rpc_association **ret);
 void association_leave(struct rpc_association *a); /* one of its connections has ended */
 struct rpc_association *association_ref(struct rpc_association *a);
 void association_unref(struct rpc_association *a);
-/* Returns a reference to the context's object, and sets c->object and c->kind. Returns NULL if there is no such handle. */
+/* Returns a reference to the context's object, and sets c->object and c->kind. Returns NULL if
+ * there is no such handle. */
 struct handle_object *association_resolve(struct rpc_association *a, unsigned kind,
                                           struct rpc_context *c);
 

@@ -8,8 +8,9 @@
 #include "base/macro.h"
 #include "rpc/server_internal.h"
 
-/* The connections have an epoll set of their own, which is one source of the loop. As sources of the loop
- * themselves they would take a quarter more CPU time, because sd-event checks all ready sources before each one. */
+/* The connections have an epoll set of their own, which is one source of the loop. As sources of
+ * the loop themselves they would take a quarter more CPU time, because sd-event checks all ready
+ * sources before each one. */
 
 #define MAX_AT_ONCE 512
 #define LONGEST_TURN_NS 2000000u /* after this time the rest of the loop has its turn */
@@ -31,7 +32,8 @@ static int compare_turns(const void *a, const void *b)
     return x_served < y_served ? -1 : x_served > y_served;
 }
 
-/* A connection that is not served now is reported again. Serving one may destroy it, but no other. */
+/* A connection that is not served now is reported again. Serving one may destroy it, but no
+ * other. */
 static int on_connections_ready(sd_event_source *source, int fd, uint32_t events, void *userdata)
 {
     struct epoll_event ready[MAX_AT_ONCE];

@@ -5,9 +5,9 @@
 #include <pthread.h>
 #include <stdbool.h>
 
-/* A call of another library that may wait for the network, and can neither be limited nor cancelled: a question to DNS
- * or to a KDC. It runs on a thread of its own, which the caller can leave behind. The job is a member of a struct on the
- * heap that has all its input and output. */
+/* A call of another library that may wait for the network, and can neither be limited nor
+ * cancelled: a question to DNS or to a KDC. It runs on a thread of its own, which the caller can
+ * leave behind. The job is a member of a struct on the heap that has all its input and output. */
 struct slow_job {
     void (*run)(struct slow_job *job);
     void (*destroy)(struct slow_job *job);
@@ -18,9 +18,9 @@ struct slow_job {
     enum { SLOW_JOB_RUNNING, SLOW_JOB_FINISHED, SLOW_JOB_ABANDONED } state;
 };
 
-/* Runs the job and waits for it. Returns 0 if it has finished, and the caller destroys it. Otherwise the job destroys
- * itself, now or later, and the result is -ETIMEDOUT, -ENOMEM, or -ECANCELED if cancel_fd (-1 for none) became readable
- * or hung up. */
+/* Runs the job and waits for it. Returns 0 if it has finished, and the caller destroys it.
+ * Otherwise the job destroys itself, now or later, and the result is -ETIMEDOUT, -ENOMEM, or
+ * -ECANCELED if cancel_fd (-1 for none) became readable or hung up. */
 int slow_job_run(struct slow_job *job, unsigned timeout_ms, int cancel_fd);
 
 #endif

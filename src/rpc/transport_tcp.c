@@ -13,10 +13,12 @@
 #include "rpc/client_internal.h"
 #include "rpc/kerberos_module.h"
 
-/* A client's connection to clusport-remote. Fragments travel as they are during the login, and sealed after it. */
+/* A client's connection to clusport-remote. Fragments travel as they are during the login, and
+ * sealed after it. */
 
-/* A node that is switched off ends no connection. So the kernel sends a probe after each second of a silence that has
- * lasted PROBE_AFTER_S, and ends the connection when the node has not answered for SILENCE_MS. */
+/* A node that is switched off ends no connection. So the kernel sends a probe after each second of
+ * a silence that has lasted PROBE_AFTER_S, and ends the connection when the node has not answered
+ * for SILENCE_MS. */
 #define PROBE_AFTER_S 3
 #define SILENCE_MS 6000
 

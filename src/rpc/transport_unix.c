@@ -13,7 +13,8 @@
 #include "base/text.h"
 #include "rpc/transport.h"
 
-/* A message may bring up to 253 descriptors. The kernel would close those that do not fit, in the thread that reads. */
+/* A message may bring up to 253 descriptors. The kernel would close those that do not fit, in the
+ * thread that reads. */
 #define CONTROL_SIZE CMSG_SPACE(253 * sizeof(int))
 
 struct unix_transport {
@@ -28,14 +29,16 @@ static struct unix_transport *unix_transport_of(const struct rpc_transport *t)
     return container_of((struct rpc_transport *)t, struct unix_transport, base);
 }
 
-/* Checks the descriptor only in a client: a server is our own program, and closes nothing by mistake. */
+/* Checks the descriptor only in a client: a server is our own program, and closes nothing by
+ * mistake. */
 static int unix_fd(const struct rpc_transport *t)
 {
     return unix_transport_of(t)->dispose ? unix_transport_of(t)->fd.number
                                          : own_fd_get(&unix_transport_of(t)->fd);
 }
 
-/* Takes the descriptors of a message. Returns false if there are more than the other end may send. */
+/* Takes the descriptors of a message. Returns false if there are more than the other end may
+ * send. */
 static bool take_received_descriptors(struct unix_transport *u, struct msghdr *message)
 {
     bool allowed = true;
@@ -85,7 +88,8 @@ static ssize_t unix_receive(struct rpc_transport *t, void *data, size_t size)
     return n;
 }
 
-/* Peeks without room for descriptors first. That tells whether there are any, and leaves them in the socket. */
+/* Peeks without room for descriptors first. That tells whether there are any, and leaves them in
+ * the socket. */
 static ssize_t unix_receive_plain(struct rpc_transport *t, void *data, size_t size)
 {
     struct iovec io = {.iov_base = data, .iov_len = size};
@@ -143,8 +147,9 @@ static struct principal_id principal_id_of_number(uint32_t number)
     return id;
 }
 
-/* Returns the identity that the kernel noted when the other end connected. The groups come from there too: a process may
- * have dropped some of its user's groups, and the system's databases may answer slowly. */
+/* Returns the identity that the kernel noted when the other end connected. The groups come from
+ * there too: a process may have dropped some of its user's groups, and the system's databases may
+ * answer slowly. */
 static struct principal *unix_principal(const struct rpc_transport *t)
 {
     const struct ucred nobody = {.uid = (uid_t)-1, .gid = (gid_t)-1};
@@ -186,7 +191,8 @@ static void unix_destroy(struct rpc_transport *t)
     char byte;
 
     cleanup_close(&u->received);
-    /* Unread messages may hold descriptors. This process never had them, so they count against no account. */
+    /* Unread messages may hold descriptors. This process never had them, so they count against no
+     * account. */
     if (u->dispose && recv(unix_fd(t), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0)
         u->dispose(NULL, u->fd.number);
     else
@@ -221,8 +227,8 @@ struct rpc_transport *rpc_transport_unix(int fd, rpc_dispose_fn dispose)
     return &u->base;
 }
 
-/* If the service's queue of new connections is full, connect() waits for its turn. After this time it checks whether it
- * must give up. */
+/* If the service's queue of new connections is full, connect() waits for its turn. After this time
+ * it checks whether it must give up. */
 #define CONNECT_AGAIN_MS 50
 
 static int connect_within(int fd, const struct sockaddr_un *address, unsigned timeout_ms,

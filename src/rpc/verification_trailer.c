@@ -29,7 +29,8 @@ static bool trailer_context_matches(struct reader *r, const struct rpc_interface
            pdu_read_transfer(r) == PDU_TRANSFER_NDR32;
 }
 
-/* The number of the presentation context is not compared: clusport-remote changes it, after checking the header's signature. */
+/* The number of the presentation context is not compared: clusport-remote changes it, after
+ * checking the header's signature. */
 static bool trailer_header_matches(struct reader *r, const struct verified_request *request)
 {
     const uint8_t type = (uint8_t)reader_u32(r);
@@ -45,7 +46,8 @@ static bool trailer_command_allows(uint16_t command, struct reader body,
                                    const struct verified_request *request)
 {
     switch (command & COMMAND_NUMBER) {
-    case COMMAND_BITMASK: /* its only bit asks for signed headers, which clusport-remote always requires */
+    /* its only bit asks for signed headers, which clusport-remote always requires */
+    case COMMAND_BITMASK:
         return body.size == BITMASK_SIZE;
     case COMMAND_CONTEXT:
         return body.size == CONTEXT_SIZE && trailer_context_matches(&body, request->interface);

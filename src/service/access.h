@@ -7,9 +7,9 @@
 
 struct options;
 
-/* The access of a client. Root, the service's own user and the admin group may do everything, the read group may read, and
- * other users may not connect. Users of other machines have the access of their groups here, but at most that of
- * --remote-access. Only they can have ACCESS_OPERATE. */
+/* The access of a client. Root, the service's own user and the admin group may do everything, the
+ * read group may read, and other users may not connect. Users of other machines have the access of
+ * their groups here, but at most that of --remote-access. Only they can have ACCESS_OPERATE. */
 enum access {
     ACCESS_NONE,
     ACCESS_READ,
@@ -27,8 +27,8 @@ struct access_rules {
     enum access remote_access; /* the most that users of other machines may do */
 };
 
-/* Looks the groups and accounts up in the system's databases, which may take long. Returns 0, or -ENOENT with the name of a
- * group that does not exist in *ret_missing. */
+/* Looks the groups and accounts up in the system's databases, which may take long. Returns 0, or
+ * -ENOENT with the name of a group that does not exist in *ret_missing. */
 int access_rules_read(struct access_rules *rules, const struct options *o,
                       const char **ret_missing);
 enum access access_of(const struct access_rules *rules, const struct principal *client);

@@ -18,8 +18,9 @@
 #include "service/set_aside.h"
 #include "service/state_folder.h"
 
-/* A backup is the journal as one file, in a folder that the user names. To restore a backup, the service prepares a copy of
- * it in the state folder, takes everything offline, and starts again with that copy as its journal. */
+/* A backup is the journal as one file, in a folder that the user names. To restore a backup, the
+ * service prepares a copy of it in the state folder, takes everything offline, and starts again
+ * with that copy as its journal. */
 
 struct backup {
     struct worker_job job;
@@ -46,8 +47,9 @@ static void remove_restored(const struct backup *b)
 
 /* ---- on the thread ---- */
 
-/* Checks the backup's folder. A user who can write there could read the passwords, or decide what the service runs. The
- * state folder of a service is refused, because the copy would replace its journal; the lock file gives it away. */
+/* Checks the backup's folder. A user who can write there could read the passwords, or decide what
+ * the service runs. The state folder of a service is refused, because the copy would replace its
+ * journal; the lock file gives it away. */
 static int check_backup_folder(struct backup *b)
 {
     struct stat st;
@@ -119,8 +121,9 @@ static void run_backup(struct worker_job *job)
     backup_set_result(b, r);
 }
 
-/* Records a boot, because none of the backup's online resources will be running. Only the embedded engine needs that: Pacemaker
- * reports what runs. If `j` is NULL, it only checks that the model accepts this. */
+/* Records a boot, because none of the backup's online resources will be running. Only the embedded
+ * engine needs that: Pacemaker reports what runs. If `j` is NULL, it only checks that the model
+ * accepts this. */
 static int forget_boot(const struct options *o, struct model *m, struct journal *j)
 {
     const struct change_actor actor = {.node = o->node_name, .reason = REASON_ENGINE};
@@ -198,7 +201,8 @@ static void on_backup_done(struct worker_job *job)
     backup_reply(container_of(job, struct backup, job));
 }
 
-/* Replies before the restart. Programs see their connection end, and continue with the new service. */
+/* Replies before the restart. Programs see their connection end, and continue with the new
+ * service. */
 static void on_restore_done(struct worker_job *job)
 {
     struct backup *b = container_of(job, struct backup, job);
@@ -279,7 +283,8 @@ PRIVATE_OPERATION(Restore)
 
 /* ---- after the service has stopped, which uses revisions too ---- */
 
-/* Applies the entries of a cluster's journal. They count as committed, because this node is the only voter now. */
+/* Applies the entries of a cluster's journal. They count as committed, because this node is the
+ * only voter now. */
 static int apply_restored_tail(struct journal *j)
 {
     _cleanup_(journal_place_fini) struct journal_place place = {0};
@@ -287,8 +292,9 @@ static int apply_restored_tail(struct journal *j)
     return r < 0 ? r : journal_write(j, &(struct journal_write){.apply = place.last, .sync = true});
 }
 
-/* Leaves out the replaced revisions and one more, so that even a reader of the last one sees a loss. A journal ends with a change,
- * so one follows that all releases know and that sets nothing. It has the backup's time, since which nothing is recorded. */
+/* Leaves out the replaced revisions and one more, so that even a reader of the last one sees a
+ * loss. A journal ends with a change, so one follows that all releases know and that sets nothing.
+ * It has the backup's time, since which nothing is recorded. */
 static int skip_replaced_revisions(const struct options *o, const struct model *m,
                                    struct journal *j, uint64_t replaced)
 {

@@ -6,7 +6,8 @@
 #include "model/model.h"
 #include "service/pipeline.h"
 
-/* The changes that one commit makes durable, and the actions and replies that follow it. All zeroes is an empty batch. */
+/* The changes that one commit makes durable, and the actions and replies that follow it. All zeroes
+ * is an empty batch. */
 struct batch {
     struct journal_batch rows; /* the changes; batch_encode() adds the objects */
     struct batch_object {
@@ -20,11 +21,12 @@ struct batch {
     bool is_test;    /* the batch only tests whether the disk works again */
 };
 
-/* Copies the changes, notes their objects, and takes the actions. Returns 0, or -ENOMEM, after which the batch is unusable. */
+/* Copies the changes, notes their objects, and takes the actions. Returns 0, or -ENOMEM, after
+ * which the batch is unusable. */
 int batch_add(struct batch *b, const struct model_output *out, struct engine_action *actions);
 int batch_put_object(struct batch *b, const struct object *o);
-/* Encodes the current state of the noted objects as rows. So an object that changed often is encoded once. Returns 0 or
- * -ENOMEM. */
+/* Encodes the current state of the noted objects as rows. So an object that changed often is
+ * encoded once. Returns 0 or -ENOMEM. */
 int batch_encode(struct batch *b, const struct model *m);
 void batch_wait(struct batch *b, struct pipeline_wait *w);
 /* Returns whether the batch has no change, no action and no wait. */

@@ -7,8 +7,8 @@
 
 #include "base/macro.h"
 
-/* This file looks only at the words of each command. It does not know quoting, scripts or variables,
- * nor where the container's own arguments begin. A wrong result costs only a warning. */
+/* This file looks only at the words of each command. It does not know quoting, scripts or
+ * variables, nor where the container's own arguments begin. A wrong result costs only a warning. */
 
 #define BETWEEN_COMMANDS ";&|"
 #define BETWEEN_WORDS " \t\n\\'\"`()"

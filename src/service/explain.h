@@ -5,14 +5,16 @@
 #include "journal/journal.h"
 #include "model/model.h"
 
-/* Returns a malloc'ed sentence that says why the engine refused a command and what the user can do, judging by the current
- * model. Returns NULL if it has nothing to add to the code. */
+/* Returns a malloc'ed sentence that says why the engine refused a command and what the user can do,
+ * judging by the current model. Returns NULL if it has nothing to add to the code. */
 char *explain_refusal(const struct model *m, const struct model_command *in, uint32_t code);
 
-/* Returns a malloc'ed sentence that names the limit which a refused command exceeds, or NULL if the code means no limit. */
+/* Returns a malloc'ed sentence that names the limit which a refused command exceeds, or NULL if the
+ * code means no limit. */
 char *explain_limit(const struct model_command *in, uint32_t code);
 
-/* Returns a malloc'ed sentence that says why changes of programs are refused while the engine continues, or NULL. */
+/* Returns a malloc'ed sentence that says why changes of programs are refused while the engine
+ * continues, or NULL. */
 char *explain_no_room(enum journal_room room, const char *state_dir);
 
 #endif

@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Looks for the socket of pacemakerd, which is abstract or in /run. The process list would also show the nodes in containers. */
+/* Looks for the socket of pacemakerd, which is abstract or in /run. The process list would also
+ * show the nodes in containers. */
 static bool is_pacemaker_listening(void)
 {
     FILE *sockets = fopen("/proc/net/unix", "re");

@@ -4,7 +4,8 @@
 
 #include "service/options.h"
 
-/* Returns a warning if Pacemaker runs on this machine now and no engine was chosen, otherwise NULL. */
+/* Returns a warning if Pacemaker runs on this machine now and no engine was chosen, otherwise
+ * NULL. */
 const char *forgotten_engine_warning(const struct options *o);
 
 #endif

@@ -10,8 +10,9 @@
 
 #define MAX_AHEAD (256u << 10) /* bytes that count against no client's quota */
 
-/* A program that is behind asks for one chunk after the other. So the thread reads the next chunk while the program handles
- * the last one, if it has nothing else to do. The loop writes here only while the thread has no job. */
+/* A program that is behind asks for one chunk after the other. So the thread reads the next chunk
+ * while the program handles the last one, if it has nothing else to do. The loop writes here only
+ * while the thread has no job. */
 struct read_ahead {
     struct worker_job job;
     uint64_t from, history;
@@ -65,7 +66,8 @@ static void start_read_ahead(struct journal_reader *r, const struct journal_read
     worker_submit(r->worker, &r->ahead.job);
 }
 
-/* Gives the job the chunk that was read ahead, if it is the right one and the journal still has it. */
+/* Gives the job the chunk that was read ahead, if it is the right one and the journal still has
+ * it. */
 static bool take_read_ahead(struct journal_reader *r, struct journal_reader_job *job)
 {
     struct read_ahead *a = &r->ahead;
@@ -86,7 +88,8 @@ static int read_chunk_now(struct journal_reader *r, struct journal_reader_job *j
     const int result = journal_read(r->journal, job->from, job->max_bytes, &job->records, &count);
     const uint64_t damaged = result == 0 ? journal_damaged_change(r->journal) : 0;
     const uint64_t skipped = result == 0 ? journal_skipped_change(r->journal) : 0;
-    /* For this reader the journal then begins after the damage or gap, so its port reports the loss. */
+    /* For this reader the journal then begins after the damage or gap, so its port reports the
+     * loss. */
     job->first_kept = skipped > 0 ? skipped + 1 : journal_first_revision(r->journal);
     if (damaged > r->logged_damage) {
         load_log_damaged_change(damaged);

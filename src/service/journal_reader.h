@@ -23,7 +23,8 @@ struct journal_reader_job {
     uint64_t first_kept; /* oldest revision of the journal, or 0 if it is empty */
     int64_t time_ns;     /* time for journal_reader_find_time() */
     uint64_t older;      /* its result */
-    /* journal_reader_query() runs this on the thread. It returns 0 or -errno, and may use `records`. */
+    /* journal_reader_query() runs this on the thread. It returns 0 or -errno, and may use
+     * `records`. */
     int (*query)(struct journal_reader_job *job, struct journal *j);
     struct worker_job job;
     struct journal_reader *reader;
@@ -34,8 +35,8 @@ struct journal_reader_job {
 int journal_reader_create(sd_event *loop, const char *journal_path, const struct pipeline *p,
                           struct journal_reader **ret);
 void journal_reader_read(struct journal_reader *r, struct journal_reader_job *job);
-/* Replaces `records` by the changes from `from` on that the feed has, without secrets. They are empty if it lacks the first one.
- * Returns 0 or -errno. */
+/* Replaces `records` by the changes from `from` on that the feed has, without secrets. They are
+ * empty if it lacks the first one. Returns 0 or -errno. */
 int journal_reader_copy_feed(const struct pipeline *p, uint64_t from, uint32_t max_bytes,
                              struct buffer *records);
 /* Runs journal_find_time(). The caller sets `time_ns` and `done`. */

@@ -21,8 +21,8 @@
 /* Every process can connect, so that the service can answer why it refuses one. */
 #define SOCKET_MODE 0666
 
-/* Creates a folder and syncs its parent. Otherwise a power cut could remove it, with all changes that were acknowledged
- * later. */
+/* Creates a folder and syncs its parent. Otherwise a power cut could remove it, with all changes
+ * that were acknowledged later. */
 static int make_durable_folder(const char *path, unsigned mode)
 {
     if (mkdir(path, mode) < 0)
@@ -64,8 +64,8 @@ static int make_socket_folder(const char *path, char **ret_error)
     return r;
 }
 
-/* Returns whether the process that created the listening socket still runs. After a service was killed, a child that has not
- * executed its agent yet may hold the socket for a moment. */
+/* Returns whether the process that created the listening socket still runs. After a service was
+ * killed, a child that has not executed its agent yet may hold the socket for a moment. */
 static bool listener_lives(int fd)
 {
     struct ucred who;
@@ -77,8 +77,8 @@ static bool listener_lives(int fd)
     return pidfd < 0 ? errno != ESRCH : poll(&end, 1, 0) == 0;
 }
 
-/* Removes a socket on which no service listens. Returns 0 if the path is free then, -EADDRINUSE if a service listens, or
- * -errno. */
+/* Removes a socket on which no service listens. Returns 0 if the path is free then, -EADDRINUSE if
+ * a service listens, or -errno. */
 static int remove_stale_socket(const struct sockaddr_un *address, char **ret_error)
 {
     _cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

@@ -99,7 +99,8 @@ static void on_pipeline_published(void *context)
     forecast_waits_published(context);
 }
 
-/* Makes a node of a cluster start again without its journal. It gets the cluster's from the others. */
+/* Makes a node of a cluster start again without its journal. It gets the cluster's from the
+ * others. */
 static void give_up_damaged_journal(struct service *s, const char *damage)
 {
     log_error(
@@ -134,8 +135,8 @@ static void on_pipeline_restart(void *context, bool empty)
     sd_event_exit(s->loop, EXIT_SUCCESS);
 }
 
-/* The name usually arrives before the socket is served. If Corosync starts later, the service starts again, because clients and
- * threads already use the machine's name. */
+/* The name usually arrives before the socket is served. If Corosync starts later, the service
+ * starts again, because clients and threads already use the machine's name. */
 static void on_pipeline_named(void *context, const char *name)
 {
     struct service *s = context;
@@ -257,8 +258,8 @@ static int on_child_ended(sd_event_source *source, const struct signalfd_siginfo
     return 0;
 }
 
-/* Raises signals again that the loop has read but not handled when it ends. They are blocked, so a service that starts again
- * in this process gets them. */
+/* Raises signals again that the loop has read but not handled when it ends. They are blocked, so a
+ * service that starts again in this process gets them. */
 static int on_loop_exit(sd_event_source *source, void *context)
 {
     (void)source;
@@ -271,8 +272,8 @@ static int on_loop_exit(sd_event_source *source, void *context)
 
 /* ---- start and end ---- */
 
-/* Makes the service reap the daemons that agents start, unless systemd does. The first process of a container may not reap
- * them, or may be the service itself. */
+/* Makes the service reap the daemons that agents start, unless systemd does. The first process of a
+ * container may not reap them, or may be the service itself. */
 static int adopt_orphans(struct service *s)
 {
     if (getpid() != 1 && sd_booted() > 0)
@@ -413,7 +414,8 @@ static int open_pipeline(struct service *s)
         s->aside_prefix = ASIDE_SOUND;
         return r;
     }
-    /* Invalid objects with right checksums would be the same on all nodes, so no node gives them up. */
+    /* Invalid objects with right checksums would be the same on all nodes, so no node gives them
+     * up. */
     if (o->use_pacemaker && (r == -EUCLEAN || r == -ENOMEDIUM)) {
         give_up_damaged_journal(s, error);
         return r;
@@ -428,7 +430,8 @@ static int open_pipeline(struct service *s)
     return r < 0 ? report_start_error(error, r) : 0;
 }
 
-/* Refuses a kernel on which clients could write to the feed. Its version does not tell, because distributions add features. */
+/* Refuses a kernel on which clients could write to the feed. Its version does not tell, because
+ * distributions add features. */
 static int check_kernel_features(void)
 {
     _cleanup_close_ int memory = memfd_create("clusport-probe", MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -469,7 +472,8 @@ static int service_open(struct service *s)
 
 #define PATIENCE_S 3 /* time to wait for a thread whose directory service or disk does not answer */
 
-/* Closes the connections first, because that ends the calls that wait. The pipeline comes last, because it ends the feed. */
+/* Closes the connections first, because that ends the calls that wait. The pipeline comes last,
+ * because it ends the feed. */
 static void service_close(struct service *s)
 {
     if (!s->must_restart)
@@ -492,16 +496,16 @@ static void service_close(struct service *s)
     sd_event_unref(s->loop);
 }
 
-/* Keeps freed pages in the process. Batches and chunks of the journal are large and frequent, and returning their pages to
- * the system each time costs several times as much as filling them. */
+/* Keeps freed pages in the process. Batches and chunks of the journal are large and frequent, and
+ * returning their pages to the system each time costs several times as much as filling them. */
 static void keep_free_memory(void)
 {
     mallopt(M_MMAP_THRESHOLD, 4 << 20);
     mallopt(M_TRIM_THRESHOLD, 16 << 20);
 }
 
-/* Executes the service again in the same process, so that its parent sees no exit. Programs that connect meanwhile wait at
- * the socket. */
+/* Executes the service again in the same process, so that its parent sees no exit. Programs that
+ * connect meanwhile wait at the socket. */
 static int start_again(int socket, char *argv[])
 {
     char pid[16];
@@ -529,7 +533,8 @@ int main(int argc, char *argv[])
     int r = options_parse(&options, argc, argv);
     if (r != 0)
         return r < 0 ? 2 : EXIT_SUCCESS;
-    /* The service does this in open_loop(), because signals may be pending from before start_again(). */
+    /* The service does this in open_loop(), because signals may be pending from before
+     * start_again(). */
     if (options.print_status || options.print_running || options.recovers)
         signals_reset_inherited(NULL);
     if (options.print_status)

@@ -34,7 +34,8 @@ struct options {
     char absolute_ocf_path[PATH_MAX];
 };
 
-/* Returns 0 if the service should start, 1 if it has printed its help or version, or -EINVAL after a message on stderr. */
+/* Returns 0 if the service should start, 1 if it has printed its help or version, or -EINVAL after
+ * a message on stderr. */
 int options_parse(struct options *o, int argc, char *argv[]);
 
 #endif

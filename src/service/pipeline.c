@@ -19,9 +19,9 @@
 
 /* The way of a request, the same with and without a cluster:
  *
- *   pipeline_request() → replication → on_execute() on the node that leads → engine → on_engine_store() fills the open batch
- *   → submit_batch() → replication → on_stored(), when the batch is durable → batch_is_durable() publishes it
- *   → replication → on_answered() */
+ *   pipeline_request() → replication → on_execute() on the node that leads → engine →
+ *   on_engine_store() fills the open batch → submit_batch() → replication → on_stored(), when the
+ *   batch is durable → batch_is_durable() publishes it → replication → on_answered() */
 
 #define RETRY_ACCURACY_USEC 10000u
 
@@ -65,8 +65,8 @@ static void set_refusal(struct pipeline *p, uint32_t error)
     p->refusal = error;
 }
 
-/* Marks the model as wrong. It may be called at any time. On a single node on_load() follows when neither the engine
- * nor the journal is in use. In a cluster the service restarts. */
+/* Marks the model as wrong. It may be called at any time. On a single node on_load() follows when
+ * neither the engine nor the journal is in use. In a cluster the service restarts. */
 static void pipeline_fail(struct pipeline *p, uint32_t error)
 {
     if (p->phase == PHASE_RUNNING || p->phase == PHASE_REFUSING)
@@ -144,7 +144,8 @@ static void reload_after_failure(struct pipeline *p)
     pipeline_report_ready(p);
 }
 
-/* Starts a new engine. on_engine_caught_up() accepts changes again, when the changes of the engine's start are durable. */
+/* Starts a new engine. on_engine_caught_up() accepts changes again, when the changes of the
+ * engine's start are durable. */
 static void resume_after_test_commit(struct pipeline *p)
 {
     p->phase = PHASE_RUNNING;
@@ -180,7 +181,8 @@ static void refuse_changes(struct pipeline *p)
     schedule_disk_retry(p);
 }
 
-/* Accepts or refuses changes after a commit. has_sought says whether the journal has looked for room. */
+/* Accepts or refuses changes after a commit. has_sought says whether the journal has looked for
+ * room. */
 static void update_refusal(struct pipeline *p, bool has_sought)
 {
     if (p->phase != PHASE_RUNNING || p->error)
@@ -191,7 +193,8 @@ static void update_refusal(struct pipeline *p, bool has_sought)
         refuse_changes(p);
 }
 
-/* Puts the cluster's row into the open batch, so that the next commit tests the disk and looks for room. */
+/* Puts the cluster's row into the open batch, so that the next commit tests the disk and looks for
+ * room. */
 static int on_disk_retry(sd_event_source *source, uint64_t now, void *context)
 {
     (void)source;
@@ -315,8 +318,8 @@ void pipeline_answer(void *context, uint64_t number, uint32_t code, const char *
     p->replication->methods->answer(p->replication, number, code, reason);
 }
 
-/* Returns whether the command evicts a node that cannot leave yet, and then sets the reason. Remote nodes have names in
- * place of numbers, and no journal. */
+/* Returns whether the command evicts a node that cannot leave yet, and then sets the reason. Remote
+ * nodes have names in place of numbers, and no journal. */
 static bool evicts_needed_node(struct pipeline *p, const struct model_command *in)
 {
     const struct node *n =
@@ -454,7 +457,8 @@ static void stop_if_at_rest(struct pipeline *p)
     sd_event_source_set_enabled(p->next_round, SD_EVENT_ONESHOT);
 }
 
-/* Restarts the service when the feed has values that a changed type has made secret. The new feed hides them. */
+/* Restarts the service when the feed has values that a changed type has made secret. The new feed
+ * hides them. */
 static void hide_new_secrets(struct pipeline *p)
 {
     if (p->phase != PHASE_RUNNING || p->is_shutting_down || !model_has_new_secrets(p->model))
@@ -464,8 +468,8 @@ static void hide_new_secrets(struct pipeline *p)
     p->options.restart(p->options.context, false);
 }
 
-/* Runs after each event that the loop dispatched, and commits all that happened since the last commit. If nothing has to
- * be stored, the batch is done at once. */
+/* Runs after each event that the loop dispatched, and commits all that happened since the last
+ * commit. If nothing has to be stored, the batch is done at once. */
 static int submit_batch(sd_event_source *source, void *context)
 {
     (void)source;
@@ -601,7 +605,8 @@ static void on_load(void *context)
         pipeline_follow_journal(p);
 }
 
-/* Releases the lost node's readers for programs on other nodes. Its losses go too: it cannot report when they are back. */
+/* Releases the lost node's readers for programs on other nodes. Its losses go too: it cannot report
+ * when they are back. */
 static void on_node_gone(void *context, const char *node_name)
 {
     const struct pipeline *p = context;
@@ -628,8 +633,9 @@ static void on_node_question(void *context, uint64_t number, const void *questio
     p->options.serve(p->options.context, number, question, size);
 }
 
-/* Restarts or ends the service. END_SERVICE means that the journal is damaged, or that its sync failed. Then it is unknown whether the changes are
- * on disk, so the waiting programs get no answer. The next start reads what is there. */
+/* Restarts or ends the service. END_SERVICE means that the journal is damaged, or that its sync
+ * failed. Then it is unknown whether the changes are on disk, so the waiting programs get no
+ * answer. The next start reads what is there. */
 static void on_replication_ended(void *context, int error, enum replication_end end)
 {
     const struct pipeline *p = context;

@@ -11,23 +11,25 @@
 #include "model/model.h"
 #include "replication/replication.h"
 
-/* The pipeline is the way of a change: engine → model → journal → feed → the engine's actions and the replies. It owns all
- * of these. One fsync makes one batch durable. While another thread commits a batch, the loop fills the next. All functions
- * here run on the loop's thread.
+/* The pipeline is the way of a change: engine → model → journal → feed → the engine's actions and
+ * the replies. It owns all of these. One fsync makes one batch durable. While another thread
+ * commits a batch, the loop fills the next. All functions here run on the loop's thread.
  *
- * When a commit fails, nothing of the batch has happened. Its requests get the error, and the model is loaded again from the
- * journal. Changes are refused until the journal can be written again, which is tested at growing intervals. If the sync
- * fails, it is unknown whether the batch is on disk, so the service exits without a reply.
+ * When a commit fails, nothing of the batch has happened. Its requests get the error, and the model
+ * is loaded again from the journal. Changes are refused until the journal can be written again,
+ * which is tested at growing intervals. If the sync fails, it is unknown whether the batch is on
+ * disk, so the service exits without a reply.
  *
- * The journal keeps a reserve for the engine. When only that is left, changes of programs are refused, and the engine
- * continues. */
+ * The journal keeps a reserve for the engine. When only that is left, changes of programs are
+ * refused, and the engine continues. */
 
 struct pipeline;
 
-/* A wait ends with this code if an election has made the model uncertain. It means that nothing was done, and the libraries of
- * all releases repeat the call. */
+/* A wait ends with this code if an election has made the model uncertain. It means that nothing was
+ * done, and the libraries of all releases repeat the call. */
 #define PIPELINE_ELECTING ERR_RPC_S_SERVER_UNAVAILABLE
-/* A wait ends with this code if its batch waits for other nodes, and pipeline_shows_copy() has become true. It may wait again. */
+/* A wait ends with this code if its batch waits for other nodes, and pipeline_shows_copy() has
+ * become true. It may wait again. */
 #define PIPELINE_STUCK UINT32_MAX
 
 /* A wait until the current state of the model is durable. It is embedded in the caller's struct. */
@@ -59,19 +61,23 @@ struct pipeline_options {
     void (*published)(void *context);
     void (*named)(void *context, const char *name); /* reports this node's name in corosync.conf */
     void (*copying)(void *context);                 /* reports progress of a copy of the journal */
-    /* Called when pipeline_stop() is done, or when the pipeline cannot continue: with -EUCLEAN if the journal is damaged. */
+    /* Called when pipeline_stop() is done, or when the pipeline cannot continue: with -EUCLEAN if
+     * the journal is damaged. */
     void (*stopped)(void *context, int error);
     /* Serves another node's question, as replication_host.serve. pipeline_reply() answers it. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);
-    /* Called when the service must start over from its journal, or, if `empty` is set, without it. */
+    /* Called when the service must start over from its journal, or, if `empty` is set, without
+     * it. */
     void (*restart)(void *context, bool empty);
 };
 
-/* Opens the journal and starts the engine. Returns 0, or -errno with a malloc'ed message or NULL in *ret_error. */
+/* Opens the journal and starts the engine. Returns 0, or -errno with a malloc'ed message or NULL in
+ * *ret_error. */
 int pipeline_create(const struct pipeline_options *options, struct pipeline **ret,
                     char **ret_error);
-/* Lets the engine take all resources offline, because the machine shuts down, and then does what pipeline_stop() does.
- * Until the resources have stopped, programs can change only the registry and their readers. */
+/* Lets the engine take all resources offline, because the machine shuts down, and then does what
+ * pipeline_stop() does. Until the resources have stopped, programs can change only the registry and
+ * their readers. */
 void pipeline_shut_down(struct pipeline *p);
 /* Does the same, but refuses all changes, because the restore would discard them. */
 void pipeline_shut_down_for_restore(struct pipeline *p);
@@ -81,7 +87,8 @@ void pipeline_destroy(struct pipeline *p); /* ends the feed; accepts NULL */
 
 /* Returns the model. The pointer changes whenever the model is reloaded. */
 const struct model *pipeline_model(const struct pipeline *p);
-/* Returns whether pipeline_model() is a copy without the changes that are not durable, so that a reply need not wait. */
+/* Returns whether pipeline_model() is a copy without the changes that are not durable, so that a
+ * reply need not wait. */
 bool pipeline_shows_copy(const struct pipeline *p);
 /* Returns the wait of Corosync, or NULL if there is none and its outcome is known. */
 const struct corosync_wait *pipeline_corosync_wait(const struct pipeline *p);
@@ -90,8 +97,8 @@ uint64_t pipeline_history(const struct pipeline *p);
 uint64_t pipeline_restore_revision(const struct pipeline *p);
 struct feed *pipeline_feed(const struct pipeline *p);
 struct feed_writer *pipeline_feed_writer(const struct pipeline *p);
-/* Calls w->done when the model has everything that the cluster had committed at the time of this call. It gets an error soon
- * if the node cannot know that. */
+/* Calls w->done when the model has everything that the cluster had committed at the time of this
+ * call. It gets an error soon if the node cannot know that. */
 void pipeline_sync(struct pipeline *p, struct pipeline_wait *w);
 /* Asks the service of another node; see replication_methods. */
 uint32_t pipeline_call(struct pipeline *p, uint32_t node, const struct buffer *question,
@@ -100,16 +107,18 @@ void pipeline_reply(struct pipeline *p, uint64_t number, uint32_t code,
                     const struct buffer *answer);
 /* Returns a sentence that says why no node leads the cluster, or NULL if there is a leader. */
 const char *pipeline_no_leader_reason(const struct pipeline *p);
-/* Returns false without quorum, and while Corosync waits: then the model has only the last known states. */
+/* Returns false without quorum, and while Corosync waits: then the model has only the last known
+ * states. */
 bool pipeline_knows_states(const struct pipeline *p);
-/* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It applies while
- * pipeline_knows_states() is false. */
+/* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It
+ * applies while pipeline_knows_states() is false. */
 int64_t pipeline_knew_states_until(const struct pipeline *p);
 /* Returns whether another node leads or is about to, so that this node's model may be behind. */
 bool pipeline_may_lag(const struct pipeline *p);
 /* Returns Corosync's number of the leader, or 0 if there is no leader or no cluster. */
 uint32_t pipeline_leader(const struct pipeline *p);
-/* Returns whether the services have no leader although Corosync has not reported a loss of quorum. */
+/* Returns whether the services have no leader although Corosync has not reported a loss of
+ * quorum. */
 bool pipeline_lacks_only_leader(const struct pipeline *p);
 /* Returns whether the opposite is the case, which these words explain. */
 bool pipeline_lacks_only_quorum(const struct pipeline *p);
@@ -118,13 +127,15 @@ bool pipeline_lacks_only_quorum(const struct pipeline *p);
     "if they are permanently lost, 'corosync-quorumtool -e N' continues with the N that are left"
 /* Returns whether this node has no majority, and its previous boot ended without a shutdown. */
 bool pipeline_waits_after_crash(const struct pipeline *p);
-/* Appends the state of the nodes' journals, as the JSON of ClusportGetJournalStatus(). Returns 0 or -ENOMEM. */
+/* Appends the state of the nodes' journals, as the JSON of ClusportGetJournalStatus(). Returns 0 or
+ * -ENOMEM. */
 int pipeline_journal_status(const struct pipeline *p, struct buffer *json);
-/* Recovers as the flags CLUSPORT_RECOVER_* say. `text` tells the user what is lost, or why it is refused. Returns a Win32
- * code. */
+/* Recovers as the flags CLUSPORT_RECOVER_* say. `text` tells the user what is lost, or why it is
+ * refused. Returns a Win32 code. */
 uint32_t pipeline_recover(struct pipeline *p, uint32_t flags, struct buffer *text);
-/* Gives a restored journal a history of its own, in which this node continues alone. `text` and the result are as above. The
- * result is ERROR_CLUSTER_NODE_UP if the service runs on other nodes, unless is_forced is set. */
+/* Gives a restored journal a history of its own, in which this node continues alone. `text` and the
+ * result are as above. The result is ERROR_CLUSTER_NODE_UP if the service runs on other nodes,
+ * unless is_forced is set. */
 uint32_t pipeline_restore(const struct pipeline *p, struct journal *restored, bool is_forced,
                           struct buffer *text);
 /* Gives the time limits of a resource, as engine_methods.find_timeouts does. */
@@ -140,12 +151,13 @@ void pipeline_reload(struct pipeline *p); /* reads the definitions of types agai
 
 /* Calls w->done when the current state of the model is durable, which may be at once. */
 void pipeline_when_durable(struct pipeline *p, struct pipeline_wait *w);
-/* Sends a command to the leader. Returns 0 if r->wait.done will be called, which may be at once. Otherwise it returns a
- * Win32 code, which r->reason may explain. */
+/* Sends a command to the leader. Returns 0 if r->wait.done will be called, which may be at once.
+ * Otherwise it returns a Win32 code, which r->reason may explain. */
 uint32_t pipeline_request(struct pipeline *p, struct model_command *in, struct pipeline_request *r);
-/* Stops waiting for the answer to a request that the leader has begun, and that continues. Returns true if it has done so: then
- * r->wait.done is not called, and the beginning is durable with the current state of the model. Returns false if the request has
- * not begun, or this node cannot know that it continues. */
+/* Stops waiting for the answer to a request that the leader has begun, and that continues. Returns
+ * true if it has done so: then r->wait.done is not called, and the beginning is durable with the
+ * current state of the model. Returns false if the request has not begun, or this node cannot know
+ * that it continues. */
 bool pipeline_withdraw_if_begun(struct pipeline *p, struct pipeline_request *r);
 
 enum storage_state {

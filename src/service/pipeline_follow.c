@@ -8,8 +8,8 @@
 #include "service/load.h"
 #include "service/pipeline_internal.h"
 
-/* On a node of a cluster that does not lead, the leader's commits become the model and the feed. Any node can become the
- * leader. */
+/* On a node of a cluster that does not lead, the leader's commits become the model and the feed.
+ * Any node can become the leader. */
 
 static int64_t time_of_last_change(const struct buffer *changes)
 {
@@ -77,8 +77,8 @@ int pipeline_make_provisional_model(struct pipeline *p)
     return r < 0 ? r : model_load_done(p->model, 0, 0);
 }
 
-/* Publishes the changes that only the journal has. Returns 0, -errno, or -ENODATA if the journal does not continue where
- * the feed ends. */
+/* Publishes the changes that only the journal has. Returns 0, -errno, or -ENODATA if the journal
+ * does not continue where the feed ends. */
 static int publish_from_journal(struct pipeline *p)
 {
     uint64_t from = feed_head_revision(p->feed) + 1;

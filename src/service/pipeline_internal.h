@@ -5,24 +5,26 @@
 #include "service/batch.h"
 #include "service/pipeline.h"
 
-/* The files of the pipeline share these declarations. pipeline.c carries out requests and commits their changes,
- * pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows whether this node has the present state
- * of the cluster. pipeline_life.c opens and closes the parts. */
+/* The files of the pipeline share these declarations. pipeline.c carries out requests and commits
+ * their changes, pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows
+ * whether this node has the present state of the cluster. pipeline_life.c opens and closes the
+ * parts. */
 
 /*                out of memory, or a commit fails
  *   RUNNING ───────────────────────────────────────► FAILED    the model is wrong
  *     │ ▲ ▲                                            │        load(): the model is read again
- *     │ │ └──────────── a test commit succeeds ─── REFUSING ◄┘  reads are answered, and there is no engine
+ *     │ │ └──────────── a test commit succeeds ─── REFUSING ◄┘  reads are answered, and
+ *     │ │                                                       there is no engine
  *     │ │ lead()
  *     ▼ │
  *   FOLLOWING   another node leads: the engine rests, and the model follows what that node stores
  *
  *   STOPPING: from each of them, by pipeline_stop()
  *
- * A node without peers begins as RUNNING, and a node of a cluster as FOLLOWING. In a cluster a failure restarts the
- * service, because another node can lead meanwhile. While the journal has no room, RUNNING refuses changes of programs,
- * and the engine continues. A commit whose outcome is unknown ends the service in each phase:
- * on_replication_ended(). */
+ * A node without peers begins as RUNNING, and a node of a cluster as FOLLOWING. In a cluster a
+ * failure restarts the service, because another node can lead meanwhile. While the journal has no
+ * room, RUNNING refuses changes of programs, and the engine continues. A commit whose outcome is
+ * unknown ends the service in each phase: on_replication_ended(). */
 enum phase { PHASE_RUNNING, PHASE_FOLLOWING, PHASE_FAILED, PHASE_REFUSING, PHASE_STOPPING };
 
 /* This says whether the model of this node has everything that the cluster has committed.
@@ -37,8 +39,8 @@ enum knowledge { KNOWS_LAST_STATE, ASKS_LEADER, KNOWS_PRESENT_STATE };
 struct pipeline {
     struct pipeline_options options;
     struct journal *journal; /* replication.h says when it belongs to the replication */
-    /* The history of the journal when it was opened. The service restarts after it has copied a journal with a
-     * different history. */
+    /* The history of the journal when it was opened. The service restarts after it has copied a
+     * journal with a different history. */
     uint64_t history;
     uint64_t restore_revision;
     struct replication *replication;
@@ -110,8 +112,8 @@ void pipeline_check_state(struct pipeline *p); /* asks the leader for the presen
 /* Answers a sync of any node, on the leader. */
 void pipeline_execute_sync(struct pipeline *p, uint64_t number);
 void pipeline_compared(struct pipeline *p); /* the engine has caught up */
-/* Forgets that the engine has caught up: another node's engine leads, or this one has to compare its model with the
- * cluster again. */
+/* Forgets that the engine has caught up: another node's engine leads, or this one has to compare
+ * its model with the cluster again. */
 void pipeline_forget_comparison(struct pipeline *p);
 void pipeline_send_sync(struct pipeline *p); /* runs after each event */
 void pipeline_end_syncs(struct pipeline *p);

@@ -7,8 +7,8 @@
 #include "base/macro.h"
 #include "service/pipeline_internal.h"
 
-/* This file knows whether the node has quorum and the present state of the cluster. Without them its programs see only the
- * last known states, and are told so. */
+/* This file knows whether the node has quorum and the present state of the cluster. Without them
+ * its programs see only the last known states, and are told so. */
 
 /* ---- syncs: requests without a command ---- */
 
@@ -28,9 +28,9 @@ static void on_sync_ended(struct replication_request *q, uint32_t code, const ch
     answer_waits(TAKE_PTR(p->syncing), code);
 }
 
-/* Sends a request without a command: before its answer, this node gets all that was committed earlier. In a cluster it
- * costs a commit on all nodes, and programs that may only read can ask for it. So there is one at a time, for all
- * waits. */
+/* Sends a request without a command: before its answer, this node gets all that was committed
+ * earlier. In a cluster it costs a commit on all nodes, and programs that may only read can ask for
+ * it. So there is one at a time, for all waits. */
 void pipeline_send_sync(struct pipeline *p)
 {
     if (p->syncing || !p->next_syncing)
@@ -53,7 +53,8 @@ void pipeline_end_syncs(struct pipeline *p)
     answer_waits(TAKE_PTR(p->next_syncing), ERR_CLUSTER_NODE_SHUTTING_DOWN);
 }
 
-/* A sync that comes before the leader's engine has compared the model with the cluster waits for that. */
+/* A sync that comes before the leader's engine has compared the model with the cluster waits for
+ * that. */
 void pipeline_execute_sync(struct pipeline *p, uint64_t number)
 {
     if (p->is_compared || buffer_append(&p->early_syncs, &number, sizeof(number)) < 0)
@@ -158,15 +159,16 @@ void pipeline_check_state(struct pipeline *p)
     pipeline_sync(p, &p->check);
 }
 
-/* Returns whether this node has every change of the cluster. The leader has them all, because it makes them. The other
- * nodes may lack some after a loss of quorum, until the leader has answered. */
+/* Returns whether this node has every change of the cluster. The leader has them all, because it
+ * makes them. The other nodes may lack some after a loss of quorum, until the leader has
+ * answered. */
 static bool has_present_state(const struct pipeline *p)
 {
     return p->knowledge == KNOWS_PRESENT_STATE || (p->phase == PHASE_RUNNING && p->is_compared);
 }
 
-/* Tells programs whether this node has quorum; there is none without a leader. When it is back, programs learn it
- * together with what has happened meanwhile. */
+/* Tells programs whether this node has quorum; there is none without a leader. When it is back,
+ * programs learn it together with what has happened meanwhile. */
 void pipeline_show_quorum(struct pipeline *p)
 {
     const bool is_quorate = has_quorum_and_leader(p);
@@ -191,7 +193,8 @@ void pipeline_show_quorum(struct pipeline *p)
     p->options.published(p->options.context);
 }
 
-/* A wait is no loss of quorum. After it the states stay the last known ones until the leader has answered: a node may be lost. */
+/* A wait is no loss of quorum. After it the states stay the last known ones until the leader has
+ * answered: a node may be lost. */
 void pipeline_note_wait(void *context, const struct corosync_wait *wait)
 {
     struct pipeline *p = context;

@@ -102,7 +102,8 @@ static int copy_sound_objects(struct journal *from, struct journal *to)
     return r < 0 ? r : journal_commit(to, &b);
 }
 
-/* Removes objects until the others load. Returns -EBADMSG if the cluster's own objects are missing. */
+/* Removes objects until the others load. Returns -EBADMSG if the cluster's own objects are
+ * missing. */
 static int drop_dependent_objects(struct journal *j)
 {
     for (;;) {

@@ -16,9 +16,10 @@
 
 /* clusport-replayd DIR quorate|inquorate
  *
- * Serves the journal that clusport-replay has written into DIR, with the operations of clusportd. Its standard input is the
- * listening socket. `clusport --from` starts and kills it. It is a program of its own so that it knows nothing of this machine, and
- * can be installed without the service. */
+ * Serves the journal that clusport-replay has written into DIR, with the operations of clusportd.
+ * Its standard input is the listening socket. `clusport --from` starts and kills it. It is a
+ * program of its own so that it knows nothing of this machine, and can be installed without the
+ * service. */
 
 static void ignore_readiness(_unused_ void *context)
 {

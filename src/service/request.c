@@ -174,8 +174,9 @@ uint32_t request_check_access(const struct request *r, enum access needed)
     return ERR_ACCESS_DENIED;
 }
 
-/* The API has no access between reading and all, and its library refuses every command on a handle for reading. So a
- * client that may operate gets GENERIC_ALL too. request_begin() checks each operation. */
+/* The API has no access between reading and all, and its library refuses every command on a handle
+ * for reading. So a client that may operate gets GENERIC_ALL too. request_begin() checks each
+ * operation. */
 uint32_t request_granted(const struct request *r, uint32_t desired, uint32_t *ret)
 {
     bool all = r->client->access >= ACCESS_OPERATE;
@@ -197,7 +198,8 @@ uint32_t request_check_states(struct request *r)
     return ERR_CLUSTER_NODE_NOT_READY;
 }
 
-/* Answers from the durable copy of the model. Commands, and calls that change a port, cannot be repeated and wait on. */
+/* Answers from the durable copy of the model. Commands, and calls that change a port, cannot be
+ * repeated and wait on. */
 static void repeat_stuck_read(struct request *r)
 {
     const struct rpc_param *first = &r->op->params[0];
@@ -250,8 +252,8 @@ static void add_warning_to_reply(struct request *r)
     rpc_call_explain(r->call, both ? both : r->warning);
 }
 
-/* Replies to a command that is done. Opening a handle or sending the reply can still fail, but must not report
- * ERROR_NOT_ENOUGH_MEMORY: the client would conclude that nothing was done. */
+/* Replies to a command that is done. Opening a handle or sending the reply can still fail, but must
+ * not report ERROR_NOT_ENOUGH_MEMORY: the client would conclude that nothing was done. */
 static void on_request_durable(struct pipeline_wait *w, uint32_t error)
 {
     struct request *r = container_of(w, struct request, flight.wait);
@@ -286,7 +288,8 @@ static void on_beginning_durable(struct pipeline_wait *w, uint32_t error)
     request_reply(r, error ? ERR_RPC_S_CALL_FAILED : ERR_IO_PENDING);
 }
 
-/* A command that has not begun may still be refused or lost. So its caller gets no answer now, and times out. */
+/* A command that has not begun may still be refused or lost. So its caller gets no answer now, and
+ * times out. */
 static int on_pending_due(_unused_ sd_event_source *source, _unused_ uint64_t usec, void *context)
 {
     struct request *r = context;
@@ -345,8 +348,9 @@ static void on_request_synced(struct pipeline_wait *w, uint32_t error)
         request_end(r, &command, r->handle(r, &command));
 }
 
-/* Returns whether this node's model alone has answered a call that changes the cluster, as in "the key exists". The private
- * operations leave such answers to the leader, or concern only this node. */
+/* Returns whether this node's model alone has answered a call that changes the cluster, as in
+ * "the key exists". The private operations leave such answers to the leader, or concern only this
+ * node. */
 static bool is_answered_by_model(const struct request *r, const struct model_command *command,
                                  uint32_t code)
 {

@@ -8,13 +8,15 @@
 #include "service/access.h"
 #include "service/service.h"
 
-/* One call on its way through the service. Each operation of cmrp.def and private.def has a handler:
+/* One call on its way through the service. Each operation of cmrp.def and private.def has a
+ * handler:
  *
  *   OPERATION(GetNodeState) { ... fills a->state from the model; returns a Win32 code }
  *   OPERATION(OnlineGroup) { ... fills *command, for the model; returns a Win32 code }
  *
- * request.c does what is the same for all of them. It checks the access that the .def demands, passes the command to
- * the pipeline if command->kind is set, and holds each reply back until the state behind it is durable. */
+ * request.c does what is the same for all of them. It checks the access that the .def demands,
+ * passes the command to the pipeline if command->kind is set, and holds each reply back until the
+ * state behind it is durable. */
 
 #define HOLDER_SIZE 320 /* enough for the longest name of a node and two numbers */
 
@@ -34,7 +36,8 @@ struct client {
     char holder[HOLDER_SIZE];    /* its name as a holder of readers, or "" if it never was one */
 };
 
-/* The data behind a context handle. It has no pointer into the model, because the object may be deleted. */
+/* The data behind a context handle. It has no pointer into the model, because the object may be
+ * deleted. */
 struct handle_payload {
     enum object_type type;
     uint64_t handle_id;     /* identifies the registrations that end with this handle */
@@ -55,11 +58,12 @@ struct request {
     const struct rpc_op *op;
     void *args;
     request_handler *handle;
-    /* Turns the model's answer into the call's result, when that answer is durable. May be NULL. It returns
-     * REQUEST_PENDING if it has passed another command to request_end(). */
+    /* Turns the model's answer into the call's result, when that answer is durable. May be NULL. It
+     * returns REQUEST_PENDING if it has passed another command to request_end(). */
     uint32_t (*finish)(struct request *r, uint32_t result);
     char *warning; /* text for the caller if the command succeeds, or NULL */
-    /* The caller gets ERROR_IO_PENDING at this monotonic time, if its command has begun and has no answer. 0 if it waits on. */
+    /* The caller gets ERROR_IO_PENDING at this monotonic time, if its command has begun and has no
+     * answer. 0 if it waits on. */
     uint64_t pending_usec;
     sd_event_source *pending_timer;
     /* request_create() sets these for the object that the command creates. */
@@ -96,12 +100,14 @@ struct request {
 #define OPERATION(op) OPERATION_OF(cmrp, op)
 #define PRIVATE_OPERATION(op) OPERATION_OF(private, op)
 
-/* Checks access, and runs the handler. That may run again if it has made no command for a call that can change the cluster. */
+/* Checks access, and runs the handler. That may run again if it has made no command for a call that
+ * can change the cluster. */
 void request_serve(struct rpc_call *call, void *args, request_handler *handle);
 void request_end(struct request *r, struct model_command *command, uint32_t code);
 /* Replies when all changes that the model has now are durable. */
 void request_answer(struct request *r, uint32_t result);
-/* Adds a sentence to the reply that says why the call is refused and what to do. ClusportGetReason() returns it. */
+/* Adds a sentence to the reply that says why the call is refused and what to do.
+ * ClusportGetReason() returns it. */
 void request_explain(struct request *r, const char *format, ...) _printf_(2, 3);
 /* Replies at once. */
 void request_reply(struct request *r, uint32_t result);
@@ -111,13 +117,16 @@ uint32_t request_open(struct request *r, unsigned kind, const char *id, struct r
 uint32_t request_close(struct request *r, struct rpc_context *c);
 /* Returns ERROR_ACCESS_DENIED, with the reason, if the client lacks this access. */
 uint32_t request_check_access(const struct request *r, enum access needed);
-/* Decides which of the desired access OpenXEx grants. Returns ERROR_ACCESS_DENIED if the client may not have it. */
+/* Decides which of the desired access OpenXEx grants. Returns ERROR_ACCESS_DENIED if the client may
+ * not have it. */
 uint32_t request_granted(const struct request *r, uint32_t desired, uint32_t *ret);
-/* Makes a command that creates an object with a new id. When it has succeeded, *ret is a handle to the object. */
+/* Makes a command that creates an object with a new id. When it has succeeded, *ret is a handle to
+ * the object. */
 uint32_t request_create(struct request *r, struct model_command *command,
                         enum command_kind command_kind, unsigned context_kind,
                         struct rpc_context *ret);
-/* Makes a command that sets a list of the object, one of schema_lists in src/model/schema.c. Each text ends with a NUL. */
+/* Makes a command that sets a list of the object, one of schema_lists in src/model/schema.c. Each
+ * text ends with a NUL. */
 uint32_t request_set_list(const struct request *r, struct model_command *command,
                           enum object_type type, const char *id, const char *name,
                           const struct buffer *texts);
@@ -163,7 +172,8 @@ const struct netinterface *netinterface_of(const struct request *r, const struct
 const struct registry_key *key_of(const struct request *r, const struct rpc_context *c);
 const struct object *find_object(const struct request *r, enum object_type type, const char *id);
 
-/* Returns whether the client may see the values of secrets. Other clients see only that there is a value. */
+/* Returns whether the client may see the values of secrets. Other clients see only that there is a
+ * value. */
 static inline bool may_see_secrets(const struct request *r)
 {
     return r->client->access == ACCESS_ALL;
@@ -189,7 +199,8 @@ uint32_t enum_begin(const struct request *r, size_t max, struct rpc_enum_list *l
 uint32_t enum_add(const struct request *r, struct rpc_enum_list *list, uint32_t type,
                   const char *name);
 
-/* Appends the names of the groups, or of the sets, among these ids as a MULTI_SZ. Returns a Win32 code. */
+/* Appends the names of the groups, or of the sets, among these ids as a MULTI_SZ. Returns a Win32
+ * code. */
 uint32_t put_order_names(const struct model *m, const struct property *ids, bool sets,
                          struct buffer *out);
 

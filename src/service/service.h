@@ -48,9 +48,9 @@ struct service {
     struct listen_file socket_file;
     bool is_stopping;
     bool must_restart; /* see pipeline_options.restart */
-    const char
-        *aside_prefix; /* at the end the journal is set aside with this name, unless it is NULL */
-    bool is_restoring; /* a backup is being prepared or put in place: backup.c */
+    /* at the end the journal is set aside with this name, unless it is NULL */
+    const char *aside_prefix;
+    bool is_restoring;         /* a backup is being prepared or put in place: backup.c */
     bool has_restored_journal; /* at the end a restored journal replaces the current one */
     struct shutdown *shutdown; /* NULL until SIGTERM */
     struct old_libraries old_libraries;
@@ -67,8 +67,8 @@ void rpc_ports_handle_closed(struct service *s, uint64_t owner);
 void readers_end(struct service *s, const char *holder);
 void readers_end_earlier(struct service *s); /* releases those of earlier runs of this service */
 
-/* Sends a command in the service's own name, and repeats it until it succeeds. If the service ends first, its next start
- * sends the command again. */
+/* Sends a command in the service's own name, and repeats it until it succeeds. If the service ends
+ * first, its next start sends the command again. */
 void own_request(struct service *s, struct model_command *command);
 void own_requests_fini(struct service *s);
 /* Stores the manufacturer, model and serial number of this machine in its node. */

@@ -48,8 +48,8 @@ static bool forget_set_aside_intent(const char *state_dir)
     return false;
 }
 
-/* Returns a path with the current time, or with the next second that no earlier journal has. A service that was killed
- * may have moved only the log. */
+/* Returns a path with the current time, or with the next second that no earlier journal has. A
+ * service that was killed may have moved only the log. */
 static char *unused_aside_path(const char *state_dir, const char *prefix)
 {
     for (int64_t now = time(NULL);; now++) {
@@ -62,7 +62,8 @@ static char *unused_aside_path(const char *state_dir, const char *prefix)
     }
 }
 
-/* A restored journal replaces the current one in one step, because a service that finds none starts an empty cluster. */
+/* A restored journal replaces the current one in one step, because a service that finds none starts
+ * an empty cluster. */
 bool set_journal_aside(const char *state_dir, const char *prefix, bool installs_restored)
 {
     _cleanup_free_ char *aside = unused_aside_path(state_dir, prefix);

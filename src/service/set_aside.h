@@ -9,8 +9,9 @@
 #define ASIDE_SOUND "set-aside"
 #define ASIDE_DAMAGED "damaged"
 
-/* Renames the journal to PREFIX-TIME.db. With `installs_restored`, STATE_RESTORED takes its place. The service must have closed the
- * journal. Logs a failure, and returns whether the new names are on disk. */
+/* Renames the journal to PREFIX-TIME.db. With `installs_restored`, STATE_RESTORED takes its place.
+ * The service must have closed the journal. Logs a failure, and returns whether the new names are
+ * on disk. */
 bool set_journal_aside(const char *state_dir, const char *prefix, bool installs_restored);
 /* Notes on disk that the journal, which is still open, is to be set aside. A client hears that
  * before it happens. Only logs a failure. */

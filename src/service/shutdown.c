@@ -15,7 +15,8 @@
 #define HOLD "EXTEND_TIMEOUT_USEC=30000000"
 #define SYSTEMD_PATH "/org/freedesktop/systemd1"
 #define POLL_EVERY_USEC 250000
-/* Pacemaker's stop must begin within this many polls. A local order of units may make it wait for this service. */
+/* Pacemaker's stop must begin within this many polls. A local order of units may make it wait for
+ * this service. */
 #define MAX_POLLS_BEFORE_STOP 20
 
 struct shutdown {

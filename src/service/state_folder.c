@@ -37,8 +37,8 @@ static bool is_folder_empty(const char *folder)
     return empty;
 }
 
-/* A user who can write to the folder decides what the service runs, as its user. A folder with other
- * content is in use, perhaps /tmp: changing its permissions would do harm. */
+/* A user who can write to the folder decides what the service runs, as its user. A folder with
+ * other content is in use, perhaps /tmp: changing its permissions would do harm. */
 static int close_to_others(const char *path)
 {
     struct stat st;

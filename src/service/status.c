@@ -59,7 +59,8 @@ static int print_status_line(const struct change *c)
     return r;
 }
 
-/* A service checks the states that it has loaded. Here nothing does, so no resource may say "being checked". */
+/* A service checks the states that it has loaded. Here nothing does, so no resource may say
+ * "being checked". */
 static void accept_stored_states(struct model *m)
 {
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);

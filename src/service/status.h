@@ -5,7 +5,8 @@
 #include "model/model.h"
 #include "service/options.h"
 
-/* These read the database, whether or not a service runs. They return 0, or -errno after a message on stderr. */
+/* These read the database, whether or not a service runs. They return 0, or -errno after a message
+ * on stderr. */
 
 /* Prints the objects, one JSON object per line. */
 int status_print(const struct options *o);

@@ -12,8 +12,8 @@
 #include "windows/handles.h"
 #include "windows/last_error.h"
 
-/* Control handlers may call any function, so they cannot run in a signal handler. A thread runs them, and gets
- * the signals through a pipe. */
+/* Control handlers may call any function, so they cannot run in a signal handler. A thread runs
+ * them, and gets the signals through a pipe. */
 
 static const struct {
     int signal;
@@ -70,7 +70,8 @@ static bool call_console_handlers(DWORD event)
     return handled;
 }
 
-/* Sets the thread's mask, but leaves the console's signals open: all other threads may block them. */
+/* Sets the thread's mask, but leaves the console's signals open: all other threads may block
+ * them. */
 static void set_console_mask(sigset_t mask)
 {
     for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
@@ -144,8 +145,8 @@ static DWORD install_console_signals(void)
     return ERROR_SUCCESS;
 }
 
-/* Resets the signals in a child of fork(). It does not have the thread, and its signals must not reach the
- * parent's thread. */
+/* Resets the signals in a child of fork(). It does not have the thread, and its signals must not
+ * reach the parent's thread. */
 static void forget_console(void)
 {
     pthread_mutex_init(&console.lock, NULL);

@@ -51,8 +51,8 @@ static DWORD set_error_and_return_zero(DWORD error)
     return 0;
 }
 
-/* Copies a text of `length` units of `unit` bytes, with its NUL, into the buffer, or into new memory whose
- * address it stores in the buffer. Returns the length. */
+/* Copies a text of `length` units of `unit` bytes, with its NUL, into the buffer, or into new
+ * memory whose address it stores in the buffer. Returns the length. */
 static DWORD copy_message_to_caller(DWORD flags, const void *text, size_t length, size_t unit,
                                     void *buffer, DWORD capacity)
 {

@@ -9,8 +9,8 @@
 #include "strsafe.h"
 #include "windows/wide.h"
 
-/* Text output with the formats of Windows' wide functions. snprintf formats the numbers. The C library's wide
- * functions know only one width of WCHAR, so this file does the rest. */
+/* Text output with the formats of Windows' wide functions. snprintf formats the numbers. The C
+ * library's wide functions know only one width of WCHAR, so this file does the rest. */
 
 #define MAX_WIDTH 65535 /* limit for the width and precision of a number */
 
@@ -213,8 +213,8 @@ static int format_put_conversion(struct buffer *out, const struct format_convers
     return 0;
 }
 
-/* Appends the formatted text as WCHARs. Returns 0, -EINVAL (wrong format), -EOVERFLOW (a width or precision is
- * too large) or -ENOMEM. */
+/* Appends the formatted text as WCHARs. Returns 0, -EINVAL (wrong format), -EOVERFLOW (a width or
+ * precision is too large) or -ENOMEM. */
 static int format_text(struct buffer *out, const WCHAR *f, va_list arguments)
 {
     struct format_arguments a;
@@ -240,9 +240,9 @@ static int format_text(struct buffer *out, const WCHAR *f, va_list arguments)
 
 /* ---- output to a file ---- */
 
-/* Writes bytes to a file. The first C library function that writes to a file decides whether it takes chars or
- * wchar_t, and the functions of the other kind then print nothing. So this uses fwrite only if the file already
- * takes chars, and otherwise writes to the descriptor. */
+/* Writes bytes to a file. The first C library function that writes to a file decides whether it
+ * takes chars or wchar_t, and the functions of the other kind then print nothing. So this uses
+ * fwrite only if the file already takes chars, and otherwise writes to the descriptor. */
 static int write_bytes_to_file(FILE *file, const char *text, size_t size)
 {
     if (fwide(file, 0) < 0 || fileno(file) < 0)

@@ -9,8 +9,8 @@
 
 #include "base/handle.h"
 
-/* One table of the process contains all handles that the library returns. So the library recognizes a handle of
- * the wrong kind, even where the API declares only HANDLE. */
+/* One table of the process contains all handles that the library returns. So the library recognizes
+ * a handle of the wrong kind, even where the API declares only HANDLE. */
 
 enum lib_handle_kind {
     LIB_HANDLE_ANY, /* for lib_handle_acquire() only */
@@ -44,9 +44,9 @@ enum lib_handle_kind {
     LIB_HANDLE_SYNC, /* an event of CreateEvent(); LIB_HANDLE_EVENT is the event of a port */
 };
 
-/* After fork() the child has none of its parent's handles. Threads that the child does not have may hold their
- * locks, and the connections belong to the parent. So each file that keeps such data in static variables resets
- * these in the child. base/own_fd.h closes their descriptors. */
+/* After fork() the child has none of its parent's handles. Threads that the child does not have may
+ * hold their locks, and the connections belong to the parent. So each file that keeps such data in
+ * static variables resets these in the child. base/own_fd.h closes their descriptors. */
 #define FORGET_AFTER_FORK(function)                                                                \
     __attribute__((constructor)) static void function##_after_fork(void)                           \
     {                                                                                              \
@@ -65,8 +65,8 @@ static inline handle_t lib_handle_number(const void *handle)
     return (handle_t)(uintptr_t)handle;
 }
 
-/* Returns whether a handle is INVALID_HANDLE_VALUE. 32-bit callers and JNA write that as 0x00000000ffffffff,
- * which is never a handle either (handle.h). */
+/* Returns whether a handle is INVALID_HANDLE_VALUE. 32-bit callers and JNA write that as
+ * 0x00000000ffffffff, which is never a handle either (handle.h). */
 static inline bool lib_handle_is_minus_one(const void *handle)
 {
     return lib_handle_number(handle) == UINT64_MAX || lib_handle_number(handle) == UINT32_MAX;
@@ -88,17 +88,18 @@ static inline struct handle_object *lib_handle_remove(const void *handle, enum l
     return t ? handle_remove(t, lib_handle_number(handle), (uint16_t)kind) : NULL;
 }
 
-/* An object that a program can wait for. The objects of LIB_HANDLE_THREAD, _EVENT and _SYNC begin with this
- * struct. WaitForMultipleObjects holds a reference while it polls the descriptor. So the end of a port's event
- * first removes the handle, then makes the descriptor readable, and closes it only in release(). CloseHandle
- * ignores the handle of a port's event, because it belongs to the port. */
+/* An object that a program can wait for. The objects of LIB_HANDLE_THREAD, _EVENT and _SYNC begin
+ * with this struct. WaitForMultipleObjects holds a reference while it polls the descriptor. So the
+ * end of a port's event first removes the handle, then makes the descriptor readable, and closes it
+ * only in release(). CloseHandle ignores the handle of a port's event, because it belongs to the
+ * port. */
 struct lib_event {
     struct handle_object o;
     /* Returns a descriptor that is readable while the object is signalled, or -errno. */
     int (*fd)(struct lib_event *e);
     bool resets; /* a wait resets the object; its descriptor is then a non-blocking eventfd */
-    /* Number of signals. It is counted before the descriptor becomes readable, so that a thread that has waited
-     * also sees what the signalling thread wrote before. */
+    /* Number of signals. It is counted before the descriptor becomes readable, so that a thread
+     * that has waited also sees what the signalling thread wrote before. */
     atomic_uint signals;
 };
 

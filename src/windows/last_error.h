@@ -8,12 +8,12 @@
 #include "base/macro.h"
 #include "clusapi_windows.h"
 
-/* On Linux, .NET and JNA read errno after a call instead of GetLastError(). So SetLastError() sets both, and
- * each function of the API begins with API_CALL. When the function returns, errno is the last error if the call
- * set one, and otherwise has its old value.
+/* On Linux, .NET and JNA read errno after a call instead of GetLastError(). So SetLastError() sets
+ * both, and each function of the API begins with API_CALL. When the function returns, errno is the
+ * last error if the call set one, and otherwise has its old value.
  *
- * A cancelled thread ends at the beginning of a call or after it, never within it. Otherwise it would leave
- * locks behind for which other threads wait forever. */
+ * A cancelled thread ends at the beginning of a call or after it, never within it. Otherwise it
+ * would leave locks behind for which other threads wait forever. */
 extern __thread struct last_error {
     DWORD code;
     unsigned times_set;
@@ -43,8 +43,8 @@ static inline void api_call_end(const struct api_call *c)
 
 #define REASON_SIZE 1024
 
-/* Sets the text that ClusportGetReason() returns in this thread: why its last call to the service failed, or ""
- * if only the error code is known. Truncates longer texts. */
+/* Sets the text that ClusportGetReason() returns in this thread: why its last call to the service
+ * failed, or "" if only the error code is known. Truncates longer texts. */
 void reason_set(const char *text);
 void reason_printf(const char *format, ...) _printf_(1, 2);
 

@@ -10,8 +10,8 @@
 #include "windows/last_error.h"
 #include "windows/wide.h"
 
-/* Reads the next character of a string that ends before `end`. An invalid unit counts as a character of its own, so
- * that all WCHAR arrays have a defined order. */
+/* Reads the next character of a string that ends before `end`. An invalid unit counts as a
+ * character of its own, so that all WCHAR arrays have a defined order. */
 static uint32_t next_character(const WCHAR **s, const WCHAR *end)
 {
     uint32_t c;
@@ -142,8 +142,8 @@ static DWORD check_conversion(UINT code_page, DWORD flags, DWORD known_flags, co
                : ERROR_INVALID_PARAMETER;
 }
 
-/* Copies a converted text to the caller, and returns what the API function returns. r is the result of the
- * conversion into b. */
+/* Copies a converted text to the caller, and returns what the API function returns. r is the result
+ * of the conversion into b. */
 static int copy_converted_to_caller(const struct buffer *b, int r, size_t unit, void *out,
                                     int capacity)
 {

@@ -98,7 +98,8 @@ struct wait {
     DWORD count;
 };
 
-/* Resets an event if a wait resets it. Returns false if another thread's wait has already consumed the signal. */
+/* Resets an event if a wait resets it. Returns false if another thread's wait has already consumed
+ * the signal. */
 static bool consume_signal(const struct wait *w, DWORD i)
 {
     eventfd_t value;

@@ -32,8 +32,8 @@ static size_t wide_encode(uint32_t c, WCHAR out[2])
     return 1;
 }
 
-/* Decodes the code point at s, which has at least one WCHAR. Returns the number of WCHARs used, or 0 if they
- * are invalid. `left` may be larger than the text if that ends with a NUL. */
+/* Decodes the code point at s, which has at least one WCHAR. Returns the number of WCHARs used, or
+ * 0 if they are invalid. `left` may be larger than the text if that ends with a NUL. */
 static size_t wide_decode(const WCHAR *s, size_t left, uint32_t *ret)
 {
     uint32_t c = (uint32_t)s[0];

@@ -4,8 +4,8 @@
 
 #include "windows.h"
 
-/* The main() for a program that has only a wmain(). The symbols below are the possible names of wmain(): one in
- * C, and in C++ one for each list of parameters. */
+/* The main() for a program that has only a wmain(). The symbols below are the possible names of
+ * wmain(): one in C, and in C++ one for each list of parameters. */
 
 typedef int wmain_function(int argc, WCHAR **argv, WCHAR **environment);
 

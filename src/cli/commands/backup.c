@@ -25,7 +25,8 @@
 #define RESTART_REPORT_MS 3000
 #define RESTART_CHECK_MS 50
 
-/* Returns the folder's absolute path, malloc'ed: the service does not know this program's working directory. */
+/* Returns the folder's absolute path, malloc'ed: the service does not know this program's working
+ * directory. */
 static char *absolute_backup_path(const char *folder)
 {
     char *whole = realpath(folder, NULL);
@@ -36,8 +37,8 @@ static char *absolute_backup_path(const char *folder)
     return whole ? whole : or_exit(strdup(folder));
 }
 
-/* Waits until the service answers with the restored state. Until it has stopped its resources, it refuses changes and shows
- * the previous state. */
+/* Waits until the service answers with the restored state. Until it has stopped its resources, it
+ * refuses changes and shows the previous state. */
 static void wait_for_restored_service(struct cli *cli, const char *previous_history)
 {
     const struct deadline deadline = deadline_after(RESTART_LIMIT_MS),

@@ -8,8 +8,8 @@
 #include "cli/status/cluster_status.h"
 #include "cli/text/text.h"
 
-/* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`, it has the nodes whose loss
- * concerns that group. */
+/* Returns an object from each node to the groups that its loss would stop elsewhere. With `only`,
+ * it has the nodes whose loss concerns that group. */
 static json_t *list_other_stops(const json_t *groups, const char *only)
 {
     json_t *by_node = or_exit(json_object());

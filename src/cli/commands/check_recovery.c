@@ -11,7 +11,8 @@
 #include "cli/status/cluster_status.h"
 #include "cli/text/text.h"
 
-/* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1) describes. */
+/* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1)
+ * describes. */
 
 static bool is_in_selection(const struct buffer *words, const json_t *resource)
 {

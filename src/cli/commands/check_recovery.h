@@ -5,7 +5,10 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-/* Returns the names of the online resources of a Pacemaker cluster for which immediate recovery is off but could be enabled. Instances of promotable clones are never included. `status` is the result of cluster_status(). `group` limits the result to one group, or is NULL. No other node is contacted. */
+/* Returns the names of the online resources of a Pacemaker cluster for which immediate recovery is
+ * off but could be enabled. Instances of promotable clones are never included. `status` is the
+ * result of cluster_status(). `group` limits the result to one group, or is NULL. No other node is
+ * contacted. */
 json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const json_t *forecast,
                                    const char *group);
 

@@ -45,7 +45,8 @@ static bool is_switch_word(const char *text)
     return false;
 }
 
-/* Checks that each name exists: a mistyped one would leave a resource unwatched. Returns 0 or an exit code. */
+/* Checks that each name exists: a mistyped one would leave a resource unwatched. Returns 0 or an
+ * exit code. */
 static int check_watched_names(struct cli *cli, const char *names)
 {
     struct buffer words = {0};
@@ -99,7 +100,8 @@ static bool is_item_named(const char *item, const char *name)
     return strcspn(item, "=") == strlen(name) && strncasecmp(item, name, strlen(name)) == 0;
 }
 
-/* Accepts only ClusPort's own properties: the service would store any other private property without an effect. */
+/* Accepts only ClusPort's own properties: the service would store any other private property
+ * without an effect. */
 static int check_private_properties(struct cli *cli, json_t *common, char **pairs, int count)
 {
     for (int i = 0; i < count; i++) {

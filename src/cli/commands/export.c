@@ -25,8 +25,9 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
-/* `clusport export` prints the commands that create or update groups, on this cluster or another. People keep the script in
- * version control, so it has no times and no ids, and each of its commands can be repeated. */
+/* `clusport export` prints the commands that create or update groups, on this cluster or another.
+ * People keep the script in version control, so it has no times and no ids, and each of its
+ * commands can be repeated. */
 
 struct script {
     struct cli *cli;
@@ -54,7 +55,8 @@ static void put_script_word(struct script *s, const char *before, const char *te
     free(word);
 }
 
-/* Writes the remaining arguments, which may be NULL. The comment sign hides the CR of a Windows line end from the shell. */
+/* Writes the remaining arguments, which may be NULL. The comment sign hides the CR of a Windows
+ * line end from the shell. */
 static void end_command(struct script *s, const json_t *words)
 {
     size_t i;
@@ -81,7 +83,8 @@ static void put_dependency(struct script *s, const char *command, const char *na
     end_command(s, NULL);
 }
 
-/* Returns whether `create` may refuse the properties: they were set by --unchecked, or by a program. */
+/* Returns whether `create` may refuse the properties: they were set by --unchecked, or by a
+ * program. */
 static bool needs_unchecked(struct cli *cli, const char *type, const json_t *values)
 {
     const size_t count = json_array_size(values);
@@ -167,8 +170,8 @@ static bool put_resources(struct script *s, const char *group, const json_t *nam
     return has_all;
 }
 
-/* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates the group only if it has
- * resources or settings. */
+/* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates
+ * the group only if it has resources or settings. */
 static int export_group(struct script *s, const char *name, bool is_implied)
 {
     _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_GROUP, name);
@@ -205,8 +208,8 @@ static int export_group(struct script *s, const char *name, bool is_implied)
     return has_all ? EXIT_DONE : EXIT_ERROR;
 }
 
-/* Writes the group's dependencies, after all groups are created. Omits those on groups that are not exported: another
- * cluster may lack them. */
+/* Writes the group's dependencies, after all groups are created. Omits those on groups that are not
+ * exported: another cluster may lack them. */
 static void export_order(struct script *s, const char *name, const json_t *exported)
 {
     struct cli *cli = s->cli;
@@ -257,8 +260,8 @@ static int export_groups(struct script *s, const json_t *names, bool are_all)
     return exit_code;
 }
 
-/* Prints the lines before the commands. After a byte order mark the shell takes the first line for a command that it cannot
- * find. So that line has only plain words, and precedes `set -e`. */
+/* Prints the lines before the commands. After a byte order mark the shell takes the first line for
+ * a command that it cannot find. So that line has only plain words, and precedes `set -e`. */
 static void print_script_head(const struct script *s)
 {
     puts("# Written by clusport export. To create or update these groups: sh FILE");

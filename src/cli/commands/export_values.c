@@ -65,7 +65,8 @@ static bool check_settable(struct cli *cli, const char *owner, const json_t *for
 
 /* ---- common properties ---- */
 
-/* Returns the defaults of src/model/schema.c that are neither 0 nor empty. The API has no call that tells them. */
+/* Returns the defaults of src/model/schema.c that are neither 0 nor empty. The API has no call that
+ * tells them. */
 static json_t *common_defaults(struct cli *cli, const char *type)
 {
     const json_int_t none = UINT32_MAX;
@@ -94,7 +95,8 @@ json_t *export_common_values(struct cli *cli, const struct cli_object *o, const 
                                                   : CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS);
     json_t *defaults = common_defaults(cli, type), *pairs = or_exit(json_array()), *value;
     const char *name;
-    /* `create` already has the type, the script must start nothing, and another cluster has other nodes. */
+    /* `create` already has the type, the script must start nothing, and another cluster has other
+     * nodes. */
     json_object_del(values, "Type");
     json_object_del(values, "PersistentState");
     json_object_del(values, "DefaultOwner");
@@ -129,8 +131,9 @@ void export_report_settings(struct cli *cli, const char *owner, const json_t *pr
     }
 }
 
-/* `declared` is the type's entry for the property. It is NULL for a parameter of a plain agent: such a resource has only the
- * values that were set, and the default in the agent's description may not be the one that it uses. */
+/* `declared` is the type's entry for the property. It is NULL for a parameter of a plain agent:
+ * such a resource has only the values that were set, and the default in the agent's description may
+ * not be the one that it uses. */
 static bool is_private_default(const json_t *declared, const json_t *value)
 {
     const json_t *usual = json_object_get(declared, "default");

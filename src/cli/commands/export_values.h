@@ -7,15 +7,17 @@
 #include "cli/cli.h"
 #include "cli/objects/object.h"
 
-/* These functions choose the properties that `clusport export` writes. They return an array of NAME=VALUE strings, without
- * the values that a new object has anyway. Properties that the script cannot set are named on standard error. */
+/* These functions choose the properties that `clusport export` writes. They return an array of
+ * NAME=VALUE strings, without the values that a new object has anyway. Properties that the script
+ * cannot set are named on standard error. */
 
 /* `type` is that of a resource, or NULL for a group. */
 json_t *export_common_values(struct cli *cli, const struct cli_object *o, const char *type);
 /* Appends "PROPERTY of 'RESOURCE'" to `secrets` for each secret among the values. */
 json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
                               json_t *secrets);
-/* Prints a note for each Pacemaker-specific setting among an object's private properties, to say that the export leaves it out. */
+/* Prints a note for each Pacemaker-specific setting among an object's private properties, to say
+ * that the export leaves it out. */
 void export_report_settings(struct cli *cli, const char *owner, const json_t *properties);
 
 #endif

@@ -67,7 +67,8 @@ static int verb_group_show(struct cli *cli, int argc, char **argv)
     return print_object(cli, j);
 }
 
-/* Accepts an existing group for `create --or-update`, unless it is of a kind that `create` does not make. */
+/* Accepts an existing group for `create --or-update`, unless it is of a kind that `create` does not
+ * make. */
 static int keep_existing_group(struct cli *cli, const struct cli_object *o)
 {
     char *kind = pacemaker_kind(o->group);
@@ -107,7 +108,8 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", name);
 }
 
-/* Deletes the named resources that are not in `seen`, each after its dependents. Returns the last error. */
+/* Deletes the named resources that are not in `seen`, each after its dependents. Returns the last
+ * error. */
 static DWORD delete_with_dependents(struct cli *cli, json_t *names, json_t *seen)
 {
     DWORD error = ERROR_SUCCESS;
@@ -140,7 +142,8 @@ static int delete_resources(struct cli *cli, const struct cli_object *group)
     return error == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, error, "cannot delete all resources");
 }
 
-/* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could stop them, but not delete them. */
+/* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could
+ * stop them, but not delete them. */
 static int empty_group(struct cli *cli, const struct cli_object *o)
 {
     if (runs_on_several_nodes(o->group)) {
@@ -154,7 +157,8 @@ static int empty_group(struct cli *cli, const struct cli_object *o)
         json_decref(properties);
         return exit_code;
     }
-    /* A user may be allowed to stop the group, but not to delete it. This attempt tells, and changes nothing while it has resources. */
+    /* A user may be allowed to stop the group, but not to delete it. This attempt tells, and
+     * changes nothing while it has resources. */
     DWORD r = DeleteClusterGroup(o->group);
     if (r == ERROR_SUCCESS)
         return EXIT_DONE;
@@ -195,7 +199,8 @@ static int verb_group_delete(struct cli *cli, int argc, char **argv)
                               : cli_fail(cli, r, "cannot delete group '%s'", name);
 }
 
-/* Moves SingleNode to the front. It is the only private property of a group that has an effect. Returns 0 or an exit code. */
+/* Moves SingleNode to the front. It is the only private property of a group that has an effect.
+ * Returns 0 or an exit code. */
 static int sort_group_properties(struct cli *cli, struct scoped_items *s)
 {
     for (int i = 0; i < s->count; i++) {

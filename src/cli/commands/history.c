@@ -155,7 +155,8 @@ static char *reconstructed_history_text(char *text)
     return or_exit(json_dumps(with_reconstruction(history), JSON_COMPACT));
 }
 
-/* Prints the JSON on one line. Parsing and indenting the steps would take several times as long as the search. */
+/* Prints the JSON on one line. Parsing and indenting the steps would take several times as long as
+ * the search. */
 static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, const char *name)
 {
     static const char empty[] = "{\"incidents\":[]";
@@ -175,8 +176,8 @@ static int print_history_json(struct cli *cli, CLUSPORT_INCIDENT_FILTER filter, 
     return flush_output();
 }
 
-/* `since` and `until` may be NULL. With `slack_s`, the period includes their meanings in all zones that are so far
- * away. Returns 0 or an exit code. */
+/* `since` and `until` may be NULL. With `slack_s`, the period includes their meanings in all zones
+ * that are so far away. Returns 0 or an exit code. */
 static int parse_history_times(struct cli *cli, const char *since, const char *until,
                                int64_t slack_s, CLUSPORT_INCIDENT_FILTER *filter)
 {
@@ -211,7 +212,8 @@ static int verb_history(struct cli *cli, int argc, char **argv)
         exit_code = cli_bad_argument(cli, argv[2]);
     if (exit_code == 0 && argc == 2 && !*argv[1])
         exit_code = cli_usage(cli, "NAME is empty");
-    /* The times are meant in the cluster's zone, which is known only when the files have been read. */
+    /* The times are meant in the cluster's zone, which is known only when the files have been
+     * read. */
     const bool awaits_zone = cli->files && !getenv("TZ");
     if (exit_code == 0)
         exit_code =

@@ -17,7 +17,8 @@
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 
-/* This file reports which resources still run on a node that is being drained, and whether its groups arrive elsewhere. */
+/* This file reports which resources still run on a node that is being drained, and whether its
+ * groups arrive elsewhere. */
 
 #define UNKNOWN_RESOURCES "cannot read which resources run on the node"
 #define FIRST_REPORT_MS 1000
@@ -125,8 +126,9 @@ static bool is_node_in_state(const json_t *status, const char *node, const char 
     return false;
 }
 
-/* Returns the list that a group belongs in, or NULL if it has arrived. Between two operations of a transition, a group is Offline
- * and a clone lacks its primary. Only the forecast tells whether Pacemaker is about to change that. */
+/* Returns the list that a group belongs in, or NULL if it has arrived. Between two operations of a
+ * transition, a group is Offline and a clone lacks its primary. Only the forecast tells whether
+ * Pacemaker is about to change that. */
 static json_t *choose_drain_list(const struct drain *d, const json_t *status, const json_t *group)
 {
     const char *state = status_actual_state(group),
@@ -232,8 +234,8 @@ static void report_lost_groups(struct cli *cli, const struct drain *d)
                  json_array_size(d->lost));
 }
 
-/* Prints the result of a finished drain. Returns an exit code: EXIT_FALSE unless all went well, so that a script does not go on
- * to restart the node. */
+/* Prints the result of a finished drain. Returns an exit code: EXIT_FALSE unless all went well, so
+ * that a script does not go on to restart the node. */
 static int report_drain(struct cli *cli, const struct drain *d)
 {
     _cleanup_free_ char *bound = join_some(d->bound, FEW_NAMES);
@@ -251,7 +253,8 @@ static int report_drain(struct cli *cli, const struct drain *d)
                : print_done(cli, "drained", d->node);
 }
 
-/* Waits for an event, and discards those that wait behind it: one reading of the status serves them all. */
+/* Waits for an event, and discards those that wait behind it: one reading of the status serves them
+ * all. */
 static DWORD await_drain_events(HCHANGE port, DWORD timeout_ms)
 {
     CLUSPORT_NOTIFICATION *n = NULL;

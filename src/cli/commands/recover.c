@@ -27,7 +27,8 @@ static int verb_recover(struct cli *cli, int argc, char **argv)
         exit_code = cli_open(cli);
     if (exit_code != EXIT_DONE)
         return exit_code;
-    /* A name or a list leads to any node that answers, and the choice of the node decides which changes are lost. */
+    /* A name or a list leads to any node that answers, and the choice of the node decides which
+     * changes are lost. */
     if (is_reached_by_tcp(cli->cluster) || cli_has_several_hosts(cli))
         return cli_fail(cli, ERROR_SUCCESS,
                         "recovery applies to one node; run it on that node, or with --host NODE");

@@ -23,8 +23,8 @@
 
 #define MAX_TEXT 16384 /* size of a value's longest name, with its NUL */
 
-/* Opens the key at a path from the root, which is "". With `make` it creates missing keys. Returns NULL after printing the
- * error. */
+/* Opens the key at a path from the root, which is "". With `make` it creates missing keys. Returns
+ * NULL after printing the error. */
 static HKEY open_registry_path(struct cli *cli, const char *path, bool make)
 {
     HKEY root = GetClusterKey(cli->cluster, KEY_ALL_ACCESS), key = NULL;

@@ -57,7 +57,8 @@ struct setting {
     struct value_list secrets;
 };
 
-/* Appends NAME=VALUE to the arguments for each `--secret NAME`. The removed options have left room in argv. */
+/* Appends NAME=VALUE to the arguments for each `--secret NAME`. The removed options have left room
+ * in argv. */
 static int read_secrets(struct cli *cli, int *argc, char **argv, const struct setting *s)
 {
     for (int i = 0; i < s->secrets.count; i++) {
@@ -71,8 +72,8 @@ static int read_secrets(struct cli *cli, int *argc, char **argv, const struct se
     return 0;
 }
 
-/* Parses `RESOURCE [--unchecked] [--secret NAME]... NAME=VALUE...` and the options in `more`, which ends with an entry
- * without a name. Returns 0 or an exit code. */
+/* Parses `RESOURCE [--unchecked] [--secret NAME]... NAME=VALUE...` and the options in `more`, which
+ * ends with an entry without a name. Returns 0 or an exit code. */
 static int take_setting(struct cli *cli, int *argc, char **argv, const struct option *more,
                         struct setting *ret)
 {
@@ -111,7 +112,8 @@ static void choose_scopes(struct cli *cli, struct setting *s, const char *type, 
     json_decref(own);
 }
 
-/* Returns 0, or an exit code if the type does not accept the private properties. `resource` is NULL for a new one. */
+/* Returns 0, or an exit code if the type does not accept the private properties. `resource` is NULL
+ * for a new one. */
 static int check_setting(struct cli *cli, struct setting *s, const char *type, HRESOURCE resource)
 {
     choose_scopes(cli, s, type, resource);
@@ -247,7 +249,8 @@ static int create_resource_in(struct cli *cli, HGROUP group, const char *name, c
     return exit_code == EXIT_DONE ? print_done(cli, "created", name) : exit_code;
 }
 
-/* Refuses an existing resource that has another type or group than `create --or-update` names. Returns 0 or an exit code. */
+/* Refuses an existing resource that has another type or group than `create --or-update` names.
+ * Returns 0 or an exit code. */
 static int check_same_resource(struct cli *cli, const struct cli_object *o, HGROUP group,
                                const char *type)
 {
@@ -388,7 +391,8 @@ static int verb_resource_delete(struct cli *cli, int argc, char **argv)
                               : cli_fail(cli, r, "cannot delete resource '%s'", name);
 }
 
-/* Returns the names in `after` that are not in `before`, as one malloc'ed text. Releases `after`. */
+/* Returns the names in `after` that are not in `before`, as one malloc'ed text. Releases
+ * `after`. */
 static char *added_names(const struct cli *cli, json_t *before, json_t *after)
 {
     json_auto_t *added = or_exit(json_array());
@@ -528,7 +532,8 @@ static bool is_node_named(struct cli *cli, const char *given, const json_t *name
     return json_equal(own, name);
 }
 
-/* Adds the listed nodes before it removes the others, so that the resource always has a possible owner. */
+/* Adds the listed nodes before it removes the others, so that the resource always has a possible
+ * owner. */
 static int verb_resource_owners(struct cli *cli, int argc, char **argv)
 {
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_RESOURCE, argv[1]);

@@ -40,7 +40,8 @@ static void filter_problems(const json_t *status, const json_t *names)
     }
 }
 
-/* Keeps only the objects with that name and those that belong to that group, node or network. Returns 0 if none is left. */
+/* Keeps only the objects with that name and those that belong to that group, node or network.
+ * Returns 0 if none is left. */
 static size_t filter_status(json_t *summary, const char *name)
 {
     static const char *const parts[] = {"nodes", "networks", "interfaces", "groups", "resources"};
@@ -122,7 +123,8 @@ static void print_answering_node(const struct cli *cli)
     free(node);
 }
 
-/* Prints the summary, the problems, and how current the status is. `only` is the NAME of the command, or NULL. */
+/* Prints the summary, the problems, and how current the status is. `only` is the NAME of the
+ * command, or NULL. */
 static void print_status_head(const json_t *summary, const char *only)
 {
     const json_t *quorate = json_object_get(summary, "quorate");
@@ -151,7 +153,8 @@ static void print_status_head(const json_t *summary, const char *only)
         puts("States with a '?' are the last known ones.");
 }
 
-/* Removes the core group while it has no resources: it is then always Offline, which looks like a problem. */
+/* Removes the core group while it has no resources: it is then always Offline, which looks like a
+ * problem. */
 static void hide_empty_core_group(json_t *summary)
 {
     json_t *groups = json_object_get(summary, "groups"), *row;
@@ -200,8 +203,8 @@ static int print_summary(struct cli *cli, json_t *summary, const char *only)
     return flush_output();
 }
 
-/* Returns whether the default state folder applies. It belongs to the default socket: another socket or a name may lead to another
- * cluster. */
+/* Returns whether the default state folder applies. It belongs to the default socket: another
+ * socket or a name may lead to another cluster. */
 static bool has_default_state(const struct cli *cli)
 {
     return !cli->host && !cli->name && !cli->files && strcmp(cli_socket(), DEFAULT_SOCKET) == 0 &&

@@ -10,7 +10,8 @@
 #include "cli/text/text.h"
 #include "cli/text/times.h"
 
-/* This file prints the start of `clusport status`: the number of resources in each state, and the problems. */
+/* This file prints the start of `clusport status`: the number of resources in each state, and the
+ * problems. */
 
 #define MAX_PROBLEMS 10 /* the tables and JSON have the others */
 #define MAX_EFFECTS 3

@@ -37,13 +37,14 @@
 #include "cli/text/times.h"
 #include "cli/text/utf8.h"
 
-/* `clusport top` shows the cluster live on a terminal. Each event makes the picture stale. The status is then read and drawn
- * again as a whole, at most once in REDRAW_MS. */
+/* `clusport top` shows the cluster live on a terminal. Each event makes the picture stale. The
+ * status is then read and drawn again as a whole, at most once in REDRAW_MS. */
 
 #define REDRAW_MS 100
-#define REST                                                                                       \
-    5 /* the pause is this many times the drawing time, so a large cluster leaves the CPU idle */
-#define RETRY_MS 1000 /* pause after the cluster could not be read */
+/* the pause is this many times the drawing time, so a large cluster leaves the CPU idle */
+#define REST 5
+/* pause after the cluster could not be read */
+#define RETRY_MS 1000
 #define SINGLE_IDLE_MS 30000
 #define IDLE_MS 2000 /* pause without events, on Pacemaker */
 #define MAX_PROBLEMS 4
@@ -89,7 +90,8 @@ static void put_char(struct picture *p, wchar_t c)
     p->column += character_width(c);
 }
 
-/* Writes at most `width` columns of the text, and none beyond the line's end. "…" stands for the rest. */
+/* Writes at most `width` columns of the text, and none beyond the line's end. "…" stands for the
+ * rest. */
 static void picture_put(struct picture *p, const char *color, const char *text, int width)
 {
     char *safe = escape_controls(text, "");
@@ -305,7 +307,8 @@ static void add_events(const struct top *t, struct picture *p, size_t max)
 
 /* ---- incidents ---- */
 
-/* Returns the rows of the newest incidents, or NULL. All ongoing ones come last, however old they are, so they stay in view. */
+/* Returns the rows of the newest incidents, or NULL. All ongoing ones come last, however old they
+ * are, so they stay in view. */
 static json_t *read_incident_rows(HCLUSTER cluster)
 {
     const CLUSPORT_INCIDENT_FILTER newest = {.cbSize = sizeof(newest), .dwNewest = MAX_INCIDENTS};
@@ -420,8 +423,8 @@ static DWORD open_top_port(struct top *t)
     return r ? r : ClusportCreatePort(t->cli->cluster, NULL, 0, &options, &t->port);
 }
 
-/* Reads the status, or returns false and keeps the previous one. It opens a new handle, because that does not wait for an
- * unreachable service. */
+/* Reads the status, or returns false and keeps the previous one. It opens a new handle, because
+ * that does not wait for an unreachable service. */
 static bool refresh_top_status(struct top *t, DWORD *ret_error)
 {
     HCLUSTER cluster = OpenCluster(NULL);
@@ -450,7 +453,8 @@ static bool refresh_top_status(struct top *t, DWORD *ret_error)
 static struct termios terminal_before;
 static volatile sig_atomic_t terminal_is_ours;
 
-/* Restores the terminal; a signal handler may call it. CAN cancels a partly written escape sequence. */
+/* Restores the terminal; a signal handler may call it. CAN cancels a partly written escape
+ * sequence. */
 static void restore_terminal(void)
 {
     static const char text[] = "\030\033[0m\033[?7h\033[?25h\033[?1049l";
@@ -496,7 +500,8 @@ static void take_terminal(void)
     write_all(text, sizeof(text) - 1);
 }
 
-/* Draws the head, the visible part of the tree, the incidents or events in the remaining lines, and the keys. */
+/* Draws the head, the visible part of the tree, the incidents or events in the remaining lines, and
+ * the keys. */
 static void draw_screen(struct top *t)
 {
     struct winsize size = {0};
@@ -600,7 +605,8 @@ static void run_screen_loop(struct top *t, int port_fd, int resize_fd)
             return;
         if (fds[0].revents || fds[2].revents)
             draw_screen(t);
-        /* The read is delayed: more events often follow, or the service is about to end, and a read would wait for it. */
+        /* The read is delayed: more events often follow, or the service is about to end, and a read
+         * would wait for it. */
         if (fds[1].revents && deadline_left(&next) < REDRAW_MS)
             next = deadline_after(REDRAW_MS);
         is_stale = is_stale || fds[1].revents;

@@ -10,7 +10,8 @@
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 
-/* Adds the service's version, and its commit and oldest library unless it is too old to tell them. */
+/* Adds the service's version, and its commit and oldest library unless it is too old to tell
+ * them. */
 static void add_service(const struct cli *cli, json_t *versions)
 {
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
@@ -34,7 +35,8 @@ static int verb_version(struct cli *cli, int argc, char **argv)
         or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "clusport", VERSION, "clusport_commit",
                           release_commit, "library", library.szVersion, "library_commit",
                           library.szCommit, "oldest_service", library.szOldest));
-    /* It is normal that no local service runs, but not that a cluster which was asked for is missing. */
+    /* It is normal that no local service runs, but not that a cluster which was asked for is
+     * missing. */
     const int opened = cli->name ? cli_open(cli) : EXIT_DONE;
     if (!cli->name)
         cli->cluster = OpenCluster(NULL);

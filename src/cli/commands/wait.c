@@ -31,7 +31,8 @@
 #define SOCKET_RETRY_MS 100 /* a socket may exist before it answers */
 #define NAME_RETRY_MS 1000 /* each attempt to reach a cluster by its name may ask DNS and the KDC */
 
-/* Returns an inotify descriptor for the folders of the sockets, or -1. A service creates its socket when it starts. */
+/* Returns an inotify descriptor for the folders of the sockets, or -1. A service creates its socket
+ * when it starts. */
 static int watch_sockets(void)
 {
     char *sockets = or_exit(strdup(cli_socket())), *rest = NULL;
@@ -42,7 +43,8 @@ static int watch_sockets(void)
     return events;
 }
 
-/* Returns what the wait is for, malloc'ed. For a name it includes why the last attempt has failed: the name may be mistyped. */
+/* Returns what the wait is for, malloc'ed. For a name it includes why the last attempt has failed:
+ * the name may be mistyped. */
 static char *describe_missing_service(const struct cli *cli, DWORD error)
 {
     if (!cli->name)
@@ -52,7 +54,8 @@ static char *describe_missing_service(const struct cli *cli, DWORD error)
     return text;
 }
 
-/* A socket may accept a connection long before its service answers. The library would wait a minute for that. */
+/* A socket may accept a connection long before its service answers. The library would wait a minute
+ * for that. */
 static HCLUSTER open_cluster_until(const struct deadline *deadline)
 {
     if (!deadline->none) {

@@ -160,7 +160,8 @@ static char *escape_and_free(char *text)
     return safe;
 }
 
-/* Returns the malloc'ed name of the event's object. A registry event is about a key or one of its values; "\\" is the root. */
+/* Returns the malloc'ed name of the event's object. A registry event is about a key or one of its
+ * values; "\\" is the root. */
 static char *event_object_name(const CLUSPORT_NOTIFICATION *n)
 {
     char *name = text_from_wide(n->pszName);
@@ -203,7 +204,8 @@ static int print_event(struct cli *cli, const CLUSPORT_NOTIFICATION *n, const js
     return flush_output();
 }
 
-/* Makes one attempt to handle the event, and blocks termination signals until that is done and the position is saved. */
+/* Makes one attempt to handle the event, and blocks termination signals until that is done and the
+ * position is saved. */
 static int attempt_watched_event(struct cli *cli, struct watch_arguments *o,
                                  const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
                                  struct position *position, struct hook_attempts *attempts)
@@ -230,8 +232,9 @@ static int attempt_watched_event(struct cli *cli, struct watch_arguments *o,
     return exit_code;
 }
 
-/* Handles the event, in as many attempts as the hook asks for. Between them the position is still before the event. So a signal
- * may end the watch at once, and another node may take the event over. */
+/* Handles the event, in as many attempts as the hook asks for. Between them the position is still
+ * before the event. So a signal may end the watch at once, and another node may take the event
+ * over. */
 static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
                                 const CLUSPORT_NOTIFICATION *n, const json_t *names, HCHANGE port,
                                 struct position *position)
@@ -246,8 +249,8 @@ static int handle_watched_event(struct cli *cli, struct watch_arguments *o,
     return position->is_lost ? EXIT_ERROR : EXIT_DONE;
 }
 
-/* Gets the next notification. If none comes for a while, it saves the position, which includes the changes that the filters
- * skip. So the next start still finds its position in the journal. */
+/* Gets the next notification. If none comes for a while, it saves the position, which includes the
+ * changes that the filters skip. So the next start still finds its position in the journal. */
 static DWORD next_notification(struct cli *cli, HCHANGE port, const struct deadline *deadline,
                                struct position *position, CLUSPORT_NOTIFICATION **ret)
 {
@@ -305,7 +308,8 @@ static int handle_port_events(struct cli *cli, struct watch_arguments *o, HCHANG
 
 /* ---- the command ---- */
 
-/* Ends the program when the reader of its output has ended, as the next write would. It runs in a thread. */
+/* Ends the program when the reader of its output has ended, as the next write would. It runs in a
+ * thread. */
 static void *end_with_output_reader(void *unused)
 {
     struct pollfd output = {.fd = STDOUT_FILENO};

@@ -10,8 +10,8 @@
 
 /* ---- which operation has ended ---- */
 
-/* A failed operation, as read from a detail like "promote on node1 failed: no peer (exit code 1)". Events have no fields for
- * it. */
+/* A failed operation, as read from a detail like "promote on node1 failed: no peer (exit code 1)".
+ * Events have no fields for it. */
 struct failed_operation {
     const char *task; /* NULL if the detail names no operation */
     char node[256];   /* "" if the detail names no node */
@@ -132,7 +132,8 @@ static void read_failed_operation(const char *detail, struct failed_operation *r
     ret->result = ret->is_timeout ? OCF_GENERIC_ERROR : result_of_failure(note, ret->task);
 }
 
-/* Returns whether the resource stopped because its node was lost. No operation ends in that case. */
+/* Returns whether the resource stopped because its node was lost. No operation ends in that
+ * case. */
 static bool is_lost_with_node(const struct alert *a, const json_t *event)
 {
     return json_object_get(a->lost, json_string_value(a->node)) ||
@@ -272,8 +273,9 @@ static const char *fencing_fact_or(const json_t *event, const char *key, const c
     return *text ? text : otherwise;
 }
 
-/* Agents search the description for the action and the result, so it has Pacemaker's form. The task is the same for all
- * actions. Events have no number for an error, so each failure has Pacemaker's generic one. */
+/* Agents search the description for the action and the result, so it has Pacemaker's form. The task
+ * is the same for all actions. Events have no number for an error, so each failure has Pacemaker's
+ * generic one. */
 static void set_fencing_alert(const json_t *event, bool has_succeeded)
 {
     const char *node = json_text_field(event, "name");
@@ -308,8 +310,8 @@ void alert_set_variables(const struct alert *a, const json_t *event)
     } else {
         return;
     }
-    setenv("CRM_alert_version", "2.1.5",
-           1); /* Pacemaker's version: alert agents require at least 1.1.15 */
+    /* This is Pacemaker's version: alert agents require at least 1.1.15. */
+    setenv("CRM_alert_version", "2.1.5", 1);
     setenv_number("CRM_alert_node_sequence",
                   json_integer_value(json_object_get(event, "revision")));
     setenv_alert_time(json_text_field(event, "time"));

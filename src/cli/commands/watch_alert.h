@@ -6,7 +6,8 @@
 
 /* These functions set the variables that agents for Pacemaker's alerts expect. */
 
-/* An alert tracks which operation an event has completed. The state alone does not show that: an instance is Online after its start, and again after its promotion. */
+/* An alert tracks which operation an event has completed. The state alone does not show that: an
+ * instance is Online after its start, and again after its promotion. */
 struct alert {
     json_t *online;   /* maps the ids of online resources to the names of their nodes */
     json_t *lost;     /* its keys are the names of the nodes that are down */
@@ -15,8 +16,8 @@ struct alert {
 };
 
 void alert_read_event(struct alert *a, const json_t *event); /* must see every event, in order */
-/* Sets CRM_alert_* for the event that was read last. If Pacemaker has no alert for the event, it sets none, and alert agents
- * do nothing. The user sets CRM_alert_recipient. */
+/* Sets CRM_alert_* for the event that was read last. If Pacemaker has no alert for the event, it
+ * sets none, and alert agents do nothing. The user sets CRM_alert_recipient. */
 void alert_set_variables(const struct alert *a, const json_t *event);
 void alert_fini(struct alert *a);
 

@@ -49,7 +49,8 @@ static void setenv_json(const char *name, const json_t *value)
     free(text);
 }
 
-/* Sets a variable such as CLUSPORT_INCIDENT_CAUSE for each field in the value of these events, and unsets those of others. */
+/* Sets a variable such as CLUSPORT_INCIDENT_CAUSE for each field in the value of these events, and
+ * unsets those of others. */
 static void set_fact_variables(const json_t *event)
 {
     static const struct {
@@ -118,7 +119,8 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
     }
     signals_reset_inherited(NULL);
     signal(SIGPIPE, SIG_DFL);
-    /* The terminal's keys do not reach this group, and a shell cannot trap a signal that it finds ignored. */
+    /* The terminal's keys do not reach this group, and a shell cannot trap a signal that it finds
+     * ignored. */
     signal(SIGINT, SIG_DFL);
     signal(SIGQUIT, SIG_DFL);
     setpgid(0, 0); /* the parent's call may come too late, after the exec */
@@ -153,7 +155,8 @@ static void hook_terminate(pid_t pid, int *ret_status)
 
 /* ---- a process for each event ---- */
 
-/* Returns a file in memory with the text. Unlike a pipe, it does not block the writer if the hook does not read it. */
+/* Returns a file in memory with the text. Unlike a pipe, it does not block the writer if the hook
+ * does not read it. */
 static int memory_file_with(const char *text)
 {
     int fd = memfd_create("event", MFD_CLOEXEC);
@@ -185,8 +188,9 @@ static void report_hook_exit(struct cli *cli, const struct hook *h, const json_t
     free(summary);
 }
 
-/* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of the time of --retry. Only
- * the first delay is reported, so that a long outage does not fill the log. */
+/* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of
+ * the time of --retry. Only the first delay is reported, so that a long outage does not fill the
+ * log. */
 static void plan_next_attempt(struct cli *cli, const struct hook *h, const json_t *event,
                               struct hook_attempts *attempts)
 {
@@ -273,7 +277,8 @@ static bool hook_open_pipe(struct hook *h)
     return false;
 }
 
-/* Writes the line, then reads one. Returns false if the process has ended or the time limit has expired. */
+/* Writes the line, then reads one. Returns false if the process has ended or the time limit has
+ * expired. */
 static bool exchange_lines(const struct hook *h, const char *line)
 {
     struct deadline deadline = deadline_after(h->limit_ms);

@@ -29,7 +29,9 @@ struct hook_attempts {
     DWORD delay_ms; /* time until the next attempt; 0 if none follows */
 };
 
-/* Passes the event to the hook and waits for its answer. Returns EXIT_DONE even if the hook reports a failure. The event then counts as handled, unless attempts->delay_ms asks for a retry. Any other exit code means that the event was not handled and an error was printed. */
+/* Passes the event to the hook and waits for its answer. Returns EXIT_DONE even if the hook reports
+ * a failure. The event then counts as handled, unless attempts->delay_ms asks for a retry. Any
+ * other exit code means that the event was not handled and an error was printed. */
 int hook_run(struct cli *cli, struct hook *h, const json_t *event, struct hook_attempts *attempts);
 void hook_end(struct hook *h); /* ends the process of --pipe */
 

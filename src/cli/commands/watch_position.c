@@ -16,9 +16,10 @@
 #include "cli/text/quantity.h"
 #include "cli/text/utf8.h"
 
-/* The position file has one line of fixed size: a revision and the name of its history, padded with spaces. It is written in
- * place. After a power cut it may hold an older revision; then events are repeated, but none is skipped. Files of 0.2.0 have
- * no history, nor have those that people write. */
+/* The position file has one line of fixed size: a revision and the name of its history, padded with
+ * spaces. It is written in place. After a power cut it may hold an older revision; then events are
+ * repeated, but none is skipped. Files of 0.2.0 have no history, nor have those that people
+ * write. */
 
 #define LINE_SIZE 53
 #define HISTORY_DIGITS 16
@@ -205,7 +206,8 @@ int position_open(struct cli *cli, struct position *p, const char *path, CLUSPOR
     if (size < 0)
         return cli_fail(cli, 0, "cannot read '%s': %s", path, strerror(errno));
     p->is_new = size == 0;
-    /* Scripts prepare the file with touch or mktemp. An interrupted snapshot leaves it empty too, and simply starts over. */
+    /* Scripts prepare the file with touch or mktemp. An interrupted snapshot leaves it empty too,
+     * and simply starts over. */
     if (p->is_new && has_existed && !port->fSnapshot)
         cli_note(
             cli,

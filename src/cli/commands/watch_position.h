@@ -20,12 +20,15 @@ struct position {
 
 /* Opens or creates the file, and sets `port` to begin after its position. Returns an exit code. */
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port);
-/* Waits until this program holds the reader's name in the cluster, and sets `port` to begin where the previous holder ended.
- * Returns an exit code. */
+/* Waits until this program holds the reader's name in the cluster, and sets `port` to begin where
+ * the previous holder ended. Returns an exit code. */
 int position_claim(struct cli *cli, struct position *p, CLUSPORT_OPTIONS *port);
-/* Returns whether this program must handle the event. It claims the reader again, because a lost connection also loses the claim. */
+/* Returns whether this program must handle the event. It claims the reader again, because a lost
+ * connection also loses the claim. */
 bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
-/* Writes the port's initial position to a new file and syncs it: if a power cut lost the file, the next start would skip events. A port that begins with a snapshot has no position until the snapshot ends. Returns an exit code. */
+/* Writes the port's initial position to a new file and syncs it: if a power cut lost the file, the
+ * next start would skip events. A port that begins with a snapshot has no position until the
+ * snapshot ends. Returns an exit code. */
 int position_begin(struct cli *cli, struct position *p, HCHANGE port);
 /* Records that all events which the port has delivered are handled. Returns an exit code. */
 int position_save(struct cli *cli, struct position *p, HCHANGE port);

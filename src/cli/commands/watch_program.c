@@ -32,8 +32,9 @@ static const char *find_shell_word_end(const char *p)
     return p;
 }
 
-/* Returns the first field of the expanded word at *rest, malloc'ed, and advances *rest. Returns NULL at an operator, a
- * redirection, a comment or the name of a function, and for a word that needs a command or a variable of the event. */
+/* Returns the first field of the expanded word at *rest, malloc'ed, and advances *rest. Returns
+ * NULL at an operator, a redirection, a comment or the name of a function, and for a word that
+ * needs a command or a variable of the event. */
 static char *take_shell_word(const char **rest)
 {
     const char *start = *rest + strspn(*rest, BLANKS), *end = find_shell_word_end(start);

@@ -10,8 +10,8 @@
 
 /* Finds the last revision before the time `since`. Returns 0 or an exit code. */
 int find_revision_before(struct cli *cli, time_t since, ULONGLONG *ret);
-/* Gets the next notification, and waits for it only while the port has not reached the revision `head`: old changes come
- * from the journal, which takes time. */
+/* Gets the next notification, and waits for it only while the port has not reached the revision
+ * `head`: old changes come from the journal, which takes time. */
 DWORD next_stored_notification(HCHANGE port, ULONGLONG head, CLUSPORT_NOTIFICATION **ret);
 
 #endif

@@ -41,7 +41,8 @@ static void print_labeled(const char *label, char *text)
     free(text);
 }
 
-/* Prints a line about the incident before or after this one. `other` is NULL if only its id is known. */
+/* Prints a line about the incident before or after this one. `other` is NULL if only its id is
+ * known. */
 static void print_succession(const char *label, const char *relation, long long id,
                              const json_t *other)
 {

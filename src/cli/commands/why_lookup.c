@@ -35,7 +35,8 @@ static bool has_cluster_object(HCLUSTER cluster, enum cli_object_type type, cons
     return o.handle;
 }
 
-/* A number is the id of an incident if there is one. A group comes before a node of the same name. */
+/* A number is the id of an incident if there is one. A group comes before a node of the same
+ * name. */
 static DWORD read_incident_of(struct explanation *e, HCLUSTER cluster, const char *subject)
 {
     uint64_t id;
@@ -146,8 +147,8 @@ static bool is_group_of_subject(HCLUSTER cluster, const char *group_id, const ch
     return false;
 }
 
-/* Finds what keeps groups down: those of the subject and of an open incident, or all without a subject. An error is no reason to
- * withhold the history. */
+/* Finds what keeps groups down: those of the subject and of an open incident, or all without a
+ * subject. An error is no reason to withhold the history. */
 static void read_down_groups(struct explanation *e, HCLUSTER cluster, const char *subject)
 {
     const bool is_open = json_is_null(json_object_get(e->incident, "ended"));

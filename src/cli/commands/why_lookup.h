@@ -21,7 +21,10 @@ struct explanation {
     char *doubt;  /* why `down` may be incomplete, or NULL */
 };
 
-/* Looks up the incident whose id is `subject`, or else the latest incident or outage of the object with that name. If `subject` is NULL, it looks up the latest incident of all. An `outage_id` above 0 selects that outage instead. It prints nothing. The caller must call explanation_fini(), even after an error. */
+/* Looks up the incident whose id is `subject`, or else the latest incident or outage of the object
+ * with that name. If `subject` is NULL, it looks up the latest incident of all. An `outage_id`
+ * above 0 selects that outage instead. It prints nothing. The caller must call explanation_fini(),
+ * even after an error. */
 DWORD explanation_read(struct explanation *e, HCLUSTER cluster, const char *subject,
                        uint64_t outage_id);
 void explanation_fini(struct explanation *e);

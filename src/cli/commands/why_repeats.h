@@ -4,7 +4,9 @@
 
 #include <jansson.h>
 
-/* Condenses the rows of incident_timeline() for display. A single row replaces the attempts that repeat the steps above it. A long text that recurs is shortened, and refers to the time of its first occurrence. */
+/* Condenses the rows of incident_timeline() for display. A single row replaces the attempts that
+ * repeat the steps above it. A long text that recurs is shortened, and refers to the time of its
+ * first occurrence. */
 json_t *fold_repeated_steps(const json_t *rows);
 
 #endif

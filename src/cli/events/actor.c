@@ -25,7 +25,8 @@ struct actor_context actor_context_of(const struct cli *cli)
                                   .is_single_machine = max_nodes == 1};
 }
 
-/* Returns the account's name, or "uid N". It keeps the last answer, because a lookup may ask a server, and events come in bursts. */
+/* Returns the account's name, or "uid N". It keeps the last answer, because a lookup may ask a
+ * server, and events come in bursts. */
 static const char *local_account_name(DWORD uid)
 {
     static _Thread_local char name[256];
@@ -44,8 +45,8 @@ static const char *local_account_name(DWORD uid)
     return name;
 }
 
-/* Returns the malloc'ed name of the user who has asked for the change, or NULL. A change that Pacemaker reports has no pid,
- * and its uid is only that of the service. */
+/* Returns the malloc'ed name of the user who has asked for the change, or NULL. A change that
+ * Pacemaker reports has no pid, and its uid is only that of the service. */
 static char *requesting_user(const CLUSPORT_NOTIFICATION *n, bool is_elsewhere)
 {
     if (n->dwActorUid == REMOTE_UID)

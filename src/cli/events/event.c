@@ -37,8 +37,8 @@ static json_t *multi_to_json(const WCHAR *texts, size_t length)
     return array;
 }
 
-/* Converts the number in an event about an added or deleted object, which is its state. For a new group it is the group's
- * type, which is left out. */
+/* Converts the number in an event about an added or deleted object, which is its state. For a new
+ * group it is the group's type, which is left out. */
 static json_t *number_to_json(const char *object, DWORD number)
 {
     const char *name = state_name(object, number);
@@ -130,7 +130,8 @@ static void set_event_name(json_t *event, const char *key, const WCHAR *id, cons
     free(text);
 }
 
-/* Returns whether the event's value is a list of facts for programs, which its detail tells to people. */
+/* Returns whether the event's value is a list of facts for programs, which its detail tells to
+ * people. */
 static bool is_report_event(const CLUSPORT_NOTIFICATION *n)
 {
     static const char *const kinds[] = {"group.at-risk", "incident.began", "incident.ended",
@@ -226,7 +227,8 @@ static char *plain_property_text(const char *name, const json_t *value, bool is_
                : plain_value_text(value, shortens ? LONGEST_VALUE : SIZE_MAX);
 }
 
-/* Returns "old → new", "was old" or "new", malloc'ed. Equal values mean that the event hides a secret. */
+/* Returns "old → new", "was old" or "new", malloc'ed. Equal values mean that the event hides a
+ * secret. */
 static char *change_text(const CLUSPORT_NOTIFICATION *n, const json_t *from, const json_t *to,
                          bool shortens)
 {
@@ -288,7 +290,8 @@ static bool values_are_ids(const CLUSPORT_NOTIFICATION *n)
     return found;
 }
 
-/* Replaces an id or a list of ids by one text with their names, and releases `ids`. An unknown id stays. */
+/* Replaces an id or a list of ids by one text with their names, and releases `ids`. An unknown id
+ * stays. */
 static json_t *ids_to_names(json_t *ids, const json_t *names, size_t max)
 {
     json_auto_t *all = or_exit(json_array());

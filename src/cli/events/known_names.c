@@ -75,7 +75,8 @@ static void forget_names(struct known_names *k, json_t *ids)
     json_array_clear(ids);
 }
 
-/* Finds the objects whose deletion a filter has hidden. Their names stay for now, because the reader may be behind. */
+/* Finds the objects whose deletion a filter has hidden. Their names stay for now, because the
+ * reader may be behind. */
 static void find_absent_names(struct known_names *k)
 {
     json_t *present = read_present_names(k->cluster, &k->absent_at), *name;
@@ -92,7 +93,8 @@ static void find_absent_names(struct known_names *k)
     set_names_limit(k);
 }
 
-/* A deleted object keeps its name until the next transaction, because later events of the same one name it: its group loses it. */
+/* A deleted object keeps its name until the next transaction, because later events of the same one
+ * name it: its group loses it. */
 static void forget_deleted_names(struct known_names *k, const CLUSPORT_NOTIFICATION *n)
 {
     if (n->ullTransaction == k->transaction)

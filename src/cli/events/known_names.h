@@ -9,7 +9,8 @@
 
 #define CLUSTER_NAME_KEY "(cluster)" /* key of the cluster's own name, which is no object's id */
 
-/* This table maps the ids in events to the names of groups, resources and nodes. Deleted objects are dropped, so the table does not grow without bound. */
+/* This table maps the ids in events to the names of groups, resources and nodes. Deleted objects
+ * are dropped, so the table does not grow without bound. */
 struct known_names {
     HCLUSTER cluster;
     json_t *by_id;

@@ -16,8 +16,8 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* When a disk stops, its agent also ends programs that the cluster did not start. The warning names only programs with a
- * terminal: a person uses them, and the cluster's own programs have none. */
+/* When a disk stops, its agent also ends programs that the cluster did not start. The warning names
+ * only programs with a terminal: a person uses them, and the cluster's own programs have none. */
 
 static bool link_points_into(const char *link, const char *folder)
 {

@@ -13,8 +13,8 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* Two names can differ for the cluster and look the same to people: by a space at the end, by the encoding of a letter, or
- * by its alphabet. */
+/* Two names can differ for the cluster and look the same to people: by a space at the end, by the
+ * encoding of a letter, or by its alphabet. */
 
 /* Each of these Cyrillic and Greek letters looks like the Latin one at the same index. */
 static const wchar_t foreign[] = L"аеорсухіјѕһԁοναικρτυχ", latin[] = L"aeopcyxijshdovaikptux";

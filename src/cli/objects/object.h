@@ -8,7 +8,8 @@
 #include "base/macro.h"
 #include "cli/cli.h"
 
-/* The API has separate functions for the same operation on groups, resources and nodes. These wrappers call the right one, so that commands need to be written only once. */
+/* The API has separate functions for the same operation on groups, resources and nodes. These
+ * wrappers call the right one, so that commands need to be written only once. */
 
 struct cli_object {
     enum cli_object_type type;
@@ -32,8 +33,8 @@ struct cli_object cli_object_open(struct cli *cli, enum cli_object_type type, co
 void cli_object_close(struct cli_object *o);
 /* Returns the object's state, or NO_STATE with the last error set. */
 DWORD cli_object_state(const struct cli_object *o);
-/* Returns the names in an enumeration of a group or resource, such as CLUSTER_RESOURCE_ENUM_DEPENDS. The array is empty on
- * failure. */
+/* Returns the names in an enumeration of a group or resource, such as
+ * CLUSTER_RESOURCE_ENUM_DEPENDS. The array is empty on failure. */
 json_t *cli_object_related_names(const struct cli_object *o, DWORD kind);
 /* Returns the names of a group's resources, or the name of a resource itself, in an array. */
 json_t *cli_object_resource_names(const struct cli_object *o);

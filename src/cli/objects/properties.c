@@ -210,7 +210,8 @@ static json_t *digits_of_value(const struct property_entry *e)
     return digits_of_number(number, format == CLUSPROP_FORMAT_LARGE_INTEGER);
 }
 
-/* Returns an object with the result of `convert` for each value. Values for which it returns NULL are omitted. */
+/* Returns an object with the result of `convert` for each value. Values for which it returns NULL
+ * are omitted. */
 static json_t *convert_properties(const void *list, DWORD size,
                                   json_t *(*convert)(const struct property_entry *))
 {
@@ -328,8 +329,8 @@ static DWORD number_format_size(WORD format)
                                                                                : 8;
 }
 
-/* Appends a number; "-1" stands for the largest one. This and the next two functions return NULL, or a malloc'ed error
- * message. */
+/* Appends a number; "-1" stands for the largest one. This and the next two functions return NULL,
+ * or a malloc'ed error message. */
 static char *put_number_entry(BYTE **list, DWORD *size, WORD format, const char *name,
                               bool is_common, const char *text)
 {
@@ -434,8 +435,8 @@ static BYTE *default_properties(char **names, int count, DWORD *ret_size)
     return list;
 }
 
-/* Converts NAME=VALUE texts to a malloc'ed property list, or returns NULL and a malloc'ed complaint. `formats`, the answer to a
- * *_FMTS code, decides the syntax of each value. */
+/* Converts NAME=VALUE texts to a malloc'ed property list, or returns NULL and a malloc'ed
+ * complaint. `formats`, the answer to a *_FMTS code, decides the syntax of each value. */
 static BYTE *properties_from_arguments(char **pairs, int count, bool are_common,
                                        const void *formats, DWORD formats_size, DWORD *ret_size,
                                        char **ret_complaint)

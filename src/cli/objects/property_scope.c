@@ -7,7 +7,8 @@
 #include "cli/objects/properties.h"
 #include "cli/request_options.h"
 
-/* The API sets private and common properties with separate calls. This file lets one command name both. */
+/* The API sets private and common properties with separate calls. This file lets one command name
+ * both. */
 
 struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
 {
@@ -23,7 +24,8 @@ struct scoped_items sort_by_scope(char **items, int count, const json_t *common)
     return s;
 }
 
-/* Returns the control code that has the same function as a resource's, for a CLUS_OBJECT_* kind of object. */
+/* Returns the control code that has the same function as a resource's, for a CLUS_OBJECT_* kind of
+ * object. */
 static DWORD code_for_object(DWORD object, DWORD resource_code)
 {
     return (object << CLUSCTL_OBJECT_SHIFT) | (resource_code & ((1u << CLUSCTL_OBJECT_SHIFT) - 1));

@@ -115,7 +115,8 @@ void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, D
     if (*ret_size > 0 || !are_common)
         return formats;
     free(formats);
-    /* An agent becomes a type with its first resource, so until then another type answers for it. */
+    /* An agent becomes a type with its first resource, so until then another type answers for
+     * it. */
     json_auto_t *types = cluster_names(cli, CLUSTER_ENUM_RESTYPE);
     const char *other = json_string_value(json_array_get(types, 0));
     return ask_type_for_list(cli, other ? other : type, code, ret_size);

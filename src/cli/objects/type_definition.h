@@ -10,25 +10,32 @@
 #include "cli/cli.h"
 #include "cli/objects/properties.h"
 
-/* Returns the malloc'ed name of the type that defines the resource's properties. For a resource that is shown as a "Physical Disk", this is its RealType. */
+/* Returns the malloc'ed name of the type that defines the resource's properties. For a resource
+ * that is shown as a "Physical Disk", this is its RealType. */
 char *read_real_type(HRESOURCE resource);
 /* Returns the type's definition. On failure it returns NULL, and the last error says why. */
 json_t *read_type_definition(struct cli *cli, const char *type);
 /* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */
 const json_t *find_type_property(const json_t *definition, const char *item);
-/* Returns the properties in a type's answer to a control code, as `convert` reads them. The object is empty on failure. */
+/* Returns the properties in a type's answer to a control code, as `convert` reads them. The object
+ * is empty on failure. */
 json_t *ask_type(struct cli *cli, const char *type, DWORD code,
                  json_t *(*convert)(const void *list, DWORD size));
-/* Returns the malloc'ed list of formats for the properties of a new resource. On failure *ret_size is 0. */
+/* Returns the malloc'ed list of formats for the properties of a new resource. On failure *ret_size
+ * is 0. */
 void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size);
-/* Returns an object whose keys are the names of the common properties, except those that also name a private property of the type or are in `own`. `own` may be NULL. The object is empty if the type accepts any property name. */
+/* Returns an object whose keys are the names of the common properties, except those that also name
+ * a private property of the type or are in `own`. `own` may be NULL. The object is empty if the
+ * type accepts any property name. */
 json_t *unambiguous_common_names(struct cli *cli, const char *type, const json_t *own);
-/* If the type accepts any property name, prints a note for each pair that names a common property, because that pair sets a private property instead. */
+/* If the type accepts any property name, prints a note for each pair that names a common property,
+ * because that pair sets a private property instead. */
 void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int count);
-/* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs. Returns NULL if it
- * accepts them or if its properties are unknown. */
+/* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs. Returns NULL if
+ * it accepts them or if its properties are unknown. */
 char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count);
-/* Returns a malloc'ed message if the pairs lack a property that the type declares as required and that has no default; otherwise NULL. The agent may still work without that property. */
+/* Returns a malloc'ed message if the pairs lack a property that the type declares as required and
+ * that has no default; otherwise NULL. The agent may still work without that property. */
 char *find_required_property(struct cli *cli, const char *type, char **pairs, int count);
 /* Returns the service's malloc'ed message if a resource with these encoded properties would be
  * incomplete, or NULL. */

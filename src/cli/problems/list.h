@@ -4,7 +4,8 @@
 
 #include "cli/problems/view.h"
 
-/* Each condition or state has a weight. The combined weights of a problem determine its severity. */
+/* Each condition or state has a weight. The combined weights of a problem determine its
+ * severity. */
 enum weight {
     WEIGHT_NOTE = 0,
     WEIGHT_PASSING = 1 << 0,   /* planned work, which should not last */
@@ -87,9 +88,11 @@ struct problem_list {
 struct problem *problem_raise(struct problem_list *list, struct root root, unsigned weights);
 /* Returns false, and does nothing, if the problem has a cause already. */
 bool problem_set_cause(struct problem *p, const char *kind, const char *cause);
-/* Appends `text` to `lines`, unless it is empty, is already in `lines`, or is part of the problem's cause. Lines beyond MAX_LINES are dropped. */
+/* Appends `text` to `lines`, unless it is empty, is already in `lines`, or is part of the problem's
+ * cause. Lines beyond MAX_LINES are dropped. */
 void problem_add_line(const struct problem *p, struct problem_lines *lines, const char *text);
-/* Sets p->since to the earlier of itself and `time`, or to `time` if p->since is empty. `time` is a timestamp from the library's JSON; "" is ignored. */
+/* Sets p->since to the earlier of itself and `time`, or to `time` if p->since is empty. `time` is a
+ * timestamp from the library's JSON; "" is ignored. */
 void problem_note_time(struct problem *p, const char *time);
 void problem_add_incident(struct problem *p, int64_t id);
 void problem_add_affected(struct problem *p, struct affected affected);
@@ -102,7 +105,8 @@ json_t *problems_finish(struct problem_list *list);
 /* ---- conditions.c ---- */
 
 struct problem *raise_condition(struct problem_list *list, struct condition c);
-/* With `are_roots`, raises the view's conditions that can be the root of a group's problem: those of the cluster and of a node's health. Without it, raises the other conditions. */
+/* With `are_roots`, raises the view's conditions that can be the root of a group's problem: those
+ * of the cluster and of a node's health. Without it, raises the other conditions. */
 void raise_conditions(struct problem_list *list, bool are_roots);
 
 /* ---- groups.c ---- */

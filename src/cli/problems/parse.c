@@ -339,7 +339,8 @@ static enum staleness parse_staleness(const json_t *status)
     return STALE_NO_QUORUM;
 }
 
-/* At the end of the maintenance, Pacemaker fences an absent node that has left resources running. */
+/* At the end of the maintenance, Pacemaker fences an absent node that has left resources
+ * running. */
 static void add_maintenance_condition(struct cluster_view *v)
 {
     struct condition c =

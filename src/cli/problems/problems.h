@@ -7,8 +7,8 @@
 
 #include <jansson.h>
 
-/* Derives what is wrong now, without I/O. A problem groups the conditions and states that have the same root cause.
- * clusport-status(1) describes the result.
+/* Derives what is wrong now, without I/O. A problem groups the conditions and states that have the
+ * same root cause. clusport-status(1) describes the result.
  *
  *   parse.c       reads the JSON into the structs of view.h
  *   sentences.c   parses the facts that a service reports only in messages
@@ -32,7 +32,9 @@ struct problem_facts {
 
 json_t *problems_derive(const struct problem_facts *facts);
 
-/* These two functions parse the messages of services up to release 1.3. The advice of an open incident may begin with a resource's state; state_in_advice() returns that part malloc'ed, or "". */
+/* These two functions parse the messages of services up to release 1.3. The advice of an open
+ * incident may begin with a resource's state; state_in_advice() returns that part malloc'ed, or
+ * "". */
 char *state_in_advice(const char *advice);
 bool note_has_failed_fencing(const char *note);
 

@@ -10,7 +10,9 @@
 #include "cli/problems/problems.h"
 #include "cli/text/text.h"
 
-/* The view holds what this node knows about the cluster. Its strings are borrowed from the JSON; a missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum, except for an incident's cause. */
+/* The view holds what this node knows about the cluster. Its strings are borrowed from the JSON; a
+ * missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum,
+ * except for an incident's cause. */
 
 #define VECTOR(type)                                                                               \
     struct {                                                                                       \
@@ -20,7 +22,8 @@
 #define VECTOR_FOREACH(each, vector)                                                               \
     for (typeof(*(vector).items) *(each) = (vector).items;                                         \
          (each) && (each) < (vector).items + (vector).count; (each)++)
-/* Appending may move the items in memory. The allocation doubles whenever the count is a power of two. */
+/* Appending may move the items in memory. The allocation doubles whenever the count is a power of
+ * two. */
 #define VECTOR_APPEND(vector, item)                                                                \
     do {                                                                                           \
         (vector).items = vector_grow((vector).items, (vector).count, sizeof(*(vector).items));     \
@@ -85,7 +88,8 @@ struct condition {
 /* An incident of a group, or an outage of a node. */
 struct view_record {
     int64_t id, cause_id;
-    /* A cause that only a later release knows becomes CAUSE_COUNT, not CAUSE_UNKNOWN, because `summary` still explains the record. */
+    /* A cause that only a later release knows becomes CAUSE_COUNT, not CAUSE_UNKNOWN, because
+     * `summary` still explains the record. */
     enum incident_cause cause;
     const char *group, *node, *from, *began, *summary, *advice;
     /* start of the superseded incident, if the group was down throughout it */
@@ -182,17 +186,21 @@ enum view_state view_node_state(const struct cluster_view *v, const char *node);
 
 enum view_fencing fencing_from_note(const struct view_node *node);
 bool note_has_shutdown(const char *note);
-/* Uses the resource's note to distinguish a crashed resource, whose process is gone, from a degraded one. Both have the same status bit. */
+/* Uses the resource's note to distinguish a crashed resource, whose process is gone, from a
+ * degraded one. Both have the same status bit. */
 void read_loss_from_note(struct view_resource *r);
 /* Returns what the advice of the group's open incident says to do, which may be "". */
 const char *action_in_advice(const char *advice, const struct view_group *g);
 /* Returns whether the failure of an incident names a resource that is online again. */
 bool is_failure_over(const char *failure, const struct view_group *g);
-/* Splits `away` into v->stale_cause and v->stale_remedy. `away` has the form "CAUSE; REMEDY", and says why this node cannot continue. */
+/* Splits `away` into v->stale_cause and v->stale_remedy. `away` has the form "CAUSE; REMEDY", and
+ * says why this node cannot continue. */
 void view_set_away(struct cluster_view *v, const char *away);
-/* Adds a condition that the service has reported. If it has no subject, one is derived from its text or its group. */
+/* Adds a condition that the service has reported. If it has no subject, one is derived from its
+ * text or its group. */
 void view_add_condition(struct cluster_view *v, struct condition c);
-/* Adds a condition for each clause of the status's warning, unless an existing condition already contains that clause. */
+/* Adds a condition for each clause of the status's warning, unless an existing condition already
+ * contains that clause. */
 void view_add_warning(struct cluster_view *v, const char *warning);
 
 #endif

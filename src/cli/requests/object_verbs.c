@@ -176,8 +176,9 @@ static bool is_object_pending(const struct cli_object *o)
                : state == ClusterResourceOnlinePending || state == ClusterResourceOfflinePending;
 }
 
-/* Repeats the request while an earlier one is in progress. That one may end between the refusal and the query of the state, so
- * one more attempt follows the first query that finds nothing pending. */
+/* Repeats the request while an earlier one is in progress. That one may end between the refusal and
+ * the query of the state, so one more attempt follows the first query that finds nothing
+ * pending. */
 static DWORD send_after_earlier_request(const struct cli_object *o, enum state_request request,
                                         HNODE node, DWORD timeout_ms)
 {
@@ -211,8 +212,9 @@ static bool is_group_on_node(const struct cli_object *group, const struct cli_ob
     return is_same;
 }
 
-/* Returns whether the call's time limit has ended the wait for a move. Only then does a move return ERROR_IO_PENDING. A start on
- * another node begins with a move, and the group is Online on its old node until Pacemaker begins that. */
+/* Returns whether the call's time limit has ended the wait for a move. Only then does a move return
+ * ERROR_IO_PENDING. A start on another node begins with a move, and the group is Online on its old
+ * node until Pacemaker begins that. */
 static bool is_move_overdue(const struct cli_object *o, enum state_request request,
                             const struct cli_object *node, DWORD result)
 {
@@ -223,7 +225,8 @@ static bool is_move_overdue(const struct cli_object *o, enum state_request reque
             cli_object_state(o) == ClusterGroupOnline && !is_group_on_node(o, node));
 }
 
-/* Prints an error if the group is not on the requested node, which may be closed. Returns whether it has printed one. */
+/* Prints an error if the group is not on the requested node, which may be closed. Returns whether
+ * it has printed one. */
 static bool report_other_owner(struct cli *cli, const struct cli_object *group,
                                const struct cli_object *node)
 {
@@ -347,7 +350,8 @@ static int change_object_state(struct cli *cli, int argc, char **argv, enum stat
         return wait_until_online(cli, &o, &node, node.handle ? deadline_left(&deadline) : timeout);
     if (waits && report_other_owner(cli, &o, &node))
         return EXIT_FALSE;
-    /* A move can succeed although resources fail on the new node. It counts as failed if the whole group has failed. */
+    /* A move can succeed although resources fail on the new node. It counts as failed if the whole
+     * group has failed. */
     const bool has_failed = waits && has_whole_group_failed(cli, &o);
     if (waits && print_failure_reasons(cli, type, name) && has_failed)
         return EXIT_FALSE;
@@ -376,7 +380,8 @@ int verb_group_move(struct cli *cli, int argc, char **argv)
     return change_object_state(cli, argc, argv, REQUEST_MOVE);
 }
 
-/* Restarts with one request, so that the resource does not stay offline if this program is killed. */
+/* Restarts with one request, so that the resource does not stay offline if this program is
+ * killed. */
 int verb_resource_restart(struct cli *cli, int argc, char **argv)
 {
     const char *name;
@@ -397,7 +402,8 @@ int verb_resource_restart(struct cli *cli, int argc, char **argv)
         return exit_code;
     warn_of_disk_users(cli, &o);
     DWORD r = RestartClusterResource(o.resource, 0);
-    /* A restart does not start a resource that is offline, or that an earlier request takes offline. */
+    /* A restart does not start a resource that is offline, or that an earlier request takes
+     * offline. */
     if (r == ERROR_SUCCESS || (r == ERROR_IO_PENDING && was_taken_offline))
         r = send_after_earlier_request(&o, REQUEST_ONLINE, NULL, timeout);
     print_request_warning(cli, r);

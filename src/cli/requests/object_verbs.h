@@ -10,7 +10,8 @@
 /* Groups and resources share these verbs; cli->command->object_type says which is meant. */
 
 int verb_object_rename(struct cli *cli, int argc, char **argv);
-/* Parses the arguments of `depend`, and leaves the two names in argv[1] and argv[2]. Returns 0 or an exit code. */
+/* Parses the arguments of `depend`, and leaves the two names in argv[1] and argv[2]. Returns 0 or
+ * an exit code. */
 int take_dependency(struct cli *cli, int *argc, char **argv, bool *ret_may_exist);
 int add_object_dependency(struct cli *cli, char **argv, bool may_exist);
 int verb_object_undepend(struct cli *cli, int argc, char **argv);
@@ -18,7 +19,8 @@ int verb_object_online(struct cli *cli, int argc, char **argv);
 int verb_object_offline(struct cli *cli, int argc, char **argv);
 int verb_group_move(struct cli *cli, int argc, char **argv);
 int verb_resource_restart(struct cli *cli, int argc, char **argv);
-/* Works as preview_request(), for setting the owners of a group or resource to the nodes in `names`. */
+/* Works as preview_request(), for setting the owners of a group or resource to the nodes in
+ * `names`. */
 int preview_owners(struct cli *cli, const struct cli_object *o, int count, char **names);
 
 #endif

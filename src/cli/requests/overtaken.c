@@ -11,8 +11,8 @@
 #include "cli/text/names.h"
 #include "cli/text/text.h"
 
-/* This file notices that a later request has replaced the one for which a command waits. Both engines keep the last request
- * for a resource or group as its PersistentState. */
+/* This file notices that a later request has replaced the one for which a command waits. Both
+ * engines keep the last request for a resource or group as its PersistentState. */
 
 bool has_persistent_state(const struct cli_object *o, bool is_online)
 {
@@ -25,7 +25,8 @@ bool has_persistent_state(const struct cli_object *o, bool is_online)
     return has;
 }
 
-/* Returns whether the last request for the resource is the opposite one. A start or stop that runs may still reach the state. */
+/* Returns whether the last request for the resource is the opposite one. A start or stop that runs
+ * may still reach the state. */
 static bool is_resource_overtaken(struct cli *cli, const char *name, bool wants_online)
 {
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
@@ -102,11 +103,13 @@ char *sent_request_find_later(struct cli *cli, struct sent_request *r)
         cli_object_find(cli->cluster, CLI_GROUP, sent_request_id(r));
     if (!o.handle)
         return NULL;
-    /* A clone has the PersistentState of its active instances, so it is 0 until the first one starts. */
+    /* A clone has the PersistentState of its active instances, so it is 0 until the first one
+     * starts. */
     r->was_wanted = r->was_wanted || !r->has_instances || has_persistent_state(&o, true);
     if (r->wants_online && r->was_wanted && has_persistent_state(&o, false))
         return describe_later_request("it", true);
-    /* The resources count only in a group at rest, because a restart on Pacemaker begins with a request for offline. */
+    /* The resources count only in a group at rest, because a restart on Pacemaker begins with a
+     * request for offline. */
     const DWORD state = cli_object_state(&o);
     if (state == NO_STATE || state == ClusterGroupPending)
         return NULL;

@@ -21,10 +21,12 @@ struct sent_request {
 
 struct sent_request sent_request_begin(const struct cli_object *o, bool wants_online);
 const char *sent_request_id(const struct sent_request *r);
-/* Checks whether a later request has overtaken `r`. Returns a malloc'ed description of that request, such as "take it offline", or NULL if there is none. */
+/* Checks whether a later request has overtaken `r`. Returns a malloc'ed description of that
+ * request, such as "take it offline", or NULL if there is none. */
 char *sent_request_find_later(struct cli *cli, struct sent_request *r);
 void sent_request_fini(struct sent_request *r);
-/* Returns whether the PersistentState of a resource or group, which records the last online or offline request, equals `is_online`. Returns false on failure. */
+/* Returns whether the PersistentState of a resource or group, which records the last online or
+ * offline request, equals `is_online`. Returns false on failure. */
 bool has_persistent_state(const struct cli_object *o, bool is_online);
 
 #endif

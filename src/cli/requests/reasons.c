@@ -220,8 +220,8 @@ static bool stays_down(const struct cli_object *o)
 
 static bool lacks_provider_of(struct cli *cli, const struct cli_object *o, json_t *known);
 
-/* Returns whether a provider will not come online. `known` has the earlier results by name, because many paths may lead to
- * one provider. */
+/* Returns whether a provider will not come online. `known` has the earlier results by name, because
+ * many paths may lead to one provider. */
 static bool is_provider_lost(struct cli *cli, const char *name, json_t *known)
 {
     if (!json_object_get(known, name)) {

@@ -7,16 +7,20 @@
 #include "cli/cli.h"
 #include "cli/objects/object.h"
 
-/* Both print why a resource, or each resource of a group, waits or has failed. They return whether they printed a reason. */
+/* Both print why a resource, or each resource of a group, waits or has failed. They return whether
+ * they printed a reason. */
 bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name);
 bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const char *name);
 /* Prints a note for the resource, or each resource of a group, whose crash would go unnoticed. */
 void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name);
-/* Warns of each unit that runs although its resource is Offline. `o` is that resource or its group. */
+/* Warns of each unit that runs although its resource is Offline. `o` is that resource or its
+ * group. */
 void warn_of_stray_units(struct cli *cli, const struct cli_object *o);
-/* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if there is none. */
+/* Returns the reasons why a resource or group waits or has failed as one malloc'ed text, "" if
+ * there is none. */
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name);
-/* Returns whether the resource depends on another resource that is down and will not be restarted soon. */
+/* Returns whether the resource depends on another resource that is down and will not be restarted
+ * soon. */
 bool lacks_provider(struct cli *cli, const char *resource);
 
 #endif

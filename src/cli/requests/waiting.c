@@ -21,7 +21,8 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
-/* This file waits until a group, resource or node meets a condition, and says why if it does not. */
+/* This file waits until a group, resource or node meets a condition, and says why if it does
+ * not. */
 
 /* Some conditions are polled at this interval: a check that confirms a state causes no event. */
 #define CHECK_AGAIN_MS 100
@@ -51,7 +52,8 @@ static DWORD read_target_state(struct cli *cli, const struct target *t, DWORD *r
     return *ret_state == NO_STATE ? GetLastError() : ERROR_SUCCESS;
 }
 
-/* Returns the bits of StatusInformation. A group has those of all its resources, and a node has none. */
+/* Returns the bits of StatusInformation. A group has those of all its resources, and a node has
+ * none. */
 static json_int_t read_status_bits(struct cli *cli, enum cli_object_type type, const char *name)
 {
     _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
@@ -121,7 +123,8 @@ static int check_target(struct cli *cli, const struct target *t)
     return has_changed || status & (json_int_t)CLUSPORT_STATUS_RESTARTS ? CHECK_AGAIN : EXIT_FALSE;
 }
 
-/* Returns whether the event reports the wanted state, so that a state counts even if it has already ended. */
+/* Returns whether the event reports the wanted state, so that a state counts even if it has already
+ * ended. */
 static bool is_reached_by(const struct target *t, const CLUSPORT_NOTIFICATION *n)
 {
     if (t->goal != GOAL_STATE || n->dwNewState == NO_STATE ||
@@ -171,8 +174,8 @@ static void report_overtaken(struct cli *cli, const struct target *t, const char
              object_type_word(t->type), t->name, t->state, later);
 }
 
-/* Returns whether a later request has overtaken the target's, and prints that. Two checks must agree, because a restart on
- * Pacemaker looks like a request for offline for a moment. */
+/* Returns whether a later request has overtaken the target's, and prints that. Two checks must
+ * agree, because a restart on Pacemaker looks like a request for offline for a moment. */
 static bool check_overtaken(struct cli *cli, const struct target *t, struct progress *p)
 {
     char *later = t->request && knows_states(cli) ? sent_request_find_later(cli, t->request) : NULL;
@@ -184,8 +187,9 @@ static bool check_overtaken(struct cli *cli, const struct target *t, struct prog
     return ends;
 }
 
-/* Reports the progress. Returns OVERTAKEN, or EXIT_FALSE if the wait is in vain because a provider stays down, or else the
- * given verdict. Two checks must agree: at the first one the request may not have reached Pacemaker. */
+/* Reports the progress. Returns OVERTAKEN, or EXIT_FALSE if the wait is in vain because a provider
+ * stays down, or else the given verdict. Two checks must agree: at the first one the request may
+ * not have reached Pacemaker. */
 static int check_wait_progress(struct cli *cli, const struct target *t, struct progress *p,
                                int verdict)
 {
@@ -203,7 +207,8 @@ static int check_wait_progress(struct cli *cli, const struct target *t, struct p
     return ends ? EXIT_FALSE : verdict;
 }
 
-/* Waits for the condition. The port is created before the first check, so that no change is missed. */
+/* Waits for the condition. The port is created before the first check, so that no change is
+ * missed. */
 static int wait_for_target(struct cli *cli, const struct target *t, DWORD timeout_ms)
 {
     struct deadline deadline = deadline_after(timeout_ms);

@@ -24,8 +24,8 @@ struct target {
 /* Waits until the target meets its goal, and prints the result. Returns an exit code. */
 int wait_for_condition(struct cli *cli, const struct target *t, DWORD timeout_ms);
 
-/* Waits after a request until the object is in that state, and prints the result. Returns EXIT_FALSE if the object has
- * failed or is gone, or a later request has overtaken this one. */
+/* Waits after a request until the object is in that state, and prints the result. Returns
+ * EXIT_FALSE if the object has failed or is gone, or a later request has overtaken this one. */
 int wait_for_state(struct cli *cli, const struct cli_object *o, const char *state,
                    DWORD timeout_ms);
 

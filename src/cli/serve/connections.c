@@ -31,7 +31,8 @@ struct connection_limits connections_set_limits(void)
     const int files = (int)MIN(limit.rlim_cur, (rlim_t)1 << 20);
     const int others = MIN(files / 8, MAX_OTHERS);
     const int readers = MAX(MIN((files - OWN_FILES - others) / READER_FILES, MAX_READERS), 1);
-    /* A closed connection counts until its thread has ended, so room is made well before the limit. */
+    /* A closed connection counts until its thread has ended, so room is made well before the
+     * limit. */
     clients.crowded_at = readers + others / 2;
     return (struct connection_limits){.readers = readers, .connections = readers + others};
 }

@@ -4,7 +4,8 @@
 
 #include <stdbool.h>
 
-/* These functions keep clients that send no request from using up the connection slots. Any thread may call them. */
+/* These functions keep clients that send no request from using up the connection slots. Any thread
+ * may call them. */
 
 #define REQUEST_IDLE_S 5 /* a client that sends nothing for this long is closed */
 
@@ -13,7 +14,8 @@ struct connection_limits {
     int connections; /* all connections, including the readers */
 };
 
-/* Raises the limit on open files, and returns how many readers and connections it allows. Call it once, before the first connection. */
+/* Raises the limit on open files, and returns how many readers and connections it allows. Call it
+ * once, before the first connection. */
 struct connection_limits connections_set_limits(void);
 
 /* An http_client represents one connection for its whole lifetime. */
@@ -25,7 +27,8 @@ struct http_client {
     struct http_client *previous, *next;
 };
 
-/* Returns a new client. If there are too many, it closes the one that has waited longest for its request. */
+/* Returns a new client. If there are too many, it closes the one that has waited longest for its
+ * request. */
 struct http_client *connections_add(int socket);
 void connections_note_request(struct http_client *client);
 void connections_remove(struct http_client *client);

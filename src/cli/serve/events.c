@@ -21,7 +21,8 @@
 #define NO_SUCH_KIND "there is no such kind of event; `clusport watch --kinds` lists them"
 #define TOO_MANY_READERS "too many event streams are open; try again later"
 
-/* Opens the cluster, and reads its history and last revision. *cluster may be set after a failure too. */
+/* Opens the cluster, and reads its history and last revision. *cluster may be set after a failure
+ * too. */
 static DWORD open_cluster_for_stream(HCLUSTER *cluster, struct stream_request *request)
 {
     request->info.cbSize = sizeof(request->info);
@@ -108,7 +109,8 @@ static char *parse_stream_since(const char *text, struct start *start)
     return start->time > now ? or_exit(strdup("'since' is in the future")) : NULL;
 }
 
-/* Returns NULL, or a malloc'ed message for the client. The filters are appended to the malloc'ed *kinds. */
+/* Returns NULL, or a malloc'ed message for the client. The filters are appended to the malloc'ed
+ * *kinds. */
 static char *read_stream_query(struct MHD_Connection *connection, struct stream_request *request,
                                char **kinds, struct start *start)
 {
@@ -210,7 +212,8 @@ static DWORD find_stream_start(HCLUSTER cluster, const struct start *start,
     return error;
 }
 
-/* An EventSource gives up for ever after any status but 200. So one that connects again gets a stream that ends at once. */
+/* An EventSource gives up for ever after any status but 200. So one that connects again gets a
+ * stream that ends at once. */
 static enum MHD_Result send_stream_unavailable(struct MHD_Connection *connection,
                                                const struct start *start, const char *why)
 {

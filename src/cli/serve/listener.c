@@ -21,7 +21,8 @@
 /* The default of 8 MB would exhaust the addresses of a 32-bit process. */
 #define THREAD_STACK_SIZE (512 << 10)
 
-/* Returns a listening Unix socket, or -1. Then *ret_why is a static text, or stays NULL if errno has the reason. */
+/* Returns a listening Unix socket, or -1. Then *ret_why is a static text, or stays NULL if errno
+ * has the reason. */
 static int listen_at_path(const char *path, const char **ret_why)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};

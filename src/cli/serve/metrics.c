@@ -12,9 +12,9 @@
 #include "cli/session/outages.h"
 #include "cli/text/text.h"
 
-/* This file answers /metrics of `clusport serve` in time. A call to a hung service outlasts a scrape, so another thread reads the
- * cluster, and the scrape stops waiting for it. Each format has at most one such thread: scrapes that arrive during a reading
- * share the next one. */
+/* This file answers /metrics of `clusport serve` in time. A call to a hung service outlasts a
+ * scrape, so another thread reads the cluster, and the scrape stops waiting for it. Each format has
+ * at most one such thread: scrapes that arrive during a reading share the next one. */
 
 #define DEFAULT_TIMEOUT_S 10 /* Prometheus' default for a scrape */
 #define LONGEST_TIMEOUT_S 60
@@ -30,7 +30,8 @@ static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* guards the readings 
 static pthread_cond_t reading_finished;
 static struct metrics_reading readings[] = {{.is_openmetrics = false}, {.is_openmetrics = true}};
 
-/* Returns the malloc'ed text of all metrics. Without `asks_service` it shows the service as down. */
+/* Returns the malloc'ed text of all metrics. Without `asks_service` it shows the service as
+ * down. */
 static char *write_all_metrics(bool is_openmetrics, bool asks_service)
 {
     char *text = NULL;
@@ -69,8 +70,8 @@ static bool start_metrics_reading(struct metrics_reading *r)
     return true;
 }
 
-/* Waits with the lock until the reading with this number has finished, and starts it if necessary. Returns false after
- * `patience_ns`, or if no thread starts. */
+/* Waits with the lock until the reading with this number has finished, and starts it if necessary.
+ * Returns false after `patience_ns`, or if no thread starts. */
 static bool await_metrics_reading(struct metrics_reading *r, uint64_t number, int64_t patience_ns)
 {
     const struct timespec deadline = clock_deadline(patience_ns);

@@ -156,7 +156,8 @@ static void put_resource_metrics(const struct metrics_page *p, const json_t *pro
     }
 }
 
-/* Writes a sample for each promoted instance and none for the others, as clusport_group_owner does for nodes. */
+/* Writes a sample for each promoted instance and none for the others, as clusport_group_owner does
+ * for nodes. */
 static void put_promoted(const struct metrics_page *p, const json_t *properties, const json_t *rows)
 {
     size_t i;

@@ -114,7 +114,8 @@ static void count_port_events(HCLUSTER cluster, HCHANGE port, int end)
     }
 }
 
-/* Logs why a cluster cannot be opened by its name, once for each new reason. *last is the previous one. */
+/* Logs why a cluster cannot be opened by its name, once for each new reason. *last is the previous
+ * one. */
 static void report_unreachable(HCLUSTER cluster, char **last)
 {
     char *why = cluster || !command_line->name ? NULL : error_text(GetLastError());

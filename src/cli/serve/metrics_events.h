@@ -7,7 +7,8 @@
 #include "cli/cli.h"
 #include "cli/serve/metrics_format.h"
 
-/* A thread counts the cluster's events since the program started. Any thread may write the counters to a page. */
+/* A thread counts the cluster's events since the program started. Any thread may write the counters
+ * to a page. */
 
 /* Starts the thread, which runs until the descriptor `end` is readable. Returns whether it runs. */
 bool metrics_events_start(const struct cli *cli, int end);

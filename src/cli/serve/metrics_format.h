@@ -15,8 +15,8 @@ struct metrics_page {
 /* Writes the HELP and TYPE lines. */
 void metrics_put_header(const struct metrics_page *p, const char *name, const char *type,
                         const char *help);
-/* Writes a sample. The further arguments are pairs of a label and its value, then NULL. Labels with an empty value are
- * omitted. */
+/* Writes a sample. The further arguments are pairs of a label and its value, then NULL. Labels with
+ * an empty value are omitted. */
 void metrics_put_sample(const struct metrics_page *p, const char *name, double value, ...)
     __attribute__((sentinel));
 

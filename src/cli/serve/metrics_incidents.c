@@ -15,8 +15,9 @@
 #include "cli/status/incident_text.h"
 #include "cli/text/text.h"
 
-/* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins and ends several times with one
- * id, and each end has its whole downtime. So each group remembers how much of its last incident is counted. */
+/* Events supply the counts, so a scrape asks only for the ongoing incidents. A crash loop begins
+ * and ends several times with one id, and each end has its whole downtime. So each group remembers
+ * how much of its last incident is counted. */
 
 /* A crash loop continues within a minute. The rest allows for the clock of another machine. */
 #define MAY_CONTINUE_NS (600 * NS_PER_S)
@@ -47,7 +48,8 @@ static bool is_incident_planned(const json_t *incident)
     return json_is_true(json_object_get(incident, "planned"));
 }
 
-/* Returns the incidents that last, or have ended within this time. Returns NULL if the service does not tell. */
+/* Returns the incidents that last, or have ended within this time. Returns NULL if the service does
+ * not tell. */
 static json_t *fetch_recent_incidents(HCLUSTER cluster, int64_t within_ns)
 {
     DWORD error;
@@ -160,7 +162,8 @@ void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n)
 
 /* ---- writing ---- */
 
-/* Returns the ongoing incidents by the ids of their groups, or NULL if the service does not tell. */
+/* Returns the ongoing incidents by the ids of their groups, or NULL if the service does not
+ * tell. */
 static json_t *fetch_ongoing_incidents(HCLUSTER cluster)
 {
     json_t *incidents = fetch_recent_incidents(cluster, 0), *incident;

@@ -7,13 +7,15 @@
 
 #include "cli/serve/metrics_format.h"
 
-/* These functions count incidents and downtime from the start of the program. Any thread may call them. */
+/* These functions count incidents and downtime from the start of the program. Any thread may call
+ * them. */
 
-/* Reads the incidents that may still continue, so that only their further downtime counts. Call it before the first event of a
- * port, and when the cluster has a new history. */
+/* Reads the incidents that may still continue, so that only their further downtime counts. Call it
+ * before the first event of a port, and when the cluster has a new history. */
 void metrics_incidents_begin(HCLUSTER cluster);
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
-/* `group_rows` is from cluster_status(). If `is_stale` is set, it is unknown which incidents are ongoing, so only the counters are written. */
+/* `group_rows` is from cluster_status(). If `is_stale` is set, it is unknown which incidents are
+ * ongoing, so only the counters are written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
                            bool is_stale);
 /* Writes which nodes have an ongoing outage that was not planned. */

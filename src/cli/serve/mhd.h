@@ -5,7 +5,8 @@
 #include <microhttpd.h>
 
 #if MHD_VERSION < 0x00097002
-/* Older versions, as in SLE 15 SP5, return int. The negative value makes this enum compatible with it. */
+/* Older versions, as in SLE 15 SP5, return int. The negative value makes this enum compatible with
+ * it. */
 enum MHD_Result { MHD_RESULT_IS_INT = -1 };
 #endif
 

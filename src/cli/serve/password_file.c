@@ -17,8 +17,9 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* Only computing a hash tells whether this system supports it, and that is slow on purpose. So a thread checks the file, and no
- * request waits for it. Messages quote no line, which may be a password. */
+/* Only computing a hash tells whether this system supports it, and that is slow on purpose. So a
+ * thread checks the file, and no request waits for it. Messages quote no line, which may be a
+ * password. */
 
 #define LOOK_MS 1000
 #define HOW_TO_CREATE "create it with `htpasswd -B` or `openssl passwd -6`"
@@ -58,7 +59,8 @@ static bool take_password_line(char **rest, struct password_line *l)
     return false;
 }
 
-/* libcrypt would take a password in plain text for a hash of DES, which ignores all but eight characters. */
+/* libcrypt would take a password in plain text for a hash of DES, which ignores all but eight
+ * characters. */
 static bool has_hash_prefix(const char *hash)
 {
     return *hash == '$';
@@ -100,7 +102,8 @@ char *password_file_copy_decoy(void)
     return hash;
 }
 
-/* Reports each line that lets nobody log in, and keeps the malloc'ed text. Returns whether any user can log in. */
+/* Reports each line that lets nobody log in, and keeps the malloc'ed text. Returns whether any user
+ * can log in. */
 static bool check_password_lines(char *text)
 {
     _cleanup_free_ char *copy = or_exit(strdup(text));

@@ -24,9 +24,10 @@
 
 /* The file is read for each request, so a change applies at once.
  *
- * A hash is slow on purpose, and wrong passwords must not delay other clients. So results are remembered, and a client whose
- * password was accepted once never waits. Only one hash is computed at a time, which leaves the other cores to the cluster.
- * All attempts of one address for one user share a lane, of which only the first competes for that turn. */
+ * A hash is slow on purpose, and wrong passwords must not delay other clients. So results are
+ * remembered, and a client whose password was accepted once never waits. Only one hash is computed
+ * at a time, which leaves the other cores to the cluster. All attempts of one address for one user
+ * share a lane, of which only the first competes for that turn. */
 
 #define PATIENCE_MS 2000 /* longest wait for the turn */
 #define LANES 256

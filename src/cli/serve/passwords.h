@@ -13,11 +13,15 @@ enum login_result {
     LOGIN_UNAVAILABLE, /* the file cannot be read */
 };
 
-/* Checks the file, and requires its passwords from now on. Returns NULL, or a malloc'ed error message. */
+/* Checks the file, and requires its passwords from now on. Returns NULL, or a malloc'ed error
+ * message. */
 char *passwords_start(const char *path);
-/* Starts a thread that reports unusable lines whenever the file changes. Returns false if the thread cannot be started. */
+/* Starts a thread that reports unusable lines whenever the file changes. Returns false if the
+ * thread cannot be started. */
 bool passwords_watch(void);
-/* Checks the Authorization header of the client on `socket`; `authorization` is NULL if there is no such header. Every client is accepted unless passwords_start() was called. Any thread may call this function. */
+/* Checks the Authorization header of the client on `socket`; `authorization` is NULL if there is no
+ * such header. Every client is accepted unless passwords_start() was called. Any thread may call
+ * this function. */
 enum login_result passwords_check(int socket, const char *authorization);
 
 #endif

@@ -10,7 +10,8 @@
 
 /* These functions read the parameters of a request. Values belong to the connection. */
 
-/* A parameter has a name and a variable that receives its value. Exactly one of `text`, `flag` and `list` is set. */
+/* A parameter has a name and a variable that receives its value. Exactly one of `text`, `flag` and
+ * `list` is set. */
 struct query_parameter {
     const char *name;
     const char **text;
@@ -18,9 +19,11 @@ struct query_parameter {
     struct value_list *list; /* for a parameter that may be repeated */
 };
 
-/* Stores the request's parameters in their variables. `parameters` ends with an entry without a name. Returns NULL, or a malloc'ed error message for the client. */
+/* Stores the request's parameters in their variables. `parameters` ends with an entry without a
+ * name. Returns NULL, or a malloc'ed error message for the client. */
 char *query_read(struct MHD_Connection *connection, const struct query_parameter *parameters);
-/* Returns a malloc'ed copy of a time, or NULL if `value` is NULL. It restores the '+' of a UTC offset such as +01:00, which arrives as a space unless the client has percent-encoded it. */
+/* Returns a malloc'ed copy of a time, or NULL if `value` is NULL. It restores the '+' of a UTC
+ * offset such as +01:00, which arrives as a space unless the client has percent-encoded it. */
 char *query_repair_time(const char *value);
 /* Reads a point in time after that repair. */
 bool query_parse_time(const char *value, time_t now, time_t *ret);

@@ -11,7 +11,8 @@
 #include "base/macro.h"
 #include "cli/text/text.h"
 
-/* Only names that this machine's administrator has chosen are trusted. DNS is never asked, because the other site answers. */
+/* Only names that this machine's administrator has chosen are trusted. DNS is never asked, because
+ * the other site answers. */
 
 #define BLANKS " \t\r\n"
 
@@ -33,7 +34,8 @@ static bool is_own_host_name(const char *name)
     return strcasecmp(name, own) == 0;
 }
 
-/* Returns whether the line of /etc/hosts gives the name to a loopback address. It changes the line. */
+/* Returns whether the line of /etc/hosts gives the name to a loopback address. It changes the
+ * line. */
 static bool is_loopback_name_in_line(char *line, const char *name)
 {
     char *rest = NULL;

@@ -7,7 +7,8 @@
 
 #include "cli/serve/mhd.h"
 
-/* These functions answer a request, with the headers that all answers have. Each releases what it sends. */
+/* These functions answer a request, with the headers that all answers have. Each releases what it
+ * sends. */
 
 enum MHD_Result send_http_response(struct MHD_Connection *connection, unsigned code,
                                    const char *type, struct MHD_Response *response);

@@ -22,8 +22,9 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 
-/* `clusport serve` is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client that only reads. Each
- * connection has a thread. Its request goes from listener.c to routes.c, and from there to documents.c or events.c. */
+/* `clusport serve` is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client
+ * that only reads. Each connection has a thread. Its request goes from listener.c to routes.c, and
+ * from there to documents.c or events.c. */
 
 /* No exporter has this port in Prometheus' list of default ports. */
 #define DEFAULT_LISTEN "127.0.0.1:12587"

@@ -12,8 +12,9 @@
 
 #define SPARE_NAMES 1000
 
-/* A table maps an id to its names, as an array of {"since": REVISION, "name": NAME} in the order of revisions. Objects come and
- * go, so a full table is replaced by one with the present names. The one before it stays for readers that are behind. */
+/* A table maps an id to its names, as an array of {"since": REVISION, "name": NAME} in the order of
+ * revisions. Objects come and go, so a full table is replaced by one with the present names. The
+ * one before it stays for readers that are behind. */
 static struct {
     pthread_mutex_t reading; /* is held while the service is asked, and taken before `lock` */
     pthread_mutex_t lock;    /* protects the fields below */

@@ -17,9 +17,11 @@
 #include "cli/text/text.h"
 
 #define STALLED_S 30 /* a reader that accepts nothing for this long is closed */
-/* This is well below the timeout of a request: with libmicrohttpd 1.0 that applies to streams too, and would close an idle one. */
+/* This is well below the timeout of a request: with libmicrohttpd 1.0 that applies to streams too,
+ * and would close an idle one. */
 #define HEARTBEAT_MS 2500
-/* A port that passes over stored changes without a match does not become readable, so its position is polled. */
+/* A port that passes over stored changes without a match does not become readable, so its position
+ * is polled. */
 #define CATCH_UP_MS 50
 #define BLOCK_SIZE 1024
 #define SOCKET_BUFFER (64 << 10) /* the kernel would keep megabytes for each reader that stalls */
@@ -94,8 +96,8 @@ static char *format_marker(const struct stream *s)
                           id, s->history, (unsigned long long)s->head);
 }
 
-/* The id of a heartbeat advances the client's position, which so stays within the journal even if the filter passes nothing
- * for days. */
+/* The id of a heartbeat advances the client's position, which so stays within the journal even if
+ * the filter passes nothing for days. */
 static char *format_heartbeat(const struct stream *s)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
@@ -105,8 +107,9 @@ static char *format_heartbeat(const struct stream *s)
     return join_two(": still here\n", id, "\n");
 }
 
-/* The port's own events have a type, so that a client need not inspect each event. They have no id: a client continues after
- * the event before them. Only a loss in the API has the id just before it, so that the next request is refused for it. */
+/* The port's own events have a type, so that a client need not inspect each event. They have no id:
+ * a client continues after the event before them. Only a loss in the API has the id just before it,
+ * so that the next request is refused for it. */
 static char *format_event(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
     json_t *names = shared_names_for_event(n), *event = event_to_json(n, names);
@@ -131,7 +134,8 @@ static bool is_loss(const CLUSPORT_NOTIFICATION *n)
     return strcmp(n->pszKind, "port.lost") == 0;
 }
 
-/* Returns whether the marker is due before this notification. `n` is NULL if the port has none now. */
+/* Returns whether the marker is due before this notification. `n` is NULL if the port has none
+ * now. */
 static bool has_caught_up(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
@@ -253,7 +257,8 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
         pthread_mutex_unlock(&snapshot_lock);
     if (error != ERROR_SUCCESS)
         return error;
-    /* The port of a snapshot does not tell its history, and that may have been replaced just now. */
+    /* The port of a snapshot does not tell its history, and that may have been replaced just
+     * now. */
     if (request->is_initial)
         error = ClusportGetServiceInfo(cluster, &now);
     if (error == ERROR_SUCCESS && strcmp(now.szHistory, request->info.szHistory) != 0)

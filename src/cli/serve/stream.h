@@ -9,8 +9,8 @@
 #include "cli/options.h"
 #include "cli/serve/mhd.h"
 
-/* A stream sends the events of one port as server-sent events. Unread events wait in the service's journal, so a reader that
- * stalls delays no other. */
+/* A stream sends the events of one port as server-sent events. Unread events wait in the service's
+ * journal, so a reader that stalls delays no other. */
 
 struct stream_request {
     bool is_api;       /* the form of /api/v1/events, and not that of /events */
@@ -23,12 +23,14 @@ struct stream_request {
     CLUSPORT_SERVICE_INFO info;
 };
 
-/* Sets what applies to all streams, before the first one. They end when the descriptor `end` is readable. */
+/* Sets what applies to all streams, before the first one. They end when the descriptor `end` is
+ * readable. */
 void streams_configure(int max_readers, int end, bool is_cluster_elsewhere);
 /* Reserves one of the limited reader slots. Returns false if none is free. */
 bool stream_take_place(void);
 void stream_leave_place(void);
-/* Creates the response, which then owns the cluster handle and the reader slot. Returns ERROR_SUCCESS, or the error from creating the port. */
+/* Creates the response, which then owns the cluster handle and the reader slot. Returns
+ * ERROR_SUCCESS, or the error from creating the port. */
 DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster,
                              const struct stream_request *request, struct MHD_Response **ret);
 

@@ -27,7 +27,8 @@ static enum MHD_Result on_request_header(void *argument, enum MHD_ValueKind kind
     return MHD_YES;
 }
 
-/* Reads HOST or HOST:PORT into t->host. Returns the rest of the text, or NULL if it begins with neither. */
+/* Reads HOST or HOST:PORT into t->host. Returns the rest of the text, or NULL if it begins with
+ * neither. */
 static const char *take_authority(const char *text, struct target *t)
 {
     size_t length = strspn(text, NAME_CHARACTERS);

@@ -13,7 +13,8 @@ struct target {
     bool needs_tls;   /* the request has an absolute address with https */
 };
 
-/* `url` and `version` are those of the request line. Returns NULL, or a static text on why the request is malformed. */
+/* `url` and `version` are those of the request line. Returns NULL, or a static text on why the
+ * request is malformed. */
 const char *target_read(struct MHD_Connection *connection, const char *url, const char *version,
                         struct target *ret);
 

@@ -16,8 +16,9 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* The files are read for each connection, which costs little beside its handshake. New contents are used only if they fit
- * together: a renewal writes the certificate and the key one after the other. */
+/* The files are read for each connection, which costs little beside its handshake. New contents are
+ * used only if they fit together: a renewal writes the certificate and the key one after the
+ * other. */
 
 #define PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
@@ -66,7 +67,8 @@ static char *fill_tls_credentials(gnutls_certificate_credentials_t credentials)
                : formatted_text("'%s' has no usable certificate", tls.paths[PEM_CLIENT_AUTHORITY]);
 }
 
-/* Reads the files into tls.texts, and returns whether one has changed. *why gets a malloc'ed message if one is unreadable. */
+/* Reads the files into tls.texts, and returns whether one has changed. *why gets a malloc'ed
+ * message if one is unreadable. */
 static bool read_pem_files_locked(char **why)
 {
     bool has_changed = false;
@@ -81,7 +83,8 @@ static bool read_pem_files_locked(char **why)
     return has_changed;
 }
 
-/* Replaces the keys if the files have changed. Returns NULL, or a malloc'ed error message, once for each change. */
+/* Replaces the keys if the files have changed. Returns NULL, or a malloc'ed error message, once for
+ * each change. */
 static char *renew_tls_keys_locked(void)
 {
     _cleanup_free_ char *why = NULL;
@@ -117,7 +120,8 @@ void tls_stop(void)
         free(TAKE_PTR(tls.texts[i]));
 }
 
-/* The library wants a source of certificates. It is asked only if tls_prepare_connection() has failed, and ends the handshake. */
+/* The library wants a source of certificates. It is asked only if tls_prepare_connection() has
+ * failed, and ends the handshake. */
 static int on_certificate_missing(gnutls_session_t session, const gnutls_datum_t *authorities,
                                   int authority_count, const gnutls_pk_algorithm_t *algorithms,
                                   int algorithm_count, gnutls_pcert_st **certificates,

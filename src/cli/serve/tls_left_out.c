@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
-/* Replaces tls.c and passwords.c in a build without GnuTLS or libcrypt. The server does not start with their options. */
+/* Replaces tls.c and passwords.c in a build without GnuTLS or libcrypt. The server does not start
+ * with their options. */
 #include <string.h>
 
 #include "cli/serve/passwords.h"

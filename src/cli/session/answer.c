@@ -97,7 +97,8 @@ static DWORD ask_for_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter
     return r;
 }
 
-/* Cuts an answer after its incidents, and returns its gaps. Within a string the quotes of the key would be escaped. */
+/* Cuts an answer after its incidents, and returns its gaps. Within a string the quotes of the key
+ * would be escaped. */
 static json_t *cut_off_gaps(char *answer)
 {
     static const char key[] = ",\"gaps\":";
@@ -114,7 +115,8 @@ const json_t *find_open_gap(const json_t *gaps)
     return json_is_null(json_object_get(last, "ended")) ? last : NULL;
 }
 
-/* A service of release 1.0 does not report the gap in which it is. A later one does so for the present time. */
+/* A service of release 1.0 does not report the gap in which it is. A later one does so for the
+ * present time. */
 static void add_unreported_gap(HCLUSTER cluster, json_t *gaps)
 {
     BOOL has_quorum;
@@ -131,7 +133,8 @@ static void add_unreported_gap(HCLUSTER cluster, json_t *gaps)
                                               "this node has no quorum"));
 }
 
-/* The incidents stay text: parsed, 10,000 of them would take ten times the memory, and several times as long as the search. */
+/* The incidents stay text: parsed, 10,000 of them would take ten times the memory, and several
+ * times as long as the search. */
 DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                          char **ret)
 {

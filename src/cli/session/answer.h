@@ -5,14 +5,15 @@
 #include <clusport.h>
 #include <jansson.h>
 
-/* These functions fetch the library's answers in JSON, and print nothing. clusport.h describes the answers. On failure the
- * result is NULL, and *ret_error is set. */
+/* These functions fetch the library's answers in JSON, and print nothing. clusport.h describes the
+ * answers. On failure the result is NULL, and *ret_error is set. */
 
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
 /* `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
 json_t *fetch_change_preview(HANDLE object, CLUSPORT_CHANGE change, DWORD *ret_error);
-/* Returns an object with "incidents" and "gaps". It also has "outages", unless the filter has an id or CLUSPORT_INCIDENTS_NODES. `name` replaces filter.pszName, and may be NULL. */
+/* Returns an object with "incidents" and "gaps". It also has "outages", unless the filter has an id
+ * or CLUSPORT_INCIDENTS_NODES. `name` replaces filter.pszName, and may be NULL. */
 json_t *fetch_history(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
                       DWORD *ret_error);
 /* Sets *ret to the same object as a malloc'ed string. Returns a Win32 code. */

@@ -10,8 +10,9 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* This file decides which cluster the program uses. The choice goes into the environment, where OpenCluster(NULL) reads it. So
- * each thread of this program reaches the same cluster, and so does each program that a hook runs. */
+/* This file decides which cluster the program uses. The choice goes into the environment, where
+ * OpenCluster(NULL) reads it. So each thread of this program reaches the same cluster, and so does
+ * each program that a hook runs. */
 
 int cli_choose_cluster(struct cli *cli)
 {

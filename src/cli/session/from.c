@@ -44,7 +44,8 @@ static int refuse_other_cluster(const struct cli *cli)
     return other ? cli_usage(cli, "--from and %s cannot be combined", other) : 0;
 }
 
-/* A pattern of the shell gives one --from several words. No name in Pacemaker has a slash, so the words that have one are paths. */
+/* A pattern of the shell gives one --from several words. No name in Pacemaker has a slash, so the
+ * words that have one are paths. */
 static void take_further_paths(struct cli *cli, int argc, char **argv, int *at)
 {
     while (*at + 1 < argc && *argv[*at + 1] != '-' && strchr(argv[*at + 1], '/'))
@@ -157,7 +158,8 @@ json_t *ask_replay(const json_t *incident)
     return json_loadfd(replay_line, 0, NULL);
 }
 
-/* The socket listens before its server runs, so there is nothing to wait for. Returns 0, or -1 with errno. */
+/* The socket listens before its server runs, so there is nothing to wait for. Returns 0, or -1 with
+ * errno. */
 static int serve_replayed(char *program, const char *folder, bool is_quorate)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -171,7 +173,8 @@ static int serve_replayed(char *program, const char *folder, bool is_quorate)
         STDERR_FILENO);
 }
 
-/* A closed standard descriptor would be taken by one of ours, and then be replaced in the programs. */
+/* A closed standard descriptor would be taken by one of ours, and then be replaced in the
+ * programs. */
 static void fill_standard_descriptors(void)
 {
     int fd;

@@ -13,14 +13,16 @@
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* --host reaches services on other machines: for each host, ssh forwards the socket to one in a private folder. The library
- * chooses among these sockets. Login settings in ssh's configuration, such as RemoteCommand, are overridden, and a LocalForward
- * whose port is taken does no harm. A shell runs ssh, and reconnects without prompts when the connection breaks. When this
- * program ends, ssh and `cat` read end of file, and the shell removes the folder. */
+/* --host reaches services on other machines: for each host, ssh forwards the socket to one in a
+ * private folder. The library chooses among these sockets. Login settings in ssh's configuration,
+ * such as RemoteCommand, are overridden, and a LocalForward whose port is taken does no harm. A
+ * shell runs ssh, and reconnects without prompts when the connection breaks. When this program
+ * ends, ssh and `cat` read end of file, and the shell removes the folder. */
 
-/* The arguments of this script are the folder, the remote socket, the host, and a fourth that is not empty if there are
- * several hosts. Then a silent host must not delay the others for long, and a host that is down is tried again. After
- * a refused login `cat` waits for ten minutes or for this program's end, because many refusals get a machine banned. */
+/* The arguments of this script are the folder, the remote socket, the host, and a fourth that is
+ * not empty if there are several hosts. Then a silent host must not delay the others for long, and
+ * a host that is down is tried again. After a refused login `cat` waits for ten minutes or for this
+ * program's end, because many refusals get a machine banned. */
 static const char forward[] =
     "trap : INT TERM HUP\n"
     "options=\n"
@@ -47,12 +49,14 @@ static const char forward[] =
     "done\n"
     "rm -rf \"$1\"\n";
 
-/* sshd may run a forced command in place of ours. If that prints something and keeps running, the socket works too. */
+/* sshd may run a forced command in place of ours. If that prints something and keeps running, the
+ * socket works too. */
 #define FORCED_COMMAND_MS 2000
 
 enum host_state { HOST_FORWARDS, HOST_UNREACHABLE, HOST_RUNS_NO_COMMAND };
 
-/* Reads the script's output until it tells how the first login went. ssh listens before it runs the remote command. */
+/* Reads the script's output until it tells how the first login went. ssh listens before it runs the
+ * remote command. */
 static enum host_state wait_for_ssh_login(int output)
 {
     char last[32] = ""; /* the end of the output, which a login script may have begun */
@@ -87,8 +91,8 @@ static pid_t start_ssh_forwarding(const struct cli *cli, const char *folder, con
     _exit(127);
 }
 
-/* Forwards the socket of one host, and appends its path to *sockets if it may ever work. Prints why the host cannot be used
- * now, and then returns false. */
+/* Forwards the socket of one host, and appends its path to *sockets if it may ever work. Prints why
+ * the host cannot be used now, and then returns false. */
 static bool forward_host_socket(const struct cli *cli, const char *host, char **sockets)
 {
     const char *runtime = getenv("XDG_RUNTIME_DIR");

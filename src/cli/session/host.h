@@ -7,7 +7,8 @@
 #include "cli/cli.h"
 
 bool cli_has_several_hosts(const struct cli *cli);
-/* Forwards the socket of each host in cli->host by ssh and points CLUSPORT_SOCKET to them. Returns 0 or an exit code. */
+/* Forwards the socket of each host in cli->host by ssh and points CLUSPORT_SOCKET to them. Returns
+ * 0 or an exit code. */
 int cli_connect_host(const struct cli *cli);
 
 #endif

@@ -9,8 +9,8 @@
 #include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
 
-/* Commands that run for long tell the user when the service is unreachable, and when it is back. A short interruption or a change to
- * another node is not reported. */
+/* Commands that run for long tell the user when the service is unreachable, and when it is back. A
+ * short interruption or a change to another node is not reported. */
 
 /* Another machine also refuses a user whose ticket has ended, until there is a new one. */
 bool is_outage(const struct cli *cli, DWORD error)
@@ -19,8 +19,8 @@ bool is_outage(const struct cli *cli, DWORD error)
            error == ERROR_TIMEOUT || (error == ERROR_ACCESS_DENIED && cli->name);
 }
 
-/* A cluster on other machines has more reasons to be silent, such as an expired ticket. A call on the command's own handle tells
- * which: a new handle could belong to another user. */
+/* A cluster on other machines has more reasons to be silent, such as an expired ticket. A call on
+ * the command's own handle tells which: a new handle could belong to another user. */
 static void report_outage(const struct outage_reports *o)
 {
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};

@@ -9,10 +9,12 @@
 
 #include "cli/cli.h"
 
-/* Returns whether a read has failed only because the open cluster cannot be reached at the moment. */
+/* Returns whether a read has failed only because the open cluster cannot be reached at the
+ * moment. */
 bool is_outage(const struct cli *cli, DWORD error);
 
-/* A thread with its own port reports on standard error when the service is unreachable, and when it is back. */
+/* A thread with its own port reports on standard error when the service is unreachable, and when it
+ * is back. */
 struct outage_reports {
     HCLUSTER cluster;
     const char *command;

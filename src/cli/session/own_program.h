@@ -2,8 +2,8 @@
 #ifndef CLI_SESSION_OWN_PROGRAM_H
 #define CLI_SESSION_OWN_PROGRAM_H
 
-/* Returns the malloc'ed path of a program that was installed or built with this one, or NULL. `places` are relative to this program's
- * folder, or absolute, and end with NULL. */
+/* Returns the malloc'ed path of a program that was installed or built with this one, or NULL.
+ * `places` are relative to this program's folder, or absolute, and end with NULL. */
 char *find_own_program(const char *const places[]);
 
 #endif

@@ -18,9 +18,10 @@
 #include "base/macro.h"
 #include "base/safe_path.h"
 
-/* A child, the keeper, makes the folder and waits for the end of its line to this program. Then it kills the programs and removes the
- * folder. It has a session of its own, so that no signal for this program's process group reaches it. Each program leads a process
- * group, which it tells the keeper before it begins to work. */
+/* A child, the keeper, makes the folder and waits for the end of its line to this program. Then it
+ * kills the programs and removes the folder. It has a session of its own, so that no signal for
+ * this program's process group reaches it. Each program leads a process group, which it tells the
+ * keeper before it begins to work. */
 
 #define FOLDER_SIZE 96          /* the path of a socket has at most 107 bytes */
 #define LEAST_ROOM (128u << 20) /* a container's /dev/shm has half of that */

@@ -78,8 +78,9 @@ static void exec_service(const char *state)
     _exit(EXIT_ERROR);
 }
 
-/* Returns the objects that the database holds, or NULL after printing the error. The service's program reads them. Its errors
- * share the pipe with its output, so that they can be passed on in the chosen format. */
+/* Returns the objects that the database holds, or NULL after printing the error. The service's
+ * program reads them. Its errors share the pipe with its output, so that they can be passed on in
+ * the chosen format. */
 static json_t *read_stored_objects(const char *state)
 {
     int ends[2];
@@ -168,8 +169,8 @@ static json_t *status_rows(const json_t *objects, const json_t *names, const cha
     return rows;
 }
 
-/* Builds the status. With `stale` the states are the last known ones. `quorate` and `maintenance` are JSON null if they are
- * unknown. */
+/* Builds the status. With `stale` the states are the last known ones. `quorate` and `maintenance`
+ * are JSON null if they are unknown. */
 static json_t *build_status(const json_t *objects, bool stale, json_t *quorate, json_t *maintenance)
 {
     const json_t *first = json_array_get(objects, 0);
@@ -196,7 +197,8 @@ static json_t *build_status(const json_t *objects, bool stale, json_t *quorate, 
     return summary;
 }
 
-/* Returns whether Pacemaker is in maintenance mode, whichever tool has set it. Other clusters have no such mode. */
+/* Returns whether Pacemaker is in maintenance mode, whichever tool has set it. Other clusters have
+ * no such mode. */
 static json_t *read_maintenance(HCLUSTER cluster)
 {
     json_t *properties = ask_properties(cluster, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES);
@@ -271,7 +273,8 @@ json_t *read_status_properties(HCLUSTER cluster)
     return by_id;
 }
 
-/* The first incident of a cause may have ended while others still last. Returns problem_facts.causes. */
+/* The first incident of a cause may have ended while others still last. Returns
+ * problem_facts.causes. */
 static json_t *read_first_causes(HCLUSTER cluster, const json_t *incidents)
 {
     json_t *by_group = or_exit(json_object());
@@ -307,7 +310,8 @@ static void date_by_superseded(HCLUSTER cluster, const json_t *incidents)
     }
 }
 
-/* A sound cluster costs no further calls. Only a single machine has resources that need a restart, and they have a note. */
+/* A sound cluster costs no further calls. Only a single machine has resources that need a restart,
+ * and they have a note. */
 static void add_problems(json_t *status, HCLUSTER cluster, const json_t *forecast, int64_t read_ns)
 {
     bool is_hurt = json_is_set(status, "stale"), lacks_node = false, has_note = false;

@@ -308,7 +308,8 @@ char *describe_open_gap(const json_t *gap)
 
 /* ---- totals ---- */
 
-/* Returns an object that maps the id of each group to its last "group" name and the sums of both bounds. */
+/* Returns an object that maps the id of each group to its last "group" name and the sums of both
+ * bounds. */
 static json_t *sum_downtime_by_group(const json_t *incidents)
 {
     json_t *sums = or_exit(json_object());
@@ -377,7 +378,8 @@ static void add_timeline_row(json_t *rows, int64_t at_ms, int64_t duration_ms, c
                                 "took", took, "text", text)));
 }
 
-/* Returns a malloc'ed text for the time before a step, or NULL unless the step is an operation for which the group waits. */
+/* Returns a malloc'ed text for the time before a step, or NULL unless the step is an operation for
+ * which the group waits. */
 static char *describe_wait_for(const json_t *step)
 {
     static const char *const operations[] = {"fence", "stop", "start", "promote", "demote"};
@@ -421,7 +423,8 @@ static bool has_several_nodes(const json_t *incident)
     return false;
 }
 
-/* Returns the malloc'ed text of a step, with the node of a stop or start. The name of an instance already has it. */
+/* Returns the malloc'ed text of a step, with the node of a stop or start. The name of an instance
+ * already has it. */
 static char *describe_step(const json_t *step, bool needs_node)
 {
     const char *kind = json_text_field(step, "kind"), *node = json_text_field(step, "node");

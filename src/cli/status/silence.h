@@ -5,7 +5,8 @@
 #include <clusapi.h>
 #include <jansson.h>
 
-/* Returns "until", "by" and "reason" of the last `clusport-notify silence`, or NULL unless it still holds. */
+/* Returns "until", "by" and "reason" of the last `clusport-notify silence`, or NULL unless it still
+ * holds. */
 json_t *silence_read(HCLUSTER cluster);
 
 #endif

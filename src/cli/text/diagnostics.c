@@ -14,7 +14,8 @@
 #include "cli/text/text.h"
 #include "cli/text/times.h"
 
-/* This file prints all messages on standard error: lines for people, or with --format json one object per line. */
+/* This file prints all messages on standard error: lines for people, or with --format json one
+ * object per line. */
 
 static bool is_json, never_waits;
 
@@ -38,7 +39,8 @@ static void put_complaint_line(char *line)
     free(line);
 }
 
-/* Replaces bytes that are not UTF-8, as in a path that the message quotes: JSON cannot hold them. */
+/* Replaces bytes that are not UTF-8, as in a path that the message quotes: JSON cannot hold
+ * them. */
 static void set_complaint_text(json_t *object, const char *key, const char *text)
 {
     if (!text || !*text)
@@ -50,7 +52,8 @@ static void set_complaint_text(json_t *object, const char *key, const char *text
     free(copy);
 }
 
-/* Prints one message. `key` is "error" or "note". `cli` and `hint` may be NULL, and `error` may be ERROR_SUCCESS. */
+/* Prints one message. `key` is "error" or "note". `cli` and `hint` may be NULL, and `error` may be
+ * ERROR_SUCCESS. */
 static void print_complaint(const struct cli *cli, const char *key, const char *text, DWORD error,
                             const char *hint)
 {

@@ -10,9 +10,11 @@
 
 /* These functions print messages on standard error. */
 
-/* Chooses whether each message is a JSON object: {"error": ..., "command": ..., "code": ..., "hint": ...}. */
+/* Chooses whether each message is a JSON object: {"error": ..., "command": ..., "code": ...,
+ * "hint": ...}. */
 void complain_as_json(bool as_json);
-/* From now on, messages do not wait for a reader that has stalled, and may be dropped. This is for daemons. */
+/* From now on, messages do not wait for a reader that has stalled, and may be dropped. This is for
+ * daemons. */
 void complain_without_waiting(void);
 /* Each of these prints an error and returns the exit code for it. */
 int cli_usage(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -27,7 +29,8 @@ void cli_note(const struct cli *cli, const char *format, ...) __attribute__((for
 char *error_text(DWORD error);
 /* Prints an error whose text already contains the reason. */
 void cli_print_error(const struct cli *cli, DWORD error, const char *text);
-/* Returns the CLUSTER_ENUM_* type of the object that does not exist, or 0 if the error means something else. */
+/* Returns the CLUSTER_ENUM_* type of the object that does not exist, or 0 if the error means
+ * something else. */
 DWORD missing_object_type(DWORD error);
 
 #endif

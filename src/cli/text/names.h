@@ -12,7 +12,8 @@ const char *node_state_name(DWORD state);
 const char *network_state_name(DWORD state);
 const char *netinterface_state_name(DWORD state);
 
-/* Returns the name of a state for a kind of object ("resource", "group", ...), or "Unknown" if it has no such state. */
+/* Returns the name of a state for a kind of object ("resource", "group", ...), or "Unknown" if it
+ * has no such state. */
 const char *state_name(const char *object, DWORD state);
 /* Returns the name of a CLUSTER_CHANGE flag, such as "RESOURCE_STATE", or NULL. */
 const char *flag_name(DWORD flag);

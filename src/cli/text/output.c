@@ -270,8 +270,8 @@ int print_list(struct cli *cli, const char *key, json_t *array, const struct col
     return flush_output();
 }
 
-/* Prints `key: value` lines. `digits` has the object's 64-bit numbers as texts, or is NULL. Common properties get their
- * units. */
+/* Prints `key: value` lines. `digits` has the object's 64-bit numbers as texts, or is NULL. Common
+ * properties get their units. */
 static void print_fields(const struct cli *cli, const json_t *object, const json_t *digits,
                          bool is_common, int indent)
 {

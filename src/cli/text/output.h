@@ -10,13 +10,16 @@ struct column {
     const char *title;
     const char *key; /* key in the JSON object of a row */
 };
-/* Prints an array of objects as a table, or as {"version": 1, key: array}, and releases it. Returns an exit code. */
+/* Prints an array of objects as a table, or as {"version": 1, key: array}, and releases it. Returns
+ * an exit code. */
 int print_list(struct cli *cli, const char *key, json_t *array, const struct column *columns);
 /* Prints an object as `key: value` lines or as JSON, and releases it. Returns an exit code. */
 int print_object(struct cli *cli, json_t *object);
-/* Prints an object as one line of JSON, flushes it, and releases the object. Returns an exit code. */
+/* Prints an object as one line of JSON, flushes it, and releases the object. Returns an exit
+ * code. */
 int print_line(struct cli *cli, json_t *object);
-/* Flushes the standard output. Returns an exit code, which says whether all of it has been written. */
+/* Flushes the standard output. Returns an exit code, which says whether all of it has been
+ * written. */
 int flush_output(void);
 int character_width(wchar_t c);   /* columns of a character; 1 if the locale does not know it */
 int text_width(const char *text); /* columns of a printable text; many Asian letters take two */
@@ -32,11 +35,13 @@ void print_sentence(const char *text, int column, int indent);
 int print_cell(const char *text, int width);
 /* Returns the width that a column needs for its title and for the field `key` of every row. */
 int widest_field(const json_t *rows, const char *key, const char *title);
-/* Adds "changed" to a result if the verb has `tells_change`, as print_line() does. Returns `result`. */
+/* Adds "changed" to a result if the verb has `tells_change`, as print_line() does. Returns
+ * `result`. */
 json_t *with_changed_field(const struct cli *cli, json_t *result);
 /* Reports a completed action, as a text or as {"done": ..., "name": ...}. Returns an exit code. */
 int print_done(struct cli *cli, const char *done, const char *name);
-/* Works as print_done(), but the human-readable output is the name followed by the formatted string. Use it where "NAME DONE" would be unclear. */
+/* Works as print_done(), but the human-readable output is the name followed by the formatted
+ * string. Use it where "NAME DONE" would be unclear. */
 int print_done_as(struct cli *cli, const char *done, const char *name, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 const char *color_of_state(const struct cli *cli, const char *state); /* "" without colour */

@@ -34,7 +34,8 @@ bool parse_unsigned(const char *text, uint64_t *ret)
     return true;
 }
 
-/* Reads the unit at *text and advances *text. Returns the unit in milliseconds, or 0 if there is none. */
+/* Reads the unit at *text and advances *text. Returns the unit in milliseconds, or 0 if there is
+ * none. */
 static double take_unit(const char **text)
 {
     static const struct {
@@ -63,8 +64,8 @@ static double take_unit(const char **text)
     return 0;
 }
 
-/* Reads the number at *text and advances *text. It takes all forms of strtod(), because programs print "5e-05". "0,5" is a
- * half; "1,500" is refused, because it may also mean 1500. */
+/* Reads the number at *text and advances *text. It takes all forms of strtod(), because programs
+ * print "5e-05". "0,5" is a half; "1,500" is refused, because it may also mean 1500. */
 static bool take_decimal(const char **text, double *ret)
 {
     char *copy = or_exit(strdup(*text)), *comma = copy + strspn(copy, DIGITS), *end;
@@ -78,7 +79,8 @@ static bool take_decimal(const char **text, double *ret)
     return length > 0 && *ret >= 0 && isfinite(*ret);
 }
 
-/* Reads times such as "90s", "5 min", "0,5h" and "1h 30m". A number without a unit counts in plain_ms. */
+/* Reads times such as "90s", "5 min", "0,5h" and "1h 30m". A number without a unit counts in
+ * plain_ms. */
 static bool parse_time_span(const char *text, double plain_ms, double *ret_ms)
 {
     double all = 0, n;

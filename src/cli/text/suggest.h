@@ -4,7 +4,8 @@
 
 #include <stddef.h>
 
-/* A suggestion tracks the known word that is closest to a mistyped word. The caller first sets `given` to the mistyped word. */
+/* A suggestion tracks the known word that is closest to a mistyped word. The caller first sets
+ * `given` to the mistyped word. */
 struct suggestion {
     const char *given;
     char best[48]; /* nearest word; "" if none is near */

@@ -16,7 +16,8 @@
 
 char *text_from_wide(const WCHAR *text); /* UTF-8 in any locale, unlike printf's %ls */
 char *join_two(const char *a, const char *between, const char *b);
-/* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it was truncated. */
+/* Returns a malloc'ed copy of at most `max_size` bytes, which ends with "..." if it was
+ * truncated. */
 char *shortened_text(const char *text, size_t max_size);
 /* Appends `piece` to the malloc'ed *text, after `between` unless *text is empty. */
 void append_piece(char **text, const char *between, const char *piece);
@@ -26,8 +27,8 @@ char *join_some(const json_t *names, size_t max); /* "a, b and 3 more" */
 #define FEW_NAMES 8                               /* the usual `max` in a line for people */
 char *formatted_text(const char *format, ...) __attribute__((format(printf, 1, 2)));
 char *vformatted_text(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
-/* Returns the result of quote_for_terminal(). All names, properties and messages are printed through
- * this function: other users choose them, and a terminal obeys control characters. */
+/* Returns the result of quote_for_terminal(). All names, properties and messages are printed
+ * through this function: other users choose them, and a terminal obeys control characters. */
 char *escape_controls(const char *text, const char *keep);
 void *or_exit(void *p);
 json_t *json_wide(const WCHAR *text);                                /* JSON null for NULL */

@@ -12,8 +12,9 @@
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 
-/* This file reads and formats points in time, in this program's time zone. The C library handles the calendar and daylight
- * saving. The program `date` knows more words, but takes "2h" for a time zone and 01/02 for January. */
+/* This file reads and formats points in time, in this program's time zone. The C library handles
+ * the calendar and daylight saving. The program `date` knows more words, but takes "2h" for a time
+ * zone and 01/02 for January. */
 
 /* Returns the time of these fields. If the clock shows that hour twice, it returns the first. */
 static time_t time_of_fields(const struct tm *fields)
@@ -38,7 +39,8 @@ static void go_back_days(struct tm *day, int days)
     day->tm_hour = 0;
 }
 
-/* A time as it was typed. One that recurs, such as "18:00", "Monday" or "Dec 3", stands for its latest occurrence. */
+/* A time as it was typed. One that recurs, such as "18:00", "Monday" or "Dec 3", stands for its
+ * latest occurrence. */
 struct typed_time {
     time_t at;
     bool is_whole_day; /* it has no time of day */
@@ -67,8 +69,8 @@ static const char *take_day_of_year(const char *text, struct tm *day)
     return rest + (*rest == ',');
 }
 
-/* Reads "today", "yesterday", the latest day such as "Monday" or "Dec 3", or "2026-12-24". Returns the rest of the text, or
- * NULL if it begins with no day. */
+/* Reads "today", "yesterday", the latest day such as "Monday" or "Dec 3", or "2026-12-24". Returns
+ * the rest of the text, or NULL if it begins with no day. */
 static const char *take_day(const char *text, struct tm *day, int *ret_recurs_days)
 {
     struct tm given = *day;
@@ -96,7 +98,8 @@ static const char *take_day(const char *text, struct tm *day, int *ret_recurs_da
     return rest;
 }
 
-/* Reads "18:00" or "18:00:05.123". Returns the rest of the text, or NULL if it begins with no time of day. */
+/* Reads "18:00" or "18:00:05.123". Returns the rest of the text, or NULL if it begins with no time
+ * of day. */
 static const char *take_clock(const char *text, struct tm *fields)
 {
     const char *rest = strptime(text, "%H:%M:%S", fields);
@@ -105,7 +108,8 @@ static const char *take_clock(const char *text, struct tm *fields)
     return *rest == '.' ? rest + 1 + strspn(rest + 1, "0123456789") : rest;
 }
 
-/* Reads "UTC", "Z", "+05:30", "+0530" or "+05", as seconds east of UTC. The %z of musl would refuse the colon. */
+/* Reads "UTC", "Z", "+05:30", "+0530" or "+05", as seconds east of UTC. The %z of musl would refuse
+ * the colon. */
 static bool parse_time_zone(const char *text, long *ret_offset)
 {
     static const char *const formats[] = {"%H:%M", "%H%M", "%H"};
@@ -222,7 +226,8 @@ static time_t end_of_day(time_t at, int days_later)
     return time_of_fields(&fields) - 1;
 }
 
-/* Returns the first reading of `until` with which the period is not empty, or else the plain one. */
+/* Returns the first reading of `until` with which the period is not empty, or else the plain
+ * one. */
 static time_t find_period_end(const char *text, struct typed_time until, time_t since)
 {
     if (until.at > since || (until.at == since && !until.is_whole_day))

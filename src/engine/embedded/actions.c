@@ -4,7 +4,8 @@
 #include "base/macro.h"
 #include "engine/embedded/manager.h"
 
-/* Creates the actions that the failover manager asks the engine to perform: operations of agents, and timers. */
+/* Creates the actions that the failover manager asks the engine to perform: operations of agents,
+ * and timers. */
 
 static void action_free(struct engine_action *base)
 {
@@ -34,8 +35,8 @@ static struct action *add_action(struct failover *f, enum action_kind kind, uint
     return a;
 }
 
-/* Returns a new id for an operation or timer of m. Its upper half is the incarnation of the service, so a late
- * result from an earlier incarnation matches nothing. */
+/* Returns a new id for an operation or timer of m. Its upper half is the incarnation of the
+ * service, so a late result from an earlier incarnation matches nothing. */
 static uint64_t new_action_id(struct failover *f, struct managed_resource *m)
 {
     uint64_t id = (uint64_t)model_cluster(f->model)->incarnations << 32 | ++f->last_id;
@@ -43,8 +44,8 @@ static uint64_t new_action_id(struct failover *f, struct managed_resource *m)
     return id;
 }
 
-/* Copies the private properties for an operation. A running resource keeps the values that it was started with,
- * except those that take effect at once. */
+/* Copies the private properties for an operation. A running resource keeps the values that it was
+ * started with, except those that take effect at once. */
 static int copy_settings(struct failover *f, const struct resource *r, struct property_table *ret)
 {
     _cleanup_(property_table_fini) struct property_table now = {0};

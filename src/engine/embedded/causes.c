@@ -4,7 +4,8 @@
 
 #include "engine/embedded/internal.h"
 
-/* Names the cause of an incident. The engine knows it at once, because the transaction that begins the incident has it. */
+/* Names the cause of an incident. The engine knows it at once, because the transaction that begins
+ * the incident has it. */
 
 /* Returns the resource of the group that has failed last, or NULL. */
 static const struct resource *find_failed_resource(const struct group *g)

@@ -61,8 +61,8 @@ static uint32_t handle_online_resource(struct failover *f, const struct model_co
     return pending_or_success(r->o.state);
 }
 
-/* Takes a resource offline, also a failed one. Returns ERROR_IO_PENDING while its stop runs, otherwise
- * ERROR_SUCCESS. */
+/* Takes a resource offline, also a failed one. Returns ERROR_IO_PENDING while its stop runs,
+ * otherwise ERROR_SUCCESS. */
 static uint32_t handle_offline_resource(struct failover *f, const struct model_command *in)
 {
     const struct resource *r = model_resource(f->model, in->object_id);
@@ -84,8 +84,9 @@ static uint32_t handle_fail_resource(struct failover *f, const struct model_comm
     return ERR_SUCCESS;
 }
 
-/* Takes a resource offline and brings it back with its dependents. A resource that is not wanted online stays as it
- * is, and so does one that starts with its current properties. [MS-CMRP] 3.1.4.2.146 */
+/* Takes a resource offline and brings it back with its dependents. A resource that is not wanted
+ * online stays as it is, and so does one that starts with its current properties.
+ * [MS-CMRP] 3.1.4.2.146 */
 static uint32_t handle_restart_resource(struct failover *f, const struct model_command *in)
 {
     const struct resource *r = model_resource(f->model, in->object_id);
@@ -166,8 +167,9 @@ static uint32_t handle_offline_group(struct failover *f, const struct model_comm
     return has_pending_resource(g) ? ERR_IO_PENDING : ERR_SUCCESS;
 }
 
-/* Follows the page of MoveClusterGroup: without a destination the best possible node is taken, and the call fails if
- * no node can take the group. Naming the current owner succeeds and changes nothing. */
+/* Follows the page of MoveClusterGroup: without a destination the best possible node is taken, and
+ * the call fails if no node can take the group. Naming the current owner succeeds and changes
+ * nothing. */
 uint32_t failover_check_move(const struct failover *f, const struct group *g,
                              const struct model_command *in)
 {
@@ -241,7 +243,8 @@ static uint32_t delete_group_resources(struct failover *f, const struct model_co
 }
 
 /* Returns ERROR_IO_PENDING while the group goes offline. The engine then repeats the command with
- * DESTROY_WITHOUT_STOP. That deletes the group, unless a resource was brought online meanwhile or could not be stopped. */
+ * DESTROY_WITHOUT_STOP. That deletes the group, unless a resource was brought online meanwhile or
+ * could not be stopped. */
 static uint32_t handle_destroy_group(struct failover *f, const struct model_command *in)
 {
     const struct group *g = model_group(f->model, in->object_id);

@@ -21,8 +21,8 @@
 #include "engine/watching.h"
 #include "model/disk.h"
 
-/* The engine of a single node, which always has quorum. The failover manager decides. This file passes events to it,
- * performs its actions, and reports their results. */
+/* The engine of a single node, which always has quorum. The failover manager decides. This file
+ * passes events to it, performs its actions, and reports their results. */
 
 #define TIMER_ACCURACY_US 1000
 

@@ -26,10 +26,10 @@
  *     └──────────────────────── │          │
  *        take offline: stopped  └──────────┘
  *
- * OnlinePending begins with waits_to_start. That lasts until one provider of each set of alternatives is online
- * and no other is coming online. OfflinePending begins with waits_to_stop. That lasts until no running
- * dependent needs the resource. So a group is Pending from the first to the last change of
- * its resources, without a moment in between that looks like a result.
+ * OnlinePending begins with waits_to_start. That lasts until one provider of each set of
+ * alternatives is online and no other is coming online. OfflinePending begins with waits_to_stop.
+ * That lasts until no running dependent needs the resource. So a group is Pending from the first to
+ * the last change of its resources, without a moment in between that looks like a result.
  *
  * A resource that failed needs a stop, which has to succeed before it may start again, here or
  * elsewhere. The stop waits for dependents too, so that an application goes before the disk below
@@ -37,8 +37,8 @@
  * run: the administrator has to check it. A request for offline or online tries the stop again.
  *
  * Each resource has one operation at a time; polls that come due meanwhile are skipped.
- * An operation is never ended by force. When a later decision overtakes it, its agent is notified, its end is
- * awaited and its result is ignored (is_superseded).
+ * An operation is never ended by force. When a later decision overtakes it, its agent is notified,
+ * its end is awaited and its result is ignored (is_superseded).
  *
  * After a start of the service the resources keep their states, and are checked. Only when the
  * machine has booted too, a resource that was Online begins as OnlinePending.
@@ -52,8 +52,8 @@ bool managed_can_run(const struct managed_resource *m)
 
 /* ---- states ---- */
 
-/* Marks the running operation as overtaken. Its end is still awaited. A running stop stays valid, because a stop
- * follows anyway. */
+/* Marks the running operation as overtaken. Its end is still awaited. A running stop stays valid,
+ * because a stop follows anyway. */
 static void supersede_operation(struct failover *f, struct managed_resource *m)
 {
     m->is_superseded = m->operation != 0 && m->operation_kind != OPERATION_STOP;
@@ -151,8 +151,8 @@ static bool is_coming_up(const struct managed_resource *m)
            (managed_state(m) == RESOURCE_ONLINE || managed_state(m) == RESOURCE_ONLINE_PENDING);
 }
 
-/* Returns whether is_there() accepts one provider of each set of alternatives. Those in `except` do not count; it
- * may be NULL. */
+/* Returns whether is_there() accepts one provider of each set of alternatives. Those in `except` do
+ * not count; it may be NULL. */
 static bool has_providers(const struct failover *f, const struct managed_resource *m,
                           bool (*is_there)(const struct managed_resource *provider),
                           const struct pointer_list *except)
@@ -195,7 +195,8 @@ bool managed_is_running(const struct managed_resource *m)
     case RESOURCE_ONLINE_PENDING:
         return !m->waits_to_start || m->waits_to_stop || m->operation != 0;
     case RESOURCE_FAILED:
-        /* Nothing waits for a resource whose stop has failed: otherwise its providers could never be stopped. */
+        /* Nothing waits for a resource whose stop has failed: otherwise its providers could never
+         * be stopped. */
         return m->operation != 0 || m->waits_to_stop;
     default:
         return false;
@@ -206,7 +207,8 @@ void managed_start_if_ready(struct failover *f, struct managed_resource *m)
 {
     if (!m->waits_to_start || m->operation != 0 || m->needs_stop)
         return;
-    /* An alternative that is coming online is awaited too, so that the resource starts with all of its providers. */
+    /* An alternative that is coming online is awaited too, so that the resource starts with all of
+     * its providers. */
     for (size_t i = 0; i < m->r->providers.count; i++)
         if (is_coming_up(provider_of(f, m, i)) && !managed_is_up(provider_of(f, m, i)))
             return;
@@ -246,8 +248,9 @@ void managed_restart_with_provider(struct failover *f, struct managed_resource *
         managed_bring_online(f, m, REASON_DEPENDENCY);
 }
 
-/* Makes m and its providers OnlinePending, providers first. Skips those that are online or pending. Begins no
- * operation yet, because a stop that cleans up waits for dependents that may come later in `planned`. */
+/* Makes m and its providers OnlinePending, providers first. Skips those that are online or pending.
+ * Begins no operation yet, because a stop that cleans up waits for dependents that may come later
+ * in `planned`. */
 static void managed_plan_online(struct failover *f, struct managed_resource *m,
                                 enum change_reason reason, struct pointer_list *planned)
 {
@@ -329,8 +332,9 @@ void managed_went_online(struct failover *f, struct managed_resource *m, enum ch
 
 /* ---- going offline ---- */
 
-/* Takes a resource offline, dependents first. is_lasting means that a user has asked for this. Otherwise the resource
- * comes back later: it restarts, a provider has failed, or the machine shuts down. */
+/* Takes a resource offline, dependents first. is_lasting means that a user has asked for this.
+ * Otherwise the resource comes back later: it restarts, a provider has failed, or the machine shuts
+ * down. */
 static void managed_take_down(struct failover *f, struct managed_resource *m,
                               enum change_reason reason, bool is_lasting)
 {
@@ -362,8 +366,8 @@ static void managed_take_down(struct failover *f, struct managed_resource *m,
         f->has_released |= ((struct resource *)m->r->dependents.items[i])->alternatives.count > 0;
 }
 
-/* Starts the resources that waited for an alternative which is now going offline. Runs at the end of each step,
- * because until then they could go offline too. */
+/* Starts the resources that waited for an alternative which is now going offline. Runs at the end
+ * of each step, because until then they could go offline too. */
 void failover_start_released(struct failover *f)
 {
     if (!f->has_released)
@@ -394,7 +398,8 @@ int failover_list_stopping(const struct failover *f, const struct resource *r,
     return result;
 }
 
-/* Takes a resource offline until further notice, and first the dependents that cannot run without it. */
+/* Takes a resource offline until further notice, and first the dependents that cannot run without
+ * it. */
 void managed_take_offline(struct failover *f, const struct resource *r, enum change_reason reason)
 {
     _cleanup_(list_fini) struct pointer_list all = {0};
@@ -473,7 +478,8 @@ void managed_stopped(struct failover *f, struct managed_resource *m)
     stop_providers_if_ready(f, m);
 }
 
-/* Handles a probe that found the resource running. Without its providers it has to stop, and comes back afterwards. */
+/* Handles a probe that found the resource running. Without its providers it has to stop, and comes
+ * back afterwards. */
 void managed_found_running(struct failover *f, struct managed_resource *m)
 {
     m->needs_stop = false;
@@ -487,7 +493,8 @@ void managed_found_running(struct failover *f, struct managed_resource *m)
     managed_take_down(f, m, REASON_DEPENDENCY, false);
 }
 
-/* Handles a probe that found an OnlinePending resource stopped. Running dependents are stopped before it starts. */
+/* Handles a probe that found an OnlinePending resource stopped. Running dependents are stopped
+ * before it starts. */
 void managed_found_not_started(struct failover *f, struct managed_resource *m)
 {
     m->waits_to_start = true;
@@ -561,7 +568,8 @@ void failover_follow_properties(struct failover *f)
     }
 }
 
-/* Returns the resource if it is online and polled. Its polling is off while an administrator works on the application. */
+/* Returns the resource if it is online and polled. Its polling is off while an administrator works
+ * on the application. */
 static struct managed_resource *find_polled_resource(const struct failover *f,
                                                      const char *resource_id)
 {
@@ -626,7 +634,8 @@ bool failover_is_at_rest(const struct failover *f)
 
 /* ---- the service starts ---- */
 
-/* Resets a resource after a boot. The resource ended with the machine, but systemd may have started it again. */
+/* Resets a resource after a boot. The resource ended with the machine, but systemd may have started
+ * it again. */
 static void reset_after_boot(struct failover *f, struct managed_resource *m)
 {
     model_record_may_run(f->model, m->r, false);
@@ -655,8 +664,8 @@ static void leave_offline(struct failover *f, const struct group *g)
         managed_stop_if_ready(f, managed_of(f, g->resources.items[i]));
 }
 
-/* Probes the resources that were pending or online. A wanted resource that is down gets another try, unless it has
- * failed and its RestartAction forbids that. */
+/* Probes the resources that were pending or online. A wanted resource that is down gets another
+ * try, unless it has failed and its RestartAction forbids that. */
 void failover_reprobe(struct failover *f, const struct node *n, bool has_booted)
 {
     f->has_booted = has_booted;

@@ -37,7 +37,8 @@ struct embedded {
     bool model_is_broken;                /* a transaction ran out of memory */
 };
 
-/* Applies an observation of this node's service in a transaction. Logs it if the model refuses it. */
+/* Applies an observation of this node's service in a transaction. Logs it if the model refuses
+ * it. */
 void embedded_report(void *engine,
                      const struct model_command *in); /* engine is a struct embedded */
 

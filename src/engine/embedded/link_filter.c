@@ -28,8 +28,8 @@ static bool matches_link_patterns(const char *patterns, const char *name)
     return wanted;
 }
 
-/* Returns whether the link is the machine's end of a connection to a guest. A container's own link is a "veth" too,
- * but no port of a bridge. */
+/* Returns whether the link is the machine's end of a connection to a guest. A container's own link
+ * is a "veth" too, but no port of a bridge. */
 static bool leads_to_guest(const struct kernel_link *link)
 {
     return strcmp(link->kind, "tun") == 0 || strcmp(link->kind, "macvtap") == 0 ||

@@ -5,9 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Decides which links of the kernel are networks of the cluster. If the administrator has given patterns, only they
- * decide. Otherwise the links of virtual machines and containers are left out, by their names, their kinds, and the
- * bridges that only they use. */
+/* Decides which links of the kernel are networks of the cluster. If the administrator has given
+ * patterns, only they decide. Otherwise the links of virtual machines and containers are left out,
+ * by their names, their kinds, and the bridges that only they use. */
 
 struct kernel_link {
     int index;
@@ -24,7 +24,8 @@ struct link_filter {
     size_t count, room;
 };
 
-/* Notes the bridge of which a link is a port. Returns whether that may change which other links are networks. */
+/* Notes the bridge of which a link is a port. Returns whether that may change which other links are
+ * networks. */
 bool link_filter_update(struct link_filter *f, const struct kernel_link *link);
 
 bool link_filter_accepts(const struct link_filter *f, const struct kernel_link *link);

@@ -17,12 +17,12 @@
 #include "engine/embedded/internal.h"
 #include "engine/embedded/link_filter.h"
 
-/* Each accepted link is one interface of this node and one network of the cluster. This file remembers what it has
- * reported, because a user may rename a network. */
+/* Each accepted link is one interface of this node and one network of the cluster. This file
+ * remembers what it has reported, because a user may rename a network. */
 
 #define GROUPS (RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR)
-#define MAX_ADDRESSES                                                                              \
-    16 /* addresses of one link; the best is shown, and the next one when it goes */
+/* addresses of one link; the best is shown, and the next one when it goes */
+#define MAX_ADDRESSES 16
 #define DUMP_TRIES 5
 #define MESSAGES_SIZE 32768 /* libmnl advises this size for dumps; no single event is larger */
 #define NETWORK_NAME "Cluster Network %u"
@@ -380,8 +380,8 @@ static void mnl_socket_closep(struct mnl_socket **s)
         mnl_socket_close(*s);
 }
 
-/* Reads all links or addresses. Uses a socket of its own, so that answers and events are not mixed. The kernel has
- * the answer ready, so this does not block. */
+/* Reads all links or addresses. Uses a socket of its own, so that answers and events are not mixed.
+ * The kernel has the answer ready, so this does not block. */
 static int dump_from_kernel(struct links *l, uint16_t type)
 {
     _cleanup_(mnl_socket_closep) struct mnl_socket *s =
@@ -496,7 +496,8 @@ static int restore_link(struct links *l, const struct netinterface *i)
     return 0;
 }
 
-/* Restores the links from the model, so that each keeps its interface and network after a restart. */
+/* Restores the links from the model, so that each keeps its interface and network after a
+ * restart. */
 static int restore_all_links(struct links *l)
 {
     const struct engine_options *o = l->engine->options;

@@ -5,9 +5,10 @@
 #include "base/map.h"
 #include "engine/embedded/failover.h"
 
-/* The files of the failover manager share these declarations. commands.c handles commands, and answers.c the answers
- * of agents. failover.c decides how resources change their states, restart.c when a failed one starts again, and
- * order.c which groups wait for others. actions.c creates the actions for the engine. preview.c says what a request would do. */
+/* The files of the failover manager share these declarations. commands.c handles commands, and
+ * answers.c the answers of agents. failover.c decides how resources change their states, restart.c
+ * when a failed one starts again, and order.c which groups wait for others. actions.c creates the
+ * actions for the engine. preview.c says what a request would do. */
 
 #define NEVER UINT32_MAX
 
@@ -42,17 +43,18 @@ struct managed_resource {
     uint64_t online_ms; /* time when it became Online; 0 if that was before the service started */
     uint64_t failed_ms; /* time of the last failure; failed_ns has it by the wall clock */
     int64_t failed_ns;
-    /* These are the times of the last good check of any kind, and of the last one that the present trouble would have failed. */
+    /* These are the times of the last good check of any kind, and of the last one that the present
+     * trouble would have failed. */
     uint64_t looked_ms, sound_ms;
-    uint64_t
-        unnoticed_ms; /* a check found the failure at `failed_ms`, which may be this much older */
-    bool is_counted;  /* this failure counts as a restart of the current RestartPeriod */
+    /* a check found the failure at `failed_ms`, which may be this much older */
+    uint64_t unnoticed_ms;
+    bool is_counted;            /* this failure counts as a restart of the current RestartPeriod */
     bool has_prerequisite_back; /* what it lacked at this failure is back, so it restarts at once */
     bool lacks_property;        /* a missing property has prevented its last operation, a start */
     bool waits_to_start;        /* it is OnlinePending, and providers are not online yet */
     bool waits_to_stop;         /* it is to be stopped, and dependents or an operation still run */
-    bool
-        needs_stop; /* it failed and has not been stopped successfully since, so it may still run */
+    /* it failed and has not been stopped successfully since, so it may still run */
+    bool needs_stop;
     bool is_going_offline;       /* its dependents go offline first; its state still says online */
     bool restarts_with_provider; /* a provider's failure has taken it offline */
     bool is_shut_down;           /* systemd has stopped it for a shutdown, so it does not restart */
@@ -109,7 +111,8 @@ static inline void failover_fail_on_error(struct failover *f, int r)
 /* actions.c */
 void managed_begin_operation(struct failover *f, struct managed_resource *m,
                              enum operation_kind kind);
-/* Sets a timer to delay_ms after begun_ms, or cancels it for NEVER. A running timer follows the new delay. */
+/* Sets a timer to delay_ms after begun_ms, or cancels it for NEVER. A running timer follows the new
+ * delay. */
 void managed_set_timer(struct failover *f, struct managed_resource *m, struct countdown *t,
                        uint64_t begun_ms, uint32_t delay_ms);
 void managed_set_poll_timers(struct failover *f, struct managed_resource *m);
@@ -127,7 +130,8 @@ uint32_t failover_check_move(const struct failover *f, const struct group *g,
                              const struct model_command *in);
 
 /* order.c */
-/* Returns whether the resource's group may start now. If not, the start is tried again when that changes. */
+/* Returns whether the resource's group may start now. If not, the start is tried again when that
+ * changes. */
 bool order_lets_start(struct failover *f, struct managed_resource *m);
 void order_follow(struct failover *f); /* starts the groups that no longer have to wait */
 /* Does the same after an agent's answer, which has changed only the resources of g. */
@@ -137,18 +141,21 @@ void order_start_all_ready(struct failover *f); /* calls managed_start_if_ready(
 uint32_t order_begin(struct failover *f, const struct group *g);
 
 /* restart.c */
-/* Returns whether the failed resource restarts automatically, and has not reached its RestartThreshold. */
+/* Returns whether the failed resource restarts automatically, and has not reached its
+ * RestartThreshold. */
 bool managed_restarts_automatically(const struct failover *f, const struct managed_resource *m);
 /* Returns whether each failure is followed by a restart, within minutes. */
 bool managed_keeps_trying(const struct managed_resource *m);
 /* Sets the timer for the next change of the note, while a failed resource is being stopped. */
 void managed_time_cleanup(struct failover *f, struct managed_resource *m);
-/* Sets the timer for the next start. Call it again when the properties change. PRE: the resource has failed and is
- * stopped. */
+/* Sets the timer for the next start. Call it again when the properties change. PRE: the resource
+ * has failed and is stopped. */
 void managed_plan_restart(struct failover *f, struct managed_resource *m);
-/* Notes that the resource has become Online. Its backoff is reset once it has stayed so for a RestartPeriod. */
+/* Notes that the resource has become Online. Its backoff is reset once it has stayed so for a
+ * RestartPeriod. */
 void managed_begin_time_online(struct failover *f, struct managed_resource *m);
-/* Records the state Failed, with a sentence for people that says why the resource failed and what happens next. */
+/* Records the state Failed, with a sentence for people that says why the resource failed and what
+ * happens next. */
 void managed_describe_failure(struct failover *f, const struct managed_resource *m);
 
 /* failover.c */
@@ -163,7 +170,8 @@ void managed_restart_with_provider(struct failover *f, struct managed_resource *
 void managed_start_if_ready(struct failover *f, struct managed_resource *m);
 void managed_stop_if_ready(struct failover *f, struct managed_resource *m);
 void failover_start_released(struct failover *f);
-/* Lists the resource, and then all direct and indirect dependents that cannot run without it. Returns 0 or -ENOMEM. */
+/* Lists the resource, and then all direct and indirect dependents that cannot run without it.
+ * Returns 0 or -ENOMEM. */
 int failover_list_stopping(const struct failover *f, const struct resource *r,
                            struct pointer_list *ret);
 void managed_take_offline(struct failover *f, const struct resource *r, enum change_reason reason);

@@ -8,14 +8,14 @@
 #include "engine/embedded/manager.h"
 #include "engine/embedded/nested_disks.h"
 
-/* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running group stays when
- * an earlier one stops. A group does not wait for one that is not wanted online.
+/* Delays groups that start after others (src/model/group_set.c). Only their start waits: a running
+ * group stays when an earlier one stops. A group does not wait for one that is not wanted online.
  *
- * When the machine has booted, groups also start in the order of their Priority. Those of a lower one wait until no
- * resource of a higher one is starting.
+ * When the machine has booted, groups also start in the order of their Priority. Those of a lower
+ * one wait until no resource of a higher one is starting.
  *
- * A command may change anything, so all waiting resources are checked after it. After an agent's answer only those are
- * checked that wait for its group or that group's set. */
+ * A command may change anything, so all waiting resources are checked after it. After an agent's
+ * answer only those are checked that wait for its group or that group's set. */
 
 /* Says how long a group has to wait, and for which group or set. */
 struct start_delay {
@@ -95,8 +95,8 @@ static struct start_delay compute_delay_of_set(struct failover *f, const struct 
                                 .name = s->name};
 }
 
-/* Lets all resources share the delay of each set until forget_set_delays(). No group may become online or wanted between
- * the first question and then. */
+/* Lets all resources share the delay of each set until forget_set_delays(). No group may become
+ * online or wanted between the first question and then. */
 static void share_set_delays(struct failover *f)
 {
     f->set_delays = map_create();
@@ -155,15 +155,15 @@ static uint32_t priority_of(const struct managed_resource *m)
     return object_dword(&m->r->group->o, "Priority");
 }
 
-/* Returns whether the resource is starting or waits only for its priority. A group that starts after others does not keep
- * them waiting. */
+/* Returns whether the resource is starting or waits only for its priority. A group that starts
+ * after others does not keep them waiting. */
 static bool holds_its_priority(const struct managed_resource *m)
 {
     return managed_state(m) == RESOURCE_ONLINE_PENDING && (m->operation != 0 || m->awaits_priority);
 }
 
-/* Returns the highest priority that a resource holds. Notes the last such resource, which tends to finish last: while it
- * starts, no search is needed. */
+/* Returns the highest priority that a resource holds. Notes the last such resource, which tends to
+ * finish last: while it starts, no search is needed. */
 static uint32_t highest_priority(struct failover *f)
 {
     const struct managed_resource *holder = f->priority_holder;
@@ -238,7 +238,8 @@ void order_follow(struct failover *f)
     lower_first_priority(f);
 }
 
-/* Returns whether the set is known to lack a group. The last missing one tends to finish last, so few answers need a search. */
+/* Returns whether the set is known to lack a group. The last missing one tends to finish last, so
+ * few answers need a search. */
 static bool is_set_held(struct failover *f, const struct group_set *s)
 {
     const struct group_set *of_holder = NULL;
@@ -288,7 +289,8 @@ uint32_t order_begin(struct failover *f, const struct group *g)
             if (((struct resource *)each->resources.items[k])->o.state == RESOURCE_OFFLINE_PENDING)
                 return ERR_INVALID_STATE;
     }
-    /* All become wanted before any starts, because a group does not wait for one that is not wanted. */
+    /* All become wanted before any starts, because a group does not wait for one that is not
+     * wanted. */
     _cleanup_(list_fini) struct pointer_list resources = {0};
     for (size_t i = 0; i < before.groups.count; i++) {
         const struct group *each = before.groups.items[i];

@@ -5,7 +5,8 @@
 #include "base/json_write.h"
 #include "engine/embedded/manager.h"
 
-/* Says what the failover manager would do for a request, if each operation succeeds. It changes nothing. */
+/* Says what the failover manager would do for a request, if each operation succeeds. It changes
+ * nothing. */
 
 struct preview {
     const struct failover *f;

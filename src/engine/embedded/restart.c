@@ -26,8 +26,8 @@ static uint32_t count_earlier_restarts(const struct failover *f, const struct ma
     return m->is_counted ? m->r->restart_count - 1 : count_restarts(f, m);
 }
 
-/* Returns whether a restart is left: there are at most RestartThreshold in one RestartPeriod. A resource that is
- * down when the service starts is not counted. */
+/* Returns whether a restart is left: there are at most RestartThreshold in one RestartPeriod. A
+ * resource that is down when the service starts is not counted. */
 static bool has_restart_left(const struct failover *f, const struct managed_resource *m)
 {
     return m->reason == REASON_ENGINE || m->has_prerequisite_back ||
@@ -40,9 +40,9 @@ static uint32_t backoff_delay(uint32_t restarts)
     return MIN((uint32_t)DEFAULT_RESTART_DELAY_MS << MIN(restarts, 16u), MAX_BACKOFF_MS);
 }
 
-/* Returns the time from the failure to the next start by the current properties, or NEVER if it needs a request.
- * With one node there is nowhere to fail over to. So after the threshold the backoff continues; without it the delay
- * is RetryPeriodOnFailure, and at least RestartPeriod. */
+/* Returns the time from the failure to the next start by the current properties, or NEVER if it
+ * needs a request. With one node there is nowhere to fail over to. So after the threshold the
+ * backoff continues; without it the delay is RetryPeriodOnFailure, and at least RestartPeriod. */
 static uint32_t restart_delay(const struct failover *f, const struct managed_resource *m)
 {
     const struct object *o = &m->r->o;

@@ -17,7 +17,8 @@
 #include "base/silence.h"
 #include "model/json_text.h"
 
-/* An adapter that is too old for this protocol refuses the option, so its reports are never misread. */
+/* An adapter that is too old for this protocol refuses the option, so its reports are never
+ * misread. */
 #define PROTOCOL_OPTION "--protocol=2"
 #define RETRY_FIRST_USEC 100000u
 #define RETRY_LONGEST_USEC 10000000u
@@ -125,8 +126,8 @@ static int on_adapter_tick(sd_event_source *source, uint64_t now, void *context)
 
 /* ---- lines ---- */
 
-/* Kills the adapter after a line that cannot be read: the model would lack its content. The next adapter begins with a whole
- * report. */
+/* Kills the adapter after a line that cannot be read: the model would lack its content. The next
+ * adapter begins with a whole report. */
 static void kill_adapter(struct adapter_process *a, const char *why)
 {
     log_error("adapter_not_understood reason=%s", log_quote(why));
@@ -225,7 +226,8 @@ static int on_exit_of_adapter(sd_event_source *source, int fd, uint32_t events, 
     return 0;
 }
 
-/* Returns the service's environment after one more variable, or NULL. Only the array is to be freed. */
+/* Returns the service's environment after one more variable, or NULL. Only the array is to be
+ * freed. */
 static char **extend_environment(char *variable)
 {
     size_t count = 0;

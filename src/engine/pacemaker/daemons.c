@@ -114,7 +114,8 @@ static int on_daemon_end(_unused_ sd_event_source *source, int fd, _unused_ uint
     else if (end == 0 || (d->exited_ms > 0 && now_ms - d->exited_ms < AFTERMATH_MS))
         return 0;
     d->exited_ms = now_ms;
-    /* Pacemaker's daemons allow no such guess: systemd stops them when the kernel kills an application. */
+    /* Pacemaker's daemons allow no such guess: systemd stops them when the kernel kills an
+     * application. */
     const bool seems_killed =
         is_corosync && end == PROCESS_END_UNKNOWN && process_end_lacks_memory();
     node_recorder_add_exit(d->recorder, daemon_names[w - d->each],

@@ -11,12 +11,13 @@
 #include "engine/recorder.h"
 #include "engine/validator.h"
 
-/* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes the adapter's reports, dispatch.c
- * takes commands, parking.c guards them, pending.c follows requests until their answers,
- * awaited.c until their results, and recording.c runs transactions. */
+/* The state of the Pacemaker engine. Each of its files calls only those after it: pacemaker.c takes
+ * the adapter's reports, dispatch.c takes commands, parking.c guards them, pending.c follows
+ * requests until their answers, awaited.c until their results, and recording.c runs
+ * transactions. */
 
-/* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of the order during
- * the write makes that write outdated. */
+/* Says whether Pacemaker has the model's start order. One write is under way at a time. A change of
+ * the order during the write makes that write outdated. */
 enum start_order_state { ORDER_WRITTEN, ORDER_UNDER_WAY, ORDER_OUTDATED };
 
 /* Says when the adapter gets the requests that were interrupted. New ones wait until then. */
@@ -105,7 +106,8 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line);
 void on_adapter_interruption(struct pacemaker *p, const json_t *line);
 void on_adapter_answer(struct pacemaker *p, const json_t *line);
 void hold_groups(struct pacemaker *p, const json_t *report);
-/* Returns the client that waits for the adapter, or NULL if there is none or several. A report does not name its request. */
+/* Returns the client that waits for the adapter, or NULL if there is none or several. A report does
+ * not name its request. */
 const struct change_actor *sole_requester(const struct pacemaker *p);
 void pending_inherit(struct pacemaker *p); /* the node begins to lead */
 void pending_take_report(struct pacemaker *p, bool is_whole, bool is_joining);
@@ -125,7 +127,8 @@ void record_idleness(struct pacemaker *p, const json_t *line);
 
 /* Sends a command, whose reference it takes. Logs an error, and returns it as -errno. */
 int send_adapter_command(struct pacemaker *p, json_t *command);
-/* Returns an action that sends the command when its transaction is durable, or NULL if out of memory. Takes the reference. */
+/* Returns an action that sends the command when its transaction is durable, or NULL if out of
+ * memory. Takes the reference. */
 struct engine_action *defer_adapter_command(json_t *command);
 void pacemaker_perform(struct engine *e, struct engine_action *a);
 void pacemaker_begin(struct pacemaker *p, const struct change_actor *actor,
@@ -145,8 +148,8 @@ void record_lost_view(
 void record_cause(struct pacemaker *p, const json_t *line);
 void record_fencing(struct pacemaker *p, const json_t *line);
 int open_pacemaker_recorder(struct pacemaker *p);
-/* Lets the adapter compute forecasts and report fencings. Runs within the transaction of a whole report, before the first
- * question. */
+/* Lets the adapter compute forecasts and report fencings. Runs within the transaction of a whole
+ * report, before the first question. */
 void begin_to_record(struct pacemaker *p, const json_t *report);
 
 #endif

@@ -17,7 +17,8 @@
 #include "engine/transaction.h"
 #include "engine/watching.h"
 
-/* Agents keep their pid files here unless their caller, in this case Pacemaker, names another folder. */
+/* Agents keep their pid files here unless their caller, in this case Pacemaker, names another
+ * folder. */
 #define SCRATCH "/run/resource-agents"
 #define COMPARE_USEC 1000000u
 #define RESULT_USEC 3000000u /* a monitor's result reaches the leader within this time */
@@ -93,8 +94,8 @@ static int list_losses(const struct local_watch *w, struct property_table *losse
     return count;
 }
 
-/* Compares the model with the losses until both have none. This repairs commands that were lost, follows WatchResources, and
- * removes the notes of an earlier run of the service. */
+/* Compares the model with the losses until both have none. This repairs commands that were lost,
+ * follows WatchResources, and removes the notes of an earlier run of the service. */
 static int on_losses_due(sd_event_source *source, uint64_t usec, void *local_watch)
 {
     struct local_watch *w = local_watch;
@@ -273,8 +274,8 @@ static void handle_loss_report(struct local_watch *w, struct local_resource *r,
         compare_losses_later(w);
 }
 
-/* The leader removes the note with the next state. It may still need the loss as the reason of the failure, which this node
- * has heard of first. So the next comparison waits. */
+/* The leader removes the note with the next state. It may still need the loss as the reason of the
+ * failure, which this node has heard of first. So the next comparison waits. */
 static void handle_ended_report(struct local_watch *w, const char *instance)
 {
     const struct local_resource *r = map_get(w->resources, instance);

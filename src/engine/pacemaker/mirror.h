@@ -6,8 +6,8 @@
 
 #include "model/model.h"
 
-/* Makes the model show what a report of the adapter says. It remembers no earlier report: a whole report yields the net
- * difference, whatever the model held. PRE: a transaction is open. */
+/* Makes the model show what a report of the adapter says. It remembers no earlier report: a whole
+ * report yields the net difference, whatever the model held. PRE: a transaction is open. */
 void mirror_apply(struct model *m, const json_t *report);
 
 /* Marks each online resource as unprobed, until a report names it. PRE: a transaction is open. */

@@ -8,8 +8,8 @@
 #include "base/macro.h"
 #include "base/text.h"
 
-#define NOTE_MISMATCHES                                                                            \
-    "mismatches" /* from the ids of the objects concerned to texts like "node 'a'" */
+/* from the ids of the objects concerned to texts like "node 'a'" */
+#define NOTE_MISMATCHES "mismatches"
 
 static bool is_whole_report(const json_t *report)
 {
@@ -90,7 +90,8 @@ static bool is_shown_as_reported(const struct model *m, enum object_type type, c
     return shown != NULL;
 }
 
-/* A mismatch also concerns the node that has the reported name, and the group that lacks a member. */
+/* A mismatch also concerns the node that has the reported name, and the group that lacks a
+ * member. */
 static void add_mismatch(struct model *m, json_t *found, enum object_type type, const json_t *o)
 {
     const char *name = json_text_field(o, "name");

@@ -18,7 +18,8 @@
 #include "incident/incident.h"
 
 #define MAX_OWN_LINKS 8 /* knet's limit */
-/* Release 1.0.0 ignores the record, so after some seconds the node offers it at growing intervals. */
+/* Release 1.0.0 ignores the record, so after some seconds the node offers it at growing
+ * intervals. */
 #define EAGER_TICKS 8
 #define LONGEST_OFFER_TICKS 1024
 
@@ -38,8 +39,8 @@ struct own_record {
     struct own_link links[MAX_OWN_LINKS];
     json_t *nodes;         /* the last reported state and detail of each node, by its id */
     unsigned wanted_ticks; /* for how long the leader has wanted the record */
-    unsigned
-        unasked_ticks; /* for how long it is still offered, because the leader cannot know of a pause */
+    /* for how long it is still offered, because the leader cannot know of a pause */
+    unsigned unasked_ticks;
     bool is_stopping, has_lacked_memory; /* Pacemaker shuts down, and why it may have begun to */
 };
 

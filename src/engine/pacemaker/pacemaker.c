@@ -18,10 +18,12 @@
 #include "engine/unused_state.h"
 #include "model/forecast.h"
 
-/* The engine for clusters, where Pacemaker decides. The adapter reports what Pacemaker and Corosync say (adapter.c), the
- * mirror turns reports into changes of the model (mirror.c), and commands become requests to the adapter (request.c). A
- * request is answered when the model shows its effect. Data in which Pacemaker has no part, such as the registry, exists only
- * in the model. While the node leads, the adapter also reports the forecast, and the causes of incidents (causes.c). */
+/* The engine for clusters, where Pacemaker decides. The adapter reports what Pacemaker and Corosync
+ * say (adapter.c), the mirror turns reports into changes of the model (mirror.c), and commands
+ * become requests to the adapter (request.c). A request is answered when the model shows its
+ * effect. Data in which Pacemaker has no part, such as the registry, exists only in the model.
+ * While the node leads, the adapter also reports the forecast, and the causes of incidents
+ * (causes.c). */
 
 #define NOTE_REPORTED_NAME "reported-name" /* the cluster's last name in corosync.conf */
 
@@ -179,7 +181,8 @@ static void handle_state_report(struct pacemaker *p, const json_t *line)
     mirror_apply(p->options->model, line);
     if (is_whole)
         awaited_resume(p);
-    /* Only a whole report has the objects that the model has missed, or that belong to a renumbered node. */
+    /* Only a whole report has the objects that the model has missed, or that belong to a renumbered
+     * node. */
     if ((mismatch_record(p->options->model, line) || is_renumbered) && !is_whole)
         send_adapter_command(p, json_pack("{s:s}", "command", "report"));
     if (has_change_of_kind(&out.changes, CHANGE_GROUP_PRIVATE_PROPERTY))

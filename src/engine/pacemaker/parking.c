@@ -193,7 +193,8 @@ static uint32_t set_request_flag(json_t *request, const char *name)
                                                                : ERR_SUCCESS;
 }
 
-/* A wanted resource starts with the request that completes it, so that a preview shows the start. */
+/* A wanted resource starts with the request that completes it, so that a preview shows the
+ * start. */
 static uint32_t guard_set_of_parked(struct pacemaker *p, const struct resource *r,
                                     const struct model_command *in, json_t *request)
 {

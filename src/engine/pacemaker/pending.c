@@ -13,9 +13,9 @@
 #include "model/disk.h"
 #include "model/starts.h"
 
-/* Follows requests until their answers, across the end of an adapter and the change of the leader. The adapter announces each step
- * with an intent, and takes it only when the journal has that. So a request without an intent has changed nothing, and any adapter
- * can continue one that has. */
+/* Follows requests until their answers, across the end of an adapter and the change of the leader.
+ * The adapter announces each step with an intent, and takes it only when the journal has that. So a
+ * request without an intent has changed nothing, and any adapter can continue one that has. */
 
 #define ORDER_REQUEST 0      /* number of the request that writes the start order */
 #define OWN_REQUEST_ID "own" /* id of that request, and of each OWN_ADAPTER_REQUEST */
@@ -124,8 +124,9 @@ const struct change_actor *sole_requester(const struct pacemaker *p)
 
 /* ---- the order in which groups start ----
  *
- * The model owns the order, and Pacemaker gets constraints that follow from it. They are written after each change, and after
- * each whole report, because an earlier leader may not have written them. */
+ * The model owns the order, and Pacemaker gets constraints that follow from it. They are written
+ * after each change, and after each whole report, because an earlier leader may not have written
+ * them. */
 
 static void finish_requests_for_order(struct pacemaker *p, uint32_t code, const char *reason)
 {
@@ -209,8 +210,8 @@ static void reset_failover_count(struct pacemaker *p, const struct model_command
 
 /* ---- the queue ---- */
 
-/* The model checks these commands against the configuration: whether a name is free, or a dependency circular. So each waits until
- * the model shows the one before. */
+/* The model checks these commands against the configuration: whether a name is free, or a
+ * dependency circular. So each waits until the model shows the one before. */
 static bool edits_configuration(const struct model_command *in)
 {
     switch (in->kind) {
@@ -358,7 +359,9 @@ void on_adapter_intent(struct pacemaker *p, const json_t *line)
     if (q) {
         json_decref(q->intent);
         q->intent = json_incref(intent);
-    } else { /* the next leader derives such a request again, so the commit only proves that this node still leads */
+    } else {
+        /* The next leader derives such a request again, so the commit only proves that this node
+         * still leads. */
         request_note_remove(m, OWN_REQUEST_ID);
     }
     struct engine_action *proceed = defer_adapter_command(

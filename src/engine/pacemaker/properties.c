@@ -19,7 +19,8 @@
 
 /* Turns properties into fields of a request. properties_show.c reads them from a report. */
 
-/* Puts a value into an object of the request, and takes the reference. A value of NULL means out of memory. */
+/* Puts a value into an object of the request, and takes the reference. A value of NULL means out of
+ * memory. */
 static int put_request_value(json_t *request, const char *field, const char *name, json_t *value)
 {
     if (!json_object_get(request, field))
@@ -100,7 +101,8 @@ static int put_type_check_level(json_t *request, const struct resource_type *t)
     return json_object_set(request, "check_level", level) < 0 ? -ENOMEM : 0;
 }
 
-/* Puts the value that a common property will have into "after". `p` is NULL for the default; `t` is NULL for a group. */
+/* Puts the value that a common property will have into "after". `p` is NULL for the default; `t` is
+ * NULL for a group. */
 static int put_after(json_t *request, const struct resource_type *t,
                      const struct property_schema *s, const struct property *p)
 {
@@ -305,7 +307,8 @@ static uint32_t put_common_changes(const struct model *m, const struct object *o
     for (size_t i = 0; i < changes->count && r == 0; i++) {
         const struct property *p = &changes->items[i], *old = property_find(before, p->name);
         const bool differs = !old || !property_equal(old, p);
-        /* In Pacemaker a wanted state takes effect at once, which a program does not expect of this property. */
+        /* In Pacemaker a wanted state takes effect at once, which a program does not expect of this
+         * property. */
         if (differs && text_equal(p->name, PERSISTENT_STATE))
             return ERR_NOT_SUPPORTED;
         r = put_after(request, t, schema_find(o->type, p->name), p);
@@ -317,8 +320,8 @@ static uint32_t put_common_changes(const struct model *m, const struct object *o
     return r < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }
 
-/* Spells each name as the object has it, because Pacemaker does not ignore case. Refuses a list with a line break in an item,
- * which would come back as two items. */
+/* Spells each name as the object has it, because Pacemaker does not ignore case. Refuses a list
+ * with a line break in an item, which would come back as two items. */
 static uint32_t prepare_changes(const struct property_table *before, struct property_table *changes)
 {
     for (size_t i = 0; i < changes->count; i++) {

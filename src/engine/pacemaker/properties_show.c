@@ -122,14 +122,16 @@ static void want_parameters(struct wanted_properties *w, const struct resource_t
     }
 }
 
-/* Returns whether this is the interval of the resource's type. Then the resource shows none of its own. */
+/* Returns whether this is the interval of the resource's type. Then the resource shows none of its
+ * own. */
 static bool is_usual_interval(const struct object *o, const char *property, const char *value)
 {
     return o->type == OBJECT_RESOURCE && text_equal(property, "IsAlivePollInterval") &&
            strtoul(value, NULL, 10) == ((const struct resource *)o)->resource_type->is_alive_ms;
 }
 
-/* Resets properties with this prefix that are set now but not reported. `known` has those that can be set; NULL means all. */
+/* Resets properties with this prefix that are set now but not reported. `known` has those that can
+ * be set; NULL means all. */
 static void want_defaults(struct wanted_properties *w, const struct property_table *present,
                           const struct property_table *known, const char *prefix)
 {

@@ -151,7 +151,8 @@ void record_lost_view(struct pacemaker *p)
     pacemaker_end(p, &out);
 }
 
-/* While the only node that could lead is paused, nobody records anything. It may lead only afterwards. */
+/* While the only node that could lead is paused, nobody records anything. It may lead only
+ * afterwards. */
 static void record_last_pause(struct pacemaker *p, _unused_ const json_t *line)
 {
     if (p->unpaused_ns > 0)

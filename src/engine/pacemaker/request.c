@@ -13,7 +13,8 @@
 #include "model/shown_state.h"
 #include "model/starts.h"
 
-/* Appends a request as one line of JSON, and takes its reference. A request of NULL means out of memory. */
+/* Appends a request as one line of JSON, and takes its reference. A request of NULL means out of
+ * memory. */
 static uint32_t put_line(struct buffer *out, uint64_t number, json_t *request)
 {
     json_auto_t *o = request;
@@ -39,7 +40,8 @@ json_t *request_list_ids(const struct pointer_list *resources)
     return ids;
 }
 
-/* Pacemaker switches `groups` as a whole if it can. If that list is empty, it switches only the resources. */
+/* Pacemaker switches `groups` as a whole if it can. If that list is empty, it switches only the
+ * resources. */
 static uint32_t put_switch(struct buffer *out, uint64_t number, const char *command,
                            const struct pointer_list *resources, const struct pointer_list *groups)
 {
@@ -64,7 +66,8 @@ static uint32_t put_start(struct buffer *out, uint64_t number, const struct mode
     return put_switch(out, number, "online", &starts.resources, &starts.groups);
 }
 
-/* Returns whether r still has an online provider for each dependency without the resources in `gone`. */
+/* Returns whether r still has an online provider for each dependency without the resources in
+ * `gone`. */
 static bool can_run_without(const struct resource *r, const struct pointer_list *gone)
 {
     for (size_t i = 0, end; i < r->providers.count; i = end) {
@@ -414,7 +417,8 @@ static int list_groups(const struct model *m, const struct start_order *order,
     return r;
 }
 
-/* Returns a malloc'ed key that is the same for groups with the same predecessors, such as the members of a set. */
+/* Returns a malloc'ed key that is the same for groups with the same predecessors, such as the
+ * members of a set. */
 static char *start_order_key(const struct start_order *order)
 {
     struct buffer b = {0};
@@ -427,7 +431,8 @@ static char *start_order_key(const struct start_order *order)
     return (char *)b.data;
 }
 
-/* Adds g to `orders`, which maps such a key to the groups that start first and those that start after them. */
+/* Adds g to `orders`, which maps such a key to the groups that start first and those that start
+ * after them. */
 static int put_order(const struct model *m, const struct group *g, json_t *orders)
 {
     _cleanup_(start_order_fini) struct start_order order = {0};
@@ -467,9 +472,10 @@ uint32_t request_start_order(const struct model *m, uint64_t number, struct buff
 
 /* ---- groups that have failed over as often as they may ---- */
 
-/* Returns the id of the node from which failures must not move the group, or "" if they may. A group that came to a node where
- * it cannot run, because its own was lost, must move on. When a program starts or moves the group, the hold ends only after
- * its failures are cleaned up: they would move it. */
+/* Returns the id of the node from which failures must not move the group, or "" if they may. A
+ * group that came to a node where it cannot run, because its own was lost, must move on. When a
+ * program starts or moves the group, the hold ends only after its failures are cleaned up: they
+ * would move it. */
 static const char *node_to_hold(const struct model *m, const struct group *g,
                                 const json_t *reported, const char *held)
 {

@@ -6,10 +6,12 @@
 
 #include "model/model.h"
 
-/* A request that has begun and has no answer yet has a note in the model, so that the next leader can finish it. The note has the
- * command without its data, and the adapter's last intent. A request without a note has changed nothing. */
+/* A request that has begun and has no answer yet has a note in the model, so that the next leader
+ * can finish it. The note has the command without its data, and the adapter's last intent. A
+ * request without a note has changed nothing. */
 
-/* These two run within a transaction. `intent` is NULL if only the start order remains to be written. */
+/* These two run within a transaction. `intent` is NULL if only the start order remains to be
+ * written. */
 void request_note_store(struct model *m, const struct model_command *in, const json_t *intent);
 void request_note_remove(struct model *m, const char *request_id);
 

@@ -9,8 +9,8 @@
 #include "base/clock.h"
 #include "base/macro.h"
 
-/* A usual policy locks an account at 5 or 10 wrong keys, and forgets them after 30 minutes without one. These delays
- * reach that pause after four. */
+/* A usual policy locks an account at 5 or 10 wrong keys, and forgets them after 30 minutes without
+ * one. These delays reach that pause after four. */
 static const unsigned wrong_key_delays_s[] = {10, 60, 360, 2160, 3600};
 static const unsigned other_delays_s[] = {1, 2, 4, 8, 15, 30};
 

@@ -9,7 +9,8 @@
 
 #define KERBEROS_STATUS_SIZE 256
 
-/* Spaces out one kind of request to the KDC, for all threads and handles of the process. It is never freed. */
+/* Spaces out one kind of request to the KDC, for all threads and handles of the process. It is
+ * never freed. */
 struct kdc_backoff {
     /* The caller sets these after a failure. */
     krb5_error_code code;
@@ -24,13 +25,15 @@ struct kdc_backoff {
     char *name;
 };
 
-/* Returns the locked backoff for the requests of `user` for `target`, or NULL if out of memory. The caller holds the lock
- * during its request, so that other threads do not repeat a request that fails. */
+/* Returns the locked backoff for the requests of `user` for `target`, or NULL if out of memory. The
+ * caller holds the lock during its request, so that other threads do not repeat a request that
+ * fails. */
 struct kdc_backoff *kdc_backoff_lock(const char *user, const char *target);
 void kdc_backoff_unlock(struct kdc_backoff *b);
 /* Returns the number of seconds until the next request is allowed, or 0. */
 unsigned kdc_backoff_seconds_left(const struct kdc_backoff *b);
-/* Starts the next delay. It is much longer after a wrong key, because the KDC counts those to lock the account. */
+/* Starts the next delay. It is much longer after a wrong key, because the KDC counts those to lock
+ * the account. */
 void kdc_backoff_extend(struct kdc_backoff *b, bool is_wrong_key);
 void kdc_backoff_reset(struct kdc_backoff *b);
 

@@ -11,7 +11,8 @@
 
 #define THREAD_KEYRING "KEYRING:thread:"
 
-/* Explains why the keytab of a service gives no ticket. Kerberos itself reports only that the cache has none. */
+/* Explains why the keytab of a service gives no ticket. Kerberos itself reports only that the cache
+ * has none. */
 static void explain_client_keytab(const char *keytab, const char *status, char *reason)
 {
     const char *path = strncmp(keytab, "FILE:", 5) == 0 ? keytab + 5 : keytab;

@@ -6,7 +6,8 @@
 
 #include "kerberos/client/tickets.h"
 
-/* These functions turn a failure of Kerberos into a sentence of up to KERBEROS_REASON_SIZE bytes, and return its Win32 code. */
+/* These functions turn a failure of Kerberos into a sentence of up to KERBEROS_REASON_SIZE bytes,
+ * and return its Win32 code. */
 
 struct gss_status {
     OM_uint32 major, minor;

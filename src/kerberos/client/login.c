@@ -18,8 +18,9 @@ _Static_assert(REMOTE_FAULT_TEXT_OFFSET == KERBEROS_FAULT_SIZE, "the library fin
 
 #define EMPTY_STORE "MEMORY:clusport-empty" /* a cache or a keytab */
 
-/* Opening a cluster renews a keytab's ticket at half of its life, as GSSAPI does. A later login uses it almost to its end,
- * so that a KDC that was lost with a node does not delay the change to the next node. */
+/* Opening a cluster renews a keytab's ticket at half of its life, as GSSAPI does. A later login
+ * uses it almost to its end, so that a KDC that was lost with a node does not delay the change to
+ * the next node. */
 #define OPENING_MARGIN_S UINT32_MAX
 #define LOGIN_MARGIN_S 10
 
@@ -41,7 +42,8 @@ static uint32_t copy_kerberos_name(const char *name, size_t length, char to[KERB
     return 0;
 }
 
-/* A thread may have chosen a cache of its own. GSSAPI tells the name only while it sets another one. */
+/* A thread may have chosen a cache of its own. GSSAPI tells the name only while it sets another
+ * one. */
 static uint32_t kerberos_find_cache(struct kerberos_user *user, char reason[KERBEROS_REASON_SIZE])
 {
     const char *name = NULL;
@@ -92,7 +94,8 @@ static bool is_gssproxy_enabled(void)
                      strcasecmp(value, "on") == 0 || strcasecmp(value, "true") == 0);
 }
 
-/* gssproxy tries its keytab at each request, and hides why that fails. So each failure counts as a wrong key. */
+/* gssproxy tries its keytab at each request, and hides why that fails. So each failure counts as a
+ * wrong key. */
 static uint32_t acquire_through_gssproxy(const char *cache, gss_name_t principal,
                                          gss_cred_id_t *ret, char *reason)
 {
@@ -200,8 +203,8 @@ static uint32_t kerberos_find_principal(struct kerberos_user *user,
         &t, tickets_is_cache_incidental(&t, user->cache) ? EMPTY_STORE : user->cache, user, reason);
 }
 
-/* Imports a complete principal. GSSAPI would let DNS rewrite the host of a host-based name, and whoever answers for DNS
- * could then choose the service that the client trusts. */
+/* Imports a complete principal. GSSAPI would let DNS rewrite the host of a host-based name, and
+ * whoever answers for DNS could then choose the service that the client trusts. */
 static struct gss_status import_principal(const char *principal, gss_name_t *ret)
 {
     gss_buffer_desc text = {strlen(principal), (void *)principal};
@@ -225,7 +228,8 @@ static uint32_t acquire_credentials_of_user(const struct tickets *t,
     return error;
 }
 
-/* Takes the realm from [domain_realm] of krb5.conf. An empty one makes the user's own KDC find it. */
+/* Takes the realm from [domain_realm] of krb5.conf. An empty one makes the user's own KDC find
+ * it. */
 static void format_service_principal(krb5_context k, const char *host, char ret[KERBEROS_NAME_SIZE])
 {
     char **realms = NULL;

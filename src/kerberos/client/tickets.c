@@ -84,8 +84,8 @@ static krb5_principal read_cache_owner(krb5_context k, const char *name)
     return code == 0 ? owner : NULL;
 }
 
-/* Returns a checksum of the principal's keys in the keytab, or 0 if there are none. If *principal is NULL, it becomes the
- * first one of the keytab. */
+/* Returns a checksum of the principal's keys in the keytab, or 0 if there are none. If *principal
+ * is NULL, it becomes the first one of the keytab. */
 static uint64_t sum_keytab_keys(const struct tickets *t, krb5_principal *principal)
 {
     krb5_keytab_entry entry;
@@ -107,8 +107,8 @@ static uint64_t sum_keytab_keys(const struct tickets *t, krb5_principal *princip
     return sum;
 }
 
-/* The cache's owner chooses among the users of the keytab. A named keytab also wins against a cache of another user,
- * because a service inherits KRB5CCNAME from the administrator who starts it. */
+/* The cache's owner chooses among the users of the keytab. A named keytab also wins against a cache
+ * of another user, because a service inherits KRB5CCNAME from the administrator who starts it. */
 bool tickets_find_keytab_user(const struct tickets *t, struct kerberos_user *user)
 {
     krb5_principal principal = read_cache_owner(t->k, user->cache);
@@ -129,8 +129,8 @@ bool tickets_find_keytab_user(const struct tickets *t, struct kerberos_user *use
     return is_found;
 }
 
-/* Opens the cache with the user's tickets if it is one of a collection, whose primary cache changes with each kinit of
- * another user. Returns whether there is one. */
+/* Opens the cache with the user's tickets if it is one of a collection, whose primary cache changes
+ * with each kinit of another user. Returns whether there is one. */
 static bool open_cache_in_collection(struct tickets *t, const char *collection)
 {
     krb5_ccache cache;
@@ -147,8 +147,8 @@ static bool open_cache_in_collection(struct tickets *t, const char *collection)
     return true;
 }
 
-/* Returns whether the user's tickets belong in the private cache: a service neither overwrites the tickets of another
- * user, nor leaves its own in the account's default cache. */
+/* Returns whether the user's tickets belong in the private cache: a service neither overwrites the
+ * tickets of another user, nor leaves its own in the account's default cache. */
 static bool needs_private_cache(const struct tickets *t, const char *cache, const char *private)
 {
     krb5_principal owner = read_cache_owner(t->k, cache),
@@ -294,8 +294,9 @@ krb5_error_code tickets_refresh_from_keytab(struct tickets *t, const struct kerb
 
 /* ---- the ticket for a service ---- */
 
-/* A KDC refers to another realm only for the name of a service. KRB5_NT_SRV_HST would let DNS rewrite the host. GSSAPI can
- * import a name with a type only as a pointer, which gssproxy would pass to its daemon. */
+/* A KDC refers to another realm only for the name of a service. KRB5_NT_SRV_HST would let DNS
+ * rewrite the host. GSSAPI can import a name with a type only as a pointer, which gssproxy would
+ * pass to its daemon. */
 static krb5_error_code parse_service_name(const struct tickets *t, const char *service,
                                           krb5_creds *ret)
 {
@@ -322,7 +323,8 @@ krb5_error_code tickets_fetch_for_service(struct tickets *t, const char *service
     return code;
 }
 
-/* Kerberos asks the KDC only for a ticket that the cache lacks, so the request uses a copy without the old one. */
+/* Kerberos asks the KDC only for a ticket that the cache lacks, so the request uses a copy without
+ * the old one. */
 static bool exchange_service_ticket(const struct tickets *t, krb5_creds *wanted)
 {
     krb5_creds *ticket = NULL;

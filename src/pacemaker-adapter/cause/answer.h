@@ -17,7 +17,8 @@ void cause_answer_set_author(json_t *answer, const json_t *author);
 /* Appends a step, and returns it. `node` may be NULL. */
 json_t *cause_answer_add_step(json_t *answer, const char *kind, const char *text, const char *node,
                               int64_t ago_ms, int64_t duration_ms);
-/* Adds a step that says that a monitor found the failure. The failure may have happened up to `unnoticed_ms` earlier, at any time since the monitor's previous run. */
+/* Adds a step that says that a monitor found the failure. The failure may have happened up to
+ * `unnoticed_ms` earlier, at any time since the monitor's previous run. */
 void cause_answer_add_monitor(json_t *answer, const char *node, int64_t unnoticed_ms);
 
 #endif

@@ -29,7 +29,8 @@ static void add_node_departure(struct comparison *c, const struct cib_node *n, b
     scope_add_hosted(c->before, n->id, f->groups);
 }
 
-/* During an election nodes seem to leave and join for a moment. Only those that were reported as down count. */
+/* During an election nodes seem to leave and join for a moment. Only those that were reported as
+ * down count. */
 static void compare_node(struct comparison *c, const struct cib_node *old, const struct cib_node *n)
 {
     const struct outage *o = outages_find(c->past->outages, n->id);
@@ -52,7 +53,8 @@ static bool differs_at_top(const struct comparison *c, const char *name)
     return g_strcmp0(cib_attribute(c->before->cib, name), cib_attribute(c->after->cib, name)) != 0;
 }
 
-/* A node that joins with a newer configuration replaces the whole CIB, and so brings its own last quorum and DC. */
+/* A node that joins with a newer configuration replaces the whole CIB, and so brings its own last
+ * quorum and DC. */
 static bool is_cib_replaced(const struct comparison *c)
 {
     return differs_at_top(c, "epoch") && differs_at_top(c, "dc-uuid");

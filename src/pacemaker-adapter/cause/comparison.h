@@ -5,8 +5,8 @@
 #include "pacemaker-adapter/cause/disturbance.h"
 #include "pacemaker-adapter/cause/scope.h"
 
-/* Lists how two moments differ, as possible causes. It compares the CIBs and does not read the patches, because tools can write
- * the same change in many ways. */
+/* Lists how two moments differ, as possible causes. It compares the CIBs and does not read the
+ * patches, because tools can write the same change in many ways. */
 
 /* The adapter's record of past events. */
 struct recollection {
@@ -32,7 +32,8 @@ struct comparison {
     GPtrArray *findings; /* of struct finding, the most telling first */
 };
 
-/* Returns NULL if the timeline no longer has one of the moments, or if the positions differ and the entry at `to` follows a gap. */
+/* Returns NULL if the timeline no longer has one of the moments, or if the positions differ and the
+ * entry at `to` follows a gap. */
 struct comparison *comparison_create(const struct recollection *past, struct moment from,
                                      struct moment to);
 void comparison_destroy(struct comparison *c); /* accepts NULL */

@@ -8,8 +8,9 @@
 
 #define MAX_NAMED_CHANGES 3
 
-/* A standby is enough to drive a group from its node. To other groups it may mean nothing, and its end to any. So if the same
- * write has also changed the configuration, that names the kind of the cause. */
+/* A standby is enough to drive a group from its node. To other groups it may mean nothing, and its
+ * end to any. So if the same write has also changed the configuration, that names the kind of the
+ * cause. */
 static const struct finding *choose_leading_finding(const struct comparison *c, const char *group)
 {
     const struct finding *first = evidence_find_direct(c, group);
@@ -34,7 +35,8 @@ const char *conclusion_find_group_name(const struct scope *s, const char *group)
     return group;
 }
 
-/* "banned from node2" does not say who was, so the edit of another group than the disturbed one gets its name. */
+/* "banned from node2" does not say who was, so the edit of another group than the disturbed one
+ * gets its name. */
 static char *summarize_finding(const struct comparison *c, const struct finding *f, bool is_direct)
 {
     g_autoptr(GList) groups = g_hash_table_get_keys(f->groups);

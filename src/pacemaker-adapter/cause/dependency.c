@@ -21,8 +21,9 @@ static GHashTable *list_affected_groups(const struct scope *s, const struct repl
     return groups;
 }
 
-/* An agent withdraws its promotion score after a failure. Returns the failure with which the disturbance of the group had begun
- * before the comparison, or NULL. The result belongs to `cache`. */
+/* An agent withdraws its promotion score after a failure. Returns the failure with which the
+ * disturbance of the group had begun before the comparison, or NULL. The result belongs to
+ * `cache`. */
 static const struct finding *find_earlier_failure(const struct comparison *c,
                                                   struct inquiry_cache *cache, const char *group)
 {
@@ -62,7 +63,8 @@ static json_t *complete_dependency(const struct comparison *c, json_t *answer, s
                                         ? find_earlier_failure(c, &cache, tie.root)
                                         : NULL;
     add_root_cause(answer, (failure ? failure : root)->answer);
-    /* A group inside a guest node has ended with it. Other dependents serve until they are stopped. */
+    /* A group inside a guest node has ended with it. Other dependents serve until they are
+     * stopped. */
     if (!tie.constraint && !failure && json_object_get(root->answer, "unnoticed_ms"))
         json_set_value(answer, "unnoticed_ms",
                        json_incref(json_object_get(root->answer, "unnoticed_ms")));
@@ -114,8 +116,8 @@ static const char *find_sole_rival(const struct scope *s, const char *group, GHa
     return rival;
 }
 
-/* The scheduler also moves a group to free capacity, or to spread the load. The other group is named only if there is no
- * doubt which one it is. */
+/* The scheduler also moves a group to free capacity, or to spread the load. The other group is
+ * named only if there is no doubt which one it is. */
 static json_t *explain_by_rival(const struct comparison *c, const struct replay *v,
                                 const char *group, GHashTable *affected, GHashTable *roots)
 {
@@ -179,10 +181,11 @@ json_t *dependency_explain_by_changed_group(const struct comparison *c, const ch
 
 /* ---- deaths that a cleanup reveals ---- */
 
-/* A cleanup erases many resources, and their probes end in any order. The scheduler changes its mind with each of them, so its
- * turning point says little. */
+/* A cleanup erases many resources, and their probes end in any order. The scheduler changes its
+ * mind with each of them, so its turning point says little. */
 
-/* A resource that was started by hand has no start in the timeline, but the scheduler knows that it runs. */
+/* A resource that was started by hand has no start in the timeline, but the scheduler knows that it
+ * runs. */
 static bool awaits_start(const struct timeline_entry *e, const struct transition *t)
 {
     TIMELINE_FOREACH_OPERATION (o, e) {

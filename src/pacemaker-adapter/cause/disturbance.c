@@ -52,8 +52,8 @@ static void add_configured_members(GHashTable *members, const xmlNode *resource)
     }
 }
 
-/* A guest node goes down with the resource that runs it, so that resource is the cause. A shutdown stops resources before
- * the node is down, and leaves only unmanaged ones there. */
+/* A guest node goes down with the resource that runs it, so that resource is the cause. A shutdown
+ * stops resources before the node is down, and leaves only unmanaged ones there. */
 static void note_outage_of_host(struct disturbance *d, const struct cluster_snapshot *snapshot,
                                 const struct outages *outages, const char *node)
 {
@@ -124,7 +124,8 @@ static void note_loss_of_primary(struct disturbance *d, struct outage *o)
     d->has_lost_primary = true;
 }
 
-/* Notes a reported group or resource, and begins a disturbance of its group if it has become worse. */
+/* Notes a reported group or resource, and begins a disturbance of its group if it has become
+ * worse. */
 static void note_reported_object(struct disturbances *all, const struct cluster_snapshot *snapshot,
                                  const json_t *reported, bool is_group,
                                  const struct outages *outages, const struct disturbance *now)
@@ -181,7 +182,8 @@ static void note_vanished_instances(const struct disturbances *all,
     }
 }
 
-/* A failed start makes nothing worse that was online, and a quick restart may be over before it is reported. */
+/* A failed start makes nothing worse that was online, and a quick restart may be over before it is
+ * reported. */
 static void note_reported_operation(const struct disturbances *all,
                                     const struct cluster_snapshot *snapshot,
                                     const json_t *operation, const struct outages *outages,

@@ -7,7 +7,8 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* Walks through two CIBs side by side, and describes each element that differs. Of `old` and `new` one may be NULL. */
+/* Walks through two CIBs side by side, and describes each element that differs. Of `old` and `new`
+ * one may be NULL. */
 
 static const char *attribute_or_empty(const xmlNode *n, const char *name)
 {
@@ -81,8 +82,9 @@ static void add_constraint_edit(struct comparison *c, const xmlNode *old, const 
         is_replica = is_replica || (r->awaits_promotion && (g_strcmp0(r->group, resource) == 0 ||
                                                             g_strcmp0(r->id, resource) == 0));
     }
-    /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes with
-     * cibadmin, and removes its own. The files of Pacemaker 2.1.6 and later may name no program. */
+    /* crm_resource leaves these behind, and administrators forget them. "pcs resource move" writes
+     * with cibadmin, and removes its own. The files of Pacemaker 2.1.6 and later may name no
+     * program. */
     const char *program = json_text_field(c->author, "program");
     if (is_forced && resource && g_str_has_prefix(id, "cli-") &&
         (!*program || strcmp(program, "crm_resource") == 0))
@@ -171,7 +173,8 @@ static char *name_option(const xmlNode *pair, const struct cib_node *n)
                            name);
 }
 
-/* Parameters and private properties can be secrets. Only the values of Pacemaker's own options are shown. */
+/* Parameters and private properties can be secrets. Only the values of Pacemaker's own options are
+ * shown. */
 static bool may_show_value(const xmlNode *pair)
 {
     static const char *const names[] = {
@@ -192,7 +195,8 @@ static void add_disabling(struct comparison *c, const xmlNode *old, const xmlNod
     cause_answer_set_author(answer, c->author);
     cause_answer_set(answer, "summary", "%s (target-role=%s)", json_text_field(answer, "summary"),
                      role);
-    /* This is how these programs begin a restart; others write "Stopped". The files of Pacemaker 3 name no program. */
+    /* This is how these programs begin a restart; others write "Stopped". The files of Pacemaker 3
+     * name no program. */
     static const char *const restarters[] = {"crm_resource", ADAPTER_NAME, "", NULL};
     if (strcmp(role, "stopped") == 0 &&
         g_strv_contains(restarters, json_text_field(c->author, "program")))

@@ -46,7 +46,8 @@ bool evidence_has_date(const struct comparison *c)
     return false;
 }
 
-/* Returns the moment before the first operation of a transition. All groups that it disturbs share that moment. */
+/* Returns the moment before the first operation of a transition. All groups that it disturbs share
+ * that moment. */
 static struct moment find_transition_start(const struct timeline *t, uint64_t number,
                                            const char *transition)
 {

@@ -9,8 +9,8 @@
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* Finds failures of resources, and their end by a cleanup or by failure-timeout. The summaries quote no agent, because its
- * message may contain a secret. */
+/* Finds failures of resources, and their end by a cleanup or by failure-timeout. The summaries
+ * quote no agent, because its message may contain a secret. */
 
 static bool is_instance_of(const struct cib_resource *r, const char *id)
 {
@@ -18,7 +18,8 @@ static bool is_instance_of(const struct cib_resource *r, const char *id)
     return length == strcspn(id, ":") && strncmp(r->id, id, length) == 0;
 }
 
-/* Returns the resource with this id, of a clone preferably the instance that has failed on the node; or NULL. */
+/* Returns the resource with this id, of a clone preferably the instance that has failed on the
+ * node; or NULL. */
 static const struct cib_resource *find_failed_instance(const struct scope *s, const char *id,
                                                        const struct cib_node *n)
 {
@@ -71,7 +72,8 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
     return answer;
 }
 
-/* Pacemaker restarts the machine of a guest node whose connection has failed. Returns NULL for other resources. */
+/* Pacemaker restarts the machine of a guest node whose connection has failed. Returns NULL for
+ * other resources. */
 static struct finding *add_lost_guest(struct comparison *c, const struct cib_resource *connection)
 {
     const struct cib_node *guest = scope_find_node(c->after, connection->id);
@@ -137,7 +139,8 @@ static bool add_unmanaged_stop(struct comparison *c, const struct timeline_opera
     return true;
 }
 
-/* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does, and the node may look up by then. */
+/* Pacemaker 3 erases the history of a node that is back in the way that a cleanup does, and the
+ * node may look up by then. */
 static bool has_ended_with_node(const struct comparison *c,
                                 const struct timeline_operation *erasure)
 {
@@ -160,8 +163,8 @@ static bool has_ended_with_node(const struct comparison *c,
                c, (struct response){outage->ended_ms, TIMELINE_START, erasure->node});
 }
 
-/* Pacemaker counts no failure if a probe finds a resource dead. The scheduler takes the resource for stopped from the erasure
- * on, so the finding belongs there. */
+/* Pacemaker counts no failure if a probe finds a resource dead. The scheduler takes the resource
+ * for stopped from the erasure on, so the finding belongs there. */
 static void add_dead_resource(struct comparison *c, const struct timeline_operation *o)
 {
     const struct cib_node *n = scope_find_node(c->before, o->node);
@@ -197,7 +200,8 @@ static size_t count_active_nodes(const struct scope *s, const char *name)
     return 0;
 }
 
-/* Returns a promoted instance of the same resource as `r`, on the node or, with `is_elsewhere`, on another one; or NULL. */
+/* Returns a promoted instance of the same resource as `r`, on the node or, with `is_elsewhere`, on
+ * another one; or NULL. */
 static const struct cib_resource *find_primary(const struct scope *s, const struct cib_resource *r,
                                                bool is_elsewhere)
 {

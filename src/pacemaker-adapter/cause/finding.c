@@ -8,8 +8,8 @@
 
 /* A report comes a moment after its patch. */
 #define TOLERANCE_MS 2000
-#define ATTRIBUTE_MS                                                                               \
-    60000 /* an attribute that changes this soon after an operation counts as its effect */
+/* an attribute that changes this soon after an operation counts as its effect */
+#define ATTRIBUTE_MS 60000
 
 struct finding *finding_add(struct comparison *c, json_t *answer)
 {
@@ -44,7 +44,8 @@ bool finding_add_outage(struct comparison *c, const char *node_id)
     return true;
 }
 
-/* The agent of a promotable clone may set its scores only in a notification, or in the next monitor. */
+/* The agent of a promotable clone may set its scores only in a notification, or in the next
+ * monitor. */
 static int64_t estimate_attribute_delay_ms(const struct scope *s)
 {
     int64_t longest_ms = 0;
@@ -58,7 +59,8 @@ static int64_t estimate_attribute_delay_ms(const struct scope *s)
     return ATTRIBUTE_MS + MIN(longest_ms, INT32_MAX);
 }
 
-/* An operation belongs to the response however late it begins, unless something else has happened in the pause before it. */
+/* An operation belongs to the response however late it begins, unless something else has happened
+ * in the pause before it. */
 bool finding_is_in_response(const struct comparison *c, struct response r)
 {
     const struct timeline *t = c->past->timeline;

@@ -5,8 +5,9 @@
 #include "pacemaker-adapter/cause/own_request.h"
 #include "pacemaker-adapter/cause/search.h"
 
-/* Between a cleanup and its probe the scheduler takes the resource for stopped, and so wants to restart all that follows it. That
- * hides later changes. Returns the comparison for the only one of them that concerns the group, or NULL. */
+/* Between a cleanup and its probe the scheduler takes the resource for stopped, and so wants to
+ * restart all that follows it. That hides later changes. Returns the comparison for the only one of
+ * them that concerns the group, or NULL. */
 static const struct comparison *find_change_behind_cleanup(const struct recollection *past,
                                                            struct inquiry_cache *cache,
                                                            const char *group, uint64_t cleanup,
@@ -57,7 +58,8 @@ static struct inquiry_result explain_turning_point(const struct recollection *pa
                                                    const struct search_goal *goal)
 {
     const struct moment end = goal->end;
-    /* A change to other groups can make the scheduler stop this one, but cannot end it without a stop. */
+    /* A change to other groups can make the scheduler stop this one, but cannot end it without a
+     * stop. */
     const bool has_stop = goal->kind == TIMELINE_STOP;
     const uint64_t turn = found.after.position;
     const bool is_cleanup =
@@ -118,7 +120,8 @@ struct inquiry_result inquiry_explain(const struct recollection *past, struct in
     /* The result of a replica's failure can be held up until the loss of the primary is noticed. */
     if (failure && !d->has_lost_primary)
         return conclusion_draw(failure, d->group);
-    /* A stop has a reason of its own. But if one report shows it with the loss of a node, the worse of the two decides. */
+    /* A stop has a reason of its own. But if one report shows it with the loss of a node, the worse
+     * of the two decides. */
     const bool is_new_loss = d->outage && (d->has_lost_primary ||
                                            (d->outage->began_ms == d->began_ms && !d->has_failure));
     if (is_new_loss || (d->outage && !(goal.has_begun && goal.kind == TIMELINE_STOP)))
@@ -147,8 +150,8 @@ struct inquiry_result inquiry_explain_by_request(const struct recollection *past
     return own_request_explain(past, cache, d);
 }
 
-/* Sets the goal, and returns the moment just before the last input that precedes the group's first operation. Its position is 0 if
- * there is none. */
+/* Sets the goal, and returns the moment just before the last input that precedes the group's first
+ * operation. Its position is 0 if there is none. */
 static struct moment find_last_input(const struct recollection *past, struct inquiry_cache *cache,
                                      const struct disturbance *d, struct search_goal *goal)
 {
@@ -179,7 +182,8 @@ struct inquiry_result inquiry_explain_in_haste(const struct recollection *past,
     const struct moment before = find_last_input(past, cache, d, &goal);
     const struct replay *v = replay_find(cache->replays, before);
     if (v && v->transition && !replay_has_action(v, goal.resources, goal.kind)) {
-        /* The comparison reaches until the operation, so it finds the rules that have turned since. */
+        /* The comparison reaches until the operation, so it finds the rules that have turned
+         * since. */
         const struct comparison *c = evidence_compare_moments(
             past, cache, before, (struct moment){before.position + 1, goal.end.time});
         if (evidence_find_direct(c, d->group) && !evidence_has_date(c))

@@ -7,8 +7,9 @@
 
 #define MIN_LATE_MS 1000 /* a busy node can take this long to run the agent and to report */
 
-/* A history names a resource by its XML id, which the instances of an anonymous clone and the replicas of a bundle share. They
- * differ by their node. A stop ends when the state no longer has the instance, so the ids are remembered. */
+/* A history names a resource by its XML id, which the instances of an anonymous clone and the
+ * replicas of a bundle share. They differ by their node. A stop ends when the state no longer has
+ * the instance, so the ids are remembered. */
 struct operations {
     GHashTable *ids; /* "XML id" or "XML id@id of a node" → id in the reports */
 };
@@ -68,8 +69,8 @@ static const char *find_resource_id(const struct operations *all,
     return id ? id : g_hash_table_lookup(all->ids, o->history);
 }
 
-/* While Corosync waits for a lost node, no result arrives. The record that the operation is pending then dates it better.
- * If that was held up too, only its own date remains. */
+/* While Corosync waits for a lost node, no result arrives. The record that the operation is pending
+ * then dates it better. If that was held up too, only its own date remains. */
 static int64_t find_operation_end(const struct timeline *t, uint64_t number,
                                   const struct timeline_operation *o)
 {

@@ -14,7 +14,9 @@ void operations_destroy(struct operations *all);
 /* Learns the ids of the resources in a `state` report, which may be NULL. */
 void operations_note_state(struct operations *all, const struct cluster_snapshot *snapshot,
                            const json_t *report);
-/* Returns the operations that ended after the position `reported`. Operations that were already reported are listed again, marked as repeated, if their results arrived at `repeats_ms` or later. */
+/* Returns the operations that ended after the position `reported`. Operations that were already
+ * reported are listed again, marked as repeated, if their results arrived at `repeats_ms` or
+ * later. */
 json_t *operations_list(const struct operations *all, const struct timeline *t, uint64_t reported,
                         int64_t repeats_ms);
 

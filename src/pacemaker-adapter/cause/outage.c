@@ -126,7 +126,8 @@ static bool has_working_link(const struct external_state *external, const struct
     return false;
 }
 
-/* A fencing that has had no effect by its timeout, to which the fencer adds a fifth, explains no later loss. */
+/* A fencing that has had no effect by its timeout, to which the fencer adds a fifth, explains no
+ * later loss. */
 static bool may_fencing_act(const struct followed_node *f, int64_t since_ms, int64_t now_ms)
 {
     return now_ms - since_ms < f->timing->fencing_ms * 6 / 5 + timing_stall_ms(f->timing);
@@ -150,7 +151,8 @@ static bool has_left_resources_behind(const struct cluster_snapshot *snapshot,
     return false;
 }
 
-/* An adapter that starts at the end of a shutdown sees only this of it. A fencing would have erased the history. */
+/* An adapter that starts at the end of a shutdown sees only this of it. A fencing would have erased
+ * the history. */
 static bool has_just_departed(const struct cib_node *n)
 {
     return n->is_dismissed && n->pending && cib_first(n->state, "lrm");
@@ -188,7 +190,8 @@ static json_t *explain_outage(const struct followed_node *f,
         return cause_answer_create(CAUSE_NODE_LOST, "%s was lost", n->name);
     if (!n->unclean)
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker no longer runs on %s", n->name);
-    /* A node that returns can write its old view of the others into the CIB, or replace the whole CIB. */
+    /* A node that returns can write its old view of the others into the CIB, or replace the whole
+     * CIB. */
     if (!cib_attribute(n->state, "in_ccm") ||
         (!has_controller(n) && is_join_recent(f, snapshot->external.joined_ms, now_ms)))
         return cause_answer_create(CAUSE_UNKNOWN, "Pacemaker has lost track of %s", n->name);
@@ -356,7 +359,8 @@ struct outage *outages_find(const struct outages *all, const char *id)
 {
     const struct followed_node *f = g_hash_table_lookup(all->nodes, id);
     struct outage *o = f ? f->outage : NULL;
-    /* A fencing on request may have been reported after the node's return, or have had no effect. */
+    /* A fencing on request may have been reported after the node's return, or have had no
+     * effect. */
     const bool is_void =
         o && !o->ended_ms && !f->is_down && !may_fencing_act(f, o->began_ms, adapter_now_ms());
     return is_void ? NULL : o;
@@ -387,7 +391,8 @@ json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t long
     }
     if (o->has_rejoined && is_lost)
         json_set_value(answer, "has_rejoined", json_true());
-    /* Its return has shortened or prolonged Corosync's wait. knet gives a link up in less than half of the usual one. */
+    /* Its return has shortened or prolonged Corosync's wait. knet gives a link up in less than half
+     * of the usual one. */
     if (o->has_rejoined && o->unlinked_ms) {
         silence_ms = o->began_ms - o->unlinked_ms;
         longest_ms = silence_ms + longest_ms / 2;

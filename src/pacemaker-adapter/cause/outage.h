@@ -5,7 +5,8 @@
 #include "pacemaker-adapter/cause/answer.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* Tracks the nodes, and determines why a node is down as soon as it is reported as down. Times in milliseconds come from adapter_now_ms(), and positions refer to the timeline. */
+/* Tracks the nodes, and determines why a node is down as soon as it is reported as down. Times in
+ * milliseconds come from adapter_now_ms(), and positions refer to the timeline. */
 
 struct outage {
     json_t *answer;
@@ -26,7 +27,8 @@ struct fencing_facts {
     uint64_t position; /* timeline position of a CIB with the node unclean; 0 if there is none */
 };
 
-/* The times when a node last became able to run resources. A time is 0 if the adapter has not seen the event. */
+/* The times when a node last became able to run resources. A time is 0 if the adapter has not seen
+ * the event. */
 struct arrival {
     int64_t returned_ms; /* it has joined */
     int64_t resumed_ms;  /* its standby has ended */
@@ -38,7 +40,8 @@ struct outages;
 struct outages *outages_create(const struct cluster_timing *timing); /* keeps the pointer */
 void outages_destroy(struct outages *all);
 
-/* Reads the list "nodes" of a `state` report, which may be NULL. `is_after_gap` says that patches were missed. */
+/* Reads the list "nodes" of a `state` report, which may be NULL. `is_after_gap` says that patches
+ * were missed. */
 void outages_note_state(struct outages *all, const struct cluster_snapshot *snapshot,
                         const json_t *nodes, uint64_t position, bool is_after_gap, int64_t now_ms);
 /* `pending` maps the name of each node that is being fenced to the client that has asked for it. */
@@ -56,7 +59,9 @@ struct arrival outages_find_arrival(const struct outages *all, const char *id);
 struct outage *outage_ref(struct outage *o);
 void outage_unref(struct outage *o); /* accepts NULL */
 
-/* Returns the outage's answer, with its steps and `began_ago_ms` added. If the node left Corosync, `silence_ms` estimates how long it had been silent by then, and `longest_ms` is the upper limit. `shown_ms` is when the CIB showed the loss, and may be 0. */
+/* Returns the outage's answer, with its steps and `began_ago_ms` added. If the node left Corosync,
+ * `silence_ms` estimates how long it had been silent by then, and `longest_ms` is the upper limit.
+ * `shown_ms` is when the CIB showed the loss, and may be 0. */
 json_t *outage_describe(const struct outage *o, int64_t silence_ms, int64_t longest_ms,
                         int64_t shown_ms, int64_t now_ms);
 

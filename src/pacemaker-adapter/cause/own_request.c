@@ -112,7 +112,8 @@ static bool is_stop_forced(const struct comparison *c, const struct disturbance 
     return drained && strcmp(drained->name, goal->node) == 0;
 }
 
-/* Returns whether the write is the last input before the stop, and a replay shows that no earlier one has led to it. */
+/* Returns whether the write is the last input before the stop, and a replay shows that no earlier
+ * one has led to it. */
 static bool has_write_decided(const struct comparison *own, const GPtrArray *replays,
                               const struct search_goal *goal)
 {

@@ -23,7 +23,8 @@ void replay_destroy(void *replay);
 
 /* Returns the replay for this moment from a list of them, or NULL. */
 const struct replay *replay_find(const GPtrArray *replays, struct moment moment);
-/* Returns whether the scheduler plans an operation of this kind for any of `resources`, a set of XML ids. */
+/* Returns whether the scheduler plans an operation of this kind for any of `resources`, a set of
+ * XML ids. */
 bool replay_has_action(const struct replay *v, GHashTable *resources,
                        enum timeline_operation_kind kind);
 bool replay_has_stop_on(const struct replay *v, const char *resource, const char *node);

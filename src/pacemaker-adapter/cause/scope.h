@@ -5,8 +5,8 @@
 #include "pacemaker-adapter/cause/replay.h"
 #include "pacemaker-adapter/cib/state.h"
 
-/* Tells which groups the parts of a CIB concern. Groups are named by their XML ids, and a set of them is a table with
- * these as its keys. The ids belong to the scope. */
+/* Tells which groups the parts of a CIB concern. Groups are named by their XML ids, and a set of
+ * them is a table with these as its keys. The ids belong to the scope. */
 
 struct scope {
     xmlNode *cib;
@@ -31,7 +31,9 @@ const xmlNode *scope_find_constraint(const xmlNode *element);
 /* Returns the innermost resource or template that an element is or is in, or NULL. */
 const xmlNode *scope_find_resource(const xmlNode *element);
 
-/* These add groups to a set. In order, they add the groups that an XML id refers to, that an element configures or constrains, that run on a node, whose rules test a node attribute, and that have a location constraint. */
+/* These add groups to a set. In order, they add the groups that an XML id refers to, that an
+ * element configures or constrains, that run on a node, whose rules test a node attribute, and that
+ * have a location constraint. */
 void scope_add_named(const struct scope *s, const char *id, GHashTable *set);
 void scope_add_configured(const struct scope *s, const xmlNode *element, GHashTable *set);
 void scope_add_hosted(const struct scope *s, const char *node_id, GHashTable *set);
@@ -45,7 +47,9 @@ struct tie {
     const char *root;       /* the last group of the chain */
 };
 
-/* Finds the shortest chain from a group to one of `roots` that passes only through groups in `affected`. If the replay `v` is not NULL, the chain skips a clone whose instances stop only on other nodes than those of the dependent group. */
+/* Finds the shortest chain from a group to one of `roots` that passes only through groups in
+ * `affected`. If the replay `v` is not NULL, the chain skips a clone whose instances stop only on
+ * other nodes than those of the dependent group. */
 struct tie scope_find_tie(const struct scope *s, const struct replay *v, const char *group,
                           GHashTable *affected, GHashTable *roots);
 /* Returns whether the scheduler considers capacity, and the group needs some. */

@@ -3,10 +3,12 @@
 
 /* The cause is nearly always among the latest moments. Only after these do the steps grow. */
 #define SINGLE_STEPS 8
-/* After these steps the latest edit is tried, because an election can put a dozen moments between it and its effect. */
+/* After these steps the latest edit is tried, because an election can put a dozen moments between
+ * it and its effect. */
 #define STEPS_BEFORE_EDIT 2
 #define MAX_MOMENTS_AFTER_EDIT 32
-/* A change can be undone between the scheduler's run and its first operation, which notifications can delay by minutes. */
+/* A change can be undone between the scheduler's run and its first operation, which notifications
+ * can delay by minutes. */
 #define MAX_UNDONE_MOMENTS 4
 #define MAX_UNDONE_SECONDS 2 /* applies only if no operation was seen */
 
@@ -52,7 +54,8 @@ static bool has_earlier_action(const struct timeline_entry *e, const struct sear
     return false;
 }
 
-/* Neighbouring candidates differ in one thing: an input, the time, or the progress of operations. */
+/* Neighbouring candidates differ in one thing: an input, the time, or the progress of
+ * operations. */
 static void list_candidates(struct search *s, const struct timeline *t)
 {
     const struct timeline_entry *e = timeline_get(t, s->goal->end.position);
@@ -73,7 +76,8 @@ static void list_candidates(struct search *s, const struct timeline *t)
     }
 }
 
-/* Returns whether the scheduler wants the action at a moment. Without a replay the search is interrupted. */
+/* Returns whether the scheduler wants the action at a moment. Without a replay the search is
+ * interrupted. */
 static bool is_wanted_then(struct search *s, struct moment moment)
 {
     const struct replay *v = replay_find(s->replays, moment);
@@ -117,7 +121,8 @@ static guint step_back(const struct search *s, guint from, guint distance)
     return to;
 }
 
-/* Returns the candidate just after the latest edit, or 0 if there is none since the last barrier. */
+/* Returns the candidate just after the latest edit, or 0 if there is none since the last
+ * barrier. */
 static guint find_latest_edit(const struct search *s, const struct timeline *t)
 {
     for (guint i = 0; i < MAX_MOMENTS_AFTER_EDIT && i + 1 < s->candidates->len; i++) {

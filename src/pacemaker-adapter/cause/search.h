@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/cause/replay.h"
 
-/* Searches the timeline backwards for the turning point: the moment from which the scheduler has planned a given operation for a group. */
+/* Searches the timeline backwards for the turning point: the moment from which the scheduler has
+ * planned a given operation for a group. */
 
 struct search_goal {
     GHashTable *resources; /* the keys are XML ids */

@@ -9,13 +9,14 @@
 #include "pacemaker-adapter/cib/monitors.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-/* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few patches, and forgetting none.
- * A larger CIB gets a longer segment, which spreads its cost. */
+/* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few
+ * patches, and forgetting none. A larger CIB gets a longer segment, which spreads its cost. */
 #define SEGMENT_ENTRIES(cib_bytes) CLAMP((cib_bytes) / 512, 32, 256)
 #define MAX_ENTRIES 4096
 #define MAX_BYTES (16 << 20) /* two segments stay whatever their size */
 #define MAX_REWRITE_MS 5000
-/* A result that seems this much later than Corosync can explain comes from a node with a wrong clock. */
+/* A result that seems this much later than Corosync can explain comes from a node with a wrong
+ * clock. */
 #define MAX_DELAY_S 60
 
 enum {
@@ -243,7 +244,8 @@ static bool brings_result(const xmlNode *change)
     return !cib_first(change, "change-list");
 }
 
-/* A node writes each result by itself. A patch with those of several resources restores old ones, as after a partition. */
+/* A node writes each result by itself. A patch with those of several resources restores old ones,
+ * as after a partition. */
 static void forget_old_results(const struct timeline_entry *e)
 {
     struct timeline_operation *all = (void *)e->operations->data;
@@ -261,7 +263,8 @@ static bool cancels_monitor(const xmlNode *change, const char *path)
     return record && !g_str_has_suffix(record, "_0") && cib_has(change, "operation", "delete");
 }
 
-/* A node's whole history is rewritten after an election. It has only old results, so it is skipped. */
+/* A node's whole history is rewritten after an election. It has only old results, so it is
+ * skipped. */
 static void note_history_change(struct timeline_entry *e, const xmlNode *cib, const xmlNode *change,
                                 const char *path)
 {
@@ -397,7 +400,8 @@ void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time)
     keep_whole_cib(t, cib);
 }
 
-/* After an election the DC deletes the history of each node, and rewrites it. The scheduler never runs in between. */
+/* After an election the DC deletes the history of each node, and rewrites it. The scheduler never
+ * runs in between. */
 static void note_rewritten_history(struct timeline *t, const char *path)
 {
     g_autofree char *node = find_id_in_path(path, "/node_state[@id='");
@@ -513,7 +517,8 @@ int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
     return failure ? failure->at_ms - last->at_ms : 0;
 }
 
-/* Pacemaker patches only trees that have its data at each element. Version 2 adds that to all that libxml2 parses. */
+/* Pacemaker patches only trees that have its data at each element. Version 2 adds that to all that
+ * libxml2 parses. */
 static xmlNode *make_patchable(xmlNode *parsed)
 {
     if (!parsed || (parsed->_private && parsed->doc->_private))

@@ -5,8 +5,9 @@
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/report/external.h"
 
-/* The timeline keeps the latest patches of the CIB as strings, and rebuilds the CIB as it was after any of them. Entries are
- * numbered from 1. A position is the CIB after the entry with that number. */
+/* The timeline keeps the latest patches of the CIB as strings, and rebuilds the CIB as it was after
+ * any of them. Entries are numbered from 1. A position is the CIB after the entry with that
+ * number. */
 
 enum timeline_operation_kind {
     TIMELINE_STOP = 1,     /* stop, demote or migrate_to, whatever its result */
@@ -16,7 +17,8 @@ enum timeline_operation_kind {
     TIMELINE_ABSENCE = 16, /* a probe has found the resource stopped */
 };
 
-/* An operation that has begun or ended. Probes and monitors that find the resource running are not listed. */
+/* An operation that has begun or ended. Probes and monitors that find the resource running are not
+ * listed. */
 struct timeline_operation {
     enum timeline_operation_kind kind;
     char *resource;   /* XML id, without the number of an instance */
@@ -26,7 +28,8 @@ struct timeline_operation {
     int64_t interval_ms, duration_ms;
     int64_t unnoticed_ms; /* maximum age of a failure that a recurring monitor found; else 0 */
     int64_t age_s;        /* time from its timestamp, by its node's clock, to its arrival */
-    /* "start", "stop", "promote", "demote" or "fail" if the operation has ended just now; otherwise NULL. */
+    /* "start", "stop", "promote", "demote" or "fail" if the operation has ended just now; otherwise
+     * NULL. */
     const char *result;
     uint32_t id; /* the same on all nodes */
     bool is_pending, has_failed, has_timed_out, is_migration;
@@ -66,7 +69,8 @@ struct timeline *timeline_create(const struct cluster_timing *timing); /* keeps 
 void timeline_destroy(struct timeline *t);
 
 void timeline_add_cib(struct timeline *t, const xmlNode *cib, int64_t time);
-/* Adds a patch that is about to be applied to `cib`. A patch for a different version of the CIB is ignored. `author` is the author of the last configuration change. */
+/* Adds a patch that is about to be applied to `cib`. A patch for a different version of the CIB is
+ * ignored. `author` is the author of the last configuration change. */
 void timeline_add_patch(struct timeline *t, const xmlNode *cib, const xmlNode *patch,
                         json_t *author, int64_t time);
 
@@ -75,17 +79,22 @@ timeline_first(const struct timeline *t); /* oldest entry; above the last if the
 uint64_t timeline_last(const struct timeline *t);
 const struct timeline_entry *timeline_get(const struct timeline *t, uint64_t number); /* or NULL */
 
-/* A "death" is an erasure after which a probe finds the resource stopped. If the operation `o` of entry `number` is a death, this returns the number of the probe's entry. Otherwise it returns 0. */
+/* A "death" is an erasure after which a probe finds the resource stopped. If the operation `o` of
+ * entry `number` is a death, this returns the number of the probe's entry. Otherwise it
+ * returns 0. */
 uint64_t timeline_find_proof_of_death(const struct timeline *t, uint64_t number,
                                       const struct timeline_operation *o);
-/* Returns the number of the latest entry up to `last` that has a death, or 0. A death does not count if the resource was started again in entry `started_by` or earlier. */
+/* Returns the number of the latest entry up to `last` that has a death, or 0. A death does not
+ * count if the resource was started again in entry `started_by` or earlier. */
 uint64_t timeline_find_death(const struct timeline *t, uint64_t last, uint64_t started_by);
 
-/* Returns how long the resource had gone unmonitored, for example in maintenance mode, before the monitor `o` of entry `number` failed on its first run. Returns 0 for other operations. */
+/* Returns how long the resource had gone unmonitored, for example in maintenance mode, before the
+ * monitor `o` of entry `number` failed on its first run. Returns 0 for other operations. */
 int64_t timeline_measure_unwatched_ms(const struct timeline *t, uint64_t number,
                                       const struct timeline_operation *o);
 
-/* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with timeline_free_cib(). */
+/* Returns the CIB at a position, or NULL if it is forgotten. The caller frees it with
+ * timeline_free_cib(). */
 xmlNode *timeline_rebuild(const struct timeline *t, uint64_t position);
 void timeline_free_cib(xmlNode *cib); /* accepts NULL */
 

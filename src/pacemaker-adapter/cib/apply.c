@@ -24,7 +24,8 @@ void cib_drop_element(xmlNode *n)
     xmlFreeNode(n);
 }
 
-/* Returns the child that has the name of `update`, and its id if it has one. A missing child is added. */
+/* Returns the child that has the name of `update`, and its id if it has one. A missing child is
+ * added. */
 static xmlNode *ensure_counterpart(xmlNode *parent, const xmlNode *update)
 {
     const char *id = cib_attribute(update, "id");
@@ -53,7 +54,8 @@ static int remove_matches(const xmlNode *cib, const struct cib_edit *e)
     xmlXPathObject *found = cib_edit_find_removed(e, cib);
     if (!found)
         return -ENOMEM;
-    /* The matches are in the order of the document, so an element goes before one that contains it. */
+    /* The matches are in the order of the document, so an element goes before one that contains
+     * it. */
     xmlNodeSet *set = found->nodesetval;
     while (set && set->nodeNr > 0)
         cib_drop_element(set->nodeTab[--set->nodeNr]);

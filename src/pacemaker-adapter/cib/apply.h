@@ -8,7 +8,8 @@
 
 /* Returns a new document with a copy of a <cib>, or NULL if out of memory. */
 xmlDoc *cib_copy_document(const xmlNode *cib);
-/* Merges the update of an edit into a <cib>, and then removes what the edit removes. Returns 0 or -ENOMEM. */
+/* Merges the update of an edit into a <cib>, and then removes what the edit removes. Returns 0 or
+ * -ENOMEM. */
 int cib_apply_edit(xmlNode *cib, const struct cib_edit *e);
 void cib_drop_element(xmlNode *n); /* accepts NULL */
 

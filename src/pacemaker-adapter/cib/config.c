@@ -8,7 +8,8 @@
 
 #include "pacemaker-adapter/cib/option.h"
 
-/* The limit for the instances of one unique clone or bundle. A short configuration could otherwise ask for millions. */
+/* The limit for the instances of one unique clone or bundle. A short configuration could otherwise
+ * ask for millions. */
 #define MAX_INSTANCES 1000
 
 const char *cib_property(const struct cib *c, const char *name, const char *newer_name)
@@ -39,8 +40,8 @@ static const char *find_meta(const struct cib *c, const struct primitive *p, con
     return v && text_is(name, "target-role") && strcasecmp(v, "Stopped") == 0 ? "Stopped" : v;
 }
 
-/* Returns a meta attribute (rule 8): that of the resource or its template, else its parents' from the inside out, or the
- * default. */
+/* Returns a meta attribute (rule 8): that of the resource or its template, else its parents' from
+ * the inside out, or the default. */
 const char *cib_meta(const struct cib *c, const struct primitive *p, const char *name)
 {
     return find_meta(c, p, name, false);
@@ -51,7 +52,8 @@ bool cib_is_critical(const struct cib *c, const struct primitive *p)
     return cib_true(find_meta(c, p, "critical", true), true);
 }
 
-/* Returns an attribute of the node with this <node> and <node_state>. A transient one overrides a permanent one. */
+/* Returns an attribute of the node with this <node> and <node_state>. A transient one overrides a
+ * permanent one. */
 const char *cib_set_attribute(const struct cib *c, const xmlNode *node, const xmlNode *state,
                               const char *name)
 {
@@ -220,7 +222,8 @@ static bool can_be_unique(const struct primitive *p)
     return text_is(p->class_, "ocf") || text_is(p->class_, "stonith");
 }
 
-/* Returns whether each instance of a clone is a resource of its own. Only the field `clone` of the argument is set. */
+/* Returns whether each instance of a clone is a resource of its own. Only the field `clone` of the
+ * argument is set. */
 static bool is_unique(const struct cib *c, const struct primitive *clone)
 {
     const char *unique = cib_meta(c, clone, "globally-unique");
@@ -390,7 +393,8 @@ static int read_configured_resources(struct cib *c)
     return 0;
 }
 
-/* Nodes with a watchdog fence themselves. Pacemaker relies on that even if the watchdog's timeout is 0, which disables it. */
+/* Nodes with a watchdog fence themselves. Pacemaker relies on that even if the watchdog's timeout
+ * is 0, which disables it. */
 static void read_watchdog(struct cib *c)
 {
     const char *time = cib_property(c, "stonith-watchdog-timeout", "fencing-watchdog-timeout");

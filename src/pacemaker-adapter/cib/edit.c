@@ -46,8 +46,8 @@ static void *refuse_for_memory(struct cib_edit *e)
 
 /* ---- reading ---- */
 
-/* Returns the element with this id at any depth below `parent`. A name of NULL matches all elements, including references,
- * which have the id of their target. */
+/* Returns the element with this id at any depth below `parent`. A name of NULL matches all
+ * elements, including references, which have the id of their target. */
 static const xmlNode *find_id(const xmlNode *parent, const char *name, const char *id)
 {
     const xmlNode *found = NULL;
@@ -173,7 +173,8 @@ static bool is_letter(char c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 }
 
-/* Returns a malloc'ed id that is valid and unused. An XML id begins with a letter, and has letters, digits and a few signs. */
+/* Returns a malloc'ed id that is valid and unused. An XML id begins with a letter, and has letters,
+ * digits and a few signs. */
 static char *choose_unused_id(struct cib_edit *e, const char *wanted)
 {
     _cleanup_free_ char *base = text_format("%s%s", is_letter(*wanted) ? "" : "_", wanted);

@@ -13,8 +13,9 @@
 #include "pacemaker-adapter/cib/state.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-/* Builds one change of a CIB's configuration. It does no I/O and only reads the tree. The first error is kept, and the
- * functions do nothing after it, so a series of calls needs only one check at its end. */
+/* Builds one change of a CIB's configuration. It does no I/O and only reads the tree. The first
+ * error is kept, and the functions do nothing after it, so a series of calls needs only one check
+ * at its end. */
 struct cib_edit {
     const xmlNode *configuration;
     xmlNode *update;      /* <configuration> with only the changed parts; NULL if none */
@@ -27,9 +28,11 @@ struct cib_edit {
 void cib_edit_begin(struct cib_edit *e, const xmlNode *cib);
 void cib_edit_fini(struct cib_edit *e);
 bool cib_edit_has_update(const struct cib_edit *e);
-/* Returns whether an element of the update is itself a change. An element with no attribute but its id is only the path to changed descendants, unless it is a <resource_ref>. */
+/* Returns whether an element of the update is itself a change. An element with no attribute but its
+ * id is only the path to changed descendants, unless it is a <resource_ref>. */
 bool cib_edit_changes_element(const xmlNode *n);
-/* Returns the elements of a <cib> that the edit removes, or NULL if out of memory. PRE: `remove` is not empty. */
+/* Returns the elements of a <cib> that the edit removes, or NULL if out of memory. PRE: `remove` is
+ * not empty. */
 xmlXPathObject *cib_edit_find_removed(const struct cib_edit *e, const xmlNode *cib);
 void cib_edit_refuse(struct cib_edit *e, uint32_t code, const char *reason, ...) _printf_(3, 4);
 
@@ -42,19 +45,25 @@ void cib_edit_refuse(struct cib_edit *e, uint32_t code, const char *reason, ...)
 
 /* Returns the primitive, group, clone or bundle with this id at any depth, or NULL. */
 const xmlNode *cib_resource_xml(const struct cib_edit *e, const char *id);
-/* Returns the element of the configuration that an element of the update changes, or NULL if it is new. */
+/* Returns the element of the configuration that an element of the update changes, or NULL if it is
+ * new. */
 const xmlNode *cib_edit_original(const struct cib_edit *e, const xmlNode *n);
 const xmlNode *cib_template_of(const xmlNode *resource); /* NULL if it has none */
 /* Returns whether an id-ref at any depth below `within` names this id. */
 bool cib_is_referred_to(const xmlNode *within, const char *id);
-/* Returns whether an <op> has this name and applies to a resource in its ordinary running role. A monitor for the role Stopped or Promoted does not count, and does not replace the template's ordinary monitor. */
+/* Returns whether an <op> has this name and applies to a resource in its ordinary running role. A
+ * monitor for the role Stopped or Promoted does not count, and does not replace the template's
+ * ordinary monitor. */
 bool cib_is_usual_operation(const xmlNode *op, const char *name);
 /* Returns what rules can test of a resource now. */
 struct cib_subject cib_edit_subject(const xmlNode *resource);
 
-/* Returns the value of an option of an object or its template, or NULL. It ignores policies and sets that have a rule. `set` is META or PARAMETERS. */
+/* Returns the value of an option of an object or its template, or NULL. It ignores policies and
+ * sets that have a rule. `set` is META or PARAMETERS. */
 const char *cib_option_xml(const xmlNode *owner, const char *set, const char *name);
-/* Returns the value that an option would have after cib_edit_option() removed it from the resource, or NULL if it would have none. That value comes from a template, a shared set, a rule that holds now, or rsc_defaults. The options of parent resources are ignored. */
+/* Returns the value that an option would have after cib_edit_option() removed it from the resource,
+ * or NULL if it would have none. That value comes from a template, a shared set, a rule that holds
+ * now, or rsc_defaults. The options of parent resources are ignored. */
 const char *cib_given_option(const struct cib_edit *e, const xmlNode *resource, const char *set,
                              const char *name);
 
@@ -69,8 +78,9 @@ xmlNode *cib_edit_add(struct cib_edit *e, xmlNode *parent, const char *name, con
 xmlNode *cib_edit_new(struct cib_edit *e, xmlNode *parent, const char *name, const char *id, ...)
     _printf_(4, 5);
 void cib_edit_attribute(struct cib_edit *e, xmlNode *n, const char *name, const char *value);
-/* Sets an option of `owner`, an element of the update. A value of NULL removes the option. Other objects and values
- * under rules stay as they are; where that is impossible, the edit is refused. */
+/* Sets an option of `owner`, an element of the update. A value of NULL removes the option. Other
+ * objects and values under rules stay as they are; where that is impossible, the edit is
+ * refused. */
 void cib_edit_option(struct cib_edit *e, xmlNode *owner, const char *set, const char *name,
                      const char *value);
 void cib_edit_remove(struct cib_edit *e, const xmlNode *n);

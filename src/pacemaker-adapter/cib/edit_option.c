@@ -11,12 +11,14 @@
 
 /* Reads and changes options: the pairs in sets of parameters, meta attributes and node attributes.
  *
- * An edit changes only pairs that belong to the object alone and always apply. Any other pair with the same name stays, and the
- * scores of the sets decide: the object's pair ranks above those that it shares with other objects, and below those under a rule. */
+ * An edit changes only pairs that belong to the object alone and always apply. Any other pair with
+ * the same name stays, and the scores of the sets decide: the object's pair ranks above those that
+ * it shares with other objects, and below those under a rule. */
 
 #define NO_SCORE INT64_MIN
 
-/* The pairs with one name that reach an object. Of each kind, the one with the highest score is noted. */
+/* The pairs with one name that reach an object. Of each kind, the one with the highest score is
+ * noted. */
 struct option_sources {
     struct option_source {
         const char *value;
@@ -32,7 +34,8 @@ static int64_t score_of_set(const xmlNode *set)
     return MAX(MIN(cib_number(cib_attribute(set, "score"), 0), CIB_INFINITY), -CIB_INFINITY);
 }
 
-/* Returns whether a set always applies. Policies do not count, because they are written as a whole. */
+/* Returns whether a set always applies. Policies do not count, because they are written as a
+ * whole. */
 static bool is_plain_set(const xmlNode *set)
 {
     return !cib_first(set, "rule") && !cib_is_policy(set);
@@ -148,7 +151,8 @@ const char *cib_given_option(const struct cib_edit *e, const xmlNode *resource, 
     return value;
 }
 
-/* Returns a set in the update whose score is between two others: one that the object has, or a new one. */
+/* Returns a set in the update whose score is between two others: one that the object has, or a new
+ * one. */
 static xmlNode *edit_set_between(struct cib_edit *e, xmlNode *owner, const xmlNode *present,
                                  const char *set, int64_t above, int64_t below)
 {

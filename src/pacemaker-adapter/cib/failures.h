@@ -4,8 +4,8 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 
-/* Reads the node attributes in which Pacemaker counts the failures of each resource and operation: "fail-count-web#start_0" and
- * "last-failure-web#start_0". */
+/* Reads the node attributes in which Pacemaker counts the failures of each resource and operation:
+ * "fail-count-web#start_0" and "last-failure-web#start_0". */
 
 struct cib_failure_name {
     enum { CIB_OTHER_ATTRIBUTE, CIB_FAIL_COUNT, CIB_LAST_FAILURE } kind;
@@ -20,9 +20,11 @@ struct cib_failures {
 
 /* Splits the name of a node attribute. Accepts NULL. */
 struct cib_failure_name cib_parse_failure_name(const char *name);
-/* Returns whether the attribute belongs to the resource. An attribute of a clone instance such as "web:1" also belongs to "web". */
+/* Returns whether the attribute belongs to the resource. An attribute of a clone instance such as
+ * "web:1" also belongs to "web". */
 bool cib_is_failure_of(struct cib_failure_name name, const char *resource);
-/* Sums up the failures of a resource in a <node_state>, which may be NULL. Expired ones are included. */
+/* Sums up the failures of a resource in a <node_state>, which may be NULL. Expired ones are
+ * included. */
 struct cib_failures cib_read_failures(const xmlNode *node_state, const char *resource);
 
 #endif

@@ -51,7 +51,8 @@ static uint64_t hash_attribute(const char *key, const char *name, const char *va
     return g_ascii_strtoull(hex, NULL, 16);
 }
 
-/* Returns whether an element is a name, a description or the like that only ClusPort reads, or its automatic hold. */
+/* Returns whether an element is a name, a description or the like that only ClusPort reads, or its
+ * automatic hold. */
 static bool is_bookkeeping(const xmlNode *n)
 {
     const char *name = cib_is(n, "nvpair") ? cib_attribute(n, "name") : NULL;

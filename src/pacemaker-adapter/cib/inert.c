@@ -23,8 +23,8 @@ static bool modifies_only(const xmlNode *change, const char *const *fields)
     return cib_has(change, "operation", "modify");
 }
 
-/* Returns whether the configuration reads the node attribute, or refers to an element on its path. A name with "%" is built from a
- * resource's id. */
+/* Returns whether the configuration reads the node attribute, or refers to an element on its path.
+ * A name with "%" is built from a resource's id. */
 static bool reads_attribute(const xmlNode *parent, const char *name, const char *path)
 {
     static const char *const fields[] = {"attribute", "score-attribute", "node-attribute",

@@ -7,11 +7,14 @@
 
 #include <libxml/tree.h>
 
-/* Reads a node's history in the CIB to find the resources that may be running there, and their monitors. A resource is skipped while it is being started, stopped, promoted, demoted or migrated. */
+/* Reads a node's history in the CIB to find the resources that may be running there, and their
+ * monitors. A resource is skipped while it is being started, stopped, promoted, demoted or
+ * migrated. */
 
 struct running_resource {
     const char *id; /* the executor's name: "web", or "web:1" in a unique clone */
-    /* These fields describe the recurring monitor with the shortest interval among those that last found the resource running. All are 0 if there is no such monitor. */
+    /* These fields describe the recurring monitor with the shortest interval among those that last
+     * found the resource running. All are 0 if there is no such monitor. */
     int64_t interval_ms;
     int64_t monitor_ms; /* time that the monitor took */
     int monitor_call;   /* the executor's call id for it */
@@ -20,8 +23,8 @@ struct running_resource {
     const char *start_key; /* the start's transition key, or "" */
 };
 
-/* Calls found() for each such resource. `node` is the id of the <node_state>. Each node has a history of every
- * resource, so only those are read that is_wanted() accepts. */
+/* Calls found() for each such resource. `node` is the id of the <node_state>. Each node has a
+ * history of every resource, so only those are read that is_wanted() accepts. */
 void monitors_find(const xmlNode *cib, const char *node,
                    bool (*is_wanted)(void *context, const char *id),
                    void (*found)(void *context, const struct running_resource *r), void *context);

@@ -4,12 +4,14 @@
 #include "pacemaker-adapter/cib/internal.h"
 #include "pacemaker-adapter/cib/option.h"
 
-/* A more frequent monitor would often find the same crash, and Pacemaker would count and recover it twice. */
+/* A more frequent monitor would often find the same crash, and Pacemaker would count and recover it
+ * twice. */
 #define MIN_INTERVAL_MS 5000
 
 typedef bool element_test(const xmlNode *element);
 
-/* Returns whether test() accepts a pair or rule of the sets with this name, whether or not their rules hold. */
+/* Returns whether test() accepts a pair or rule of the sets with this name, whether or not their
+ * rules hold. */
 static bool sets_have(const struct cib *c, const xmlNode *parent, const char *name,
                       element_test *test)
 {
@@ -40,7 +42,8 @@ static bool has_other_on_fail(const struct cib *c, const xmlNode *op)
            sets_have(c, op, "meta_attributes", is_other_on_fail_pair);
 }
 
-/* Pacemaker records the reported failure as the operation "asyncmon", which gets the defaults too. */
+/* Pacemaker records the reported failure as the operation "asyncmon", which gets the defaults
+ * too. */
 static bool have_defaults_other_on_fail(const struct cib *c, const struct primitive *p,
                                         int64_t interval_ms)
 {
@@ -126,7 +129,8 @@ static const char *find_parameter_obstacle(const struct cib *c, const struct pri
 static const char *find_kind_obstacle(const struct cib *c, const struct primitive *p,
                                       const struct cib_resource *r)
 {
-    /* The monitors of databases set promotion scores, and need variables that only Pacemaker's controller provides. */
+    /* The monitors of databases set promotion scores, and need variables that only Pacemaker's
+     * controller provides. */
     if (p->promotable)
         return "it is an instance of a promotable clone";
     if (r->part != CIB_PART_RESOURCE || cib_is(p->clone, "bundle") || cib_meta(c, p, "remote-node"))

@@ -4,9 +4,13 @@
 
 #include "pacemaker-adapter/cib/state.h"
 
-/* Immediate recovery confirms a crash with `crm_resource --force-check`, and reports it to Pacemaker with `crm_resource --fail`. In some configurations these two commands do not have the same effect as a failed monitor. */
+/* Immediate recovery confirms a crash with `crm_resource --force-check`, and reports it to
+ * Pacemaker with `crm_resource --fail`. In some configurations these two commands do not have the
+ * same effect as a failed monitor. */
 
-/* Returns a message that says why the resource cannot be recovered immediately and is left to its regular monitor, or NULL if it can. `interval_ms` is the shortest interval of its running monitors, or 0 if none runs. */
+/* Returns a message that says why the resource cannot be recovered immediately and is left to its
+ * regular monitor, or NULL if it can. `interval_ms` is the shortest interval of its running
+ * monitors, or 0 if none runs. */
 const char *cib_recovery_obstacle(const struct cluster_state *s, const struct cib_resource *r,
                                   int64_t interval_ms);
 

@@ -106,7 +106,8 @@ static struct moment add_duration(struct moment m, const xmlNode *duration)
     return m;
 }
 
-/* Returns whether the value is in a range such as "9-16", "5", "2020-" or "-6". A range of NULL contains all values. */
+/* Returns whether the value is in a range such as "9-16", "5", "2020-" or "-6". A range of NULL
+ * contains all values. */
 static bool in_range(const char *range, int value)
 {
     char *end;
@@ -122,7 +123,8 @@ static bool in_range(const char *range, int value)
     return value >= from && value <= to;
 }
 
-/* The units of a date. A <date_spec> that fails at one unit cannot hold before the next such unit begins. */
+/* The units of a date. A <date_spec> that fails at one unit cannot hold before the next such unit
+ * begins. */
 enum unit {
     UNIT_YEAR,
     UNIT_MONTH,
@@ -156,7 +158,8 @@ static int64_t next_unit(int64_t at, enum unit unit)
     return mktime(&next);
 }
 
-/* Returns whether a <date_spec> holds. *ret_unit is the unit that must change before the result can. */
+/* Returns whether a <date_spec> holds. *ret_unit is the unit that must change before the result
+ * can. */
 static bool spec_holds(const xmlNode *spec, int64_t at, enum unit *ret_unit)
 {
     const time_t now = (time_t)at;
@@ -204,7 +207,8 @@ static int64_t spec_changes(const xmlNode *spec, int64_t now)
     return unit == UNIT_NONE ? INT64_MAX : at; /* the result is the same until then */
 }
 
-/* Returns whether a <date_expression> holds. *ret_changes is the next time at which the result changes. */
+/* Returns whether a <date_expression> holds. *ret_changes is the next time at which the result
+ * changes. */
 static bool date_holds(const xmlNode *e, int64_t now, int64_t *ret_changes)
 {
     const char *operation = cib_attribute(e, "operation");

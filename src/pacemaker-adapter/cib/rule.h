@@ -7,7 +7,8 @@
 
 #include <libxml/tree.h>
 
-/* The rules of a CIB decide whether a set of options or a constraint applies at some time, to some node or resource. */
+/* The rules of a CIB decide whether a set of options or a constraint applies at some time, to some
+ * node or resource. */
 
 /* The subject has everything that a rule can test. */
 struct cib_subject {
@@ -16,7 +17,8 @@ struct cib_subject {
     const char *operation;                 /* NULL unless the subject is an operation */
     int64_t interval_ms;
     const char *node_id, *node_name; /* NULL without a node: no node expression holds */
-    /* If this callback is set, it evaluates node expressions, using all attributes of `node`. Otherwise only the node's name and id can be tested. */
+    /* If this callback is set, it evaluates node expressions, using all attributes of `node`.
+     * Otherwise only the node's name and id can be tested. */
     bool (*node_holds)(const xmlNode *expression, const void *node);
     const void *node;
     bool ignores_dates;    /* no date expression holds */
@@ -29,7 +31,8 @@ bool cib_rule_allows(const xmlNode *element, const struct cib_subject *about);
 /* Returns whether the rule, or one within it, has a <date_expression>. */
 bool cib_rule_has_date(const xmlNode *rule);
 
-/* Returns when a <date_expression> may next begin or cease to hold, in seconds since 1970, or INT64_MAX for never. */
+/* Returns when a <date_expression> may next begin or cease to hold, in seconds since 1970, or
+ * INT64_MAX for never. */
 int64_t cib_date_changes(const xmlNode *expression, int64_t now);
 
 #endif

@@ -7,15 +7,17 @@
 
 #include "pacemaker-adapter/cib/rule.h"
 
-/* The CIB contains no states. It contains the configuration, what each node last reported about itself, and each node's
- * history of operations. The states follow from these by the rules in rules.md. */
+/* The CIB contains no states. It contains the configuration, what each node last reported about
+ * itself, and each node's history of operations. The states follow from these by the rules in
+ * rules.md. */
 
 static const char *machine_attribute(const struct cib *c, const struct machine *m, const char *name)
 {
     return cib_set_attribute(c, m->config, m->state, name);
 }
 
-/* Reads "in_ccm" or "crmd". Up to 2.1.6 these are a boolean or a word, later the time since when they are true. */
+/* Reads "in_ccm" or "crmd". Up to 2.1.6 these are a boolean or a word, later the time since when
+ * they are true. */
 static bool is_membership_true(const char *v)
 {
     return v && (cib_true(v, false) || strcmp(v, "online") == 0 || cib_number(v, 0) > 1);
@@ -117,8 +119,8 @@ static struct machine *find_machine(const struct cib *c, const xmlNode *state)
     return m || !name ? m : cib_get(&c->names, NULL, name);
 }
 
-/* Reads the members first, then the remote nodes that they connect, and last, with fencing, the lost remote nodes (rules 3 and
- * 11). */
+/* Reads the members first, then the remote nodes that they connect, and last, with fencing, the
+ * lost remote nodes (rules 3 and 11). */
 static int read_status_section(struct cib *c)
 {
     bool again = true;
@@ -217,8 +219,8 @@ static void block_multiple(struct cib *c)
     }
 }
 
-/* Marks surplus instances of clones as orphans (rule 24). An instance that does not wait for fencing is replaced at once, so
- * the one on a lost node is surplus. */
+/* Marks surplus instances of clones as orphans (rule 24). An instance that does not wait for
+ * fencing is replaced at once, so the one on a lost node is surplus. */
 static void mark_surplus(const struct cib *c)
 {
     for (struct primitive *p = c->primitives; p; p = p->next) {
@@ -290,7 +292,8 @@ static int index_ids(struct cib *c, xmlNode *parent)
         if (cib_is(e, "rule") && cib_is(parent, "instance_attributes"))
             c->has_ruled_parameters = true;
         const char *id = cib_attribute(e, "id");
-        /* The state outlives the patch of a node attribute, which replaces all texts of its pair. */
+        /* The state outlives the patch of a node attribute, which replaces all texts of its
+         * pair. */
         if (id && cib_is(parent->parent, "node") && !(id = cib_copy(&c->memory, id)))
             return -ENOMEM;
         r = r < 0 ? r : cib_put(&c->ids, NULL, id, e);
@@ -397,8 +400,8 @@ int cib_copy_resource(struct cluster_state *s, const struct cib *c, const struct
     return 0;
 }
 
-/* Returns whether the state lists the instance. A stopped orphan is hidden (rule 12). So is a stopped instance of a clone,
- * unless Pacemaker has given it up on its node. */
+/* Returns whether the state lists the instance. A stopped orphan is hidden (rule 12). So is a
+ * stopped instance of a clone, unless Pacemaker has given it up on its node. */
 static bool is_shown(const struct instance *i)
 {
     return i->role != CIB_STOPPED ||
@@ -451,7 +454,8 @@ static int copy_state(struct cluster_state *s, struct cib *c)
     return 0;
 }
 
-/* A CIB without a feature set was never in a cluster. It is read as the newest Pacemaker reads it. */
+/* A CIB without a feature set was never in a cluster. It is read as the newest Pacemaker reads
+ * it. */
 static int read_features(const xmlNode *cib)
 {
     const char *set = cib_attribute(cib, "crm_feature_set");

@@ -4,15 +4,17 @@
 #include "pacemaker-adapter/cib/inert.h"
 #include "pacemaker-adapter/cib/internal.h"
 
-/* Most changes of a CIB are one operation of one resource, or an attribute of a node. Then only the resource and its group, or
- * the node, are read again. Where the state of one object can affect others (clones, containers, remote nodes, lost nodes),
- * the caller derives everything. This file has no rules of its own. */
+/* Most changes of a CIB are one operation of one resource, or an attribute of a node. Then only the
+ * resource and its group, or the node, are read again. Where the state of one object can affect
+ * others (clones, containers, remote nodes, lost nodes), the caller derives everything. This file
+ * has no rules of its own. */
 
 /* Each update keeps some memory until the state is recreated. */
 #define MAX_UPDATES 1000
 #define ID_SIZE 256
 
-/* Copies the id of the first element `name` in the path. Returns what follows it, or NULL if there is none. */
+/* Copies the id of the first element `name` in the path. Returns what follows it, or NULL if there
+ * is none. */
 static const char *read_id(const char *path, const char *name, char id[static ID_SIZE])
 {
     const char *from = path ? strstr(path, name) : NULL;
@@ -31,7 +33,8 @@ static struct instance *find_touched_resource(const struct cib *c, const xmlNode
     char id[ID_SIZE];
     const char *rest =
         read_id(cib_attribute(change, "path"), "/lrm_resources/lrm_resource[@id='", id);
-    /* A created element is inside the element that the path names. Other changes concern that element itself. */
+    /* A created element is inside the element that the path names. Other changes concern that
+     * element itself. */
     bool is_inside = rest && (*rest || text_is(cib_attribute(change, "operation"), "create"));
     return is_inside ? cib_get(&c->instances, NULL, id) : NULL;
 }

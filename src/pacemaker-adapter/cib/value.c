@@ -5,7 +5,8 @@
 #include "pacemaker-adapter/cib/internal.h"
 #include "pacemaker-adapter/cib/option.h"
 
-/* Reads the values that Pacemaker uses on one node: its attributes, and the parameters that rules choose by them (rule 29). */
+/* Reads the values that Pacemaker uses on one node: its attributes, and the parameters that rules
+ * choose by them (rule 29). */
 
 const char *cib_node_attribute(const struct cib_node *n, const char *name)
 {

@@ -15,7 +15,8 @@ static inline struct cib_version cib_version_of(const xmlNode *cib)
                                 cib_number(cib_attribute(cib, "epoch"), 0)};
 }
 
-/* Returns how often the configuration has changed since that version. It is negative for an older configuration. */
+/* Returns how often the configuration has changed since that version. It is negative for an older
+ * configuration. */
 static inline int64_t cib_changes_since(const xmlNode *cib, struct cib_version then)
 {
     const struct cib_version now = cib_version_of(cib);

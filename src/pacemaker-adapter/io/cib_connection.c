@@ -17,10 +17,11 @@
 #include "pacemaker-adapter/report/report.h"
 #include "pacemaker-adapter/report/unreported.h"
 
-/* Pacemaker sends each change of the CIB as a patch. A patch is applied at once, because Pacemaker drops a client that is 500
- * patches behind. The state is derived when no patch waits, so that one report covers a burst, or before a patch that would
- * hide the result of an operation. After a gap the whole CIB is read again and compared with what was reported, which gives the
- * net difference. */
+/* Pacemaker sends each change of the CIB as a patch. A patch is applied at once, because Pacemaker
+ * drops a client that is 500 patches behind. The state is derived when no patch waits, so that one
+ * report covers a burst, or before a patch that would hide the result of an operation. After a gap
+ * the whole CIB is read again and compared with what was reported, which gives the net
+ * difference. */
 
 #define RETRY_MS 250
 #define WRITE_SECONDS 60
@@ -51,7 +52,8 @@ struct cib_connection {
     struct unreported_results *unreported;
     cib_t *cib; /* NULL while not connected */
     guint retry, idle, timer;
-    /* These are the numbers of the query for the whole CIB that is under way (0 if none is), and of the last one. */
+    /* These are the numbers of the query for the whole CIB that is under way (0 if none is), and of
+     * the last one. */
     guint reading, last_reading;
     const char *trouble; /* reported reason for having no connection, or NULL */
     bool is_outdated;    /* something has changed since the state was derived */
@@ -124,7 +126,8 @@ static void report_now(struct cib_connection *c)
     c->events.state(c->events.context);
 }
 
-/* Reports only when the service has read the last report. A slow service gets fewer and larger reports. */
+/* Reports only when the service has read the last report. A slow service gets fewer and larger
+ * reports. */
 static gboolean on_report_idle(void *connection)
 {
     struct cib_connection *c = connection;
@@ -160,8 +163,8 @@ void cib_connection_update(struct cib_connection *c)
 
 /* ---- changes ---- */
 
-/* Reads the CIB again synchronously, because requests may need it. If it has become too large for an answer, the next
- * connection reports that. */
+/* Reads the CIB again synchronously, because requests may need it. If it has become too large for
+ * an answer, the next connection reports that. */
 static int reread_cib(struct cib_connection *c)
 {
     xmlNode *tree = NULL;
@@ -175,8 +178,8 @@ static int reread_cib(struct cib_connection *c)
     return 0;
 }
 
-/* The answer comes between the patches, so it describes the last change that was announced. The author is completed in its
- * place, because others keep a reference to it. */
+/* The answer comes between the patches, so it describes the last change that was announced. The
+ * author is completed in its place, because others keep a reference to it. */
 static void on_user_read(xmlNode *message, int call, int result, xmlNode *output, void *unused)
 {
     json_t *author = the_connection->snapshot->external.author;
@@ -186,7 +189,8 @@ static void on_user_read(xmlNode *message, int call, int result, xmlNode *output
         json_set_text(author, "user", user);
 }
 
-/* Pacemaker 3 announces a change without its user, who is only in the attributes of <cib>. No report waits for them. */
+/* Pacemaker 3 announces a change without its user, who is only in the attributes of <cib>. No
+ * report waits for them. */
 static void read_author(struct cib_connection *c, const xmlNode *message)
 {
     json_t *author = author_of_change(message);
@@ -331,7 +335,8 @@ static void on_cib_read(xmlNode *message, int call, int result, xmlNode *output,
     cib_connection_refresh(c);
 }
 
-/* Subscribes before it queries, so that no change is missed. The query is asynchronous, because the CIB can be large. */
+/* Subscribes before it queries, so that no change is missed. The query is asynchronous, because the
+ * CIB can be large. */
 static int connect_cib(struct cib_connection *c)
 {
     c->cib = cib_new();
@@ -376,7 +381,8 @@ static void on_cib_pinged(xmlNode *message, int call, int result, xmlNode *outpu
         the_connection->is_silent = false;
 }
 
-/* The query is for the attributes of <cib> alone, so its cost does not depend on the size of the CIB. */
+/* The query is for the attributes of <cib> alone, so its cost does not depend on the size of the
+ * CIB. */
 bool cib_connection_ping(struct cib_connection *c)
 {
     struct external_state *external = &c->snapshot->external;
@@ -461,7 +467,8 @@ static int send_write(cib_t *cib, const struct cib_write *w)
                : cib->cmds->remove(cib, w->section, w->data, w->options);
 }
 
-/* Writes one change at a time: a burst makes Pacemaker's own controllers fall behind and restart. */
+/* Writes one change at a time: a burst makes Pacemaker's own controllers fall behind and
+ * restart. */
 static void write_next(struct cib_connection *c)
 {
     const struct cib_write *w = g_queue_peek_head(&c->writes);

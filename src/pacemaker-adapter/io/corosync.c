@@ -69,8 +69,8 @@ static const uint8_t *address_bytes(const struct sockaddr *a, size_t *ret_size)
                                     : (const uint8_t *)&((const struct sockaddr_in *)a)->sin_addr;
 }
 
-/* Returns the subnet as malloc'ed text, such as "10.0.0.0/24", or NULL if no interface of this machine has the address.
- * Otherwise *ret_device gets the malloc'ed name of that interface. */
+/* Returns the subnet as malloc'ed text, such as "10.0.0.0/24", or NULL if no interface of this
+ * machine has the address. Otherwise *ret_device gets the malloc'ed name of that interface. */
 static char *subnet_of(const struct sockaddr *address, char **ret_device)
 {
     struct ifaddrs *all = NULL;
@@ -96,8 +96,8 @@ static char *subnet_of(const struct sockaddr *address, char **ret_device)
     return found ? g_strdup_printf("%s/%u", text, bits) : NULL;
 }
 
-/* Reads the subnets and devices of the node's links, in their order. It asks Corosync for the addresses, because the configuration may
- * have host names. */
+/* Reads the subnets and devices of the node's links, in their order. It asks Corosync for the
+ * addresses, because the configuration may have host names. */
 static void read_subnets(uint32_t node, char *subnets[MAX_LINKS], char *devices[MAX_LINKS])
 {
     static const corosync_cfg_callbacks_t callbacks = {0};
@@ -227,7 +227,8 @@ static void on_cmap_changed(cmap_handle_t map, cmap_track_handle_t track, int32_
     read_corosync_maps(corosync);
 }
 
-/* Asks Corosync nothing. A new membership may follow, and a call would then block until a quorum device has voted. */
+/* Asks Corosync nothing. A new membership may follow, and a call would then block until a quorum
+ * device has voted. */
 static void on_link_state_changed(cmap_handle_t map, cmap_track_handle_t track, int32_t event,
                                   const char *key, struct cmap_notify_value now,
                                   struct cmap_notify_value before, void *corosync)
@@ -354,7 +355,8 @@ static bool open_quorum(struct corosync_monitor *c)
            quorum_context_set(c->quorum, c) == CS_OK;
 }
 
-/* Corosync 2 has no map of statistics. The ordinary map has no key of knet, so every link counts as connected. */
+/* Corosync 2 has no map of statistics. The ordinary map has no key of knet, so every link counts as
+ * connected. */
 static bool open_statistics(struct corosync_monitor *c)
 {
     return cmap_initialize(&c->statistics) == CS_OK;

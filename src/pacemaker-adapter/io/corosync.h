@@ -9,7 +9,8 @@
 /* Follows the membership, the quorum and the links, which Corosync knows before the CIB does. */
 struct corosync_monitor;
 
-/* Fills in `external`, and calls changed() after each change of it, perhaps before this function returns. */
+/* Fills in `external`, and calls changed() after each change of it, perhaps before this function
+ * returns. */
 struct corosync_monitor *corosync_monitor_create(struct external_state *external,
                                                  struct report_output *output,
                                                  void (*changed)(void *context), void *context);

@@ -5,8 +5,8 @@
 #include "pacemaker-adapter/report/external.h"
 #include "pacemaker-adapter/risk/votes.h"
 
-/* Asks Corosync for the votes of the nodes that `external` lists. Returns false if they are unknown. It blocks while Corosync
- * hangs, so it is not for the main loop. */
+/* Asks Corosync for the votes of the nodes that `external` lists. Returns false if they are
+ * unknown. It blocks while Corosync hangs, so it is not for the main loop. */
 bool corosync_read_votes(const struct external_state *external, struct votes *votes);
 
 #endif

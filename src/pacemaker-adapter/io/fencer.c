@@ -7,8 +7,9 @@
 #include <string.h>
 #include <time.h>
 
-/* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it has no events, which alone
- * prove a fencing. The header marks the API in comments only, so compilers do not warn. */
+/* Pacemaker 3.0.1 deprecates this API in favour of libpacemaker. That library cannot replace it: it
+ * has no events, which alone prove a fencing. The header marks the API in comments only, so
+ * compilers do not warn. */
 #include <crm/stonith-ng.h>
 
 #include "pacemaker-adapter/json_fields.h"
@@ -69,7 +70,8 @@ static char *name_fencing_client(const char *client)
     return dot ? g_strndup(client, (gsize)(dot - client)) : g_strdup(client ? client : "");
 }
 
-/* All nodes get the same event. Attempts that fail in the same way give the same text, and so one report. */
+/* All nodes get the same event. Attempts that fail in the same way give the same text, and so one
+ * report. */
 static void on_fencing_ended(stonith_t *api, stonith_event_t *e)
 {
     const struct fencer *f = the_fencer;
@@ -113,7 +115,8 @@ static bool has_worked_since(const stonith_history_t *list, const stonith_histor
     return false;
 }
 
-/* The history outlives this process, and the administrator can clear it. Only an event has the error. */
+/* The history outlives this process, and the administrator can clear it. Only an event has the
+ * error. */
 static void note_failed_fencings(const struct fencer *f, const stonith_history_t *list)
 {
     json_auto_t *before = f->external->fencing_errors;
@@ -147,7 +150,8 @@ static gboolean on_fencing_history_idle(void *fencer)
     return G_SOURCE_REMOVE;
 }
 
-/* Only the history tells that a fencing has begun. Reports go first, because reading it waits for the fencer. */
+/* Only the history tells that a fencing has begun. Reports go first, because reading it waits for
+ * the fencer. */
 static void on_fencing_history_changed(stonith_t *api, stonith_event_t *e)
 {
     struct fencer *f = the_fencer;

@@ -5,7 +5,8 @@
 #include "pacemaker-adapter/adapter.h"
 #include "pacemaker-adapter/report/external.h"
 
-/* The connection to Pacemaker's fencer. No other module uses the fencer's API, which is deprecated: fencer.c says more. */
+/* The connection to Pacemaker's fencer. No other module uses the fencer's API, which is deprecated:
+ * fencer.c says more. */
 
 /* The outcome of one fencing. All nodes get the same one. */
 struct fencing_event {
@@ -24,24 +25,29 @@ struct fencing_event {
 struct fencer;
 
 struct fencer_events {
-    /* This callback receives the fencer once it is connected, possibly before fencer_create() returns. It receives NULL when the connection is lost. */
+    /* This callback receives the fencer once it is connected, possibly before fencer_create()
+     * returns. It receives NULL when the connection is lost. */
     void (*connected)(void *context, struct fencer *f);
     void (*fencing)(void *context, const struct fencing_event *e);
-    /* A fencing may have begun. `pending` maps the name of each node that is being fenced to the client that has asked. */
+    /* A fencing may have begun. `pending` maps the name of each node that is being fenced to the
+     * client that has asked. */
     void (*pending)(void *context, const json_t *pending);
     void (*changed)(void *context); /* `fenced` of the external state has changed */
     void *context;
 };
 
-/* Follows the outcome of each fencing in the cluster, and fills in external->fenced. A process has at most one fencer. */
+/* Follows the outcome of each fencing in the cluster, and fills in external->fenced. A process has
+ * at most one fencer. */
 struct fencer *fencer_create(struct external_state *external, const struct fencer_events *events);
 void fencer_destroy(struct fencer *f);
 
 /* The following functions need a connection: the event `connected` says when there is one. */
 
-/* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the string. */
+/* Returns the XML metadata of a fence agent, or NULL. It waits for the agent. The caller frees the
+ * string. */
 char *fencer_read_metadata(struct fencer *f, const char *agent);
-/* Returns whether a fencing of the node is in progress, or has succeeded and its event is still to come. Also returns true if the fencer's history cannot be read. */
+/* Returns whether a fencing of the node is in progress, or has succeeded and its event is still to
+ * come. Also returns true if the fencer's history cannot be read. */
 bool fencer_may_be_fencing(struct fencer *f, const char *node);
 
 #endif

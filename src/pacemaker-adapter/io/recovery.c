@@ -105,7 +105,8 @@ static struct recovery_step *start_recovery_step(const char *const *argv, const 
     return s;
 }
 
-/* Without an interval the agent would take the check for a probe, in which many agents answer "not running" to any error. */
+/* Without an interval the agent would take the check for a probe, in which many agents answer
+ * "not running" to any error. */
 struct recovery_step *recovery_check(const char *id, const char *node, int64_t interval_ms,
                                      recovery_ended *ended, void *context)
 {

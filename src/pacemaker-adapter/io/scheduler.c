@@ -52,7 +52,8 @@ static bool create_scheduler_files(struct scheduler_job *job, const xmlDoc *cib)
     return is_ready;
 }
 
-/* With these variables crm_simulate would read another CIB than ours, see only a part of it, or write a log. */
+/* With these variables crm_simulate would read another CIB than ours, see only a part of it, or
+ * write a log. */
 static GStrv make_scheduler_environment(void)
 {
     static const char *const harmful[] = {"CIB_shadow", "CIB_user", "PCMK_logfile", "HA_logfile"};
@@ -71,13 +72,15 @@ static struct scheduler_job *spawn_scheduler(const xmlDoc *cib, struct scheduler
     char paths[FILE_COUNT][64];
     for (int i = 0; i < FILE_COUNT; i++)
         snprintf(paths[i], sizeof(paths[i]), "/proc/%d/fd/%d", getpid(), job->files[i]);
-    /* The scheduler reads the hours of a rule in the zone of this date, and the real one uses local time. */
+    /* The scheduler reads the hours of a rule in the zone of this date, and the real one uses local
+     * time. */
     g_autoptr(GDateTime) local =
         options.time ? g_date_time_new_from_unix_local(options.time) : NULL;
     g_autofree char *date =
         local ? g_date_time_format(local, "--set-datetime=%Y-%m-%d %H:%M:%S %:z") : NULL;
     g_auto(GStrv) environment = make_scheduler_environment();
-    /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays there if it is killed. */
+    /* Without --save-output, crm_simulate works on a file in Pacemaker's directory, which stays
+     * there if it is killed. */
     const char *argv[] = {"crm_simulate",
                           "--run",
                           "--xml-file",
@@ -128,7 +131,8 @@ static void on_scheduler_exited(GPid pid, gint status, gpointer context)
     g_spawn_close_pid(pid);
     if (result.transition && !job->explains)
         result.after = read_scheduler_file(job, FILE_OUTPUT, status);
-    /* crm_simulate --simulate would copy the whole CIB for each action, which takes minutes for the drain of a large node. */
+    /* crm_simulate --simulate would copy the whole CIB for each action, which takes minutes for the
+     * drain of a large node. */
     if (result.after)
         simulated_cib_apply(result.after, result.transition, time(NULL));
     if (job->done)

@@ -28,7 +28,8 @@ const char *obstacle_advise_safeguard(const char *constraint)
                : NULL;
 }
 
-/* Returns how many sets of an element have an option. One that gives it this value now is stored in `deciding`. */
+/* Returns how many sets of an element have an option. One that gives it this value now is stored in
+ * `deciding`. */
 static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *owner,
                                 const char *kind, const char *name, const char *value,
                                 const xmlNode **deciding)
@@ -48,7 +49,8 @@ static unsigned count_sets_with(const struct obstacle_search *s, const xmlNode *
     return count;
 }
 
-/* Returns the set that decides a meta attribute, if a value that crm_resource writes may not replace it. Otherwise returns NULL. */
+/* Returns the set that decides a meta attribute, if a value that crm_resource writes may not
+ * replace it. Otherwise returns NULL. */
 static const xmlNode *find_overriding_set(const struct obstacle_search *s, const char *name)
 {
     const xmlNode *own = obstacle_element_of(s, s->r), *set = NULL;
@@ -62,8 +64,9 @@ static const xmlNode *find_overriding_set(const struct obstacle_search *s, const
     return NULL;
 }
 
-/* Returns the id of the element on which to change a meta attribute: the nearest one that has it. A value from a template or
- * from the defaults is overridden on the resource itself, because other resources share it. */
+/* Returns the id of the element on which to change a meta attribute: the nearest one that has it. A
+ * value from a template or from the defaults is overridden on the resource itself, because other
+ * resources share it. */
 static const char *find_owner_of_meta(const struct obstacle_search *s, const char *name)
 {
     const xmlNode *own = obstacle_element_of(s, s->r);

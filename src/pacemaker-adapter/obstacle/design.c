@@ -52,7 +52,8 @@ static enum obstacle_design find_design_of_node(const struct obstacle_search *s,
     return design;
 }
 
-/* A resource that has failed where it was allowed to run is down, whatever closes the other nodes. */
+/* A resource that has failed where it was allowed to run is down, whatever closes the other
+ * nodes. */
 static enum obstacle_design find_design_of_nodes(struct obstacle_search s,
                                                  const struct obstacle_need *need)
 {
@@ -76,7 +77,8 @@ static bool is_kept_unpromoted(const struct obstacle_search *s)
     return false;
 }
 
-/* crm_ticket, which booth calls too, writes last-granted, and leaves it when the ticket is revoked. */
+/* crm_ticket, which booth calls too, writes last-granted, and leaves it when the ticket is
+ * revoked. */
 static bool was_ticket_held(const xmlNode *state)
 {
     return cib_attribute(state, "last-granted") || cib_true(cib_attribute(state, "granted"), false);

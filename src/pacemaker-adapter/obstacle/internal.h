@@ -11,8 +11,9 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* The functions that the files of this directory share. An "element" is a <primitive>, <group>, <clone> or <bundle>.
- * tests/unit/pacemaker-adapter/compare-reasons compares their results with those of Pacemaker's scheduler. */
+/* The functions that the files of this directory share. An "element" is a <primitive>, <group>,
+ * <clone> or <bundle>. tests/unit/pacemaker-adapter/compare-reasons compares their results with
+ * those of Pacemaker's scheduler. */
 
 struct obstacle_search {
     const struct cluster_state *state;
@@ -48,7 +49,8 @@ const char *obstacle_meta(const struct obstacle_search *s, const xmlNode *elemen
 /* Returns whether the element's target-role is Stopped. */
 bool obstacle_is_switched_off(const struct obstacle_search *s, const xmlNode *element);
 
-/* Returns the resource's <primitive>, or the element that implies the resource. Returns NULL for an orphan. */
+/* Returns the resource's <primitive>, or the element that implies the resource. Returns NULL for an
+ * orphan. */
 const xmlNode *obstacle_element_of(const struct obstacle_search *s, const struct cib_resource *r);
 const xmlNode *obstacle_outermost(const xmlNode *element);
 bool obstacle_has_instances(const xmlNode *element); /* is a clone or bundle */
@@ -56,16 +58,20 @@ bool obstacle_has_instances(const xmlNode *element); /* is a clone or bundle */
 void obstacle_expand_name(const struct obstacle_search *s, const char *name, GPtrArray *elements);
 /* Returns whether the resource is the element or a part of it. An anchor stands for its group. */
 bool obstacle_is_within(const struct obstacle_search *s, const xmlNode *element);
-/* Returns whether a location or ticket constraint applies to the resource. A constraint for the promoted role counts only if `is_for_promotion` is set. */
+/* Returns whether a location or ticket constraint applies to the resource. A constraint for the
+ * promoted role counts only if `is_for_promotion` is set. */
 bool obstacle_is_constrained(const struct obstacle_search *s, const xmlNode *constraint);
-/* Returns the resource for a <primitive>. If the primitive is in a clone, the result is a made-up stopped instance. */
+/* Returns the resource for a <primitive>. If the primitive is in a clone, the result is a made-up
+ * stopped instance. */
 struct cib_resource obstacle_resource_of(const struct obstacle_search *s, const xmlNode *primitive);
 
 /* ---- location.c ---- */
 
-/* Returns the obstacle, if any, with which location constraints or node health keep the resource off the node. */
+/* Returns the obstacle, if any, with which location constraints or node health keep the resource
+ * off the node. */
 struct obstacle obstacle_find_ban(const struct obstacle_search *s);
-/* Returns a parking ban that crmsh has moved from a parked resource to the <group> or clone that contains this resource, or NULL. */
+/* Returns a parking ban that crmsh has moved from a parked resource to the <group> or clone that
+ * contains this resource, or NULL. */
 const xmlNode *obstacle_find_stray_ban(const struct obstacle_search *s);
 
 /* ---- tie.c ---- */
@@ -98,7 +104,8 @@ struct tie {
 GArray *obstacle_find_ties(const struct obstacle_search *s);
 /* Returns the member of a <group> after which the resource starts, or NULL. */
 const xmlNode *obstacle_predecessor(const struct obstacle_search *s);
-/* Returns how many instances of the other resource have the tie's role on the node. If `n` is NULL, it counts them on all nodes. */
+/* Returns how many instances of the other resource have the tie's role on the node. If `n` is NULL,
+ * it counts them on all nodes. */
 size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie *t,
                                const struct cib_node *n);
 
@@ -114,10 +121,12 @@ struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s);
 struct obstacle obstacle_find_failures(const struct obstacle_search *s);
 
 struct obstacle obstacle_find(const struct obstacle_search *s);
-/* Returns whether some primitive in the element cannot run on the node, regardless of where other resources run. */
+/* Returns whether some primitive in the element cannot run on the node, regardless of where other
+ * resources run. */
 bool obstacle_hinders(const struct obstacle_search *s, const xmlNode *element,
                       const struct cib_node *n);
-/* Returns a ticket that the resource needs and lacks, or NULL. *ret_state is its <ticket_state>, or NULL. */
+/* Returns a ticket that the resource needs and lacks, or NULL. *ret_state is its <ticket_state>, or
+ * NULL. */
 const char *obstacle_find_ticket(const struct obstacle_search *s, const xmlNode **ret_state);
 
 #endif

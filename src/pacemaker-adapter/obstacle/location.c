@@ -8,7 +8,8 @@
 #include "pacemaker-adapter/obstacle/internal.h"
 #include "pacemaker-adapter/obstacle/probe.h"
 
-/* Adds the scores that location constraints and a node's health give the node, as Pacemaker does. */
+/* Adds the scores that location constraints and a node's health give the node, as Pacemaker
+ * does. */
 
 #define CLOSED_PREFIX CIB_CLOSED "-"
 
@@ -19,7 +20,8 @@ struct location_rule {
     const char *pattern; /* rsc-pattern of the rule's constraint, or NULL */
 };
 
-/* Returns a malloc'ed copy of the name in which "%1" to "%9" are replaced by the parts of the id that the pattern matched. */
+/* Returns a malloc'ed copy of the name in which "%1" to "%9" are replaced by the parts of the id
+ * that the pattern matched. */
 static char *expand_submatches(const struct location_rule *rule, const char *name)
 {
     const struct obstacle_search *s = rule->search;
@@ -214,8 +216,8 @@ static bool is_passing_constraint(const struct obstacle_search *s, const xmlNode
     return cib_id_has_prefix(c, CIB_MOVE) || cib_is_parking_twin(c);
 }
 
-/* A sum below 0 excludes the node. Constraints that ClusPort removes before the resource starts, or when a move has ended, do
- * not count. */
+/* A sum below 0 excludes the node. Constraints that ClusPort removes before the resource starts, or
+ * when a move has ended, do not count. */
 static struct obstacle sum_scores(const struct obstacle_search *s)
 {
     struct score_sum sum = {

@@ -68,7 +68,8 @@ struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s)
 
 /* ---- failures ---- */
 
-/* Returns whether the name is the resource's id, perhaps with the number of an instance after it. */
+/* Returns whether the name is the resource's id, perhaps with the number of an instance after
+ * it. */
 static bool is_name_of_resource(const struct cib_resource *r, const char *name)
 {
     return name && g_str_has_prefix(name, r->id) && strchr(":", name[strlen(r->id)]);
@@ -178,7 +179,8 @@ static struct obstacle check_tie(const struct obstacle_search *s, const struct t
                          .shared = t->shared,
                          .colocation = t->constraint};
     const bool is_hindered = !t->shared && obstacle_hinders(s, t->other, s->node);
-    /* A partner that runs comes along only if the resource has influence on it. One that avoids the resource gives way. */
+    /* A partner that runs comes along only if the resource has influence on it. One that avoids the
+     * resource gives way. */
     if (t->kind == TIE_WITH)
         o.may_pass = !is_hindered && (t->has_influence || obstacle_count_partners(s, t, NULL) == 0);
     else
@@ -259,7 +261,8 @@ static struct obstacle find_lack_of_room(const struct obstacle_search *s)
     return (struct obstacle){0};
 }
 
-/* Returns an obstacle if the node has as many instances of a clone, or replicas of a bundle, as it may have. */
+/* Returns an obstacle if the node has as many instances of a clone, or replicas of a bundle, as it
+ * may have. */
 static struct obstacle find_too_many_instances(const struct obstacle_search *s)
 {
     const xmlNode *top = obstacle_outermost(obstacle_element_of(s, s->r));

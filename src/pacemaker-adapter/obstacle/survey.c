@@ -17,7 +17,8 @@ static void add_primitives(const struct obstacle_search *s, const xmlNode *eleme
     if (!cib_is(element, "primitive")) {
         CIB_FOREACH (part, element, NULL) {
             add_primitives(s, part, need, needs);
-            /* Without a schema a clone can have several resources, and only the first one counts. */
+            /* Without a schema a clone can have several resources, and only the first one
+             * counts. */
             if (obstacle_has_instances(element) &&
                 (cib_is(part, "primitive") || cib_is(part, "group")))
                 break;

@@ -8,7 +8,8 @@
 
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* Lists all obstacles, because an administrator has to remove each of them. obstacle.h returns only the first one. */
+/* Lists all obstacles, because an administrator has to remove each of them. obstacle.h returns only
+ * the first one. */
 
 /* A resource that has to run so that a group can. */
 struct obstacle_need {
@@ -23,25 +24,30 @@ struct obstacle_need {
     for (const struct obstacle_need *need = (const struct obstacle_need *)(void *)(needs)->data;   \
          need && need < &g_array_index(needs, struct obstacle_need, (needs)->len); need++)
 
-/* Appends the primitives of an element, which may be NULL, to an array of struct obstacle_need, unless they are there. */
+/* Appends the primitives of an element, which may be NULL, to an array of struct obstacle_need,
+ * unless they are there. */
 void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const xmlNode *primitive,
                        bool is_promoted, GArray *needs);
-/* Appends the resources that those in the array need in turn: resources with which they are colocated, and stopped resources after which they are ordered. */
+/* Appends the resources that those in the array need in turn: resources with which they are
+ * colocated, and stopped resources after which they are ordered. */
 void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GArray *needs);
 
-/* Returns an array of struct obstacle: the state of the node, each ban, and failures. These do not depend on where other
- * resources run. */
+/* Returns an array of struct obstacle: the state of the node, each ban, and failures. These do not
+ * depend on where other resources run. */
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
 /* Returns whether the configuration rules out the node. The leftover of a move does not count. */
 bool obstacle_excludes_node(const struct cluster_state *s, const xmlNode *cib,
                             const struct obstacle_need *need, const struct cib_node *n);
 
-/* The ways in which the administrator can deliberately keep a resource from running or being promoted. If several apply, the highest value wins. */
+/* The ways in which the administrator can deliberately keep a resource from running or being
+ * promoted. If several apply, the highest value wins. */
 enum obstacle_design {
     DESIGN_NONE,
-    DESIGN_SUSPENDED, /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */
-    DESIGN_INTENDED, /* its target role, a time rule or a ticket that the site never held says that it should not */
+    /* it should run, but maintenance, is-managed or stop-all-resources holds Pacemaker back */
+    DESIGN_SUSPENDED,
+    /* its target role, a time rule or a ticket that the site never held says that it should not */
+    DESIGN_INTENDED,
 };
 /* The dependencies of the resource are not examined. */
 enum obstacle_design obstacle_find_design(const struct cluster_state *s, const xmlNode *cib,

@@ -55,8 +55,8 @@ static const char *const sentences[] = {
     [SENTENCE_EXCLUSIVE] = "resource-discovery=exclusive in %s rules out %n",
 };
 
-/* Appends a sentence for the nodes that have its obstacle, and marks them as done. A sentence that says where another resource is
- * holds for only one of these resources. */
+/* Appends a sentence for the nodes that have its obstacle, and marks them as done. A sentence that
+ * says where another resource is holds for only one of these resources. */
 static void append_sentence(GString *out, struct node_obstacle *first,
                             const struct node_obstacle *end)
 {
@@ -102,7 +102,8 @@ static bool is_candidate_node(const struct obstacle_search *s, const struct cib_
                                           !obstacle_meta(s, s->r->xml, "remote-node"));
 }
 
-/* Lists the obstacles on all nodes, or only on that of the search. Returns NULL if one node has none. */
+/* Lists the obstacles on all nodes, or only on that of the search. Returns NULL if one node has
+ * none. */
 static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pass)
 {
     const struct cluster_state *state = s->state;
@@ -256,7 +257,8 @@ static bool is_hindered_everywhere(const struct obstacle_search *s, const xmlNod
     return is_hindered;
 }
 
-/* Names a resource with which this one must run, and which cannot run. That can be the anchor of its group. */
+/* Names a resource with which this one must run, and which cannot run. That can be the anchor of
+ * its group. */
 static char *explain_hindered_partner(const struct obstacle_search *s)
 {
     const struct cib_group *g = s->r->in;
@@ -376,7 +378,8 @@ static const struct cib_node *node_of_instance(const struct cluster_state *state
     return NULL;
 }
 
-/* Returns whether Pacemaker may move the resource's group to a node on which the resource can run. */
+/* Returns whether Pacemaker may move the resource's group to a node on which the resource can
+ * run. */
 static bool may_move_group(const struct obstacle_search *s)
 {
     const struct cluster_state *state = s->state;

@@ -4,7 +4,8 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/obstacle/internal.h"
 
-/* Breaks ordering and colocation constraints into pairs, and finds those that can keep a resource from starting. */
+/* Breaks ordering and colocation constraints into pairs, and finds those that can keep a resource
+ * from starting. */
 
 /* One side of a constraint: a <resource_set>, or the resource that an attribute names. */
 struct tie_side {
@@ -79,7 +80,8 @@ static bool has_roles(const struct obstacle_search *s, const xmlNode *element)
            cib_true(obstacle_meta(s, element, "promotable"), false);
 }
 
-/* The score of a colocation counts once for a whole group, so only its first member stands for it. */
+/* The score of a colocation counts once for a whole group, so only its first member stands for
+ * it. */
 static bool stands_for(const struct cib_resource *r, const xmlNode *element)
 {
     if (cib_first(element, "group"))
@@ -269,8 +271,9 @@ const xmlNode *obstacle_predecessor(const struct obstacle_search *s)
 
 /* ---- the other resource ---- */
 
-/* Returns the <primitive> that stands for an element. A group runs when its last member does, but an order does not wait for
- * members that are switched off, and the first member is enough to keep a resource away. */
+/* Returns the <primitive> that stands for an element. A group runs when its last member does, but
+ * an order does not wait for members that are switched off, and the first member is enough to keep
+ * a resource away. */
 static const xmlNode *find_last_primitive(const struct obstacle_search *s, const struct tie *t,
                                           const xmlNode *element)
 {
@@ -316,7 +319,8 @@ size_t obstacle_count_partners(const struct obstacle_search *s, const struct tie
 
 /* ---- the order of stops ---- */
 
-/* Returns whether `provider` stops only after the resource of the search, directly or through other active resources. */
+/* Returns whether `provider` stops only after the resource of the search, directly or through other
+ * active resources. */
 static bool stops_before(struct obstacle_search s, const struct cib_resource *provider,
                          bool *is_seen)
 {

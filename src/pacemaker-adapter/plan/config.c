@@ -21,8 +21,9 @@
 #include "pacemaker-adapter/plan/value.h"
 #include "pacemaker-adapter/report/instance.h"
 
-/* A group made through ClusPort is an anchor, a primitive that is always started. Its members are primitives that run where
- * the anchor runs. So a group has an owner while it is offline, and a resource that stops takes only its dependents with it. */
+/* A group made through ClusPort is an anchor, a primitive that is always started. Its members are
+ * primitives that run where the anchor runs. So a group has an owner while it is offline, and a
+ * resource that stops takes only its dependents with it. */
 
 /* ---- constraints ---- */
 
@@ -46,7 +47,8 @@ static void set_order(struct plan *p, xmlNode *order, const char *first, const c
     cib_edit_attribute(&p->edit, order, "then", then);
 }
 
-/* Removes a reference. A set must not become empty, so the last reference takes its parent with it. */
+/* Removes a reference. A set must not become empty, so the last reference takes its parent with
+ * it. */
 static void remove_reference(struct plan *p, const xmlNode *reference)
 {
     while (!cib_next(reference, NULL) && cib_first(reference->parent, NULL) == reference &&
@@ -75,7 +77,8 @@ static bool is_start_order_of(const xmlNode *order, const char *id)
     return found;
 }
 
-/* Removes all references to an object, because the schema refuses constraints on objects that do not exist. */
+/* Removes all references to an object, because the schema refuses constraints on objects that do
+ * not exist. */
 static void remove_references(struct plan *p, const xmlNode *within, const char *id)
 {
     static const char *const attributes[] = {"rsc", "with-rsc", "first", "then"};
@@ -179,8 +182,8 @@ void plan_create_group(struct plan *p)
     plan_put_meta(p, n);
 }
 
-/* Only a group with an anchor can stay in place. Pacemaker moves other resources that fail too often, even if they are not
- * critical. */
+/* Only a group with an anchor can stay in place. Pacemaker moves other resources that fail too
+ * often, even if they are not critical. */
 static void check_restart_action(struct plan *p, const xmlNode *n)
 {
     const json_t *action = json_object_get(json_object_get(p->in, "meta"), "clusapi-RestartAction");
@@ -239,8 +242,8 @@ static const xmlNode *next_resource(const xmlNode *n)
     return n;
 }
 
-/* Returns whether an element is deleted with a resource or group: it is inside it, inside a member, or inside a constraint of
- * one of them. */
+/* Returns whether an element is deleted with a resource or group: it is inside it, inside a member,
+ * or inside a constraint of one of them. */
 static bool is_deleted_with(const struct plan *p, const xmlNode *n, const char *id)
 {
     for (; n != p->edit.configuration; n = n->parent) {
@@ -411,7 +414,8 @@ void plan_undepend(struct plan *p)
             cib_attribute(a, "id"), cib_attribute(b, "id"));
 }
 
-/* Returns the XML id of a provider, which must be in the same group. Otherwise it sets the error and returns NULL. */
+/* Returns the XML id of a provider, which must be in the same group. Otherwise it sets the error
+ * and returns NULL. */
 static const char *provider_named(struct plan *p, const json_t *id, const char *group)
 {
     const struct cib_object *o = plan_named(p, id);
@@ -559,7 +563,8 @@ static void move_tied_members(struct plan *p, const xmlNode *order, const char *
     }
 }
 
-/* Moves a member together with those that dependencies tie it to, because they must be in one group. */
+/* Moves a member together with those that dependencies tie it to, because they must be in one
+ * group. */
 static void move_member(struct plan *p, const xmlNode *n, const char *from, const char *to)
 {
     const char *id = cib_attribute(n, "id"), *old = plan_anchor_of(p, n);

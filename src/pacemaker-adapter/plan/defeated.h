@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* Warns if the request changes a property that has no effect because of other Pacemaker settings. */
+/* Warns if the request changes a property that has no effect because of other Pacemaker
+ * settings. */
 void plan_warn_of_defeated(struct plan *p);
 
 #endif

@@ -8,7 +8,8 @@
 #include "pacemaker-adapter/cib/footprint.h"
 #include "pacemaker-adapter/plan/move.h"
 
-/* A request that has changed nothing does not begin later than this. Its caller has long given up. */
+/* A request that has changed nothing does not begin later than this. Its caller has long given
+ * up. */
 #define MAX_FIRST_STEP_DELAY_SECONDS 120
 
 static int64_t intent_number(const json_t *intent, const char *name)
@@ -148,7 +149,8 @@ enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snap
     const char *node = json_text_field(json_object_get(intent, "request"), "node");
     if (is_step_of_kind(intent, "eviction"))
         return cluster_snapshot_find(snapshot, node) ? INTENT_UNKNOWN : INTENT_DONE;
-    /* A tool leaves no trace in the configuration. But the cleanup before a start is planned only while it is needed. */
+    /* A tool leaves no trace in the configuration. But the cleanup before a start is planned only
+     * while it is needed. */
     const bool is_write = is_step_of_kind(intent, "update") || is_step_of_kind(intent, "removal");
     if (!is_write && !is_step_of_kind(intent, "preparation"))
         return INTENT_UNKNOWN;

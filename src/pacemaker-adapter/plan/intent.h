@@ -5,9 +5,10 @@
 #include "pacemaker-adapter/cib/version.h"
 #include "pacemaker-adapter/plan/plan.h"
 
-/* An intent describes the step that a request is about to take: one write, or one run of a program. The service stores it before
- * the step begins, and the adapter of the next leader continues from it. README.md explains why that is safe. Nodes of different
- * releases read each other's intents, so a field keeps its meaning. */
+/* An intent describes the step that a request is about to take: one write, or one run of a program.
+ * The service stores it before the step begins, and the adapter of the next leader continues from
+ * it. README.md explains why that is safe. Nodes of different releases read each other's intents,
+ * so a field keeps its meaning. */
 
 /* How far a request has come. */
 struct request_progress {
@@ -22,7 +23,8 @@ enum intent_outcome {
     INTENT_UNKNOWN,  /* the request must not continue */
 };
 
-/* Returns the intent for the plan's next step: its first program if it has one, else the update of its edit, else the removal. */
+/* Returns the intent for the plan's next step: its first program if it has one, else the update of
+ * its edit, else the removal. */
 json_t *intent_describe(const struct plan *p, const struct request_progress *progress);
 /* Returns the version of the configuration on which the step depends. */
 struct cib_version intent_version(const json_t *intent);
@@ -31,7 +33,8 @@ bool intent_is_late(const json_t *intent);
 /* Finds out from the CIB what has become of the step. */
 enum intent_outcome intent_judge(const json_t *intent, const struct cluster_snapshot *snapshot);
 struct request_progress intent_progress(const json_t *intent);
-/* Fills an empty plan with the work that remains: the work after the step if `is_done` is set, otherwise the work from the step on. The plan's update and programs are not restored. */
+/* Fills an empty plan with the work that remains: the work after the step if `is_done` is set,
+ * otherwise the work from the step on. The plan's update and programs are not restored. */
 void intent_restore_plan(const json_t *intent, bool is_done, struct plan *p);
 
 #endif

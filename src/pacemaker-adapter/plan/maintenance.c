@@ -6,7 +6,8 @@
 #define MAINTENANCE_MODE "maintenance-mode"
 #define MAIN_SET "cib-bootstrap-options"
 
-/* Returns a set of cluster options in the update that always applies. The main set outranks all others. */
+/* Returns a set of cluster options in the update that always applies. The main set outranks all
+ * others. */
 static xmlNode *edit_cluster_options(struct plan *p, const xmlNode *config)
 {
     CIB_FOREACH (set, config, "cluster_property_set") {
@@ -29,7 +30,8 @@ void plan_maintenance(struct plan *p)
     if (p->snapshot->state->maintenance == json_is_true(on))
         return;
 
-    /* crm_attribute refuses an option that is in several sets, so one that exists is changed in its place. */
+    /* crm_attribute refuses an option that is in several sets, so one that exists is changed in its
+     * place. */
     CIB_FOREACH (reference, config, "cluster_property_set") {
         const xmlNode *set = cib_resolve(reference, NULL);
         CIB_FOREACH (pair, set, "nvpair") {

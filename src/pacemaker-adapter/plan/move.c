@@ -34,8 +34,8 @@ static bool may_give_way(enum obstacle_kind kind)
     return kind == OBSTACLE_APART || kind == OBSTACLE_AWAY || kind == OBSTACLE_CAPACITY;
 }
 
-/* Returns the first obstacle for a part of the group, and that part. Constraints also count for stopped resources. Other
- * obstacles count only for a critical resource that runs. */
+/* Returns the first obstacle for a part of the group, and that part. Constraints also count for
+ * stopped resources. Other obstacles count only for a critical resource that runs. */
 static struct obstacle find_obstacle_of_group(const struct plan *p, const char *group,
                                               const struct cib_node *to, bool is_certain,
                                               const struct cib_resource **ret)

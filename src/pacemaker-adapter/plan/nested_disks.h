@@ -10,7 +10,8 @@
 
 #define PLAN_NESTED "clusapi-nested-" /* prefix of the ids of the constraints */
 
-/* Adds and removes the constraints for that order, to fit the configuration after the plan's edit. */
+/* Adds and removes the constraints for that order, to fit the configuration after the plan's
+ * edit. */
 void plan_order_nested_disks(struct plan *p);
 
 #endif

@@ -4,7 +4,10 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* Programs expect a new group on the node on which they created it, but an installer's groups should not all start there. So Pacemaker places the anchor, and a meta attribute of the anchor, the "mark", names the node that programs see. The group is "unplaced" until its first start or move, or until it gets a running resource. */
+/* Programs expect a new group on the node on which they created it, but an installer's groups
+ * should not all start there. So Pacemaker places the anchor, and a meta attribute of the anchor,
+ * the "mark", names the node that programs see. The group is "unplaced" until its first start or
+ * move, or until it gets a running resource. */
 
 /* Marks a new anchor with the request's node, if it has one. */
 void plan_mark_new_group(struct plan *p, xmlNode *anchor);

@@ -11,7 +11,8 @@
 #include "pacemaker-adapter/plan/replicas.h"
 #include "pacemaker-adapter/plan/run.h"
 
-/* A drained node is in standby: Pacemaker moves everything away. pause.c has the node that keeps its groups. */
+/* A drained node is in standby: Pacemaker moves everything away. pause.c has the node that keeps
+ * its groups. */
 
 static xmlNode *edit_node(struct plan *p, const struct cib_node *node)
 {
@@ -57,7 +58,8 @@ static bool takes_groups(const struct cib_node *n)
            !n->internal;
 }
 
-/* Returns whether all resources can leave the node. An unmanaged one would stay, and without another node all would stop. */
+/* Returns whether all resources can leave the node. An unmanaged one would stay, and without
+ * another node all would stop. */
 static bool can_drain(struct plan *p, const struct cib_node *node)
 {
     const struct cluster_state *s = p->snapshot->state;
@@ -131,7 +133,8 @@ static bool has_standby_on_failure(const xmlNode *n)
     return found;
 }
 
-/* Cleans up the failures that keep the node in standby. Other resources and other nodes keep their failures. */
+/* Cleans up the failures that keep the node in standby. Other resources and other nodes keep their
+ * failures. */
 static void clean_up_standby(struct plan *p, const struct cib_node *node)
 {
     const bool is_default = has_standby_on_failure(cib_first(p->edit.configuration, "op_defaults"));
@@ -214,7 +217,8 @@ static bool awaits_fencing(const struct plan *p, const struct cib_node *n)
     return n->unclean || (n->online && members && !json_object_get(members, n->id));
 }
 
-/* Each node has its own list of nodes, and pcs changes them all. A node that is down would keep the old list. */
+/* Each node has its own list of nodes, and pcs changes them all. A node that is down would keep the
+ * old list. */
 static bool may_leave(struct plan *p, const struct cib_node *node)
 {
     const struct cluster_state *s = p->snapshot->state;
@@ -247,7 +251,8 @@ void plan_evict(struct plan *p)
     const struct cib_object *o = plan_object(p, "node", OBJECT_NODE);
     if (!o || !may_leave(p, o->node))
         return;
-    /* The node's applications may need time to stop. A node that is down cannot tell pcs whether there is quorum without it. */
+    /* The node's applications may need time to stop. A node that is down cannot tell pcs whether
+     * there is quorum without it. */
     const bool is_up = o->node->online;
     p->evicts = true;
     p->tools = json_pack("[[s, s, s, s, s, s, s*, s*]]", "pcs", "cluster", "node", "remove",

@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/plan/plan.h"
 
-/* Plans the commands for nodes. A paused node is in standby, or it is closed: it keeps its groups and takes no others. */
+/* Plans the commands for nodes. A paused node is in standby, or it is closed: it keeps its groups
+ * and takes no others. */
 
 void plan_pause(struct plan *p);
 bool plan_has_drained(struct plan *p);

@@ -10,7 +10,8 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties/properties.h"
 
-/* Changes the time limit or the interval of an operation, and keeps everything else that the operation has. */
+/* Changes the time limit or the interval of an operation, and keeps everything else that the
+ * operation has. */
 
 static const xmlNode *find_operation(const xmlNode *operations, const char *name,
                                      unsigned *ret_count)
@@ -26,7 +27,8 @@ static const xmlNode *find_operation(const xmlNode *operations, const char *name
     return found;
 }
 
-/* Returns whether a change of the primitive's <operations> would reach other resources, or hide those that it refers to. */
+/* Returns whether a change of the primitive's <operations> would reach other resources, or hide
+ * those that it refers to. */
 static bool shares_operations(const struct plan *p, const xmlNode *primitive)
 {
     const xmlNode *own = cib_first(primitive, "operations");
@@ -48,7 +50,8 @@ static bool has_rule_for(const xmlNode *op, const char *attribute)
     return found;
 }
 
-/* Returns whether a rule of op_defaults gives the operation options at its interval, and none at the new one. */
+/* Returns whether a rule of op_defaults gives the operation options at its interval, and none at
+ * the new one. */
 static bool loses_defaults(const struct plan *p, const xmlNode *primitive, const xmlNode *op,
                            int64_t interval_ms)
 {
@@ -80,7 +83,8 @@ static bool is_interval_taken(const xmlNode *primitive, int64_t interval_ms)
     return found;
 }
 
-/* An operation of the primitive replaces the template's as a whole, so it repeats its attributes and refers to its sets. */
+/* An operation of the primitive replaces the template's as a whole, so it repeats its attributes
+ * and refers to its sets. */
 static void repeat_operation(struct plan *p, xmlNode *op, const xmlNode *inherited)
 {
     for (const xmlAttr *a = inherited->properties; a; a = a->next) {
@@ -94,7 +98,8 @@ static void repeat_operation(struct plan *p, xmlNode *op, const xmlNode *inherit
     }
 }
 
-/* Returns the operation in the update for a primitive that has none of this name. `inherited` may be NULL. */
+/* Returns the operation in the update for a primitive that has none of this name. `inherited` may
+ * be NULL. */
 static xmlNode *add_operation(struct plan *p, xmlNode *primitive, const char *name,
                               const xmlNode *inherited)
 {

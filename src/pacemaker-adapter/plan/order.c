@@ -5,9 +5,10 @@
 
 #include "base/error.h"
 
-/* Writes the order in which groups start. Each constraint has two sets of resources: those of the first start before those of
- * the second, if both start. So it does not affect running or stopping resources, and does not wait for unwanted ones. An
- * anchor is in the set with its members, so that a group without resources has its place too. */
+/* Writes the order in which groups start. Each constraint has two sets of resources: those of the
+ * first start before those of the second, if both start. So it does not affect running or stopping
+ * resources, and does not wait for unwanted ones. An anchor is in the set with its members, so that
+ * a group without resources has its place too. */
 
 static void append_id(struct plan *p, json_t *ids, const char *id)
 {
@@ -15,7 +16,8 @@ static void append_id(struct plan *p, json_t *ids, const char *id)
         cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
 }
 
-/* Returns the XML ids for those of the groups that are still configured, in the order of the configuration. */
+/* Returns the XML ids for those of the groups that are still configured, in the order of the
+ * configuration. */
 static json_t *resources_of_groups(struct plan *p, const json_t *groups)
 {
     json_auto_t *wanted = json_object();

@@ -13,11 +13,13 @@
 
 void plan_park(struct plan *p, const xmlNode *primitive);
 void plan_remove_parking_twin(struct plan *p, const char *id);
-/* Returns a twin ban whose resource was deleted, renamed, grouped or cloned by another tool, or NULL. */
+/* Returns a twin ban whose resource was deleted, renamed, grouped or cloned by another tool, or
+ * NULL. */
 const xmlNode *parking_find_leftover(const struct cluster_snapshot *snapshot);
 /* Lets Pacemaker probe and start the resource, unless the request lists it as "incomplete". */
 void plan_unpark(struct plan *p, const struct cib_resource *r);
-/* Appends the request's field "warning", which says what the incomplete resources lack, to the plan's warning. */
+/* Appends the request's field "warning", which says what the incomplete resources lack, to the
+ * plan's warning. */
 void plan_warn_of_incomplete(struct plan *p);
 /* Unparks the resource in the request's field "object", if that resource should be online. */
 void plan_unpark_object(struct plan *p);

@@ -8,12 +8,14 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/run.h"
 
-/* Pacemaker has no state for a node that keeps its groups and takes no others. For such a closed node, a constraint bans every
- * resource except those that its pattern lists: "!^$|^web$|^disk$". So it also holds for resources that are created later. The
- * adapters take a group out of the list when it has left.
+/* Pacemaker has no state for a node that keeps its groups and takes no others. For such a closed
+ * node, a constraint bans every resource except those that its pattern lists: "!^$|^web$|^disk$".
+ * So it also holds for resources that are created later. The adapters take a group out of the list
+ * when it has left.
  *
- * Releases up to f1a4014b list the banned groups instead, in a constraint that only they extend. They do not remove the pattern,
- * so its rule holds only while the node has the attribute CIB_CLOSED. */
+ * Releases up to f1a4014b list the banned groups instead, in a constraint that only they extend.
+ * They do not remove the pattern, so its rule holds only while the node has the attribute
+ * CIB_CLOSED. */
 
 #define PAUSED "clusapi-paused-"
 #define OLD_LIST "clusapi-closed-"
@@ -71,9 +73,9 @@ static xmlNode *create_pause(struct plan *p, const struct cib_node *node, const 
 
 /* ---- counterweights ----
  *
- * If a banned resource would like to run with a kept one, Pacemaker subtracts the score of that colocation from the kept one's score
- * on the node, and may move it. A second constraint gives that much back. A larger preference would draw the group back after a
- * move. */
+ * If a banned resource would like to run with a kept one, Pacemaker subtracts the score of that
+ * colocation from the kept one's score on the node, and may move it. A second constraint gives that
+ * much back. A larger preference would draw the group back after a move. */
 
 static bool has_optional_colocation(const xmlNode *n)
 {
@@ -124,14 +126,16 @@ static void put_counterweights(struct plan *p, const struct cib_node *node, cons
 
 static bool has_lost_all_resources(const struct plan *p, const struct cib_node *node)
 {
-    /* While a controller is elected, the CIB alone may call a node offline that still runs its resources. */
+    /* While a controller is elected, the CIB alone may call a node offline that still runs its
+     * resources. */
     const json_t *members = p->snapshot->external.members;
     return node->standby || (node->kind == CIB_NODE_MEMBER && !node->online && members &&
                              !json_object_get(members, node->id));
 }
 
-/* Returns whether a group has left the node. One that is wanted and runs nowhere else has not: Pacemaker may be restarting it, or
- * probing it after a cleanup. The other instances of a clone say nothing about the one on this node. */
+/* Returns whether a group has left the node. One that is wanted and runs nowhere else has not:
+ * Pacemaker may be restarting it, or probing it after a cleanup. The other instances of a clone say
+ * nothing about the one on this node. */
 static bool has_left(const struct plan *p, const struct cib_group *g, const struct cib_node *node)
 {
     const bool is_multiple = plan_is_multiple(g->xml);
@@ -143,7 +147,8 @@ static bool has_left(const struct plan *p, const struct cib_group *g, const stru
            (!is_wanted || (g->owner && !is_multiple) || has_lost_all_resources(p, node));
 }
 
-/* Returns the list for a node, for g_free(). `before` is its present list, or NULL if the node is closed just now. */
+/* Returns the list for a node, for g_free(). `before` is its present list, or NULL if the node is
+ * closed just now. */
 static char *list_kept_resources(const struct plan *p, const struct cib_node *node,
                                  const char *before)
 {
@@ -155,8 +160,8 @@ static char *list_kept_resources(const struct plan *p, const struct cib_node *no
             add_to_list(list, g->id);
     RESOURCES_FOREACH (r, p->snapshot) {
         const bool is_tied = r->is_joining || (r->in && r->in->has_anchor);
-        /* A ban of a member would drive its anchor away. A node does not use a fence device that is banned from it. A connection
-         * to a guest node must be where the guest is. */
+        /* A ban of a member would drive its anchor away. A node does not use a fence device that is
+         * banned from it. A connection to a guest node must be where the guest is. */
         if (r->part == CIB_PART_CONNECTION || (is_tied && is_listed(list->str, r->group)))
             add_to_list(list, r->id);
         else if (r->xml && g_str_has_prefix(r->type, "stonith:"))
@@ -218,7 +223,8 @@ void plan_restart_in_place(struct plan *p)
         if (!s->nodes[i].closed || strcmp(s->nodes[i].id, plan_text(p, "owner")) != 0)
             continue;
         plan_keep_on(p, &s->nodes[i], o->resource->group);
-        /* The role "Stopped" is removed only by the next write. Until then an adapter would take the group out of the list. */
+        /* The role "Stopped" is removed only by the next write. Until then an adapter would take
+         * the group out of the list. */
         for (const xmlNode *n = cib_resource_xml(&p->edit, o->resource->id);
              n && !cib_is(n, "resources"); n = n->parent)
             if (cib_option_xml(n, META, "target-role"))

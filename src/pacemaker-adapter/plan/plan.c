@@ -216,7 +216,8 @@ bool plan_prepares_start(const struct plan *p)
     return json_array_size(p->tools) > 0 && !p->must_clean_up && !p->fails && !p->evicts;
 }
 
-/* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it with the other nodes' later. */
+/* Without quorum Pacemaker would change only this node's copy of the configuration, and replace it
+ * with the other nodes' later. */
 bool plan_has_quorum(struct plan *p)
 {
     if (!p->snapshot->external.cluster || p->snapshot->external.is_quorate)

@@ -9,7 +9,8 @@
 #include "pacemaker-adapter/properties/properties.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* A plan holds the steps that carry out a request: programs to run, then one change of the CIB. Building a plan does no I/O. An error is stored in `edit`. */
+/* A plan holds the steps that carry out a request: programs to run, then one change of the CIB.
+ * Building a plan does no I/O. An error is stored in `edit`. */
 struct plan {
     const struct cluster_snapshot *snapshot;
     const json_t *in; /* the request */
@@ -33,30 +34,35 @@ struct plan {
     bool is_part;           /* the request is planned again after this change */
     bool is_half_written;   /* the edit's update is written, and its removal follows */
     int64_t removal_digest; /* digest of the elements to remove, as the update has left them */
-    /* Maps an XML id to the target-role to restore if the request fails after its interim stop. A JSON null removes the role. May be NULL. */
+    /* Maps an XML id to the target-role to restore if the request fails after its interim stop. A
+     * JSON null removes the role. May be NULL. */
     json_t *roles;
 };
 
 void plan_fini(struct plan *p);
 /* Adds a run of crm_resource, unless the plan has it. `node` may be NULL. */
 void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node);
-/* Returns the id of the resource that the next program cleans up, or NULL if that program is not a cleanup. The plan must have a program. */
+/* Returns the id of the resource that the next program cleans up, or NULL if that program is not a
+ * cleanup. The plan must have a program. */
 const char *plan_next_cleanup(const struct plan *p);
 /* Returns whether the next program belongs to a cleanup that is not the purpose of the request. */
 bool plan_prepares_start(const struct plan *p);
 /* Returns whether this node has quorum. Otherwise it sets the error. */
 bool plan_has_quorum(struct plan *p);
-/* Returns whether a half-written plan may go on with its removal: the node has quorum, and no other program has changed the elements to remove. Otherwise it sets the error. */
+/* Returns whether a half-written plan may go on with its removal: the node has quorum, and no other
+ * program has changed the elements to remove. Otherwise it sets the error. */
 bool plan_may_complete_write(struct plan *p);
 
 /* ---- what the commands share ---- */
 
 const char *plan_text(struct plan *p, const char *field);                    /* "" when absent */
 const struct cib_object *plan_named(const struct plan *p, const json_t *id); /* NULL if unknown */
-/* These return the object that a field names, of any kind or of this one. Otherwise they set the error and return NULL. */
+/* These return the object that a field names, of any kind or of this one. Otherwise they set the
+ * error and return NULL. */
 const struct cib_object *plan_any(struct plan *p, const char *field);
 const struct cib_object *plan_object(struct plan *p, const char *field, enum object_type kind);
-/* These return the XML element of a group or resource. Otherwise they set the error and return NULL. */
+/* These return the XML element of a group or resource. Otherwise they set the error and return
+ * NULL. */
 const xmlNode *plan_xml(struct plan *p, const struct cib_object *o);
 const xmlNode *plan_any_xml(struct plan *p, const char *field);
 const xmlNode *plan_constraints(const struct plan *p);
@@ -64,7 +70,8 @@ const xmlNode *plan_constraints(const struct plan *p);
 bool plan_is_anchor(const xmlNode *n);
 bool plan_is_multiple(const xmlNode *n); /* n is a clone or bundle */
 bool plan_is_resource(const xmlNode *n); /* n is a primitive or <group> */
-/* Returns the command of pcs that deletes or changes a resource: "stonith" or "resource". pcs 0.12 refuses the other one. */
+/* Returns the command of pcs that deletes or changes a resource: "stonith" or "resource". pcs 0.12
+ * refuses the other one. */
 const char *plan_pcs_command(const struct plan *p, const char *id);
 const xmlNode *plan_outermost(const xmlNode *n);
 /* Returns NULL unless the member's group has an anchor. */
@@ -78,7 +85,8 @@ xmlNode *plan_add_score_everywhere(struct plan *p, const char *prefix, const cha
 #define PLAN_START "clusapi-start-"
 bool plan_is_start_order(const xmlNode *constraint);
 void plan_put_reference(struct plan *p, xmlNode *set, const char *id);
-/* Adds a rule that bans the resources of a location constraint from the nodes for which all its expressions hold. */
+/* Adds a rule that bans the resources of a location constraint from the nodes for which all its
+ * expressions hold. */
 xmlNode *plan_add_ban_rule(struct plan *p, xmlNode *location);
 void plan_add_expression(struct plan *p, xmlNode *rule, const char *attribute,
                          const char *operation, const char *value);

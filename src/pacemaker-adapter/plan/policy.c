@@ -37,7 +37,8 @@ static void write_failback(struct plan *p, xmlNode *anchor, const json_t *failba
     cib_edit_attribute(&p->edit, pair, "value", stickiness);
 }
 
-/* Finds the constraint between two groups. They are always in the same order, because a cycle of colocations has no effect. */
+/* Finds the constraint between two groups. They are always in the same order, because a cycle of
+ * colocations has no effect. */
 static const xmlNode *find_apart(const struct plan *p, const char *group, const char *other)
 {
     CIB_FOREACH (n, plan_constraints(p), NULL) {
@@ -100,7 +101,8 @@ void plan_set_policies(struct plan *p, xmlNode *object)
 
 /* ---- groups that failures do not move ---- */
 
-/* Pacemaker leaves a resource that is not critical stopped where it failed, and its group in place. */
+/* Pacemaker leaves a resource that is not critical stopped where it failed, and its group in
+ * place. */
 void plan_hold_member(struct plan *p, xmlNode *member, bool is_held)
 {
     const char *id = cib_attribute(member, "id");
@@ -143,8 +145,8 @@ static bool bans_resource_from(const struct plan *p, const xmlNode *constraint, 
            cib_excludes(constraint, &about);
 }
 
-/* Returns whether ClusPort must keep the resource away from the node: its own constraint does, or an administrator's that goes
- * because it also bans the node `allowed`. That may be NULL. */
+/* Returns whether ClusPort must keep the resource away from the node: its own constraint does, or
+ * an administrator's that goes because it also bans the node `allowed`. That may be NULL. */
 static bool is_no_owner(struct plan *p, const char *id, const struct cib_node *node,
                         const struct cib_node *allowed)
 {
@@ -164,8 +166,9 @@ static bool is_no_owner(struct plan *p, const char *id, const struct cib_node *n
     return found;
 }
 
-/* Writes a rule that bans all nodes but the possible owners, unless each node is one. Older releases read it too. They remove
- * it to allow a node, so each excluded node also has a constraint of its own. */
+/* Writes a rule that bans all nodes but the possible owners, unless each node is one. Older
+ * releases read it too. They remove it to allow a node, so each excluded node also has a constraint
+ * of its own. */
 static void write_owner_rule(struct plan *p, bool allows)
 {
     const struct cluster_state *s = p->snapshot->state;

@@ -7,17 +7,20 @@
 #define PREFER "clusapi-prefer-" /* prefix of the constraints for preferred owners */
 #define BEST_PREFERENCE 900      /* below STICKINESS: a preference alone moves no group */
 
-/* If the constraint enforces anti-affinity between `group` and another group, returns the other group's id. Otherwise returns NULL. */
+/* If the constraint enforces anti-affinity between `group` and another group, returns the other
+ * group's id. Otherwise returns NULL. */
 const char *policy_find_group_apart(const xmlNode *constraint, const char *group);
 
-/* Plans the policies that follow from the properties of a group, and the possible owners of a resource. */
+/* Plans the policies that follow from the properties of a group, and the possible owners of a
+ * resource. */
 
 /* Writes the fields "failback" and "apart" of the command "set". */
 void plan_set_policies(struct plan *p, xmlNode *object);
 void plan_hold(struct plan *p);
 /* Adds or removes the policy that keeps a member's failures from moving its group. */
 void plan_hold_member(struct plan *p, xmlNode *member, bool is_held);
-/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are added later. */
+/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are
+ * added later. */
 void plan_add_owner(struct plan *p);
 void plan_remove_owner(struct plan *p);
 

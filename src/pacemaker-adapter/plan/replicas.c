@@ -5,7 +5,8 @@
 
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
-/* Returns the id of the promotable clone or bundle that a cleanup of the resource would cover, or NULL. */
+/* Returns the id of the promotable clone or bundle that a cleanup of the resource would cover, or
+ * NULL. */
 static const char *find_promotable_parent(const struct cluster_snapshot *snapshot, const char *id)
 {
     const xmlNode *resources = cib_first(cib_first(snapshot->tree, "configuration"), "resources");

@@ -16,8 +16,9 @@
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/instance.h"
 
-/* A request that stops resources only until its next stage spells the role like "crm_resource --restart". Other tools write
- * "Stopped", so the CIB shows when an administrator disables such a resource meanwhile. */
+/* A request that stops resources only until its next stage spells the role like
+ * "crm_resource --restart". Other tools write "Stopped", so the CIB shows when an administrator
+ * disables such a resource meanwhile. */
 #define INTERIM_STOP "stopped"
 
 /* ---- online, offline ---- */
@@ -63,8 +64,9 @@ static void remember_role(struct plan *p, const xmlNode *n, const char *given)
     json_set_value(p->roles, cib_attribute(n, "id"), json_pack("s?", found));
 }
 
-/* Omits "Started", which is Pacemaker's default. If it were written, it would override the role of the group, and tools that
- * stop the group would not stop this resource. A special role is put aside during a stop, or the next start would promote. */
+/* Omits "Started", which is Pacemaker's default. If it were written, it would override the role of
+ * the group, and tools that stop the group would not stop this resource. A special role is put
+ * aside during a stop, or the next start would promote. */
 static void set_role(struct plan *p, const xmlNode *n, const char *role)
 {
     const char *given = cib_given_option(&p->edit, n, META, "target-role");
@@ -94,7 +96,8 @@ static void switch_whole(struct plan *p, const xmlNode *n, const char *role)
     }
 }
 
-/* Prepares a stopped <group> for the start of some of its resources: each of the others gets its own role "Stopped". */
+/* Prepares a stopped <group> for the start of some of its resources: each of the others gets its
+ * own role "Stopped". */
 static void divide_group(struct plan *p, const xmlNode *group)
 {
     RESOURCES_FOREACH (r, p->snapshot) {
@@ -116,8 +119,9 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
     return !p->edit.code;
 }
 
-/* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was stopped since. Each run
- * stalls a controller for a second, so one run for all nodes is preferred. */
+/* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was
+ * stopped since. Each run stalls a controller for a second, so one run for all nodes is
+ * preferred. */
 static void prepare_start(struct plan *p, const struct cib_resource *r)
 {
     const struct cluster_state *s = p->snapshot->state;
@@ -131,8 +135,8 @@ static void prepare_start(struct plan *p, const struct cib_resource *r)
                           cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
 }
 
-/* Cleans up the failures of a clone's stopped instances, which the state does not list. With on-fail=stop, one failure keeps
- * all instances stopped. */
+/* Cleans up the failures of a clone's stopped instances, which the state does not list. With
+ * on-fail=stop, one failure keeps all instances stopped. */
 static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
 {
     const struct cluster_state *s = p->snapshot->state;
@@ -153,7 +157,8 @@ static void prepare_stopped_instances(struct plan *p, const xmlNode *parent)
     }
 }
 
-/* Refuses to switch one instance of a clone or bundle, and names the command that comes closest. `node` may be NULL. */
+/* Refuses to switch one instance of a clone or bundle, and names the command that comes closest.
+ * `node` may be NULL. */
 static void refuse_instance(struct plan *p, uint32_t code, const char *name, const xmlNode *clone,
                             const char *node, bool is_primary)
 {
@@ -183,7 +188,8 @@ static bool has_stopped_part(const xmlNode *n)
     return found;
 }
 
-/* A stopped instance of a wanted clone can start when failures are cleaned up. Nothing else can be done for it alone. */
+/* A stopped instance of a wanted clone can start when failures are cleaned up. Nothing else can be
+ * done for it alone. */
 static void switch_stopped_instance(struct plan *p, const json_t *id, const char *role)
 {
     const char *name = "";
@@ -258,7 +264,8 @@ static void write_resource_role(struct plan *p, const struct cib_resource *r, co
     }
 }
 
-/* Returns the element of a group that is also one for Pacemaker (a <group>, clone or bundle), or NULL. */
+/* Returns the element of a group that is also one for Pacemaker (a <group>, clone or bundle), or
+ * NULL. */
 static const xmlNode *whole_named(const struct plan *p, const json_t *id)
 {
     const struct cib_object *o = plan_named(p, id);
@@ -321,9 +328,9 @@ static void switch_resources(struct plan *p, const char *role)
     }
 }
 
-/* crm_resource cleans up one node after the other. Pacemaker would start a wanted resource on the first one, and move it when a
- * better one follows. So a resource with failures on several nodes is kept stopped until all are cleaned up. Returns whether the
- * request has such resources. */
+/* crm_resource cleans up one node after the other. Pacemaker would start a wanted resource on the
+ * first one, and move it when a better one follows. So a resource with failures on several nodes is
+ * kept stopped until all are cleaned up. Returns whether the request has such resources. */
 static bool keep_stopped_for_cleanup(struct plan *p)
 {
     json_auto_t *failures = config_failures(p->snapshot->tree);

@@ -6,7 +6,8 @@
 #include "base/error.h"
 #include "pacemaker-adapter/properties/stored_text.h"
 
-/* Writes the parameters and meta attributes of a request. Each comes back as it was set, or the request is refused. */
+/* Writes the parameters and meta attributes of a request. Each comes back as it was set, or the
+ * request is refused. */
 
 void plan_check_text(struct plan *p, const char *what, const char *text)
 {
@@ -34,7 +35,8 @@ static const char *inherited_value(struct plan *p, const xmlNode *owner, const c
     return value;
 }
 
-/* Removes an option. If the object has none of its own, the request is refused where it would leave an inherited value. */
+/* Removes an option. If the object has none of its own, the request is refused where it would leave
+ * an inherited value. */
 static void remove_option(struct plan *p, xmlNode *owner, const char *set, const char *name,
                           bool is_inherited)
 {

@@ -86,7 +86,8 @@ static bool is_named_by(const struct request_intent *intent, const struct placed
     return json_object_get(intent->resources, r->name) || json_object_get(intent->groups, r->group);
 }
 
-/* An instance is not lost if another one takes its place, or if it leaves a drained node and is not the last one. */
+/* An instance is not lost if another one takes its place, or if it leaves a drained node and is not
+ * the last one. */
 static bool is_lost_by_request(const struct placement_comparison *c,
                                const struct placed_resource *r)
 {
@@ -150,7 +151,8 @@ static void compare_active_resource(const struct placement_comparison *c,
         add_preview_action(c, "restart", was, now, should_stay);
 }
 
-/* Adds a verdict to the last action. No request asks for old data, not even one that names the instance. */
+/* Adds a verdict to the last action. No request asks for old data, not even one that names the
+ * instance. */
 static void mark_standby(const struct placement_comparison *c, struct standby standby,
                          bool happens_anyway)
 {
@@ -170,7 +172,8 @@ static void add_promotion(const struct placement_comparison *c, const struct pla
         mark_standby(c, standby, anyway && anyway->is_promoted);
 }
 
-/* The scheduler cannot foresee the promotion of a replica that has yet to start, so a start without the last primary counts as one. */
+/* The scheduler cannot foresee the promotion of a replica that has yet to start, so a start without
+ * the last primary counts as one. */
 static void add_start(const struct placement_comparison *c, const struct placed_resource *r)
 {
     const struct cluster_snapshot *real = c->intent->snapshot;

@@ -21,7 +21,9 @@ void request_intent_init(struct request_intent *intent, const struct cluster_sna
                          const json_t *in);
 void request_intent_fini(struct request_intent *intent);
 
-/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline` is the placement that the cluster would reach without the request. The request is not blamed for a resource that stops in the baseline too. */
+/* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline`
+ * is the placement that the cluster would reach without the request. The request is not blamed for
+ * a resource that stops in the baseline too. */
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
                              const struct placement *after, const struct placement *baseline);
 bool preview_has_unasked(const json_t *actions);

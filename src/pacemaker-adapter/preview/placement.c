@@ -9,7 +9,8 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/risk/standby.h"
 
-/* Returns a table from each node and resource id to the <lrm_resource>. It stays incomplete if memory runs out. */
+/* Returns a table from each node and resource id to the <lrm_resource>. It stays incomplete if
+ * memory runs out. */
 static struct cib_table index_histories(const struct cluster_state *s, struct cib_arena **memory)
 {
     struct cib_table histories = {.memory = memory};
@@ -22,7 +23,8 @@ static struct cib_table index_histories(const struct cluster_state *s, struct ci
     return histories;
 }
 
-/* A history has one entry for the last operation that changed the role, and each such operation replaces it. */
+/* A history has one entry for the last operation that changed the role, and each such operation
+ * replaces it. */
 static char *describe_activation(const xmlNode *history)
 {
     CIB_FOREACH (op, history, "lrm_rsc_op") {

@@ -6,7 +6,8 @@
 
 #include "pacemaker-adapter/cib/state.h"
 
-/* A placement says where the resources that users see are active. It outlives the state from which it was read. */
+/* A placement says where the resources that users see are active. It outlives the state from which
+ * it was read. */
 
 struct placed_resource {
     const char *name, *group;             /* as in struct cib_resource */

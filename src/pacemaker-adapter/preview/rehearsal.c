@@ -99,7 +99,8 @@ static void erase_failures_within(const struct rehearsed_cleanup *c, const xmlNo
     }
 }
 
-/* crm_resource cleans up the whole <group> or clone of a resource. `node` is a name, or NULL for all nodes. */
+/* crm_resource cleans up the whole <group> or clone of a resource. `node` is a name, or NULL for
+ * all nodes. */
 static void rehearse_cleanup(const struct plan *p, xmlNode *cib, const char *resource,
                              const char *node, json_t *cleared)
 {

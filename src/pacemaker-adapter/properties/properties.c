@@ -15,11 +15,13 @@
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/properties/stored_text.h"
 
-/* Each property that a program has set is stored as a meta attribute with a prefix. If Pacemaker has a setting with
- * the same meaning, that is written as well, and the report shows the setting: an administrator may have changed it. */
+/* Each property that a program has set is stored as a meta attribute with a prefix. If Pacemaker
+ * has a setting with the same meaning, that is written as well, and the report shows the setting:
+ * an administrator may have changed it. */
 #define META_TYPE "clusapi-type"
 
-/* Pacemaker's class "systemd" needs the unit's name when the resource is created. This agent takes it as a parameter. */
+/* Pacemaker's class "systemd" needs the unit's name when the resource is created. This agent takes
+ * it as a parameter. */
 #define SERVICE_AGENT "ocf:clusport:generic-service"
 /* The time limit of an operation that has none in the configuration. */
 #define PACEMAKER_TIMEOUT_MS 20000
@@ -56,7 +58,8 @@ static void request_meta(json_t *request, const char *name, const char *value)
                    value ? json_string(value) : json_null());
 }
 
-/* Returns the value that the request gives a common property, even an unchanged one, or NULL if it does not name it. */
+/* Returns the value that the request gives a common property, even an unchanged one, or NULL if it
+ * does not name it. */
 static const json_t *requested_value(const json_t *request, const char *name)
 {
     return json_object_get(json_object_get(request, "after"), name);
@@ -78,7 +81,8 @@ static uint32_t dword_of(const json_t *value)
     return (uint32_t)json_integer_value(value);
 }
 
-/* Returns whether the request changes a common property. Older services spell the names in "common" as the program did. */
+/* Returns whether the request changes a common property. Older services spell the names in "common"
+ * as the program did. */
 static bool changes_property(const json_t *request, const char *property)
 {
     const char *name;
@@ -118,7 +122,8 @@ static void request_times(json_t *request)
         json_object_set(object_in_field(request, "operations"), name, json_object_get(limit, "ms"));
 }
 
-/* Returns the last enabled operation with this name, or NULL. Those of the resource replace those of its template. */
+/* Returns the last enabled operation with this name, or NULL. Those of the resource replace those
+ * of its template. */
 static const xmlNode *find_effective_operation(const struct cib_resource *r, const char *name)
 {
     const xmlNode *const from[] = {r->xml, r->template_}, *found = NULL;
@@ -175,9 +180,9 @@ static void report_times(json_t *object, const xmlNode *cib, const struct cib_re
 
 /* ---- RestartAction, RestartThreshold and RestartPeriod ----
  *
- * Pacemaker counts failures, and the API counts restarts, which is one less. A resource that is not critical stays stopped where
- * it has failed too often, and its group stays there too. For a resource that must never restart, the first failure is too many
- * and never expires. */
+ * Pacemaker counts failures, and the API counts restarts, which is one less. A resource that is not
+ * critical stays stopped where it has failed too often, and its group stays there too. For a
+ * resource that must never restart, the first failure is too many and never expires. */
 
 static json_t *restart_options(const json_t *request,
                                const json_t *(*value)(const json_t *request, const char *name))
@@ -235,8 +240,9 @@ static void request_priority(json_t *request)
         request_meta(request, "priority", dword_of(value) == USUAL_PRIORITY ? NULL : text);
 }
 
-/* An anchor without stickiness returns to the best of its preferred owners. With a failback window it is sticky outside the
- * window. The rule has one range of hours: the window, or the hours outside it if the window spans midnight. */
+/* An anchor without stickiness returns to the best of its preferred owners. With a failback window
+ * it is sticky outside the window. The rule has one range of hours: the window, or the hours
+ * outside it if the window spans midnight. */
 static void request_stickiness(json_t *request)
 {
     if (!requested_value(request, "AutoFailbackType") &&

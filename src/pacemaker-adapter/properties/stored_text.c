@@ -13,7 +13,8 @@
 /* Linux starts no program with a longer environment variable. */
 #define MAX_VARIABLE_SIZE 131072
 
-/* Returns whether all nodes have Pacemaker 2.1.8 or newer. The feature set of a CIB is that of the oldest node. */
+/* Returns whether all nodes have Pacemaker 2.1.8 or newer. The feature set of a CIB is that of the
+ * oldest node. */
 static bool keeps_all_of_xml(const xmlNode *cib)
 {
     const char *features = cib_attribute(cib, "crm_feature_set");
@@ -42,7 +43,8 @@ const char *stored_text_flaw(const xmlNode *cib, const char *text)
     return NULL;
 }
 
-/* Pacemaker passes parameters as the attributes of an XML element, beside its own. A name may begin with a digit nevertheless. */
+/* Pacemaker passes parameters as the attributes of an XML element, beside its own. A name may begin
+ * with a digit nevertheless. */
 const char *stored_parameter_flaw(const char *name, const char *value)
 {
     g_autofree char *xml_name = g_strconcat(g_ascii_isdigit(*name) ? "_" : "", name, NULL);

@@ -6,7 +6,8 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
-/* Pacemaker increments `epoch` with each change of the configuration, and `num_updates` with all other changes. */
+/* Pacemaker increments `epoch` with each change of the configuration, and `num_updates` with all
+ * other changes. */
 static bool changes_configuration(const xmlNode *patch)
 {
     const xmlNode *version = cib_first(patch, "version");
@@ -34,7 +35,8 @@ json_t *author_of_change(const xmlNode *message)
 {
     if (!changes_configuration(cib_first(cib_first(message, "cib_update_result"), NULL)))
         return NULL;
-    /* Up to 2.1.9 the message has the attributes of the changed <cib>. From 2.1.7 on it names the program. */
+    /* Up to 2.1.9 the message has the attributes of the changed <cib>. From 2.1.7 on it names the
+     * program. */
     json_t *author = author_of_cib(cib_first(cib_first(message, "cib_generation"), NULL));
     const char *node = cib_attribute(message, "src");
     const char *program = cib_attribute(message, "cib_clientname");

@@ -43,8 +43,8 @@ static void note_location(GHashTable *all, const char *resource, const char *nod
                     is_for_promotion ? "promoted " : "", node, score);
 }
 
-/* Lists the nodes for which a rule holds. If it holds for none and has no date, it may test node attributes, so the
- * constraint's id is shown. */
+/* Lists the nodes for which a rule holds. If it holds for none and has no date, it may test node
+ * attributes, so the constraint's id is shown. */
 static void read_location_rules(GHashTable *all, const xmlNode *c, const struct cluster_state *s)
 {
     bool any = false;
@@ -146,7 +146,8 @@ GHashTable *config_locations(const xmlNode *cib)
     return all;
 }
 
-/* Adds the names of the options in all sets of an element to `names`, as its keys. Which value counts is decided elsewhere. */
+/* Adds the names of the options in all sets of an element to `names`, as its keys. Which value
+ * counts is decided elsewhere. */
 static void collect_names(json_t *names, const xmlNode *parent, const char *set)
 {
     CIB_FOREACH (each, parent, set) {

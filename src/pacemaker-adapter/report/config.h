@@ -11,16 +11,20 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 
-/* Reads the parts of the configuration that reports show: parameters, settings, failures and constraints. */
+/* Reads the parts of the configuration that reports show: parameters, settings, failures and
+ * constraints. */
 
-/* Returns a table: XML id → GString with a sentence for each constraint that applies at the state's time. */
+/* Returns a table: XML id → GString with a sentence for each constraint that applies at the state's
+ * time. */
 GHashTable *config_constraints(const xmlNode *cib, const struct cluster_state *s);
 
 /* Returns a table: XML id → GPtrArray of its location constraints, the highest score first.
- * The twin of a parking ban (cib/parking_ban.h) is listed under its rsc-pattern instead of an XML id. */
+ * The twin of a parking ban (cib/parking_ban.h) is listed under its rsc-pattern instead of an XML
+ * id. */
 GHashTable *config_locations(const xmlNode *cib);
 
-/* Returns the node on which the resource's agent runs, or NULL if it is stopped. In a bundle that is the guest node. */
+/* Returns the node on which the resource's agent runs, or NULL if it is stopped. In a bundle that
+ * is the guest node. */
 const struct cib_node *config_node_of(const struct cib_resource *r);
 /* Returns the parameters that the agent gets on the node, which may be NULL. */
 json_t *config_parameters(const struct cib_resource *r, const struct cib_node *n);
@@ -42,7 +46,8 @@ const char *config_cluster_name(const xmlNode *cib); /* "" if the CIB has none *
 /* These concern unplaced groups: plan/new_group.h. */
 const xmlNode *config_find_new_group_mark(const struct cib_group *g); /* its <nvpair>, or NULL */
 bool config_is_unplaced(const struct cib_group *g);
-/* Returns the owner that programs see, or NULL. For an unplaced group this is the node on which the group was created, as long as that node is up and neither paused nor in maintenance. */
+/* Returns the owner that programs see, or NULL. For an unplaced group this is the node on which the
+ * group was created, as long as that node is up and neither paused nor in maintenance. */
 const struct cib_node *config_shown_owner(const struct cluster_state *s, const struct cib_group *g);
 
 #endif

@@ -4,10 +4,11 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/report/internal.h"
 
-/* Decides when a report says anew why a resource does not run. Any change can alter that, and one explanation reads the whole
- * configuration. So each report renews them all only while few resources wait, as always in a small cluster. Otherwise a resource
- * is explained when it stops, and then in rounds: after a change of the configuration, and when other changes have ceased. A round
- * takes several reports, between which the adapter reads patches. */
+/* Decides when a report says anew why a resource does not run. Any change can alter that, and one
+ * explanation reads the whole configuration. So each report renews them all only while few
+ * resources wait, as always in a small cluster. Otherwise a resource is explained when it stops,
+ * and then in rounds: after a change of the configuration, and when other changes have ceased. A
+ * round takes several reports, between which the adapter reads patches. */
 
 /* These are numbers of explanations, times the number of resources. */
 #define FEW_SIZE 3000

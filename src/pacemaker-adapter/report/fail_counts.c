@@ -5,7 +5,8 @@
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/report/internal.h"
 
-/* All failures on a node expire together, with the last one. The count may stay in the CIB for a while. */
+/* All failures on a node expire together, with the last one. The count may stay in the CIB for a
+ * while. */
 static bool has_count_expired(const struct report_builder *b, const struct cib_node *n,
                               const char *resource, int64_t timeout_ms)
 {
@@ -13,7 +14,8 @@ static bool has_count_expired(const struct report_builder *b, const struct cib_n
     return last > 0 && last <= b->state->now - timeout_ms / 1000;
 }
 
-/* Returns the counts by the names of the nodes, or NULL if there are none. A node that is down loses its counts. */
+/* Returns the counts by the names of the nodes, or NULL if there are none. A node that is down
+ * loses its counts. */
 static json_t *collect_fail_counts(const struct report_builder *b, const char *resource,
                                    int64_t timeout_ms)
 {

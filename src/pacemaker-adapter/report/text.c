@@ -131,7 +131,8 @@ bool resource_is_promoted(const struct cib_resource *r)
            !(failed && strcmp(failed, "promote") == 0);
 }
 
-/* After a failed stop Pacemaker fences the node, or without fencing blocks the resource, although nobody has set on-fail. */
+/* After a failed stop Pacemaker fences the node, or without fencing blocks the resource, although
+ * nobody has set on-fail. */
 static bool has_failed_to_stop(const struct cib_resource *r)
 {
     return r->failed_operation && strcmp(r->failed_operation, "stop") == 0;

@@ -4,7 +4,8 @@
 
 #define DEFAULT_FENCING_TIMEOUT_MS 60000
 
-/* Reads a duration, or the longest of a map such as "node1:0s;node2:10s". The limit keeps sums from overflowing. */
+/* Reads a duration, or the longest of a map such as "node1:0s;node2:10s". The limit keeps sums from
+ * overflowing. */
 static int64_t parse_longest_ms(const char *text)
 {
     int64_t longest_ms = cib_duration_ms(text);

@@ -31,7 +31,8 @@ void unreported_clear(struct unreported_results *u)
     g_hash_table_remove_all(u->resources);
 }
 
-/* Returns the resource whose history the change concerns, or NULL if it is not a single one; malloc'ed. */
+/* Returns the resource whose history the change concerns, or NULL if it is not a single one;
+ * malloc'ed. */
 static char *find_changed_resource(const xmlNode *change)
 {
     const char *path = cib_attribute(change, "path");
@@ -86,8 +87,8 @@ void unreported_note_patch(struct unreported_results *u, const xmlNode *patch)
     }
 }
 
-/* Probes and good monitors hide nothing. They come in the largest bursts, in which a report for each would make the adapter fall
- * behind. */
+/* Probes and good monitors hide nothing. They come in the largest bursts, in which a report for
+ * each would make the adapter fall behind. */
 static bool replaces_results(const xmlNode *change)
 {
     const char *path = cib_attribute(change, "path");

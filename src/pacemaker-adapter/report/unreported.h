@@ -4,8 +4,9 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* A CIB has only the latest results of a resource. If one report covered a stop and the next start, nobody would learn that the
- * resource was offline. So this set has the resources with a result that no report has shown yet. */
+/* A CIB has only the latest results of a resource. If one report covered a stop and the next start,
+ * nobody would learn that the resource was offline. So this set has the resources with a result
+ * that no report has shown yet. */
 
 struct unreported_results;
 

@@ -49,7 +49,8 @@ static void on_cibadmin_exit(GPid pid, gint status, gpointer joiner)
     pause_joiner(j, status == 0 ? NULL : "cibadmin failed, or the configuration changed meanwhile");
 }
 
-/* Returns a file in memory with the patch, or -errno. An argument would show the passwords in it. */
+/* Returns a file in memory with the patch, or -errno. An argument would show the passwords in
+ * it. */
 static int open_patch_file(xmlDoc *patch)
 {
     xmlChar *text = NULL;

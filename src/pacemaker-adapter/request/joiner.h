@@ -6,7 +6,8 @@
 #include "pacemaker-adapter/request/pacing.h"
 
 /* Moves new members into their <group> once they run (plan/joining.h). Only a patch can move an
- * element in one write, and Pacemaker's library has no public call for that, so cibadmin applies it. */
+ * element in one write, and Pacemaker's library has no public call for that, so cibadmin applies
+ * it. */
 struct joiner;
 
 struct joiner *joiner_create(const struct cluster_snapshot *snapshot,

@@ -288,8 +288,8 @@ static struct placement *read_placement_of(const struct preview *v, const xmlDoc
     return r < 0 ? NULL : placement_create(s);
 }
 
-/* Takes `now`, which is NULL if it is unknown. Only a loss needs more runs of the scheduler: a later transition from the copy
- * may undo it, or it may not be due to the request. */
+/* Takes `now`, which is NULL if it is unknown. Only a loss needs more runs of the scheduler: a
+ * later transition from the copy may undo it, or it may not be due to the request. */
 static void judge_outcome(struct preview *v, struct placement *now, bool is_last_transition)
 {
     const bool is_baseline = v->phase == PREVIEW_BASELINE;

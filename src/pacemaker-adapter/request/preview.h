@@ -4,8 +4,8 @@
 
 #include "pacemaker-adapter/io/cib_connection.h"
 
-/* Answers what a request would do. It plans the request like a real one, carries it out on a copy of the CIB, and lets
- * Pacemaker's scheduler decide there. It changes nothing in the cluster. */
+/* Answers what a request would do. It plans the request like a real one, carries it out on a copy
+ * of the CIB, and lets Pacemaker's scheduler decide there. It changes nothing in the cluster. */
 struct preview_runner;
 
 struct preview_runner *preview_runner_create(const struct cluster_snapshot *snapshot,

@@ -18,8 +18,9 @@
 #include "pacemaker-adapter/request/step.h"
 #include "pacemaker-adapter/request/upkeep.h"
 
-/* A request runs in steps, each of which begins when the one before has succeeded: it runs programs, writes the changed parts
- * of the CIB, removes elements from it, and waits for a group that moves. */
+/* A request runs in steps, each of which begins when the one before has succeeded: it runs
+ * programs, writes the changed parts of the CIB, removes elements from it, and waits for a group
+ * that moves. */
 
 #define KEPT_ANSWERS 256
 
@@ -82,7 +83,8 @@ static void request_report_interruption(struct request_runner *runner, int64_t n
                                                  (json_int_t)number));
 }
 
-/* An election can lose an answer before the journal has it. The service then names the request again. */
+/* An election can lose an answer before the journal has it. The service then names the request
+ * again. */
 static void remember_answer(const struct adapter_request *r, uint32_t code, const char *reason)
 {
     json_t *answers = r->runner->answers;
@@ -102,7 +104,8 @@ static void answer_request(struct adapter_request *r, uint32_t code, const char 
     adapter_request_free(r);
 }
 
-/* Gives the request back to the service, which names it again when Pacemaker answers here or another node leads. */
+/* Gives the request back to the service, which names it again when Pacemaker answers here or
+ * another node leads. */
 static void interrupt_request(struct adapter_request *r)
 {
     if (!r->runner->stores_intents) {
@@ -151,7 +154,8 @@ static void answer_with_failure(struct adapter_request *r)
     answer_request(r, (uint32_t)json_integer_value(json_object_get(failure, "code")), reason);
 }
 
-/* Answers with the plan's error. A refusal says that nothing has changed, so it is not the answer once something may have. */
+/* Answers with the plan's error. A refusal says that nothing has changed, so it is not the answer
+ * once something may have. */
 static void refuse_request(struct adapter_request *r)
 {
     const struct cib_edit *e = &r->plan.edit;
@@ -185,7 +189,8 @@ static void plan_and_advance(struct adapter_request *r)
     advance_request(r);
 }
 
-/* Plans a write on the current configuration. The programs and the forecast that came before it are not repeated. */
+/* Plans a write on the current configuration. The programs and the forecast that came before it are
+ * not repeated. */
 static void plan_write_again(struct adapter_request *r)
 {
     GString *warning = TAKE_PTR(r->plan.warning);
@@ -355,7 +360,8 @@ static void run_next_tool(struct adapter_request *r)
         return;
     }
     const char *cleaned = plan_next_cleanup(&r->plan);
-    /* The first run decides for all nodes. After it, an instance of a clone may already start on its node. */
+    /* The first run decides for all nodes. After it, an instance of a clone may already start on
+     * its node. */
     const bool is_first = cleaned && !json_object_get(r->cleaned, cleaned);
     /* A standby lasts until the cleanup, even if the resource starts on another node. */
     const enum recovery recovery = is_first && !r->plan.ends_standby
@@ -459,7 +465,8 @@ static void continue_after_move(struct adapter_request *r)
     plan_and_advance(r);
 }
 
-/* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes it. */
+/* Answers a move or drain that has ended. Its constraint is then abandoned, and upkeep.c removes
+ * it. */
 static void check_move(struct adapter_request *r, bool is_last)
 {
     _cleanup_(request_verdict_fini) struct request_verdict v = request_judge_move(r, is_last);
@@ -634,7 +641,8 @@ static bool share_an_id(const json_t *one, const json_t *other, const char *list
     return false;
 }
 
-/* A start writes its role only after its cleanups or its stop. It would undo an `offline` that came meanwhile. */
+/* A start writes its role only after its cleanups or its stop. It would undo an `offline` that came
+ * meanwhile. */
 static bool follows_other_switch(const struct adapter_request *r)
 {
     for (const struct adapter_request *earlier = r->next; earlier; earlier = earlier->next)

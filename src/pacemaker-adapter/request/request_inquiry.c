@@ -34,8 +34,8 @@ static void on_controller_inquired(struct scheduler_result *result, void *contex
         q->on_idle(q->context);
 }
 
-/* The actions of all resources count, because their agents may set the attributes that let the group start. Without an answer
- * the request goes on waiting. */
+/* The actions of all resources count, because their agents may set the attributes that let the
+ * group start. Without an answer the request goes on waiting. */
 static void on_remaining_work(struct scheduler_result *result, void *context)
 {
     struct request_inquiry *q = context;
@@ -55,8 +55,8 @@ static void on_remaining_work(struct scheduler_result *result, void *context)
         q->on_idle(q->context);
 }
 
-/* Asks the scheduler, because silence proves nothing. The CIB shows no notification, fencing or transition-delay as pending, and
- * with record-pending=false no operation at all. */
+/* Asks the scheduler, because silence proves nothing. The CIB shows no notification, fencing or
+ * transition-delay as pending, and with record-pending=false no operation at all. */
 static gboolean on_inquiry_due(gpointer context)
 {
     struct request_inquiry *q = context;

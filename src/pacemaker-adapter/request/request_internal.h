@@ -5,12 +5,15 @@
 #include "pacemaker-adapter/plan/intent.h"
 #include "pacemaker-adapter/request/request.h"
 
-/* request.c takes one request through its steps. request_runner.c creates the requests, and hands them over between leaders.
- * request_verdict.c judges whether Pacemaker has done what was asked, and request_inquiry.c finds out whether it still tries. */
+/* request.c takes one request through its steps. request_runner.c creates the requests, and hands
+ * them over between leaders. request_verdict.c judges whether Pacemaker has done what was asked,
+ * and request_inquiry.c finds out whether it still tries. */
 
 #define EFFECT_MS 10000 /* longest wait for the effect of crm_resource, while Corosync works */
 
-/* After a wait, a request is either answered or returns to WAIT_NONE. WAIT_FAILURE and WAIT_EVICTION always end with the answer. In WAIT_NONE a write, a program or the scheduler is running for the request, and its callback continues the request. */
+/* After a wait, a request is either answered or returns to WAIT_NONE. WAIT_FAILURE and
+ * WAIT_EVICTION always end with the answer. In WAIT_NONE a write, a program or the scheduler is
+ * running for the request, and its callback continues the request. */
 enum request_wait {
     WAIT_NONE,
     WAIT_TURN,     /* an earlier request switches the same objects */
@@ -25,11 +28,13 @@ enum request_wait {
     WAIT_EVICTION, /* the node is still in the cluster */
 };
 
-/*   ATTACHED ── the service stops leading ──► DETACHED ── it leads again, and does not name the request ──► DROPPED
- *       ▲                                        │
+/*   ATTACHED ── the service stops leading ──► DETACHED ── it leads again, and ──► DROPPED
+ *       ▲                                        │        does not name the request
  *       └────── it leads again, and names it ────┘
  *
- * A service that leads again names the requests that are still open. Only an attached request can begin a step. A dropped request is freed when its running write, program or scheduler calls back. */
+ * A service that leads again names the requests that are still open. Only an attached request can
+ * begin a step. A dropped request is freed when its running write, program or scheduler calls
+ * back. */
 enum request_attachment { REQUEST_ATTACHED, REQUEST_DETACHED, REQUEST_DROPPED };
 
 struct adapter_request {
@@ -64,7 +69,8 @@ struct request_runner {
     struct joiner *joiner;
     struct preview_runner *previews;
     struct adapter_request *newest; /* list of the requests without an answer yet */
-    /* Only this request may write, because each write outdates the plans of all others. NULL if none wants to. */
+    /* Only this request may write, because each write outdates the plans of all others. NULL if
+     * none wants to. */
     struct adapter_request *writer;
     bool stores_intents;     /* the service is newer than release 1.0.0 */
     bool knows_all_requests; /* the service leads, and has named its open requests */

@@ -10,7 +10,8 @@
 #include "pacemaker-adapter/request/request_internal.h"
 #include "pacemaker-adapter/request/upkeep.h"
 
-/* Keeps the open requests: those that the service sends, and those that it hands over from an earlier leader or adapter. */
+/* Keeps the open requests: those that the service sends, and those that it hands over from an
+ * earlier leader or adapter. */
 
 #define OWN_REQUEST (-1) /* the service only logs the errors of requests with this number */
 
@@ -59,7 +60,8 @@ static bool has_made_intent(const struct adapter_request *r, const json_t *inten
            strcmp(r->attempt, json_text_field(intent, "attempt")) == 0;
 }
 
-/* Drops the requests that another leader has finished or continued, and those that had not begun. */
+/* Drops the requests that another leader has finished or continued, and those that had not
+ * begun. */
 static void drop_unnamed_requests(struct request_runner *runner, const json_t *open)
 {
     for (struct adapter_request *r = runner->newest, *next; r; r = next) {
@@ -117,8 +119,8 @@ static bool is_known_move(const struct request_runner *runner, const char *id)
     return upkeep_ends_move(runner->upkeep, id);
 }
 
-/* This takes a request, because only a stored intent proves that the service still leads. If it hangs, the move may be one of its
- * successor's. */
+/* This takes a request, because only a stored intent proves that the service still leads. If it
+ * hangs, the move may be one of its successor's. */
 static void drop_abandoned_moves(struct request_runner *runner)
 {
     CIB_FOREACH (n, cib_first(cib_first(runner->snapshot->tree, "configuration"), "constraints"),

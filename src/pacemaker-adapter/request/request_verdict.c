@@ -28,8 +28,8 @@ void request_verdict_fini(struct request_verdict *v)
     g_free(v->reason);
 }
 
-/* The next step waits until the failures have left the CIB. A resource that is wanted before that is reported as failed, and
- * Pacemaker avoids the nodes where it has failed. */
+/* The next step waits until the failures have left the CIB. A resource that is wanted before that
+ * is reported as failed, and Pacemaker avoids the nodes where it has failed. */
 struct request_verdict request_judge_cleanup(const struct adapter_request *r)
 {
     const char *pending = cleanup_pending(r->runner->snapshot, r->cleaned, r->plan.spared);
@@ -45,8 +45,9 @@ struct request_verdict request_judge_cleanup(const struct adapter_request *r)
     return verdict_continue;
 }
 
-/* A new DC replaces each node's history with a copy that is a moment older, which can erase the failure. A counted failure is past
- * that danger. Pacemaker counts no failures during an election, so without a count the history decides when the wait ends. */
+/* A new DC replaces each node's history with a copy that is a moment older, which can erase the
+ * failure. A counted failure is past that danger. Pacemaker counts no failures during an election,
+ * so without a count the history decides when the wait ends. */
 struct request_verdict request_judge_failure(const struct adapter_request *r)
 {
     const struct failure_mark now = failure_mark_read(r->runner->snapshot, r->plan.fails);

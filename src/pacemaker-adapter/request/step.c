@@ -107,7 +107,8 @@ static int write_step(struct running_step *s)
                                 cib_xpath | cib_multiple, on_step_written, s);
 }
 
-/* ---- programs: pcs, and crm_resource, which unlike the library is the same in all versions ---- */
+/* ---- programs: pcs, and crm_resource, which unlike the library is the same in all versions
+ * ---- */
 
 /* Returns the rest of the first line with this word, or the whole text if there is none. */
 static char *said_after(const char *text, const char *word)
@@ -139,7 +140,8 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
     cib_connection_update(s->connection); /* patches may have come while the tool ran */
     g_autofree char *warnings = p->evicts ? collect_warnings(text) : NULL;
     g_autofree char *error = said_after(text, p->evicts ? "Error: " : "");
-    /* A tool that is killed, or that loses Pacemaker, may have done its work. pcs may fail after it has changed some nodes. */
+    /* A tool that is killed, or that loses Pacemaker, may have done its work. pcs may fail after it
+     * has changed some nodes. */
     const bool is_certain = !p->evicts && WIFEXITED(status) &&
                             WEXITSTATUS(status) != CRM_EX_DISCONNECT &&
                             WEXITSTATUS(status) != CRM_EX_TIMEOUT;
@@ -155,7 +157,8 @@ static void on_exit_of_tool(GPid pid, gint status, gpointer step)
     end_running_step(s, status == 0 ? STEP_DONE : STEP_FAILED, warnings);
 }
 
-/* crm_resource could otherwise act long after the next leader has answered. pcs must finish, to leave all nodes alike. */
+/* crm_resource could otherwise act long after the next leader has answered. pcs must finish, to
+ * leave all nodes alike. */
 static void tie_tool_to_adapter(_unused_ void *unused)
 {
     prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -86,8 +86,9 @@ static void on_nodes_closed(int code, void *upkeep)
         close_nodes(u); /* more may have changed during the write */
 }
 
-/* Keeps the constraints of closed nodes up to date. The adapters of all nodes do this, so a write is void if the configuration
- * has changed since it was planned. It keeps no pause, in which Pacemaker would put groups there. */
+/* Keeps the constraints of closed nodes up to date. The adapters of all nodes do this, so a write
+ * is void if the configuration has changed since it was planned. It keeps no pause, in which
+ * Pacemaker would put groups there. */
 static void close_nodes(struct upkeep *u)
 {
     const struct cluster_snapshot *snapshot = u->snapshot;

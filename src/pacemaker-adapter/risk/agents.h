@@ -5,10 +5,12 @@
 #include "pacemaker-adapter/risk/majority.h"
 #include "pacemaker-adapter/risk/reason.h"
 
-/* Some agents change node attributes after a loss (enum late_decision). The loss is simulated with the worst that they may decide,
- * and then with the best. If the results differ for a group, the forecast cannot tell. */
+/* Some agents change node attributes after a loss (enum late_decision). The loss is simulated with
+ * the worst that they may decide, and then with the best. If the results differ for a group, the
+ * forecast cannot tell. */
 
-/* Returns whether `r` is a primary whose own disk is out of date, while only the lost node has an up-to-date one. */
+/* Returns whether `r` is a primary whose own disk is out of date, while only the lost node has an
+ * up-to-date one. */
 bool agents_loses_its_data(const struct cib_resource *r, const struct cib_node *lost);
 
 /* Records the worst decisions in a copy of the CIB of `s`. */

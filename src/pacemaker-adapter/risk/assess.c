@@ -16,8 +16,10 @@
 #include "pacemaker-adapter/risk/old_data.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
-/* 1. If something that should run is missing, the scheduler runs without a loss. What it does not start is down.
- * 2. It runs for the loss of each node. Quorum and fencing, which it takes for granted, are checked beside it.
+/* 1. If something that should run is missing, the scheduler runs without a loss. What it does not
+ *    start is down.
+ * 2. It runs for the loss of each node. Quorum and fencing, which it takes for granted, are checked
+ *    beside it.
  * 3. If a group is lost and agents decide late, it runs again with their best decision (agents.h).
  * 4. Each group keeps the entry of its worst fate. */
 
@@ -97,8 +99,9 @@ static bool do_all_survive(const struct assessment *a, const struct cluster_stat
     return true;
 }
 
-/* Returns whether stickiness can only strengthen the places that the scheduler has chosen. A colocation that is optional or
- * negative passes it on to other nodes, and capacity is handed out in an order that depends on where resources run. */
+/* Returns whether stickiness can only strengthen the places that the scheduler has chosen. A
+ * colocation that is optional or negative passes it on to other nodes, and capacity is handed out
+ * in an order that depends on where resources run. */
 static bool is_placement_stable(const struct risk_view *view)
 {
     const char *strategy = obstacle_cluster_option(view->state, "placement-strategy");
@@ -110,8 +113,9 @@ static bool is_placement_stable(const struct risk_view *view)
     return !strategy || strcmp(strategy, "default") == 0;
 }
 
-/* Returns whether the transition only starts resources that are no instances, and the next one would leave them there. It might
- * not if it has waited for a connection, or if the fencing frees a missing resource. */
+/* Returns whether the transition only starts resources that are no instances, and the next one
+ * would leave them there. It might not if it has waited for a connection, or if the fencing frees a
+ * missing resource. */
 static bool is_plain_recovery(const struct assessment *a, const struct transition *t)
 {
     for (guint i = 0; i < t->actions->len; i++) {
@@ -131,8 +135,9 @@ static bool is_plain_recovery(const struct assessment *a, const struct transitio
     return is_placement_stable(&a->view);
 }
 
-/* One transition does not do everything: Pacemaker starts resources on a guest only when that is back, for example. After a plain
- * recovery, and after any loss in a large cluster, the next one is computed only while something is missing. */
+/* One transition does not do everything: Pacemaker starts resources on a guest only when that is
+ * back, for example. After a plain recovery, and after any loss in a large cluster, the next one is
+ * computed only while something is missing. */
 static bool follow_transitions(const struct assessment *a, struct risk_view *view,
                                const struct cib_node *lost)
 {
@@ -169,7 +174,8 @@ static bool simulate_loss(const struct assessment *a, const xmlNode *base, struc
     return json_array_size(o->doubts) == 0 || follow_transitions(a, &o->best, o->lost);
 }
 
-/* Returns the simulation that counts for a group: the one with the best decisions only if the group needs them. */
+/* Returns the simulation that counts for a group: the one with the best decisions only if the group
+ * needs them. */
 static const struct risk_view *choose_simulation(const struct outcome *o,
                                                  const struct risk_group *g)
 {
@@ -231,7 +237,8 @@ static const char *name_without_node(const struct cib_resource *r)
     return r->is_instance ? r->id : obstacle_resource_name(r);
 }
 
-/* Appends why a group would not survive, and returns the summary, or NULL if it would. The first reason that concerns the whole group gives it. */
+/* Appends why a group would not survive, and returns the summary, or NULL if it would. The first
+ * reason that concerns the whole group gives it. */
 static char *explain_stay(const struct assessment *a, const struct outcome *o,
                           const struct risk_group *g, json_t *reasons)
 {
@@ -243,7 +250,8 @@ static char *explain_stay(const struct assessment *a, const struct outcome *o,
     for (guint i = 0; i < g->members->len; i++) {
         const struct cib_resource *r = g->members->pdata[i];
         PRE(r);
-        /* A second transition would start what ran on a node in maintenance, but nothing makes Pacemaker compute one. */
+        /* A second transition would start what ran on a node in maintenance, but nothing makes
+         * Pacemaker compute one. */
         if (!r->managed && (missing || (r->owner->maintenance && !g->is_spread)))
             reason_add_unmanaged(reasons, &a->view, r);
     }
@@ -315,7 +323,8 @@ static void judge_group(const struct assessment *a, const struct outcome *o,
         summary = explain_old_data(&loss, g, reasons);
         fate = FATE_OLD_DATA;
     }
-    /* Old data has no next node either: released services and commands take that for the sign of a risk. */
+    /* Old data has no next node either: released services and commands take that for the sign of a
+     * risk. */
     const struct cib_node *next =
         summary ? NULL : risk_find_successor(after->state, o->lost, g->members->pdata[0]);
     if (next && after == &o->best) {
@@ -348,7 +357,8 @@ static bool stops_elsewhere(const struct outcome *o, const struct risk_group *g)
            simulated_cib_host_of(missing->owner)->online;
 }
 
-/* Returns whether the group stops because something that it needs would not run. PRE: stops_elsewhere(). */
+/* Returns whether the group stops because something that it needs would not run. PRE:
+ * stops_elsewhere(). */
 static bool loses_prerequisite(const struct outcome *o, const struct risk_group *g)
 {
     const struct risk_view *after = choose_simulation(o, g);
@@ -365,7 +375,8 @@ static bool loses_prerequisite(const struct outcome *o, const struct risk_group 
     return false;
 }
 
-/* A group may stop elsewhere to make room for one that fails over, whose entry then names it. Any other stop is a risk of its own. */
+/* A group may stop elsewhere to make room for one that fails over, whose entry then names it. Any
+ * other stop is a risk of its own. */
 static void judge_loss(const struct assessment *a, const struct outcome *o)
 {
     bool has_groups = false, has_failover = false;
@@ -464,7 +475,8 @@ static bool assess_missing(const struct assessment *a, const xmlNode *base)
 
 /* ---- the whole cluster ---- */
 
-/* A guest is lost with its host. A node that is lost already counts while groups wait for its fencing. */
+/* A guest is lost with its host. A node that is lost already counts while groups wait for its
+ * fencing. */
 static bool can_be_lost(const struct assessment *a, const struct cib_node *n)
 {
     GROUPS_FOREACH (g, a) {

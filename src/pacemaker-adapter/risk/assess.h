@@ -7,7 +7,9 @@
 #include "pacemaker-adapter/scheduler/transition.h"
 #include "pacemaker-adapter/snapshot.h"
 
-/* Finds for each group the worst effect that the loss of one node would have. The scheduler decides where resources go, and this module checks what the scheduler assumes, such as quorum and fencing. Its only I/O is through `schedule`. */
+/* Finds for each group the worst effect that the loss of one node would have. The scheduler decides
+ * where resources go, and this module checks what the scheduler assumes, such as quorum and
+ * fencing. Its only I/O is through `schedule`. */
 
 struct risk_question {
     const struct cluster_snapshot *snapshot;
@@ -20,7 +22,8 @@ struct risk_question {
     void (*progress)(unsigned done, unsigned total);
 };
 
-/* Returns an object with the lists of the report `forecast`, or NULL if the scheduler gives no answer. */
+/* Returns an object with the lists of the report `forecast`, or NULL if the scheduler gives no
+ * answer. */
 json_t *risk_assess(const struct risk_question *q);
 
 /* Returns whether the scheduler needs more than a moment for this cluster. */

@@ -159,7 +159,8 @@ static bool has_executor(const struct device_search *s, const struct obstacle_ne
     return false;
 }
 
-/* With SBD a lost node resets itself. A device of the agent fence_watchdog limits that to its hosts. */
+/* With SBD a lost node resets itself. A device of the agent fence_watchdog limits that to its
+ * hosts. */
 static bool has_implicit_watchdog(const struct device_search *s)
 {
     const struct cluster_state *state = s->view->state;
@@ -263,8 +264,8 @@ bool devices_can_fence(const struct risk_view *view, const struct cib_node *targ
 
 /* ---- a fence race ---- */
 
-/* Returns how long the other node waits before it switches the target off. Returns -1 if it never does, or if the time is random
- * or set for each node. */
+/* Returns how long the other node waits before it switches the target off. Returns -1 if it never
+ * does, or if the time is random or set for each node. */
 static int64_t find_fixed_delay_ms(const struct device_search *s, const struct cib_node *executor)
 {
     int64_t longest = -1;
@@ -286,7 +287,8 @@ static int64_t find_fixed_delay_ms(const struct device_search *s, const struct c
     return longest;
 }
 
-/* The delay protects the node whose resources have the higher priority, so it needs a resource that has one. */
+/* The delay protects the node whose resources have the higher priority, so it needs a resource that
+ * has one. */
 static bool has_priority_delay(const struct risk_view *view)
 {
     const struct cluster_state *s = view->state;

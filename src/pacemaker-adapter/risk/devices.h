@@ -4,10 +4,11 @@
 
 #include "pacemaker-adapter/risk/reason.h"
 
-/* Tells from the CIB whether a node could be fenced, which the scheduler takes for granted. It asks no fence agent, so a device
- * without a list of hosts counts for all nodes. */
+/* Tells from the CIB whether a node could be fenced, which the scheduler takes for granted. It asks
+ * no fence agent, so a device without a list of hosts counts for all nodes. */
 
-/* Returns whether a member other than `lost` has the devices to fence `target`. If not, it appends why. */
+/* Returns whether a member other than `lost` has the devices to fence `target`. If not, it appends
+ * why. */
 bool devices_can_fence(const struct risk_view *view, const struct cib_node *target,
                        const struct cib_node *lost, json_t *reasons);
 

@@ -57,8 +57,9 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
             r->id, attribute);
 }
 
-/* An obstacle that depends on the places of other resources counts only if nothing but maintenance rules out the node. Maintenance
- * leaves them all where they are, so the same obstacle is there when it ends. */
+/* An obstacle that depends on the places of other resources counts only if nothing but maintenance
+ * rules out the node. Maintenance leaves them all where they are, so the same obstacle is there
+ * when it ends. */
 static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
                              const struct cib_node *n, json_t *reasons)
 {
@@ -105,8 +106,9 @@ static bool withhold_remedies(json_t *reasons, size_t first)
     return had_one;
 }
 
-/* The node's obstacles, which are the reasons from `first` on, may be all that keeps old data from being promoted. They keep their
- * commands only while a primary runs from which the node can catch up. */
+/* The node's obstacles, which are the reasons from `first` on, may be all that keeps old data from
+ * being promoted. They keep their commands only while a primary runs from which the node can catch
+ * up. */
 static void explain_stale_data(const struct risk_loss *loss, const GArray *needs,
                                const struct cib_node *n, json_t *reasons, size_t first)
 {

@@ -17,9 +17,12 @@ struct risk_loss {
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons);
 
-/* If the group would run with a promoted standby that is behind, appends why and returns a summary. Otherwise returns NULL. */
+/* If the group would run with a promoted standby that is behind, appends why and returns a summary.
+ * Otherwise returns NULL. */
 char *explain_old_data(const struct risk_loss *loss, const struct risk_group *g, json_t *reasons);
-/* For a promoted group that survives the loss, appends a note if the replication to its next primary cannot be checked, and a warning for each standby that shows a sign of broken replication. */
+/* For a promoted group that survives the loss, appends a note if the replication to its next
+ * primary cannot be checked, and a warning for each standby that shows a sign of broken
+ * replication. */
 void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, json_t *notes,
                       json_t *warnings);
 

@@ -11,7 +11,8 @@ static bool is_service(const struct cib_resource *r)
     return r->part == CIB_PART_RESOURCE && !r->orphan && !obstacle_is_fence_device(r);
 }
 
-/* Returns whether `r` is the other resource or an instance like it, and has the role. They may belong to different states. */
+/* Returns whether `r` is the other resource or an instance like it, and has the role. They may
+ * belong to different states. */
 static bool serves_as(const struct cib_resource *r, const struct cib_resource *other,
                       bool is_promoted)
 {

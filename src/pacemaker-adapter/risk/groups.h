@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/risk/reason.h"
 
-/* Finds which resources of a group run and which are missing, and compares that with a simulated state. */
+/* Finds which resources of a group run and which are missing, and compares that with a simulated
+ * state. */
 
 struct risk_group {
     const struct cib_group *group;
@@ -18,12 +19,14 @@ struct risk_group {
     bool is_complete; /* it is a clone with as many instances as clone-max allows */
 };
 
-/* Returns an array of struct risk_group. Fence devices are left out, and a resource that is not meant to run now is not missing. */
+/* Returns an array of struct risk_group. Fence devices are left out, and a resource that is not
+ * meant to run now is not missing. */
 GArray *risk_groups_find(const struct risk_view *view);
 
 /* Returns whether a member runs on this node, or on one of its guests. */
 bool risk_group_is_on(const struct risk_group *g, const struct cib_node *n);
-/* Returns the node on which the resource `was`, or another instance of it, has the same role after the loss. Returns NULL if there is none. */
+/* Returns the node on which the resource `was`, or another instance of it, has the same role after
+ * the loss. Returns NULL if there is none. */
 const struct cib_node *risk_find_successor(const struct cluster_state *after,
                                            const struct cib_node *lost,
                                            const struct cib_resource *was);
@@ -31,13 +34,17 @@ const struct cib_node *risk_find_successor(const struct cluster_state *after,
 const struct cib_resource *risk_group_find_lost(const struct risk_group *g,
                                                 const struct cluster_state *after,
                                                 const struct cib_node *lost);
-/* Returns the first entry of `missing` that Pacemaker is not about to start, or NULL. `settled` is the state after Pacemaker has run all planned actions. */
+/* Returns the first entry of `missing` that Pacemaker is not about to start, or NULL. `settled` is
+ * the state after Pacemaker has run all planned actions. */
 const struct obstacle_need *risk_group_find_stuck(const struct risk_group *g,
                                                   const struct risk_view *now,
                                                   const struct cluster_state *settled);
-/* Returns whether the group will be stopped or unpromoted on purpose after Pacemaker has run all planned actions, and if so records that in `g`. `settled` is the result of risk_groups_find() for that state. */
+/* Returns whether the group will be stopped or unpromoted on purpose after Pacemaker has run all
+ * planned actions, and if so records that in `g`. `settled` is the result of risk_groups_find() for
+ * that state. */
 bool risk_group_adopt_design(struct risk_group *g, const GArray *settled);
-/* Returns a drained node that could run all missing resources of the group, or NULL. It also returns NULL if the group may be stopped because of a failure or a lost node. */
+/* Returns a drained node that could run all missing resources of the group, or NULL. It also
+ * returns NULL if the group may be stopped because of a failure or a lost node. */
 const struct cib_node *risk_group_find_drained_node(const struct risk_group *g,
                                                     const struct risk_view *now);
 

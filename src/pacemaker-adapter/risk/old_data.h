@@ -13,13 +13,16 @@
  *
  * A leader that runs an older release drops this record, so it cannot go stale unnoticed. */
 
-/* Replaces "replicas" in the memory with the previous leader's, from `stored`, which may be NULL. */
+/* Replaces "replicas" in the memory with the previous leader's, from `stored`, which may be
+ * NULL. */
 void old_data_take_over(json_t *memory, const json_t *stored);
 /* Brings the memory up to date with the state. Returns whether it has changed. */
 bool old_data_update(json_t *memory, const struct cluster_snapshot *snapshot, int64_t now);
-/* Returns whether the memory records a promotion with old data. The warning for it can expire even if the state does not change. */
+/* Returns whether the memory records a promotion with old data. The warning for it can expire even
+ * if the state does not change. */
 bool old_data_is_remembered(const json_t *memory);
-/* Appends a warning of the kind "old-data-promoted" for each such promotion. `memory` may be NULL. */
+/* Appends a warning of the kind "old-data-promoted" for each such promotion. `memory` may be
+ * NULL. */
 void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *snapshot,
                            json_t *warnings);
 

@@ -10,14 +10,18 @@
 
 /* Reads what a patch (a <diff>) means for the forecast. */
 
-/* Returns whether the patch, which is not applied to `cib` yet, can change a decision of the scheduler. */
+/* Returns whether the patch, which is not applied to `cib` yet, can change a decision of the
+ * scheduler. */
 bool patch_concerns_scheduler(const xmlNode *patch, const xmlNode *cib);
 
-/* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"author": AUTHOR, "time": SECONDS}}}. */
+/* The CIB does not say who created a ban, or when. The memory does: {"constraints": {ID: {"author":
+ * AUTHOR, "time": SECONDS}}}. */
 
-/* Notes the bans that the patch creates and deletes. It keeps a reference to `author` (author.h), which may be NULL. */
+/* Notes the bans that the patch creates and deletes. It keeps a reference to `author` (author.h),
+ * which may be NULL. */
 void patch_note_bans(json_t *memory, const xmlNode *patch, json_t *author, int64_t now);
-/* Adds what another adapter remembers, and forgets the constraints that `cib` lacks. Both may be NULL. */
+/* Adds what another adapter remembers, and forgets the constraints that `cib` lacks. Both may be
+ * NULL. */
 void memory_merge_bans(json_t *memory, const json_t *other, const xmlNode *cib);
 
 #endif

@@ -39,8 +39,8 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
 
 /* ---- commands ---- */
 
-/* Returns NULL for a replica, and for a node that a cleanup cannot reach. A stopped instance of a clone has no name that `clusport`
- * is sure to know, and a connection has none at all. */
+/* Returns NULL for a replica, and for a node that a cleanup cannot reach. A stopped instance of a
+ * clone has no name that `clusport` is sure to know, and a connection has none at all. */
 static char *command_to_clean_up(const struct risk_view *view, const struct cib_resource *r,
                                  const struct cib_node *n)
 {
@@ -53,7 +53,8 @@ static char *command_to_clean_up(const struct risk_view *view, const struct cib_
                            shell_escaped_name(obstacle_resource_name(r)));
 }
 
-/* Returns NULL for a constraint that has to stay. An XML id has no character that is special within quotes. */
+/* Returns NULL for a constraint that has to stay. An XML id has no character that is special within
+ * quotes. */
 static char *command_to_delete(const struct risk_view *view, const char *id)
 {
     if (!obstacle_is_leftover(id))
@@ -188,7 +189,8 @@ static char *command_to_end_pause(const struct cib_node *n)
     return g_strdup_printf("clusport node resume %s", shell_escaped_name(n->name));
 }
 
-/* The command names the resource, because a cleanup of the whole node would include its replicas. */
+/* The command names the resource, because a cleanup of the whole node would include its
+ * replicas. */
 static void add_standby_by_failure(json_t *reasons, const struct risk_view *view,
                                    const struct cib_node *n)
 {

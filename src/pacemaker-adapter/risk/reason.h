@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/obstacle/survey.h"
 
-/* Writes the reasons and warnings of a forecast. Each includes a command that fixes the problem, if there is a safe one. */
+/* Writes the reasons and warnings of a forecast. Each includes a command that fixes the problem, if
+ * there is a safe one. */
 
 /* The program with which the administrator edits constraints. */
 enum risk_editor { RISK_EDITOR_CIBADMIN, RISK_EDITOR_PCS, RISK_EDITOR_CRM };

@@ -56,7 +56,8 @@ unsigned standby_count_configured(const struct cib_resource *r)
     return count;
 }
 
-/* Returns the deepest OCF_CHECK_LEVEL of the recurring monitors for the instance's role, or -1 if there is no such monitor. */
+/* Returns the deepest OCF_CHECK_LEVEL of the recurring monitors for the instance's role, or -1 if
+ * there is no such monitor. */
 static int64_t find_monitor_level(const struct cib_resource *r)
 {
     const struct cib_subject about = {.now = r->state->now};
@@ -120,7 +121,8 @@ static bool lacks_drbd_peer(const struct cib_resource *r)
     return absent > 0;
 }
 
-/* A secondary with good data has the third score if any of its peers is out of reach, and otherwise the fourth. */
+/* A secondary with good data has the third score if any of its peers is out of reach, and otherwise
+ * the fourth. */
 static struct standby judge_drbd(const struct cib_resource *r)
 {
     static const struct standby disconnected = {
@@ -191,7 +193,8 @@ static struct standby judge_mysql(const struct cib_resource *r)
                             "its replication has stopped or lags; see SHOW SLAVE STATUS"};
 }
 
-/* Returns the node attribute or cluster property hana_SID_NAME, or NULL if it is missing or waits for another source. */
+/* Returns the node attribute or cluster property hana_SID_NAME, or NULL if it is missing or waits
+ * for another source. */
 static const char *read_hana_value(const struct cib_resource *r, const char *name, const char *site)
 {
     const char *given = cib_parameter(r, r->nodes[0], "SID");

@@ -20,8 +20,8 @@ struct standby {
     const char *why; /* a static clause; NULL for STANDBY_CURRENT */
 };
 
-/* Judges the data that a promotable <primitive> has on a node, also if no instance runs there. It takes names, because the caller's
- * resource and node may be those of a simulated state. */
+/* Judges the data that a promotable <primitive> has on a node, also if no instance runs there. It
+ * takes names, because the caller's resource and node may be those of a simulated state. */
 struct standby standby_judge(const struct cluster_state *s, const char *primitive,
                              const char *node);
 static inline bool standby_is_old(struct standby s)
@@ -45,7 +45,8 @@ unsigned standby_count_configured(const struct cib_resource *r);
 /* These are the positions in DRBD's parameter adjust_master_score. */
 enum drbd_data { DRBD_CONSISTENT, DRBD_ONLY_ON_PEER, DRBD_UP_TO_DATE, DRBD_CONNECTED };
 bool standby_has_drbd_data(const struct cib_resource *r, enum drbd_data at_least);
-/* Returns whether the instance lacks a promotion score, and DRBD's agent is configured to withhold it while a peer is primary (remove_master_score_if_peer_primary). */
+/* Returns whether the instance lacks a promotion score, and DRBD's agent is configured to withhold
+ * it while a peer is primary (remove_master_score_if_peer_primary). */
 bool standby_withholds_drbd_score(const struct cib_resource *r);
 
 #endif

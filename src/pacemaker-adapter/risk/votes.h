@@ -31,10 +31,12 @@ uint32_t votes_find_tie_breaker(const struct votes *v, const char *choice);
 /* Returns a string for g_free() that is equal for equal votes. */
 char *votes_fingerprint(const struct votes *v);
 
-/* Returns why the other members would have no quorum without this one, for g_free(), or NULL if they would. */
+/* Returns why the other members would have no quorum without this one, for g_free(), or NULL if
+ * they would. */
 char *votes_explain_loss(const struct votes *v, uint32_t node_id);
 
-/* Returns a text, for g_free(), that describes when Pacemaker would have quorum while the journal has no majority. Returns NULL if that cannot happen. */
+/* Returns a text, for g_free(), that describes when Pacemaker would have quorum while the journal
+ * has no majority. Returns NULL if that cannot happen. */
 char *votes_explain_journal_limit(const struct votes *v);
 
 #endif

@@ -116,7 +116,8 @@ void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s
 
 /* ---- the copy ---- */
 
-/* A probe that found nothing matters only to a clone, whose promotion score counts where it was probed. */
+/* A probe that found nothing matters only to a clone, whose promotion score counts where it was
+ * probed. */
 static bool is_empty_probe(const xmlNode *history, GHashTable *plain_ids)
 {
     const xmlNode *op = cib_first(history, "lrm_rsc_op");
@@ -177,7 +178,8 @@ const struct cib_node *simulated_cib_host_of(const struct cib_node *n)
 {
     const struct cluster_state *s = n->in;
     const struct cib_node *host = NULL;
-    /* The container of a guest comes first. The connection of a bundle on a remote node is elsewhere. */
+    /* The container of a guest comes first. The connection of a bundle on a remote node is
+     * elsewhere. */
     for (size_t i = 0; n->kind == CIB_NODE_GUEST && i < s->resource_count; i++) {
         const struct cib_resource *r = &s->resources[i];
         if (r->part == CIB_PART_CONNECTION ? !host && strcmp(r->id, n->name) == 0

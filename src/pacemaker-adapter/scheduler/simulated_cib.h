@@ -7,14 +7,17 @@
 
 /* Records in a copy of the CIB what the controller would record. */
 
-/* Returns a copy of the CIB for simulation. The copy omits temporary things (pending operations, and the constraints of moves). To speed up the scheduler, it also disables probes and omits those that found a resource other than a clone instance stopped. */
+/* Returns a copy of the CIB for simulation. The copy omits temporary things (pending operations,
+ * and the constraints of moves). To speed up the scheduler, it also disables probes and omits those
+ * that found a resource other than a clone instance stopped. */
 xmlDoc *simulated_cib_create(const xmlNode *cib, const struct cluster_state *s);
 
 /* Bans the connections to the remote nodes that are down in `s`, because the scheduler assumes
  * that each attempt to connect succeeds. simulated_cib_create() includes this. */
 void simulated_cib_keep_remotes_down(xmlDoc *copy, const struct cluster_state *s);
 
-/* Records that a member or remote node has lost its power. `s` is the state from which the copy was created. */
+/* Records that a member or remote node has lost its power. `s` is the state from which the copy was
+ * created. */
 void simulated_cib_lose_node(xmlDoc *copy, const struct cluster_state *s, const struct cib_node *n,
                              bool keeps_quorum);
 
@@ -26,7 +29,8 @@ void simulated_cib_set_attribute(xmlDoc *copy, const struct cib_node *n, const c
 void simulated_cib_fail_resource(xmlDoc *copy, const struct cib_node *n, const char *resource,
                                  int64_t now);
 
-/* Records that each action of a transition has succeeded. Returns whether the next transition may differ. */
+/* Records that each action of a transition has succeeded. Returns whether the next transition may
+ * differ. */
 bool simulated_cib_apply(xmlDoc *copy, const struct transition *t, int64_t now);
 
 /* Returns the <lrm_resource> in a <node_state>, or NULL. */

@@ -31,7 +31,8 @@ static gint compare_parameter_names(gconstpointer a, gconstpointer b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* Pacemaker restarts a resource whose history has another digest: the MD5 sum of an element with the sorted parameters. */
+/* Pacemaker restarts a resource whose history has another digest: the MD5 sum of an element with
+ * the sorted parameters. */
 static const char *keep_digest(struct transition *t, const xmlNode *attributes)
 {
     static const char *const ignored[] = {"crm_feature_set",  "id", "on_node", "on_node_uuid",

@@ -11,7 +11,8 @@
 
 /* Reads what the scheduler plans. No other file knows the formats of its output. */
 
-/* On one node, actions happen in this order. A migration is a start on its target, and a stop on its source. */
+/* On one node, actions happen in this order. A migration is a start on its target, and a stop on
+ * its source. */
 enum action_kind {
     ACTION_FENCE,
     ACTION_UNFENCE,
@@ -34,8 +35,9 @@ struct transition_action {
 
 struct transition {
     GArray *actions; /* struct transition_action, sorted by kind */
-    /* The decisions are what the scheduler wants, even if it is blocked, or if a fencing implies it. The sets hold the ids of
-     * resources without the number of an instance. A demotion counts as a stop, and a promotion as a start. */
+    /* The decisions are what the scheduler wants, even if it is blocked, or if a fencing implies
+     * it. The sets hold the ids of resources without the number of an instance. A demotion counts
+     * as a stop, and a promotion as a start. */
     GHashTable *stopping, *starting;
     GHashTable *stopping_on; /* has "ID@NODE" for each of `stopping`, with the node's name */
     GHashTable *left;    /* names of the nodes on which a resource stops, and does not restart */
@@ -44,7 +46,8 @@ struct transition {
     GStringChunk *strings;
 };
 
-/* Reads and frees crm_simulate's --save-graph (the actions) and --output-as=xml (the decisions). Returns NULL if both are NULL. */
+/* Reads and frees crm_simulate's --save-graph (the actions) and --output-as=xml (the decisions).
+ * Returns NULL if both are NULL. */
 struct transition *transition_parse(xmlDoc *graph, xmlDoc *summary);
 void transition_destroy(struct transition *t); /* accepts NULL */
 

@@ -7,8 +7,8 @@
 #include "pacemaker-adapter/cause/operations.h"
 #include "pacemaker-adapter/cib/monitors.h"
 
-/* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a question or for the reason
- * of a fencing, and only one scheduler at a time. */
+/* Remembering costs one string for each patch. CIBs are rebuilt, and the scheduler runs, only for a
+ * question or for the reason of a fencing, and only one scheduler at a time. */
 
 #define ANSWER_MS 18000 /* the service waits longer: src/incident/tracker.c */
 #define CACHE_MS 30000  /* replays are kept for this long after the last question */
@@ -38,8 +38,8 @@ struct cause_watch {
     struct recollection past;
     struct operations *operations;
     int64_t report_count;
-    int64_t
-        seeing_ms; /* since then this node has seen the cluster, with quorum; 0 if it does not */
+    /* since then this node has seen the cluster, with quorum; 0 if it does not */
+    int64_t seeing_ms;
     uint64_t reported; /* position in the timeline of the last state */
     bool is_after_gap; /* the CIB was read again since then */
     bool leads;
@@ -98,8 +98,8 @@ static gboolean on_replay_due(void *watch)
     return G_SOURCE_REMOVE;
 }
 
-/* Does nothing while the scheduler runs: the caller asks again afterwards. The caller may just have rebuilt two CIBs, so reports
- * get their turn before the third. */
+/* Does nothing while the scheduler runs: the caller asks again afterwards. The caller may just have
+ * rebuilt two CIBs, so reports get their turn before the third. */
 static void request_replay(struct cause_watch *w, struct moment moment, int64_t deadline_ms)
 {
     if (w->job || w->replay_idle)
@@ -192,8 +192,8 @@ static json_t *describe_unseen(const struct cause_watch *w, const char *group_id
     return answer;
 }
 
-/* Without quorum this node knows only when it has stopped its own resources. Clients that were cut off too have been without
- * them since before it noticed. */
+/* Without quorum this node knows only when it has stopped its own resources. Clients that were cut
+ * off too have been without them since before it noticed. */
 static void date_loss_of_quorum(const struct cause_watch *w, const struct disturbance *d,
                                 json_t *answer)
 {
@@ -302,7 +302,8 @@ static struct disturbance *find_asked_disturbance(const struct cause_watch *w,
         d = disturbances_find_since(all, group, adapter_now_ms() - sound_ago_ms);
     if (report == 0 && is_about_failure)
         d = disturbances_find_failure(all, group);
-    /* The service cannot mean a disturbance that was over before this node saw the cluster again. */
+    /* The service cannot mean a disturbance that was over before this node saw the cluster
+     * again. */
     return d && d->ended_ms && d->ended_ms < w->seeing_ms ? NULL : d;
 }
 
@@ -320,7 +321,8 @@ void cause_watch_ask(struct cause_watch *w, const json_t *command)
     struct question *q = g_new(struct question, 1);
     *q = (struct question){number, disturbance_ref(d), adapter_now_ms() + ANSWER_MS,
                            is_about_failure, json_is_true(json_object_get(command, "cheap"))};
-    /* A failure or the loss of a node seldom needs the scheduler, so it waits for no other question. */
+    /* A failure or the loss of a node seldom needs the scheduler, so it waits for no other
+     * question. */
     g_queue_push_nth(&w->questions, q, d->outage || is_about_failure ? 0 : -1);
     continue_soon(w);
 }
@@ -455,7 +457,8 @@ static void note_view(struct cause_watch *w, bool is_whole, int64_t now_ms)
 /* Operations get a report even if they have changed no state. */
 static void add_operations(struct cause_watch *w, json_t **report, bool is_whole, int64_t now_ms)
 {
-    /* A new leader hears of all since its predecessor can have gone silent. With two nodes it has waited for the fencing too. */
+    /* A new leader hears of all since its predecessor can have gone silent. With two nodes it has
+     * waited for the fencing too. */
     const struct cluster_timing *timing = objects_timing(w->snapshot->objects);
     const int64_t unled_ms = timing_stall_ms(timing) + timing->fencing_ms + TAKEOVER_MS;
     const int64_t repeats_ms =

@@ -11,10 +11,12 @@ struct cause_watch;
 
 struct cause_surroundings {
     void (*report)(void *context, json_t *line); /* takes the reference */
-    /* Returns how long a node had been silent when Corosync declared it lost, or 0 if that is unknown. `had_link` says whether a link to the node was still shown as up at that time. */
+    /* Returns how long a node had been silent when Corosync declared it lost, or 0 if that is
+     * unknown. `had_link` says whether a link to the node was still shown as up at that time. */
     int64_t (*estimate_silence_ms)(void *context, bool had_link);
     void *context;
-    /* This optional callback runs the scheduler synchronously, and may modify `cib`. If it is NULL, the scheduler runs in the background. */
+    /* This optional callback runs the scheduler synchronously, and may modify `cib`. If it is NULL,
+     * the scheduler runs in the background. */
     struct transition *(*schedule)(void *context, xmlNode *cib, struct scheduler_options options);
 };
 

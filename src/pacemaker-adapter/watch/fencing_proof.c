@@ -42,7 +42,8 @@ static void report_proof(const struct proof *p)
 
 /* ---- whether the fencing switches nodes off ---- */
 
-/* Returns whether an agent only isolates nodes. Such an agent must admit them again when they start, and cannot reset them. */
+/* Returns whether an agent only isolates nodes. Such an agent must admit them again when they
+ * start, and cannot reset them. */
 static bool agent_only_isolates(const struct fencing_proofs *all, const char *agent)
 {
     void *known;
@@ -128,7 +129,8 @@ static bool resolve_node_name(struct proof *p)
     return p->name;
 }
 
-/* Marks the node. This runs at low priority, so all events from before the mark have been handled. */
+/* Marks the node. This runs at low priority, so all events from before the mark have been
+ * handled. */
 static gboolean on_proof_idle(void *proof)
 {
     struct proof *p = proof;

@@ -17,8 +17,8 @@ struct service_heartbeat {
     guint timer;
 };
 
-/* The adapter exits too, so that it writes nothing to the CIB under the next leader. The log comes last, because it may be
- * what blocks the service. */
+/* The adapter exits too, so that it writes nothing to the CIB under the next leader. The log comes
+ * last, because it may be what blocks the service. */
 static _Noreturn void kill_hung_service(pid_t service)
 {
     kill(service, SIGKILL);

@@ -5,12 +5,14 @@
 #include "pacemaker-adapter/io/cib_connection.h"
 #include "pacemaker-adapter/io/output.h"
 
-/* The adapter and its service watch each other: the adapter sends a heartbeat every second, and the service answers. A hung
- * service is killed, because only that takes it out of Corosync's group, so that the other nodes take over. */
+/* The adapter and its service watch each other: the adapter sends a heartbeat every second, and the
+ * service answers. A hung service is killed, because only that takes it out of Corosync's group, so
+ * that the other nodes take over. */
 
 struct service_heartbeat;
 
-/* Sends the first heartbeat, if the service has asked for them. Otherwise this part does nothing. */
+/* Sends the first heartbeat, if the service has asked for them. Otherwise this part does
+ * nothing. */
 struct service_heartbeat *service_heartbeat_create(struct cib_connection *connection,
                                                    struct report_output *output);
 void service_heartbeat_destroy(struct service_heartbeat *h);

@@ -5,7 +5,10 @@
 #include "pacemaker-adapter/io/cib_connection.h"
 #include "pacemaker-adapter/io/output.h"
 
-/* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what Pacemaker is busy with. An unchanged CIB does not prove that Pacemaker is idle, because the CIB shows no transitions, notifications or fencings. So this module runs the scheduler. If the scheduler plans actions and nothing happens, it also asks the controller whether it is idle. */
+/* Answers `await-idle` when Pacemaker has nothing left to do, and until then reports what Pacemaker
+ * is busy with. An unchanged CIB does not prove that Pacemaker is idle, because the CIB shows no
+ * transitions, notifications or fencings. So this module runs the scheduler. If the scheduler plans
+ * actions and nothing happens, it also asks the controller whether it is idle. */
 struct idle_watch;
 
 struct idle_watch *idle_watch_create(const struct cluster_snapshot *snapshot,

@@ -14,8 +14,9 @@
  *     │          │            │             │            │
  *     └──────────┴────────────┴─────────────┴────────────┴──► REPORTED ──► REFUTED
  *
- * A recovery has one attempt. When anything speaks against it, the loss is left to the regular monitor for good. So nothing
- * happens long after the crash, when an administrator may be at work on the resource. */
+ * A recovery has one attempt. When anything speaks against it, the loss is left to the regular
+ * monitor for good. So nothing happens long after the crash, when an administrator may be at work
+ * on the resource. */
 enum loss_phase {
     LOSS_HELD,      /* Pacemaker itself may have stopped the resource */
     LOSS_SUSPECTED, /* the check waits for its turn */
@@ -109,7 +110,8 @@ bool loss_advance(struct loss *l, const struct loss_facts *f)
     }
     if (l->phase < LOSS_REPORTED)
         advance_recovery(l, f);
-    /* Pacemaker does not announce a monitor that succeeds again. One that had failed by now would have ended the loss. */
+    /* Pacemaker does not announce a monitor that succeeds again. One that had failed by now would
+     * have ended the loss. */
     if (l->phase == LOSS_REPORTED && f->interval_ms > 0 && !f->is_busy &&
         has_loss_lasted(l, f->interval_ms + f->monitor_ms + MONITOR_SLACK_MS))
         l->phase = LOSS_REFUTED;

@@ -5,7 +5,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Handles a loss: the service has seen that something a running resource relies on, such as its process, is gone. This module decides whether and when the loss is reported, and whether the resource is recovered at once. loss_advance() makes every decision, from the current facts. */
+/* Handles a loss: the service has seen that something a running resource relies on, such as its
+ * process, is gone. This module decides whether and when the loss is reported, and whether the
+ * resource is recovered at once. loss_advance() makes every decision, from the current facts. */
 
 struct loss;
 
@@ -16,7 +18,8 @@ struct loss_facts {
     bool is_busy;                /* Pacemaker works on the resource, and may have caused the loss */
     bool may_be_busy;            /* a stop could be under way that is not in the CIB yet */
     bool is_recoverable;
-    /* The resource is a systemd unit. systemd has confirmed the loss, and Pacemaker's monitor would only ask systemd again. */
+    /* The resource is a systemd unit. systemd has confirmed the loss, and Pacemaker's monitor would
+     * only ask systemd again. */
     bool is_unit;
 };
 
@@ -31,7 +34,8 @@ struct loss *loss_create(const char *what, const char *brief, bool wants_recover
                          const struct loss_events *events);
 void loss_destroy(struct loss *l); /* accepts NULL */
 
-/* Takes the next step, if there is one. Returns false when the agent has found the resource running since the loss. */
+/* Takes the next step, if there is one. Returns false when the agent has found the resource running
+ * since the loss. */
 bool loss_advance(struct loss *l, const struct loss_facts *f);
 
 #endif

@@ -9,13 +9,15 @@
 #include "pacemaker-adapter/risk/patches.h"
 #include "pacemaker-adapter/watch/risk_worker.h"
 
-/* Decides when the forecast is computed. Changes are counted, and the forecast is current if it covers the last one. */
+/* Decides when the forecast is computed. Changes are counted, and the forecast is current if it
+ * covers the last one. */
 
 #define QUIET_MS 300 /* Pacemaker begins its response to a change within this time */
-#define PATIENCE_MS                                                                                \
-    5000               /* after this time a cluster that does not come to rest is taken as it is */
-#define VOTES_MS 10000 /* votes that change silently are read this often */
-#define RETRY_MS 60000 /* a forecast that has failed is tried again after this time */
+/* after this time a cluster that does not come to rest is taken as it is */
+#define PATIENCE_MS 5000
+/* votes that change silently are read this often */
+#define VOTES_MS 10000
+#define RETRY_MS 60000    /* a forecast that has failed is tried again after this time */
 #define OLD_DATA_MS 10000 /* a warning about old data is reviewed this often */
 
 struct risk_watch {
@@ -76,7 +78,8 @@ static void show_outdated(struct risk_watch *w)
     w->is_shown_outdated = true;
 }
 
-/* Sends a forecast that covers the changes up to this one. After a later change the requests wait for the next forecast. */
+/* Sends a forecast that covers the changes up to this one. After a later change the requests wait
+ * for the next forecast. */
 static void send_forecast(struct risk_watch *w, json_t *report, uint64_t covered)
 {
     json_set_value(report, "memory", json_incref(w->memory));
@@ -109,7 +112,8 @@ static void note_change(struct risk_watch *w)
         cancel_job(w);
 }
 
-/* In a large cluster the first operation of a move comes later than QUIET_MS after its constraint. */
+/* In a large cluster the first operation of a move comes later than QUIET_MS after its
+ * constraint. */
 static bool is_at_rest(const struct cluster_snapshot *s)
 {
     CIB_FOREACH (c, cib_first(cib_first(s->tree, "configuration"), "constraints"), "rsc_location") {
@@ -164,7 +168,8 @@ static void on_risks_assessed(json_t *result, void *watch)
     plan_next_step(w);
 }
 
-/* A computation that is overdue or long must finish, or a busy cluster would never get an answer. */
+/* A computation that is overdue or long must finish, or a busy cluster would never get an
+ * answer. */
 static void start_job(struct risk_watch *w, enum risk_task task)
 {
     const struct cluster_state *s = w->snapshot->state;
@@ -219,7 +224,8 @@ static int64_t find_delay_ms(const struct risk_watch *w)
     if (w->is_premature)
         return MAX(quiet - now, 0); /* otherwise a quiet cluster would stay "not at rest" */
     if (json_array_size(w->waiting) > 0)
-        return 0; /* the votes are read again, because Corosync announces no change of its settings */
+        /* the votes are read again, because Corosync announces no change of its settings */
+        return 0;
     return w->has_failed ? RETRY_MS : w->must_poll ? VOTES_MS : -1;
 }
 

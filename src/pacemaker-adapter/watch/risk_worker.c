@@ -38,7 +38,8 @@ struct risk_worker {
 
 /* ---- in the forked process ---- */
 
-/* The process writes a line "DONE TOTAL" for each step, and then its result without a newline. The end of its input means "hurry". */
+/* The process writes a line "DONE TOTAL" for each step, and then its result without a newline. The
+ * end of its input means "hurry". */
 static int adapter_fd = -1;
 
 static int64_t read_cpu_us(int who)
@@ -96,7 +97,8 @@ static json_t *compute_task(enum risk_task task, const struct cluster_snapshot *
                                "forecast", task == RISK_ASSESS ? risk_assess(&q) : NULL));
 }
 
-/* Pacemaker and the service must see the end of the adapter's connections, so this process holds none of them. */
+/* Pacemaker and the service must see the end of the adapter's connections, so this process holds
+ * none of them. */
 static void keep_only_descriptor(int kept)
 {
     const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);

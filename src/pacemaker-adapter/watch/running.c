@@ -15,8 +15,8 @@ struct running_entry {
     struct running *running;
     char *name; /* name in Pacemaker's executor */
     char *start_key;
-    int64_t
-        stay; /* number of the time from `running` to `ended`; a `lost` from an earlier one is outdated */
+    /* number of the time from `running` to `ended`; a `lost` from an earlier one is outdated */
+    int64_t stay;
     int64_t interval_ms, monitor_ms;
     int monitor_call;
     enum monitor_fate fate; /* the executor's last word on that monitor */
@@ -33,7 +33,8 @@ struct running {
     struct report_output *output;
     struct executor *executor;
     GHashTable *entries; /* name → struct running_entry */
-    /* During an update this maps names and configured ids to the struct cib_resource that runs here. */
+    /* During an update this maps names and configured ids to the struct cib_resource that runs
+     * here. */
     GHashTable *here;
     bool is_outdated;
     bool is_patched; /* the CIB has changed, which may concern only other nodes */
@@ -61,7 +62,8 @@ static bool runs_here(const struct cluster_snapshot *snapshot, const struct cib_
     return false;
 }
 
-/* Only one instance of a clone runs here, unless the clone is unique. Then its history has the instance's name. */
+/* Only one instance of a clone runs here, unless the clone is unique. Then its history has the
+ * instance's name. */
 static void index_local_resources(struct running *r)
 {
     const struct cluster_state *s = r->snapshot->state;
@@ -211,7 +213,8 @@ static gboolean on_running_idle(void *running)
     return G_SOURCE_REMOVE;
 }
 
-/* Updates when the loop is idle, so that all messages that Pacemaker has sent by now are read first. */
+/* Updates when the loop is idle, so that all messages that Pacemaker has sent by now are read
+ * first. */
 static void schedule_running_update(struct running *r)
 {
     if (!r->idle)

@@ -4,7 +4,9 @@
 
 #include "pacemaker-adapter/io/cib_connection.h"
 
-/* Reports the resources that run on this node. The service watches what each resource relies on (a process, a unit, an address, a mount), and sends `lost` when one of these disappears. loss.h then decides what to do, from the facts that this module keeps. */
+/* Reports the resources that run on this node. The service watches what each resource relies on (a
+ * process, a unit, an address, a mount), and sends `lost` when one of these disappears. loss.h then
+ * decides what to do, from the facts that this module keeps. */
 
 struct running;
 

@@ -130,7 +130,8 @@ static bool has_conf_node(const struct corosync_conf *conf, const struct cib_nod
     return false;
 }
 
-/* Returns why the file cannot be that of this cluster, for g_free(), or NULL. A node that was removed may remain in the CIB. */
+/* Returns why the file cannot be that of this cluster, for g_free(), or NULL. A node that was
+ * removed may remain in the CIB. */
 static char *explain_conf_misfit(const struct corosync_conf *conf, const struct cluster_state *s)
 {
     bool has_match = conf->node_count == 0;

@@ -9,7 +9,8 @@
 #include <archive_entry.h>
 
 #define HEAD_SIZE 512 /* has every signature */
-/* Tiny blocks take time but yield few bytes, so a byte that goes into a decompressor counts as this many. */
+/* Tiny blocks take time but yield few bytes, so a byte that goes into a decompressor counts as this
+ * many. */
 #define PACKED_BYTE_COST 16
 
 static const struct packing_format {
@@ -59,7 +60,8 @@ static bool fill_stream_block(struct file_stream *s)
     return n > 0;
 }
 
-/* Returns the number of the next bytes, which are in the block; 0 at the end and after a failure. */
+/* Returns the number of the next bytes, which are in the block; 0 at the end and after a
+ * failure. */
 static size_t take_stream_block(struct file_stream *s)
 {
     if (s->unread == 0)

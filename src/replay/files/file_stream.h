@@ -8,7 +8,9 @@
 #include <archive.h>
 #include <glib.h>
 
-/* A stream yields the bytes of a file, or the unpacked content of another stream. Each stream removes only one layer of compression or archiving, so that the bytes of every layer are counted: libarchive alone would unpack nested layers without a limit. */
+/* A stream yields the bytes of a file, or the unpacked content of another stream. Each stream
+ * removes only one layer of compression or archiving, so that the bytes of every layer are counted:
+ * libarchive alone would unpack nested layers without a limit. */
 
 #define FREE_UNPACKED_MB 256    /* this much may always be unpacked */
 #define MAX_UNPACKED_RATIO 1000 /* each byte that is read from a file allows this many more */
@@ -37,13 +39,15 @@ void file_stream_free(struct file_stream *s);
 
 /* Tells from the first bytes of a file or member how it is packed. */
 enum packing file_stream_detect_packing(struct file_stream *s);
-/* Advances to the next member of an archive. The returned entry always has a path name. Returns NULL at the end and after a failure. */
+/* Advances to the next member of an archive. The returned entry always has a path name. Returns
+ * NULL at the end and after a failure. */
 struct archive_entry *file_stream_next_member(struct file_stream *s);
 /* Skips the rest of the current member. Call it at most once per member. */
 void file_stream_skip_member(struct file_stream *s);
 /* Returns the rest of a file or member. It stops when it has more than `limit` bytes. */
 GString *file_stream_read_all(struct file_stream *s, size_t limit);
-/* Returns the next line without its newline, or NULL at the end. It is cut to the size of the block, and valid until the next call. */
+/* Returns the next line without its newline, or NULL at the end. It is cut to the size of the
+ * block, and valid until the next call. */
 const char *file_stream_read_line(struct file_stream *s, size_t *ret_size);
 
 typedef struct file_stream file_stream_t;

@@ -15,7 +15,8 @@
 #include "replay/files/file_stream.h"
 #include "replay/files/saved_text.h"
 
-/* Links within directories and archives are skipped. Reports link only to their own files, which are found anyway. */
+/* Links within directories and archives are skipped. Reports link only to their own files, which
+ * are found anyway. */
 
 #define MAX_TEXT_MB 100
 #define LOG_HEAD_SIZE 1024
@@ -188,7 +189,8 @@ static void deliver_if_input_folder(struct search *s, const char *path)
     deliver_file(s, &(struct candidate){.path = plain}, FOUND_FOLDER, NULL, 0);
 }
 
-/* The link is not followed: the name of its target is that of the zone. Accepts a target of NULL. */
+/* The link is not followed: the name of its target is that of the zone. Accepts a target of
+ * NULL. */
 static void deliver_if_zone_link(struct search *s, const char *path, const char *target)
 {
     if (target && g_str_has_suffix(path, "/etc/localtime") && g_str_is_ascii(target))
@@ -313,8 +315,8 @@ static void search_text(struct search *s, struct candidate c, struct file_stream
 
 /* ---- files that are not needed ---- */
 
-/* Turns the error of a file inside a report into a note, unless its name or its content shows that it is needed. `cibs_before`
- * is the number of CIBs before that file. */
+/* Turns the error of a file inside a report into a note, unless its name or its content shows that
+ * it is needed. `cibs_before` is the number of CIBs before that file. */
 static void excuse_unneeded_file(struct search *s, const struct candidate *c, unsigned cibs_before)
 {
     if (!s->error || s->is_fatal)
@@ -328,7 +330,8 @@ static void excuse_unneeded_file(struct search *s, const struct candidate *c, un
         deliver_file(s, c, FOUND_SKIPPED, why, strlen(why));
 }
 
-/* Lends the spare bytes to a file that is not kept in memory. Returns the value for repay_spare_bytes(). */
+/* Lends the spare bytes to a file that is not kept in memory. Returns the value for
+ * repay_spare_bytes(). */
 static int64_t lend_spare_bytes(struct search *s, const struct candidate *c)
 {
     if (s->allowance < 0 ||

@@ -6,7 +6,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Finds Pacemaker's files in what the user has named: single files, directories, and archives within both. It writes nothing. */
+/* Finds Pacemaker's files in what the user has named: single files, directories, and archives
+ * within both. It writes nothing. */
 
 enum found_kind {
     FOUND_CIB,      /* any CIB but a scheduler input */
@@ -28,7 +29,8 @@ struct found_file {
     const char *folder; /* is equal for the files of one directory */
     int64_t number;     /* the N of a scheduler input */
     int64_t modified;   /* in seconds since 1970; the present time for a pipe */
-    /* This is the unpacked content, as NUL-terminated UTF-8. The text of a CIB begins with "<cib", but need not be well-formed. It is NULL for a damaged scheduler input. */
+    /* This is the unpacked content, as NUL-terminated UTF-8. The text of a CIB begins with "<cib",
+     * but need not be well-formed. It is NULL for a damaged scheduler input. */
     const char *text;
     size_t size;
 };
@@ -47,8 +49,9 @@ struct found_line {
 
 typedef void files_take_line(const struct found_line *line, void *context);
 
-/* Calls take() for each file, in any order, and take_line(), unless that is NULL, for each line of each log. A damaged log ends early.
- * The path "-" is standard input. Returns NULL, or a message for g_free() that names the path, the cause and what to do. */
+/* Calls take() for each file, in any order, and take_line(), unless that is NULL, for each line of
+ * each log. A damaged log ends early. The path "-" is standard input. Returns NULL, or a message
+ * for g_free() that names the path, the cause and what to do. */
 char *files_read(const char *path, files_take *take, files_take_line *take_line, void *context);
 
 #endif

@@ -29,7 +29,8 @@ void saved_text_decode(GString *text)
         g_string_erase(text, 0, 3);
 }
 
-/* A log quotes parts of CIBs after the prefix of its lines, so the element must begin a line or follow a declaration. */
+/* A log quotes parts of CIBs after the prefix of its lines, so the element must begin a line or
+ * follow a declaration. */
 static const char *find_cib_start(const char *from, const char *end)
 {
     for (const char *at = from; (at = memmem(at, (size_t)(end - at), "<cib", 4)); at++) {

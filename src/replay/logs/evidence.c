@@ -93,7 +93,8 @@ static void learn_from_input(struct inquiry *q, const struct inputs *in, const s
     xmlFreeDoc(doc);
 }
 
-/* Returns the names of the incident's inputs. It also reads the one before and the saved CIBs, which can have other passwords. */
+/* Returns the names of the incident's inputs. It also reads the one before and the saved CIBs,
+ * which can have other passwords. */
 static json_t *read_incident_inputs(struct inquiry *q, const struct inputs *in)
 {
     json_t *names = json_must(json_array());
@@ -151,7 +152,8 @@ static void add_topic(struct inquiry *q, struct topic t, int64_t lead_ms)
 static void list_topics(struct inquiry *q)
 {
     const json_t *incident = q->incident, *step;
-    /* The first fault can be older than its first sign by as much as the bounds of the downtime differ. */
+    /* The first fault can be older than its first sign by as much as the bounds of the downtime
+     * differ. */
     const int64_t lead_ms =
         read_ms_field(incident, "max_downtime_ms") - read_ms_field(incident, "downtime_ms");
     const char *cause = json_text_field(incident, "cause");
@@ -209,8 +211,8 @@ static void on_line_with_known_time(const struct spooled_line *line, void *inqui
     q->offset_s = (int)(ahead_s - rest_s);
 }
 
-/* A line that names the input, or that has its own time in seconds since 1970, shows the zone of the logs. That is better than the
- * report's, which can be of another season. */
+/* A line that names the input, or that has its own time in seconds since 1970, shows the zone of
+ * the logs. That is better than the report's, which can be of another season. */
 static void find_zone_of_logs(struct inquiry *q, struct spool *logs, const char *zone)
 {
     g_autofree char *name = g_path_get_basename(q->input->name);
@@ -232,7 +234,8 @@ static void find_zone_of_logs(struct inquiry *q, struct spool *logs, const char 
     q->has_zone |= getenv("TZ") != NULL;
 }
 
-/* A node is often named after an address, as "node1-hb.example.com" on the host node1. Otherwise the report's directory may name it. */
+/* A node is often named after an address, as "node1-hb.example.com" on the host node1. Otherwise
+ * the report's directory may name it. */
 static const struct input_node *find_node_of_line(const struct input *in,
                                                   const struct spooled_line *line)
 {

@@ -5,7 +5,8 @@
 
 #include <glib.h>
 
-/* These are the forms. TIME is "Dec 31 00:14:28.971", "Thu 2026-12-31 00:14:28 CET" or "2026-12-31T00:14:28.971+01:00".
+/* These are the forms. TIME is "Dec 31 00:14:28.971", "Thu 2026-12-31 00:14:28 CET" or
+ * "2026-12-31T00:14:28.971+01:00".
  *
  *   TIME host program[pid]: severity: message                 syslog and the journal
  *   TIME host program [pid] (function) severity: message      Pacemaker 2 and 3
@@ -16,7 +17,8 @@
 
 #define BLANKS " \t"
 
-/* Reads at most `width` digits, and then skips one of the separators. Returns -1 if there is no digit. */
+/* Reads at most `width` digits, and then skips one of the separators. Returns -1 if there is no
+ * digit. */
 static int take_stamp_number(const char **at, int width, const char *separators)
 {
     int number = g_ascii_isdigit(**at) ? 0 : -1;

@@ -19,7 +19,8 @@ enum line_severity { LINE_DEBUG, LINE_INFO, LINE_NOTICE, LINE_WARNING, LINE_ERRO
 
 struct log_line {
     struct log_stamp stamp;
-    /* `host` keeps its previous value if the line names no host, like the lines that agents write to pacemaker.log. */
+    /* `host` keeps its previous value if the line names no host, like the lines that agents write
+     * to pacemaker.log. */
     char host[64];
     char program[256];           /* for an agent, a name such as "Filesystem(fs)" */
     enum line_severity severity; /* LINE_NOTICE if the line has none */
@@ -30,7 +31,8 @@ struct log_line {
 const char *log_line_parse_stamp(const char *text, struct log_stamp *stamp);
 /* Returns false if the line has no time. */
 bool log_line_parse(const char *text, struct log_line *line);
-/* Returns where the text has this name as a word, or as the beginning of an operation's key such as "fs_stop_0"; or NULL. */
+/* Returns where the text has this name as a word, or as the beginning of an operation's key such as
+ * "fs_stop_0"; or NULL. */
 const char *log_text_find_name(const char *text, const char *name);
 
 #endif

@@ -5,7 +5,8 @@
 
 #define MASKED_VALUE "(\"(?:\\\\.|[^\"])*\"?|'[^']*'?|\\S+)"
 
-/* Each pattern has a name and then its value. The value is only looked at, because it can be the next name. */
+/* Each pattern has a name and then its value. The value is only looked at, because it can be the
+ * next name. */
 static const char *const assignment_patterns[] = {
     "name=\\\\?[\"']([\\w.-]+)\\\\?[\"'] +value=(?=" MASKED_VALUE ")",
     /* "/etc/passwd: " begins a message about a file. */

@@ -4,7 +4,8 @@
 
 #include "pacemaker-adapter/adapter.h"
 
-/* Returns a line as UTF-8 for g_free(), without these secrets and without what looks like the assignment of a password. */
+/* Returns a line as UTF-8 for g_free(), without these secrets and without what looks like the
+ * assignment of a password. */
 char *mask_log_line(const char *text, const GPtrArray *secrets);
 
 #endif

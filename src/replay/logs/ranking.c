@@ -149,7 +149,8 @@ static bool is_line_about_node(const struct topic *t, const struct log_line *l, 
            log_text_find_name(l->message, t->node);
 }
 
-/* Returns a hash that is equal for the copies of a message in several logs, and for its repetitions with other numbers. */
+/* Returns a hash that is equal for the copies of a message in several logs, and for its repetitions
+ * with other numbers. */
 static guint hash_line_shape(const struct log_line *l, enum writer w)
 {
     /* Pacemaker leaves out of syslog what follows the bar. */
@@ -160,7 +161,8 @@ static guint hash_line_shape(const struct log_line *l, enum writer w)
     return shape;
 }
 
-/* Keeps the weightiest line of each shape. In a flood, the first half stays, and the second has the latest lines. */
+/* Keeps the weightiest line of each shape. In a flood, the first half stays, and the second has the
+ * latest lines. */
 static void keep_candidate(struct quote *all, struct quote q)
 {
     struct quote *slot = all;
@@ -236,7 +238,8 @@ static int compare_quotes(const void *left, const void *right)
     return (order > 0) - (order < 0);
 }
 
-/* The first line of a report has its trigger, and the last two have its outcome. Between them are stacks and tables. */
+/* The first line of a report has its trigger, and the last two have its outcome. Between them are
+ * stacks and tables. */
 static void weigh_kernel_dumps(struct quote *all)
 {
     for (struct quote *q = all; q < all + MAX_CANDIDATES && q->text; q++) {
@@ -249,7 +252,8 @@ static void weigh_kernel_dumps(struct quote *all)
     }
 }
 
-/* Of a writer's equal lines it takes the first and the last in turn: one has the trigger, and the other the conclusion. */
+/* Of a writer's equal lines it takes the first and the last in turn: one has the trigger, and the
+ * other the conclusion. */
 static struct quote *take_best_quote(struct ranking *r, int taken[BY_OTHER])
 {
     struct quote *best = NULL;

@@ -11,8 +11,8 @@
 
 #include <zstd.h>
 
-/* The lines are in compressed blocks, in a file without a name. A block has consecutive lines of one log and one day, so a search
- * unpacks only a few. Each line ends with a NUL. */
+/* The lines are in compressed blocks, in a file without a name. A block has consecutive lines of
+ * one log and one day, so a search unpacks only a few. Each line ends with a NUL. */
 
 #define SPOOL_BLOCK_SIZE (256 << 10)
 #define SPOOL_LINE_SIZE 4096 /* longer lines are cut */
@@ -112,7 +112,8 @@ const char *spool_first_unreadable(const struct spool *s)
     return s->unreadable;
 }
 
-/* A stamp without a year is of an earlier one if its log, with the whole years that follow in it, would end after its last change. */
+/* A stamp without a year is of an earlier one if its log, with the whole years that follow in it,
+ * would end after its last change. */
 static bool is_of_earlier_year(const struct spool *s, guint index, int64_t at_ms)
 {
     const struct spool_block *all = (const void *)s->blocks->data, *b = &all[index];

@@ -6,7 +6,8 @@
 #include "replay/files/files.h"
 #include "replay/logs/line.h"
 
-/* Keeps the logs until the incident is known. A pipe can be read only once, and unpacking an archive again would double the time. */
+/* Keeps the logs until the incident is known. A pipe can be read only once, and unpacking an
+ * archive again would double the time. */
 struct spool;
 
 /* Only `file` outlives the callback. */

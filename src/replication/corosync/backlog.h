@@ -6,8 +6,9 @@
 
 #include "replication/corosync/group.h"
 
-/* Corosync keeps all messages for a member that does not read, without a limit. So the senders set one. A member's backlog is
- * what the group has delivered since its last message. A member that has nothing to say sends receipts. */
+/* Corosync keeps all messages for a member that does not read, without a limit. So the senders set
+ * one. A member's backlog is what the group has delivered since its last message. A member that has
+ * nothing to say sends receipts. */
 
 #define BACKLOG_RECEIPT (4u << 20)     /* a member with this backlog sends a receipt */
 #define BACKLOG_SLOW (32u << 20)       /* from here on each node sends only BACKLOG_SLOW_RATE */

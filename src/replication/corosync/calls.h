@@ -6,8 +6,8 @@
 
 #include "replication/replication.h"
 
-/* Sends questions from one node to another, and the answers. The group delivers each message to all nodes; only the
- * addressed node reads it. */
+/* Sends questions from one node to another, and the answers. The group delivers each message to all
+ * nodes; only the addressed node reads it. */
 
 struct calls;
 

@@ -7,8 +7,8 @@
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
 
-/* A node that returns asks for the entries that its journal lacks. The primary sends a copy in parts (copy.c), and jobs.c
- * imports them one after the other. */
+/* A node that returns asks for the entries that its journal lacks. The primary sends a copy in
+ * parts (copy.c), and jobs.c imports them one after the other. */
 
 void catch_up_ask(struct corosync_replication *c)
 {

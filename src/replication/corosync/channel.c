@@ -17,9 +17,10 @@
 #define BULK_WINDOW (1u << 20) /* bytes that are on their way at a time */
 #define MAX_MESSAGE (256u << 20)
 
-/* Each part begins with a word of these flags. A member that has missed the first part skips the rest, and all
- * members drop incomplete messages when the members change. PART_RECEIPTS says that the sender sends receipts (backlog.h). A
- * receipt is an empty part that is neither first nor last, so it changes no message, in release 1.0.0 either. */
+/* Each part begins with a word of these flags. A member that has missed the first part skips the
+ * rest, and all members drop incomplete messages when the members change. PART_RECEIPTS says that
+ * the sender sends receipts (backlog.h). A receipt is an empty part that is neither first nor last,
+ * so it changes no message, in release 1.0.0 either. */
 enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4, PART_RECEIPTS = 8 };
 
 struct outgoing {

@@ -8,8 +8,9 @@
 #include "base/buffer.h"
 #include "replication/corosync/group.h"
 
-/* Carries messages of any size between the services of a cluster, over a group of Corosync. All members get the same
- * messages in the same order. The channel joins the group, and joins again after it has lost Corosync. */
+/* Carries messages of any size between the services of a cluster, over a group of Corosync. All
+ * members get the same messages in the same order. The channel joins the group, and joins again
+ * after it has lost Corosync. */
 
 struct channel;
 
@@ -30,10 +31,11 @@ int channel_create(sd_event *loop, const struct group_methods *methods,
                    const struct channel_events *events, struct channel **ret);
 void channel_destroy(struct channel *c); /* leaves the group cleanly; accepts NULL */
 
-/* Takes the contents of *message, and sends it as soon as Corosync accepts it. Bulk messages wait for all other
- * messages, and for earlier bulk messages. */
+/* Takes the contents of *message, and sends it as soon as Corosync accepts it. Bulk messages wait
+ * for all other messages, and for earlier bulk messages. */
 void channel_send(struct channel *c, struct buffer *message, bool is_bulk);
-/* Sends a short message from any thread. Returns false if it cannot leave now; then use channel_send(). */
+/* Sends a short message from any thread. Returns false if it cannot leave now; then use
+ * channel_send(). */
 bool channel_send_now(struct channel *c, const struct buffer *message);
 /* Sends an empty part, which overtakes the waiting messages, and which all releases ignore. */
 void channel_probe(struct channel *c);

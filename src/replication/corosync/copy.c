@@ -39,7 +39,8 @@ struct copy {
     bool is_stale; /* the part that is being read is no longer wanted */
 };
 
-/* Compresses a part. All nodes receive it, and Corosync's work for that costs more than the compression. */
+/* Compresses a part. All nodes receive it, and Corosync's work for that costs more than the
+ * compression. */
 static int compress_part(const struct buffer *raw, struct buffer *part)
 {
     const size_t room = ZSTD_compressBound(raw->size);

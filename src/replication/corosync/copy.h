@@ -5,8 +5,9 @@
 #include "base/worker.h"
 #include "replication/corosync/channel.h"
 
-/* Sends nodes the entries that their journals lack. This is the primary's side of catching up: one node after the
- * other, a part at a time. A thread of its own reads the journal, beside the writer. */
+/* Sends nodes the entries that their journals lack. This is the primary's side of catching up: one
+ * node after the other, a part at a time. A thread of its own reads the journal, beside the
+ * writer. */
 
 struct copy;
 
@@ -17,8 +18,8 @@ int copy_create(sd_event *loop, const char *journal_path, struct channel *channe
 void copy_destroy(struct copy *c); /* accepts NULL */
 
 #define COPY_TAKES_GAPS 1u /* a flag: the node can import the gaps that a restore leaves */
-/* Queues a copy for a node that has everything up to entry `after`, whose last change was `revision`. If the node
- * asks again, its copy starts over with the new number. */
+/* Queues a copy for a node that has everything up to entry `after`, whose last change was
+ * `revision`. If the node asks again, its copy starts over with the new number. */
 void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, uint64_t revision,
               uint32_t flags);
 void copy_taken(struct copy *c, uint32_t node); /* the node has stored a part */

@@ -5,8 +5,9 @@
 #include "base/error.h"
 #include "replication/corosync/internal.h"
 
-/* Implements replication.h for a node of a Corosync cluster. It connects the protocol (replica.c) with the group's messages
- * (channel.c), the journal (jobs.c) and the service. internal.h shows the state. */
+/* Implements replication.h for a node of a Corosync cluster. It connects the protocol (replica.c)
+ * with the group's messages (channel.c), the journal (jobs.c) and the service. internal.h shows the
+ * state. */
 
 /* Starts the next piece of work. Runs after each event. */
 void corosync_step(struct corosync_replication *c)

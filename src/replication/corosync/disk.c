@@ -41,7 +41,8 @@ int corosync_write(struct journal *j, uint64_t apply, const struct replica_write
     return journal_write(j, &out);
 }
 
-/* A disk that has only the reserve left counts as full: the node would soon interrupt the others again. */
+/* A disk that has only the reserve left counts as full: the node would soon interrupt the others
+ * again. */
 int corosync_test_disk(struct journal *j)
 {
     int r = journal_test_disk(j);

@@ -18,7 +18,8 @@ const char *configured_node_name(const struct corosync_replication *c, uint32_t 
     return "a node that is no longer configured";
 }
 
-/* A voter is present only with the journal that got the vote. A node with a new disk has another one. */
+/* A voter is present only with the journal that got the vote. A node with a new disk has another
+ * one. */
 static bool is_voter_here(const struct replica_member *m)
 {
     return m->is_voter && m->is_member;
@@ -348,8 +349,8 @@ uint32_t corosync_leader(const struct replication *r)
     return info.primary;
 }
 
-/* When a service leaves, the nodes elect a new leader, and unanswered requests start over. So a service must leave
- * before its node is evicted. Half of the voters then continue. */
+/* When a service leaves, the nodes elect a new leader, and unanswered requests start over. So a
+ * service must leave before its node is evicted. Half of the voters then continue. */
 char *corosync_needs(const struct replication *r, uint32_t node)
 {
     const struct corosync_replication *c = corosync_of(r);

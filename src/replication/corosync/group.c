@@ -17,7 +17,8 @@ int group_inspect(struct group_view *ret)
 int group_load(const char *path, const struct group_methods **ret, char **ret_error)
 {
     path = path ? path : DEFAULT_GROUP_MODULE;
-    /* The module is never unloaded, because libqb leaves handlers behind that run when the process ends. */
+    /* The module is never unloaded, because libqb leaves handlers behind that run when the process
+     * ends. */
     void *module = dlopen(path, RTLD_NOW | RTLD_LOCAL);
     if (!module) {
         *ret_error = text_format("%s; install the package clusport-pacemaker", dlerror());

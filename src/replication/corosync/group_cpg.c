@@ -52,8 +52,8 @@ static int compare_node_ids(const void *a, const void *b)
     return (x > y) - (x < y);
 }
 
-/* Collects the node ids of the addresses, in ascending order, each once. A service that has just ended can still be
- * listed beside its successor. */
+/* Collects the node ids of the addresses, in ascending order, each once. A service that has just
+ * ended can still be listed beside its successor. */
 static size_t collect_ids(const struct cpg_address *addresses, size_t count,
                           uint32_t ret[GROUP_MAX_NODES])
 {
@@ -219,7 +219,8 @@ static cs_error_t read_cmap_node_key(cmap_handle_t map, unsigned position, const
     return CS_OK;
 }
 
-/* Only a missing key leads to the next one. After an error the service would restart under a wrong name. */
+/* Only a missing key leads to the next one. After an error the service would restart under a wrong
+ * name. */
 static int read_cmap_node_name(cmap_handle_t map, unsigned position, struct group_node *node)
 {
     cs_error_t error = read_cmap_node_key(map, position, "name", node);

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "replication/corosync/internal.h"
 
-/* Notices a leader that stays in the group, but does not do its work. The leader says every second whether it does. A node
- * that has not heard so for a while counts the leader as missing, so its states are stale and its callers get an answer. This
- * changes neither the members nor the epoch.
+/* Notices a leader that stays in the group, but does not do its work. The leader says every second
+ * whether it does. A node that has not heard so for a while counts the leader as missing, so its
+ * states are stale and its callers get an answer. This changes neither the members nor the epoch.
  *
- * A leader of release 1.0.0 sends no heartbeat, so none is expected before the first. Ticks are counted for the reason that
- * base/silence.h gives. */
+ * A leader of release 1.0.0 sends no heartbeat, so none is expected before the first. Ticks are
+ * counted for the reason that base/silence.h gives. */
 
 #define SILENT_TICKS 3
 #define OFFER_TICKS 5 /* each offer causes an election, which the same node may win */
@@ -39,7 +39,8 @@ void heartbeat_send(struct corosync_replication *c)
     channel_send(c->channel, &m, false);
 }
 
-/* A node without Pacemaker wins an election if its journal is longer. The states would then stand still. */
+/* A node without Pacemaker wins an election if its journal is longer. The states would then stand
+ * still. */
 static void offer_to_lead(struct corosync_replication *c)
 {
     if (!c->leader.can_lead || is_leader(c) || c->heartbeat.offer_ticks > 0 ||

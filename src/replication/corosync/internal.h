@@ -12,8 +12,9 @@
 #include "replication/replica.h"
 #include "replication/replication.h"
 
-/* The state of a node of a Corosync cluster. Each part below belongs to one file: only that file changes it, and the
- * others read it. corosync.c receives all events, and after each one corosync_step() starts the next piece of work. */
+/* The state of a node of a Corosync cluster. Each part below belongs to one file: only that file
+ * changes it, and the others read it. corosync.c receives all events, and after each one
+ * corosync_step() starts the next piece of work. */
 
 enum {
     MESSAGE_LEADS = 16, /* the primary's engine takes requests */
@@ -30,7 +31,8 @@ enum {
 #define TIMER_ACCURACY_USEC 10000u
 #define TICK_MS INT64_C(1000)
 #define TICK_USEC 1000000u
-/* While Corosync delivers, ClusPort needs at most this long to kill a hung leader and to elect another one. */
+/* While Corosync delivers, ClusPort needs at most this long to kill a hung leader and to elect
+ * another one. */
 #define TAKEOVER_TICKS (SILENCE_IDLE_TICKS + 3)
 
 /* ---- membership.c: whether this node is in the group, and which other nodes are ---- */
@@ -42,15 +44,17 @@ enum {
  *     │ │   └──── Corosync reports the members ──── REJOINS ◄── a test write works ─┘       │
  *     │ │                                              └─────────── another error ──────────┘
  *     │ └── the cluster's entries have a newer format ──► OUT_OUTDATED   until ClusPort is upgraded
- *     └──── it has published entries that the cluster lacks ──► OUT_AHEAD   until 'clusport recover --join'
+ *     └──── it has published entries that the cluster lacks ──► OUT_AHEAD
+ *                                                             until 'clusport recover --join'
  *
  *   CLOSING: from each of them, when the journal is damaged or node ids have changed,
  *   and while corosync_free() waits for the disk
  *
- * A full disk alone does not take a node out: the journal uses its reserve until a write fails. But a node that is out
- * returns only when its disk has room.
+ * A full disk alone does not take a node out: the journal uses its reserve until a write fails. But
+ * a node that is out returns only when its disk has room.
  *
- * A node also stays TAKES_PART while it is absent without an error of its own. Then member_count is 0:
+ * A node also stays TAKES_PART while it is absent without an error of its own. Then member_count is
+ * 0:
  * - Corosync does not run, or a message could not be sent or assembled. channel.c joins again.
  * - The leader cannot do its work, so it leaves and joins again to cause an election (leader.c).
  * - The service stops: corosync_leave(). */
@@ -80,16 +84,19 @@ struct membership {
 
 /* ---- leader.c: which node leads ---- */
 
-/* The leader, as this node knows it. The leader passes through the same states, because it receives its own messages.
+/* The leader, as this node knows it. The leader passes through the same states, because it receives
+ * its own messages.
  *
  *        ┌───── the members change ─────┐
  *        ▼                              │
  *   EXPECTED ───── MESSAGE_LEADS ────► KNOWN   requests are sent
  *     │  requests wait                  ▲
  *     └─ 1 s ─► MISSING ─ MESSAGE_LEADS ┘
- *               new requests are refused; those that wait fail after 9 s more. With a majority, EXPECTED lasts up to 13 s
+ *               new requests are refused; those that wait fail after 9 s more. With a majority,
+ *               EXPECTED lasts up to 13 s
  *
- * heartbeat.c and waiting.c also change KNOWN to MISSING while the states do not follow the cluster, and back. */
+ * heartbeat.c and waiting.c also change KNOWN to MISSING while the states do not follow the
+ * cluster, and back. */
 enum leadership { LEADER_EXPECTED, LEADER_KNOWN, LEADER_MISSING };
 
 /* The role of this node.
@@ -145,7 +152,8 @@ struct waiting {
     bool is_inspecting;
 };
 
-/* ---- jobs.c: the thread that writes the journal, and the entries on their way to the service ---- */
+/* ---- jobs.c: the thread that writes the journal, and the entries on their way to the service
+ * ---- */
 
 /*   WRITE ◄── entries to store or apply ──► NONE ◄── a part of a copy to store ──► IMPORT
  *
@@ -276,7 +284,8 @@ void leader_yield_if_unable(struct corosync_replication *c);
 void leader_store(struct corosync_replication *c, struct journal_batch *b);
 void leader_propose_batch(
     struct corosync_replication *c); /* if a batch waits and the replica may propose */
-/* If this committed entry contains the batch of store(), reports it to the service and returns true. */
+/* If this committed entry contains the batch of store(), reports it to the service and returns
+ * true. */
 bool leader_finish_batch(struct corosync_replication *c, uint64_t entry);
 
 /* heartbeat.c */
@@ -309,7 +318,8 @@ void jobs_apply_now(struct corosync_replication *c);
 void jobs_reload_model_later(struct corosync_replication *c);
 int jobs_apply_published(struct corosync_replication *c); /* 0 or -errno. PRE: no job runs */
 void jobs_forget_replica(struct corosync_replication *c); /* drops its writes and entries */
-/* Notes the last applied entry of the journal from which a replica was created, or of a complete copy. */
+/* Notes the last applied entry of the journal from which a replica was created, or of a complete
+ * copy. */
 void jobs_continue_after(struct corosync_replication *c, uint64_t entry);
 void jobs_reload_model(struct corosync_replication *c); /* the service reads the journal now */
 
@@ -322,13 +332,13 @@ int catch_up_imported(struct corosync_replication *c, bool is_last);
 void catch_up_cancel(struct corosync_replication *c); /* keeps only a part that is being imported */
 
 /* disk.c. Results are 0 or -errno. */
-/* Applies the entries up to `apply`, and carries out w unless it is NULL. Runs on the journal's thread, or
- * while no job runs. */
+/* Applies the entries up to `apply`, and carries out w unless it is NULL. Runs on the journal's
+ * thread, or while no job runs. */
 int corosync_write(struct journal *j, uint64_t apply, const struct replica_write *w);
 int corosync_read_disk(struct journal *j, struct replica_disk *ret); /* PRE: no job runs */
 int corosync_test_disk(struct journal *j);
-/* Makes the journal the only voter of a new history, whose epochs are above its own and above `promised`. It
- * replaces the history `replaced`, or with 0 the journal's own. PRE: no job runs. */
+/* Makes the journal the only voter of a new history, whose epochs are above its own and above
+ * `promised`. It replaces the history `replaced`, or with 0 the journal's own. PRE: no job runs. */
 int corosync_begin_history(struct journal *j, uint32_t self, uint64_t promised, uint64_t replaced);
 
 /* marks.c */

@@ -6,13 +6,13 @@
 
 /* Writes the journal on a thread, one job at a time, and publishes committed entries.
  *
- * A committed entry is published at once. It is already on disk, in the tail, so it is applied to the journal's
- * tables later, together with others. */
+ * A committed entry is published at once. It is already on disk, in the tail, so it is applied to
+ * the journal's tables later, together with others. */
 
 #define APPLY_AFTER_USEC 20000u
 #define APPLY_AFTER_ENTRIES 64u
-/* A reader that the feed has overrun reads the journal. So a batch that alone could overrun a reader is applied before
- * it is published. */
+/* A reader that the feed has overrun reads the journal. So a batch that alone could overrun a
+ * reader is applied before it is published. */
 #define LARGE_BATCH_SIZE (32u << 10)
 
 static bool has_unapplied_entries(const struct jobs *j)
@@ -22,7 +22,8 @@ static bool has_unapplied_entries(const struct jobs *j)
 
 /* ---- on the journal's thread ---- */
 
-/* Sends the ACK from this thread, because the waiting program would also wait for each switch of threads. */
+/* Sends the ACK from this thread, because the waiting program would also wait for each switch of
+ * threads. */
 static bool acknowledge_write(struct corosync_replication *c)
 {
     _cleanup_(buffer_fini) struct buffer m = {0};
@@ -162,7 +163,8 @@ static int publish_entry(struct corosync_replication *c, const struct entry *e)
     return r;
 }
 
-/* A program that hears of an incident may ask for it at once, and the archive is read from the journal too. */
+/* A program that hears of an incident may ask for it at once, and the archive is read from the
+ * journal too. */
 static bool must_be_applied_first(const struct entry *e)
 {
     return e->batch.size >= LARGE_BATCH_SIZE ||
@@ -213,8 +215,8 @@ void jobs_reload_model(struct corosync_replication *c)
     leave_group_on_error(c, requests_loaded(c->requests, c->options.journal));
 }
 
-/* The next replica and the service's model are made from the journal's tables. Both would lack a published entry that
- * is only in the tail. */
+/* The next replica and the service's model are made from the journal's tables. Both would lack a
+ * published entry that is only in the tail. */
 int jobs_apply_published(struct corosync_replication *c)
 {
     const struct jobs *j = &c->jobs;

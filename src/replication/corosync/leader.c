@@ -4,12 +4,12 @@
 #include "journal/entries.h"
 #include "replication/corosync/internal.h"
 
-/* Knows which node leads, and turns the service's batches into entries while this node does. internal.h has the
- * diagrams. */
+/* Knows which node leads, and turns the service's batches into entries while this node does.
+ * internal.h has the diagrams. */
 
 #define MISSING_AFTER_USEC 1000000u /* a change of the members takes milliseconds */
-#define REQUEST_PATIENCE_USEC                                                                      \
-    9000000u /* callers wait this long after their node has reported the loss of quorum */
+/* callers wait this long after their node has reported the loss of quorum */
+#define REQUEST_PATIENCE_USEC 9000000u
 
 /* ---- the leader, as this node knows it ---- */
 
@@ -104,7 +104,8 @@ int leader_init(struct corosync_replication *c)
 
 /* ---- whether this node can lead ---- */
 
-/* A node whose Pacemaker does not answer, or whose disk is full, leads only if no other node can. */
+/* A node whose Pacemaker does not answer, or whose disk is full, leads only if no other node
+ * can. */
 void leader_update_offer(struct corosync_replication *c)
 {
     const bool can_lead = c->leader.is_engine_able && c->jobs.room == JOURNAL_HAS_ROOM;
@@ -137,7 +138,8 @@ void leader_set_quorum(struct replication *r, bool has_quorum)
     report_missing_leader(c);
 }
 
-/* Causes an election by leaving the group and joining it again. After a wait of Corosync the heartbeats lead to that. */
+/* Causes an election by leaving the group and joining it again. After a wait of Corosync the
+ * heartbeats lead to that. */
 void leader_yield_if_unable(struct corosync_replication *c)
 {
     if (is_leader(c) && !c->leader.can_lead && !is_corosync_waiting(c))
@@ -175,8 +177,8 @@ static bool has_node_rows(const struct journal_batch *b)
 void leader_store(struct corosync_replication *c, struct journal_batch *b)
 {
     c->leader.batch = b;
-    /* A node leaves the group before it is removed from corosync.conf, so only its row shows that its vote ends. A frozen Corosync
-     * would block the call. */
+    /* A node leaves the group before it is removed from corosync.conf, so only its row shows that
+     * its vote ends. A frozen Corosync would block the call. */
     if (has_node_rows(b) && !is_corosync_waiting(c))
         membership_read_configuration(c);
     leave_group_on_error(c, requests_put_answers(c->requests, b, ++c->leader.batch_count));

@@ -7,14 +7,16 @@
 #include "base/log.h"
 #include "replication/corosync/internal.h"
 
-/* Follows the members of the group, and takes this node out of it after an error. internal.h has the diagram. */
+/* Follows the members of the group, and takes this node out of it after an error. internal.h has
+ * the diagram. */
 
 #define FIRST_RETRY_USEC 1000000u
 #define MAX_RETRY_USEC 16000000u
 
 /* ---- this node leaves and returns ---- */
 
-/* A node that soon fails again, say on a full disk, waits longer: each attempt makes the others elect a leader. */
+/* A node that soon fails again, say on a full disk, waits longer: each attempt makes the others
+ * elect a leader. */
 static uint64_t next_rejoin_delay(struct corosync_replication *c)
 {
     struct membership *m = &c->membership;
@@ -205,7 +207,8 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
     corosync_step(c);
 }
 
-/* If Corosync has a node that is no member, its service has ended. The replica skips the members. */
+/* If Corosync has a node that is no member, its service has ended. The replica skips the
+ * members. */
 void membership_on_ring(void *context, const uint32_t *nodes, size_t count)
 {
     struct corosync_replication *c = context;

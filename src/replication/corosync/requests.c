@@ -29,8 +29,8 @@ struct asker {
     struct request_answer *answers;
     size_t count, capacity;
     bool is_changed; /* answers were added since the last batch */
-    bool
-        is_new_run; /* no batch has `run` yet, which requests_adopt() of the next leader compares */
+    /* no batch has `run` yet, which requests_adopt() of the next leader compares */
+    bool is_new_run;
 };
 
 struct requests {
@@ -291,7 +291,8 @@ int requests_receive(struct requests *r, uint32_t node, const void *message, siz
         forget_answer(a, reader_u64(&finished));
     if (is_request_known(a, token))
         return 0;
-    /* The answer gets its place before the command runs. Otherwise a new leader could run it again. */
+    /* The answer gets its place before the command runs. Otherwise a new leader could run it
+     * again. */
     struct request_answer *answer = asker_add_answer(a, token);
     if (!answer)
         return -ENOMEM;

@@ -4,8 +4,9 @@
 #include "base/clock.h"
 #include "replication/corosync/internal.h"
 
-/* Notices that Corosync waits. No peer is to blame then, so the time limits of the leader and of requests stand still until a
- * new membership is overdue. internal.h has the diagram. Ticks are counted for the reason that base/silence.h gives. */
+/* Notices that Corosync waits. No peer is to blame then, so the time limits of the leader and of
+ * requests stand still until a new membership is overdue. internal.h has the diagram. Ticks are
+ * counted for the reason that base/silence.h gives. */
 
 #define PROBE_AFTER_MS (TICK_MS * 3 / 2) /* a heartbeat is late */
 #define MEMBERSHIP_MARGIN_MS 5000        /* for the exchange that follows Corosync's timeouts */

@@ -9,7 +9,8 @@
 #include "journal/entries.h"
 #include "replication/replication.h"
 
-/* A node that always leads and has no peers. A batch goes straight to the journal, on a thread of its own. */
+/* A node that always leads and has no peers. A batch goes straight to the journal, on a thread of
+ * its own. */
 
 struct local_replication {
     struct replication r;

@@ -429,8 +429,8 @@ static void mounted_disk_fini(struct mounted_disk *m)
     sd_device_unref(m->device);
 }
 
-/* Finds a mount and its device. Only the mount names the disk: btrfs numbers its files as if they were on devices of their
- * own. */
+/* Finds a mount and its device. Only the mount names the disk: btrfs numbers its files as if they
+ * were on devices of their own. */
 static uint32_t find_mounted(uint64_t id, struct mounted_disk *ret)
 {
     struct stat source;
@@ -440,7 +440,8 @@ static uint32_t find_mounted(uint64_t id, struct mounted_disk *ret)
     return code;
 }
 
-/* Finds the mounted disk of the question's resource. The caller calls mounted_disk_fini() also after a failure. */
+/* Finds the mounted disk of the question's resource. The caller calls mounted_disk_fini() also
+ * after a failure. */
 static uint32_t find_disk(const struct node_question *q, struct mounted_disk *ret)
 {
     uint64_t id = 0;
@@ -622,8 +623,9 @@ static bool is_volume_member(struct block_device *b)
     return strcmp(usage, "raid") == 0 || strcmp(usage, "crypto") == 0;
 }
 
-/* Returns whether a device is writable and unused. The kernel refuses O_EXCL for one that is mounted, is swap space, or
- * belongs to something in use, such as a disk with a mounted partition. */
+/* Returns whether a device is writable and unused. The kernel refuses O_EXCL for one that is
+ * mounted, is swap space, or belongs to something in use, such as a disk with a mounted
+ * partition. */
 bool is_device_free(sd_device *d)
 {
     const char *path = "";

@@ -21,16 +21,17 @@ uint32_t disk_mount_points(const struct node_question *q, struct buffer *answer)
 uint32_t disk_id(const struct node_question *q, struct buffer *answer);
 uint32_t disk_has_path(const struct node_question *q, struct buffer *answer);
 
-/* These answer the control codes of that type, on any machine. The question's property DISKS_OF_RESOURCES lists the names
- * of the devices of all resources. */
+/* These answer the control codes of that type, on any machine. The question's property
+ * DISKS_OF_RESOURCES lists the names of the devices of all resources. */
 #define DISKS_OF_RESOURCES "Devices"
 uint32_t disks_free(const struct node_question *q, struct buffer *answer);
 uint32_t disks_free_ex(const struct node_question *q, struct buffer *answer);
 /* The input has the form of disk_id()'s answer. */
 uint32_t disk_is_free(const struct node_question *q, struct buffer *answer);
 
-/* Finds the disk that has the number in the question's properties "Signature", "DiskSignature" or "DiskIdGuid". Answers with a
- * list of the properties that a resource needs to mount it. If no disk has the number, the list has only DISKS_THERE, a text. */
+/* Finds the disk that has the number in the question's properties "Signature", "DiskSignature" or
+ * "DiskIdGuid". Answers with a list of the properties that a resource needs to mount it. If no disk
+ * has the number, the list has only DISKS_THERE, a text. */
 #define DISKS_THERE "Disks"
 /* With this property, DISKS_THERE has the partitions of the disk that the number could mean. */
 #define DISK_IS_AMBIGUOUS "Ambiguous"
@@ -45,7 +46,8 @@ uint32_t path_is_directory(const struct node_question *q, struct buffer *answer)
  * read-only after an error, -EIO if it has shut it down, and otherwise 0. */
 int disk_find_fault(const char *path);
 
-/* Returns the part of a path below the directory, "." for the directory itself, or NULL for a path outside it. */
+/* Returns the part of a path below the directory, "." for the directory itself, or NULL for a path
+ * outside it. */
 const char *path_within(const char *path, const char *directory);
 
 #endif

@@ -8,7 +8,8 @@
 #include "model/json_text.h"
 #include "service/node/node_work.h"
 
-/* A hung file system keeps a thread after the asker has given up. Repeated checks must not use up all threads. */
+/* A hung file system keeps a thread after the asker has given up. Repeated checks must not use up
+ * all threads. */
 #define MAX_SEARCHES 32
 
 static bool is_path_within(const char *path, const char *folder)

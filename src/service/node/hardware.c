@@ -6,7 +6,8 @@
 #include "base/text.h"
 #include "service/service.h"
 
-/* The sources of a node's properties: the firmware's tables, or the device tree that small machines have instead. */
+/* The sources of a node's properties: the firmware's tables, or the device tree that small machines
+ * have instead. */
 static const struct {
     const char *name;
     const char *paths[2];

@@ -5,8 +5,9 @@
 #include "change/property_list.h"
 #include "service/request.h"
 
-/* Some questions are about a machine, so only its node can answer them. The program's node asks the service there, where a
- * thread does the work. A question for the program's own node runs on such a thread too. */
+/* Some questions are about a machine, so only its node can answer them. The program's node asks the
+ * service there, where a thread does the work. A question for the program's own node runs on such a
+ * thread too. */
 
 struct node_question {
     uint32_t code;                    /* a control code, or one of the codes below */
@@ -22,19 +23,20 @@ typedef uint32_t (*node_work)(const struct node_question *q, struct buffer *answ
 /* Asks for the definition of an installed agent. `input` is the agent's name, without a NUL. */
 #define DESCRIBE_AGENT 0
 uint32_t describe_agent(const struct node_question *q, struct buffer *answer);
-/* Asks what the node watches for a resource. `input` is its id, without a NUL. The answer is a text with a NUL. */
+/* Asks what the node watches for a resource. `input` is its id, without a NUL. The answer is a text
+ * with a NUL. */
 #define DESCRIBE_WATCH 1
-/* Asks which files exist. `input` is JSON: "names" has absolute paths and agents, and "provided" the paths whose contents are
- * skipped. The answer has a byte for each name. */
+/* Asks which files exist. `input` is JSON: "names" has absolute paths and agents, and "provided"
+ * the paths whose contents are skipped. The answer has a byte for each name. */
 #define FIND_FILES 2
 enum file_presence { PRESENCE_UNKNOWN, PRESENCE_FOUND, PRESENCE_MISSING, PRESENCE_SKIPPED };
 uint32_t find_files(const struct node_question *q, struct buffer *answer);
-/* Asks for the node's time of day, as a u64 of milliseconds. The devices in its configuration of SBD follow, with semicolons between
- * them and a NUL at the end. */
+/* Asks for the node's time of day, as a u64 of milliseconds. The devices in its configuration of
+ * SBD follow, with semicolons between them and a NUL at the end. */
 #define DESCRIBE_MACHINE 3
 uint32_t sbd_list_devices(struct buffer *answer);
-/* Asks the node to read the header of an SBD device. `input` is the path, without a NUL. The answer is empty, or says what is wrong,
- * without a NUL. */
+/* Asks the node to read the header of an SBD device. `input` is the path, without a NUL. The answer
+ * is empty, or says what is wrong, without a NUL. */
 #define READ_SBD_DEVICE 4
 uint32_t sbd_read_device(const struct node_question *q, struct buffer *answer);
 /* Asks which file systems some names of devices stand for. `input` is a JSON object with an empty
@@ -57,8 +59,9 @@ uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
  * The answer has a u32 of milliseconds each for start, stop and monitor. */
 #define READ_TIMEOUTS 9
 uint32_t read_advertised_timeouts(const struct node_question *q, struct buffer *answer);
-/* Asks systemd about units. `input` is a JSON array of their names. The answer is an object with the
- * result of a walk for each name: agent/unit_walk.h. It is empty on a machine without systemd. */
+/* Asks systemd about units. `input` is a JSON array of their names. The answer is an object with
+ * the result of a walk for each name: agent/unit_walk.h. It is empty on a machine without
+ * systemd. */
 #define DESCRIBE_UNITS 10
 uint32_t describe_units(const struct node_question *q, struct buffer *answer);
 

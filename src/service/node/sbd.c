@@ -16,7 +16,8 @@
 
 /* ---- the configuration ---- */
 
-/* Replaces `value` if the line assigns to the variable. systemd and shells both read the file, so both forms count. */
+/* Replaces `value` if the line assigns to the variable. systemd and shells both read the file, so
+ * both forms count. */
 static void sbd_read_assignment(const char *line, const char *name, struct buffer *value)
 {
     line += strspn(line, " \t");
@@ -83,7 +84,8 @@ uint32_t sbd_list_devices(struct buffer *answer)
 
 /* ---- a device ---- */
 
-/* Opens only block devices, because opening a watchdog would arm it. Returns a descriptor or -errno. */
+/* Opens only block devices, because opening a watchdog would arm it. Returns a descriptor or
+ * -errno. */
 static int sbd_open_device(const char *path)
 {
     _cleanup_close_ int found = open(path, O_PATH | O_CLOEXEC);
@@ -98,8 +100,9 @@ static int sbd_open_device(const char *path)
     return fd < 0 ? -errno : fd;
 }
 
-/* Reads past the page cache, which outlives a disk. Another process does that: no signal ends a read from a hung disk, so with
- * such a thread the service could not restart. Returns 0, -EBADMSG if the header is not SBD's, or -errno. */
+/* Reads past the page cache, which outlives a disk. Another process does that: no signal ends a
+ * read from a hung disk, so with such a thread the service could not restart. Returns 0, -EBADMSG
+ * if the header is not SBD's, or -errno. */
 static int sbd_read_header(const char *path)
 {
     static const char *const argv[] = {"dd", "iflag=direct", "bs=4096", "count=1", NULL};
@@ -139,7 +142,8 @@ static struct sbd_read **sbd_find_read(struct sbd_read **link, const char *path)
     return link;
 }
 
-/* Allows one read of a device at a time. Each one that hangs adds to the load average, by which Pacemaker throttles itself. */
+/* Allows one read of a device at a time. Each one that hangs adds to the load average, by which
+ * Pacemaker throttles itself. */
 static int sbd_read_in_turn(const char *path)
 {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;

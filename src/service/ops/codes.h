@@ -40,7 +40,8 @@ enum network_enum { NETWORK_ENUM_NETINTERFACES = 1 };
 
 enum key_disposition { KEY_CREATED = 1, KEY_OPENED = 2 };
 
-/* CLCTL_*: the functions of control codes that the service knows. Those with bit 22 change the cluster. */
+/* CLCTL_*: the functions of control codes that the service knows. Those with bit 22 change the
+ * cluster. */
 enum control_function {
     CONTROL_GET_CHARACTERISTICS = 0x000005,
     CONTROL_GET_FLAGS = 0x000009,
@@ -114,7 +115,8 @@ enum control_function {
     CONTROL_GROUP_GET_PROVIDER_GROUPSETS = 0x002d81,
     OWN_CONTROL_GET_TIMEOUTS = 0x0ff001, /* CLUSPORT_RESOURCE_GET_TIMEOUTS */
 };
-/* CLUS_OBJECT_*: the kind of object in bits 24 to 31 of a code. The numbers differ from CLUSTER_OBJECT_TYPE's. */
+/* CLUS_OBJECT_*: the kind of object in bits 24 to 31 of a code. The numbers differ from
+ * CLUSTER_OBJECT_TYPE's. */
 enum control_object {
     ON_RESOURCE = 1,
     ON_TYPE = 2,

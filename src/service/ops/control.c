@@ -104,7 +104,8 @@ static uint32_t get_class_info(struct control *c)
     return code ? code : control_append_u32(c, subclass);
 }
 
-/* Answers with a RESOURCE_FAILURE_INFO_BUFFER: the restarts that are left, and the rest of their period. */
+/* Answers with a RESOURCE_FAILURE_INFO_BUFFER: the restarts that are left, and the rest of their
+ * period. */
 static uint32_t get_failure_info(struct control *c)
 {
     const struct resource *r = container_of(c->object, struct resource, o);
@@ -121,7 +122,8 @@ static uint32_t get_failure_info(struct control *c)
                 : control_append_u32(c, is_running ? period_ms - (uint32_t)passed_ms : period_ms);
 }
 
-/* Answers with a GROUP_FAILURE_INFO_BUFFER: the failovers that are left, and the hours until their count starts over. */
+/* Answers with a GROUP_FAILURE_INFO_BUFFER: the failovers that are left, and the hours until their
+ * count starts over. */
 static uint32_t get_group_failure_info(struct control *c)
 {
     const struct group *g = container_of(c->object, struct group, o);
@@ -203,8 +205,9 @@ static uint32_t read_input_text(const struct control *c, char **ret)
     return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : r < 0 ? ERR_INVALID_PARAMETER : ERR_SUCCESS;
 }
 
-/* Answers with a CLUSTER_QUORUM_VALUE: whether a majority of the nodes is up without the node that the input names.
- * Resources have no vote. Samba's tests send no input and expect an answer; it is then about the cluster as it is. */
+/* Answers with a CLUSTER_QUORUM_VALUE: whether a majority of the nodes is up without the node that
+ * the input names. Resources have no vote. Samba's tests send no input and expect an answer; it is
+ * then about the cluster as it is. */
 static uint32_t check_voter(struct control *c, bool is_evicted)
 {
     _cleanup_free_ char *id = NULL;
@@ -233,7 +236,8 @@ static uint32_t check_voter_evict(struct control *c)
     return check_voter(c, true);
 }
 
-/* Answers with the id of the resource on whose disk a path is: the one with the longest "Directory" that contains it. */
+/* Answers with the id of the resource on whose disk a path is: the one with the longest "Directory"
+ * that contains it. */
 static uint32_t find_resource_of_path(struct control *c)
 {
     _cleanup_free_ char *path = NULL;
@@ -278,8 +282,8 @@ static uint32_t not_on_shared_volume(struct control *c)
     return c->input->data ? ERR_CLUSTER_NOT_SHARED_VOLUME : ERR_RPC_X_BAD_STUB_DATA;
 }
 
-/* Answers with the last revision and the leader's name. The leader decides the order of changes, for which Windows has a
- * lock. */
+/* Answers with the last revision and the leader's name. The leader decides the order of changes,
+ * for which Windows has a lock. */
 static uint32_t get_lock_owner(struct control *c)
 {
     const struct service *s = c->request->service;
@@ -294,8 +298,8 @@ static uint32_t get_lock_owner(struct control *c)
     return code ? code : control_append_text(c, n ? n->o.name : "");
 }
 
-/* Answers with the last revision and an empty set of nodes. A change never waits for a certain node, because any majority is
- * enough. */
+/* Answers with the last revision and an empty set of nodes. A change never waits for a certain
+ * node, because any majority is enough. */
 static uint32_t get_stuck_nodes(struct control *c)
 {
     uint32_t code = control_append_u32(c, (uint32_t)model_revision(c->model));
@@ -520,7 +524,8 @@ static const struct {
     {CONTROL_VALIDATE_DIRECTORY, BIT(ON_TYPE), ask_for_path, .work = path_is_directory},
 };
 
-/* Returns whether a code is for this kind of object. Some of the SDK's codes have the kind of another object. */
+/* Returns whether a code is for this kind of object. Some of the SDK's codes have the kind of
+ * another object. */
 static bool is_code_for_object(enum control_object on, uint32_t code)
 {
     switch (CODE_FUNCTION(code)) {
@@ -544,8 +549,8 @@ static int find_control_function(enum control_object on, uint32_t code)
     return -ENOENT;
 }
 
-/* Returns whether an agent defines the code. Microsoft's pages mark such codes with bit 21, but the macro CLUSCTL_USER_CODE
- * sets bit 23 and no access. */
+/* Returns whether an agent defines the code. Microsoft's pages mark such codes with bit 21, but the
+ * macro CLUSCTL_USER_CODE sets bit 23 and no access. */
 static bool is_for_agent(enum control_object on, uint32_t code)
 {
     return CODE_OBJECT(code) == on && (on == ON_RESOURCE || on == ON_TYPE) &&
@@ -596,7 +601,8 @@ static uint32_t serve_control(struct control *c, enum control_object on,
 uint32_t control_prepare_creation(struct request *r, const struct model_command *command)
 {
     struct creation first;
-    /* The leader refuses an unknown group or type, or makes a type of an agent, which demands nothing of its values. */
+    /* The leader refuses an unknown group or type, or makes a type of an agent, which demands
+     * nothing of its values. */
     if (creation_read(request_model(r), command, &first))
         return ERR_SUCCESS;
     struct rpc_bytes list = {.data = (void *)first.common.data,

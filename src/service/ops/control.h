@@ -5,8 +5,9 @@
 #include "service/node/node_work.h"
 #include "service/request.h"
 
-/* A call with a control code. control.c has the table of all codes, and answers from the model. control_node.c has the
- * codes that only a certain node can answer, and control_disk.c those that ask several nodes. */
+/* A call with a control code. control.c has the table of all codes, and answers from the model.
+ * control_node.c has the codes that only a certain node can answer, and control_disk.c those that
+ * ask several nodes. */
 
 struct control {
     struct request *request;
@@ -21,7 +22,8 @@ struct control {
     struct buffer out;
 };
 
-/* Makes a struct control without an object from a request and the arguments of its control operation. */
+/* Makes a struct control without an object from a request and the arguments of its control
+ * operation. */
 #define CONTROL_OF(r, a)                                                                           \
     (struct control)                                                                               \
     {                                                                                              \
@@ -36,7 +38,8 @@ uint32_t control_return(const struct request *r, const void *data, size_t size,
 const struct resource_type *control_type(const struct control *c);
 bool control_is_storage(const struct control *c);
 uint32_t control_flags(const struct object *o); /* returns CLUS_FLAGS */
-/* Treats the properties of a new resource as the codes that set them do. Returns REQUEST_PENDING or a Win32 code. */
+/* Treats the properties of a new resource as the codes that set them do. Returns REQUEST_PENDING or
+ * a Win32 code. */
 uint32_t control_prepare_creation(struct request *r, const struct model_command *command);
 
 /* These choose a node and send it a question. They return REQUEST_PENDING or a Win32 code. */
@@ -48,8 +51,9 @@ uint32_t ask_disk_for_partition(struct control *c);
 uint32_t ask_disk_for_path(struct control *c);
 uint32_t ask_for_disks(struct control *c);
 uint32_t ask_for_path(struct control *c);
-/* Sets private properties that name a disk by its signature alone, and adds those that mount it. Returns ERROR_SUCCESS
- * without doing anything if the properties are not of that kind, and else as above. The command's data ends with c->input. */
+/* Sets private properties that name a disk by its signature alone, and adds those that mount it.
+ * Returns ERROR_SUCCESS without doing anything if the properties are not of that kind, and else as
+ * above. The command's data ends with c->input. */
 uint32_t set_disk_by_signature(struct control *c, const struct model_command *command);
 uint32_t ask_for_account(struct control *c);
 uint32_t ask_for_move_time(struct control *c);

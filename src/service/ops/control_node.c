@@ -46,8 +46,8 @@ uint32_t ask_node(const struct control *c, const struct node *n,
     return code ? code : REQUEST_PENDING;
 }
 
-/* Asks the node that has a disk. A disk is a resource with a device and a directory, as "Physical Disk" and
- * ocf:heartbeat:Filesystem. */
+/* Asks the node that has a disk. A disk is a resource with a device and a directory, as
+ * "Physical Disk" and ocf:heartbeat:Filesystem. */
 uint32_t ask_disk(struct control *c)
 {
     const struct resource *r = container_of(c->object, struct resource, o);
@@ -114,7 +114,8 @@ uint32_t account_name(const struct node_question *q, struct buffer *answer)
                                                                          : ERR_SUCCESS;
 }
 
-/* Asks the group's owner for a CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT. Only that node knows its uptime at the move. */
+/* Asks the group's owner for a CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT. Only that node knows its
+ * uptime at the move. */
 uint32_t ask_for_move_time(struct control *c)
 {
     const struct group *g = container_of(c->object, struct group, o);
@@ -155,8 +156,8 @@ uint32_t move_time(const struct node_question *q, struct buffer *answer)
 
 /* ---- codes that agents define ---- */
 
-/* Sends the code to the node of the agent. The question's input is the type's definition, the resource's id and name, and
- * the program's input. */
+/* Sends the code to the node of the agent. The question's input is the type's definition, the
+ * resource's id and name, and the program's input. */
 uint32_t pass_to_agent(struct control *c)
 {
     _cleanup_(property_table_fini) struct property_table table = {0};
@@ -225,8 +226,9 @@ uint32_t ask_agent(const struct node_question *q, struct buffer *answer)
 
 /* ---- a disk by its signature ---- */
 
-/* On Windows a program creates a "Physical Disk" by the disk's signature alone ("Creating Physical Disk Resources" in the
- * manual). Here the resource also needs a device and a directory, which the disk's node finds. */
+/* On Windows a program creates a "Physical Disk" by the disk's signature alone ("Creating Physical
+ * Disk Resources" in the manual). Here the resource also needs a device and a directory, which the
+ * disk's node finds. */
 struct signature_call {
     struct replication_call call;
     struct request *request;

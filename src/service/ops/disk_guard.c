@@ -266,8 +266,9 @@ static bool does_mount_bar_node(const struct survey *s, const struct disk_claim 
     return false;
 }
 
-/* Returns whether a start is refused without a preview. A stopped Physical Disk has no node left. The
- * preview would miss a resource that was unmounted in maintenance, and is recovered on its node. */
+/* Returns whether a start is refused without a preview. A stopped Physical Disk has no node left.
+ * The preview would miss a resource that was unmounted in maintenance, and is recovered on its
+ * node. */
 static bool is_refused_at_once(const struct disk_guard *g, const struct disk_claim *c,
                                const struct node_mounts *mounts, const struct node *n)
 {

@@ -5,10 +5,11 @@
 #include "model/shown_state.h"
 #include "service/ops/control.h"
 
-/* These operations list all groups or all resources, each with the common properties that the program names. */
+/* These operations list all groups or all resources, each with the common properties that the
+ * program names. */
 
-#define MAX_NAMES                                                                                  \
-    (16u << 10) /* bytes; the names of all properties of an object take less than a tenth */
+/* bytes; the names of all properties of an object take less than a tenth */
+#define MAX_NAMES (16u << 10)
 
 struct chosen_properties { /* names of the wanted properties */
     struct map *common, *read_only;

@@ -88,7 +88,8 @@ static int add_journal_warnings(const struct request *r, json_t *forecast)
     return result;
 }
 
-/* An empty forecast must not pass for that of the Pacemaker cluster. A service that has its own objects only warns. */
+/* An empty forecast must not pass for that of the Pacemaker cluster. A service that has its own
+ * objects only warns. */
 static int add_engine_warning(const struct request *r, json_t *forecast)
 {
     const char *text = forgotten_engine_warning(r->service->options);
@@ -183,8 +184,9 @@ static uint32_t set_forecast(struct request *r, const json_t *forecast)
     return request_set_bytes(r, text.data, text.size, &a->forecast);
 }
 
-/* A call of GetForecast that waits for the leader, in the call's arena. In a cluster the leader's answer costs a commit, and
- * programs that may only read can ask for it. So one question at a time serves all calls that came before it. */
+/* A call of GetForecast that waits for the leader, in the call's arena. In a cluster the leader's
+ * answer costs a commit, and programs that may only read can ask for it. So one question at a time
+ * serves all calls that came before it. */
 struct forecast_wait {
     struct request *request;
     struct forecast_wait *next, **link;

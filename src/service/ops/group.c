@@ -57,7 +57,8 @@ static uint32_t group_command(const struct request *r, const struct rpc_context 
     return ERR_SUCCESS;
 }
 
-/* The flags of the Ex forms have no effect: no resource locks itself, and no move waits in a queue. */
+/* The flags of the Ex forms have no effect: no resource locks itself, and no move waits in a
+ * queue. */
 #define GROUP_COMMAND(op, kind)                                                                    \
     OPERATION(op)                                                                                  \
     {                                                                                              \

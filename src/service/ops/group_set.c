@@ -3,8 +3,9 @@
 #include "service/ops/codes.h"
 #include "service/ops/control.h"
 
-/* Sets of groups, and the order in which groups start. MS-CMRP has these operations with context handles. The library
- * uses those of the private interface, which take ids, and which services of earlier releases have too. */
+/* Sets of groups, and the order in which groups start. MS-CMRP has these operations with context
+ * handles. The library uses those of the private interface, which take ids, and which services of
+ * earlier releases have too. */
 
 static const char *id_of_context(const struct rpc_context *c)
 {
@@ -141,7 +142,8 @@ static uint32_t join_after_leaving(struct request *r, uint32_t result)
     return REQUEST_PENDING;
 }
 
-/* [MS-CMRP] 3.1.4.2.152 defines it as two steps, so a group that cannot join the new set is in none. */
+/* [MS-CMRP] 3.1.4.2.152 defines it as two steps, so a group that cannot join the new set is in
+ * none. */
 OPERATION(MoveGroupToGroupSet)
 {
     if (!find_group_set(r, id_of_context(&a->set)))

@@ -10,7 +10,8 @@
 #include "service/ops/incident_effects.h"
 #include "service/request.h"
 
-/* The operations for incidents. The reader's thread searches the archive, and the loop adds what only the model knows. */
+/* The operations for incidents. The reader's thread searches the archive, and the loop adds what
+ * only the model knows. */
 
 #define PAGE_SIZE_BYTES (512u << 10) /* an answer ends with the incident that passes this size */
 #define PAGE_COUNT 1000
@@ -118,7 +119,8 @@ static int search_archive(struct journal_reader_job *job, struct journal *j)
 
 /* ---- on the loop ---- */
 
-/* Appends an open incident as it is now, or as this node last knew it. Returns 0, -ENOENT or -ENOMEM. */
+/* Appends an open incident as it is now, or as this node last knew it. Returns 0, -ENOENT or
+ * -ENOMEM. */
 static int encode_open_match(const struct incident_search *s, int64_t id,
                              const struct incident_clock *clock, struct buffer *out)
 {
@@ -135,8 +137,9 @@ static int encode_open_match(const struct incident_search *s, int64_t id,
     return archive_encode_open(m, is_outage, id, clock, now_ns, unknown_ms, out);
 }
 
-/* Appends a stored row. The advice to resume the node that the group has left is dropped once that node is no longer paused. Within
- * a string the quotes of the keys would be escaped, so most rows need not be parsed. Returns 0 or -ENOMEM. */
+/* Appends a stored row. The advice to resume the node that the group has left is dropped once that
+ * node is no longer paused. Within a string the quotes of the keys would be escaped, so most rows
+ * need not be parsed. Returns 0 or -ENOMEM. */
 static int append_stored_row(const struct model *m, const uint8_t *row, size_t size,
                              struct buffer *out)
 {
@@ -156,7 +159,8 @@ static int append_stored_row(const struct model *m, const uint8_t *row, size_t s
                : json_text_append(incident, out);
 }
 
-/* Appends a line for each row that was read, with the present state of open incidents in place of theirs. */
+/* Appends a line for each row that was read, with the present state of open incidents in place of
+ * theirs. */
 static int append_matches(const struct incident_search *s, struct buffer *out)
 {
     _cleanup_(buffer_fini) struct buffer open = {0};

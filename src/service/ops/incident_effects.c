@@ -77,7 +77,8 @@ static bool has_step_on_node(const json_t *incident, const char *kind, const cha
     return false;
 }
 
-/* Returns whether the group waited for the node's fencing, or left the node because of its outage. */
+/* Returns whether the group waited for the node's fencing, or left the node because of its
+ * outage. */
 static bool is_hit_by_outage(const json_t *incident, struct archive_period period,
                              const struct searched_outage *o)
 {

@@ -6,8 +6,8 @@
 #include "service/journal_reader.h"
 #include "service/request.h"
 
-/* The operations that read the history: old changes for all programs, and new ones for programs on other machines, which
- * cannot map the feed. */
+/* The operations that read the history: old changes for all programs, and new ones for programs on
+ * other machines, which cannot map the feed. */
 
 #define MAX_READ (4u << 20)
 
@@ -18,7 +18,8 @@ struct journal_call {
     struct request *request;
 };
 
-/* Starts to read from the journal on the reader's thread. Returns REQUEST_PENDING or a Win32 code. */
+/* Starts to read from the journal on the reader's thread. Returns REQUEST_PENDING or a Win32
+ * code. */
 static uint32_t journal_call_start(struct request *r, uint64_t from, uint32_t max_bytes,
                                    void (*done)(struct journal_reader_job *job))
 {
@@ -153,7 +154,8 @@ static void on_followed_changes_read(struct journal_reader_job *job)
     journal_call_reply(c, &a->first_kept, &a->changes);
 }
 
-/* Answers FollowJournal with the changes that there are now: from the feed, or later from the journal. */
+/* Answers FollowJournal with the changes that there are now: from the feed, or later from the
+ * journal. */
 static void reply_with_next_changes(struct request *r, struct feed_copy *copy)
 {
     struct private_FollowJournal *a = r->args;
@@ -220,7 +222,8 @@ PRIVATE_OPERATION(FollowJournal)
         reply_with_next_changes(r, &copy);
         return REQUEST_PENDING;
     }
-    /* The default accuracy of 250 ms lets the loop serve the timeouts of many followers together. */
+    /* The default accuracy of 250 ms lets the loop serve the timeouts of many followers
+     * together. */
     struct follower *f = request_alloc(r, sizeof(*f));
     if (!f ||
         sd_event_add_time_relative(s->loop, &f->timeout, CLOCK_MONOTONIC,

@@ -57,7 +57,8 @@ static int add_property_value(struct key_view *v, const struct property *p)
     return value->name ? map_put(v->made.values, value->name, value) : -ENOMEM;
 }
 
-/* Adds subkeys. A name that `to` already has means the same key, whose parts are merged when it is opened. */
+/* Adds subkeys. A name that `to` already has means the same key, whose parts are merged when it is
+ * opened. */
 static int copy_subkeys(struct map *to, const struct map *from)
 {
     for (struct map_entry *e = map_first(from); e; e = map_next(from, e))
@@ -148,8 +149,8 @@ static int show_folder(struct key_view *v, const struct map *objects,
     return r == 0 ? show_stored(v, stored) : r;
 }
 
-/* Makes the view of a path. `stored` is the model's key at that path; with NULL the view has only what comes from objects.
- * `only` is the name of the one wanted property, or NULL for all. */
+/* Makes the view of a path. `stored` is the model's key at that path; with NULL the view has only
+ * what comes from objects. `only` is the name of the one wanted property, or NULL for all. */
 static uint32_t key_view_make(struct key_view *v, const struct model *m, const char *path,
                               const struct registry_key *stored, const char *only, bool secrets)
 {

@@ -20,11 +20,12 @@ struct key_view {
     const char *only; /* the one property that the view has, or NULL for all */
 };
 
-/* Makes the view of a key, with the values of secrets if `secrets` is set. Returns a Win32 code, ERROR_FILE_NOT_FOUND if
- * there is no such key. The caller calls key_view_fini() also after a failure. */
+/* Makes the view of a key, with the values of secrets if `secrets` is set. Returns a Win32 code,
+ * ERROR_FILE_NOT_FOUND if there is no such key. The caller calls key_view_fini() also after a
+ * failure. */
 uint32_t key_view_init(struct key_view *v, const struct model *m, const char *path, bool secrets);
-/* Finds one value of a key, without a view of the others. Returns as above, and ERROR_FILE_NOT_FOUND also if there is no
- * such value. */
+/* Finds one value of a key, without a view of the others. Returns as above, and
+ * ERROR_FILE_NOT_FOUND also if there is no such value. */
 uint32_t key_view_find(struct key_view *v, const struct model *m, const char *path,
                        const char *name, bool secrets, const struct registry_value **ret);
 void key_view_fini(struct key_view *v);
@@ -42,8 +43,8 @@ uint32_t key_properties_init(struct key_properties *k, const struct model *m, co
 void key_properties_fini(struct key_properties *k);
 /* Returns whether such a value sets a property. A private property may be new. */
 bool key_properties_have(const struct key_properties *k, const char *name);
-/* Adds to `values` the property that a value of the REG_* `type` sets. Without data the property gets its default. Returns a
- * Win32 code. */
+/* Adds to `values` the property that a value of the REG_* `type` sets. Without data the property
+ * gets its default. Returns a Win32 code. */
 uint32_t key_properties_add(const struct key_properties *k, const char *name, uint32_t type,
                             const void *data, size_t size, struct property_table *values);
 

@@ -149,7 +149,8 @@ PRIVATE_OPERATION(ListNodeAddresses)
 {
     const struct model *m = request_model(r);
     const struct map *nodes = model_objects(m, OBJECT_NODE);
-    /* Clients log in to hosts, so the first line names this machine even if the cluster has another name for it. */
+    /* Clients log in to hosts, so the first line names this machine even if the cluster has another
+     * name for it. */
     const char *own_name = r->service->options->machine_name;
     _cleanup_(buffer_fini) struct buffer lines = {0};
     append_node_addresses(m, own_name, &lines);

@@ -75,7 +75,8 @@ static uint32_t error_of_registration(int r)
     }
 }
 
-/* Adds a registration that ends when the handle `t` is closed. Without a handle it ends with the port. */
+/* Adds a registration that ends when the handle `t` is closed. Without a handle it ends with the
+ * port. */
 static uint32_t add_registration(struct rpc_port *p, struct handle_payload *t,
                                  struct port_registration r)
 {
@@ -89,7 +90,8 @@ static uint32_t add_registration(struct rpc_port *p, struct handle_payload *t,
     return error_of_registration(port_add(p->port, &r, 1));
 }
 
-/* Adds a registration of version 1: for the handle's object if it is `targeted`, else for the whole cluster. */
+/* Adds a registration of version 1: for the handle's object if it is `targeted`, else for the whole
+ * cluster. */
 static uint32_t add_registration_v1(const struct rpc_context *notify, uint32_t flags,
                                     struct handle_payload *t, bool targeted, uint32_t key)
 {
@@ -150,7 +152,8 @@ static uint32_t state_flag(enum object_type type)
     }
 }
 
-/* Registers again after the client was disconnected. If the state has changed meanwhile, the port reports that. */
+/* Registers again after the client was disconnected. If the state has changed meanwhile, the port
+ * reports that. */
 static uint32_t watch_object_again(const struct request *r, const struct rpc_context *notify,
                                    const struct rpc_context *object, uint32_t filter, uint32_t key,
                                    uint32_t sequence)
@@ -195,7 +198,8 @@ static uint32_t check_port_v2(const struct rpc_context *notify, uint32_t version
     return version == NOTIFICATIONS_VERSION_2 ? ERR_SUCCESS : ERR_INVALID_PARAMETER;
 }
 
-/* The cluster's handle also stands for the objects that have none: resource types and the quorum. */
+/* The cluster's handle also stands for the objects that have none: resource types and the
+ * quorum. */
 OPERATION(AddNotifyV2)
 {
     const bool is_cluster = a->object.kind == RPC_CONTEXT_CLUSTER;

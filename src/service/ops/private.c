@@ -25,15 +25,17 @@
 #include "service/request.h"
 
 #define MAX_FEEDS 16 /* feeds and wake words that one client may leave unread */
-/* These limit the bytes of the list of ports. Each user has a share, and users who may change the cluster come first. */
+/* These limit the bytes of the list of ports. Each user has a share, and users who may change the
+ * cluster come first. */
 #define MAX_LISTED (2u << 20)
 #define MAX_LISTED_OF_ONE (MAX_LISTED / 8)
 #define MAX_READ_OF_ONE (4u << 20)
 #define MAX_SHARES 32
 #define MAX_AGENT_NAME 512 /* in bytes; such a name contains two file names */
 
-/* Counts a descriptor for the client. The kernel holds those that a client does not read, and has a limit for all of them.
- * Those that it has read do not count: a program without a free descriptor loses them, and asks again. */
+/* Counts a descriptor for the client. The kernel holds those that a client does not read, and has a
+ * limit for all of them. Those that it has read do not count: a program without a free descriptor
+ * loses them, and asks again. */
 static bool may_send_feed(const struct request *r)
 {
     struct client *c = r->client;
@@ -68,7 +70,8 @@ PRIVATE_OPERATION(OpenWakeWord)
     return ERR_SUCCESS;
 }
 
-/* Returns whether the client's library is from before version 0.2.0, and names the program in the log once. */
+/* Returns whether the client's library is from before version 0.2.0, and names the program in the
+ * log once. */
 static bool has_old_library(struct request *r)
 {
     const struct principal *client = rpc_call_principal(r->call);
@@ -91,7 +94,8 @@ PRIVATE_OPERATION(Identify)
     const struct model *m = request_model(r);
     const struct cluster *cluster = m ? model_cluster(m) : NULL;
     snprintf(history, sizeof(history), "%016" PRIx64, pipeline_history(r->service->pipeline));
-    /* Replies at once, also while the model is reloaded, because programs need this call to connect. */
+    /* Replies at once, also while the model is reloaded, because programs need this call to
+     * connect. */
     request_reply(r, request_set_text(r, has_old_library(r) && cluster ? cluster->o.id : history,
                                       &a->history));
     return REQUEST_PENDING;
@@ -137,7 +141,8 @@ PRIVATE_OPERATION(OpenPortTable)
     return ERR_SUCCESS;
 }
 
-/* A user's share of the list. So no user can hide the ports of others, or keep the loop busy with long and empty tables. */
+/* A user's share of the list. So no user can hide the ports of others, or keep the loop busy with
+ * long and empty tables. */
 struct listing_share {
     struct principal_id user;
     size_t listed, to_read;
@@ -308,7 +313,8 @@ static int add_warning_list(const struct model *m, const char *own, json_t *stat
     return json_object_set(status, "warnings", all);
 }
 
-/* Adds the fields that the replication does not know. Returns 0, or a negative number if out of memory. */
+/* Adds the fields that the replication does not know. Returns 0, or a negative number if out of
+ * memory. */
 static int extend_journal_status(const struct request *r, struct buffer *json)
 {
     _cleanup_free_ char *mismatch = NULL;
@@ -387,7 +393,8 @@ static int mask_defined_value(json_t *value)
     return secret_mask_value(text) && json_string_set(value, text) < 0 ? -ENOMEM : 0;
 }
 
-/* Removes secrets from a type's definition: a default or a fixed parameter can be a password too. */
+/* Removes secrets from a type's definition: a default or a fixed parameter can be a password
+ * too. */
 static int blank_definition(json_t *definition)
 {
     _cleanup_(property_table_fini) struct property_table secrets = {0};

@@ -7,8 +7,9 @@
 #include "service/explain.h"
 #include "service/request.h"
 
-/* Named readers, each held by one program in the whole cluster. The model has their state. This file names their holders: a
- * client is the name of its node, the run of the service, and a number. */
+/* Named readers, each held by one program in the whole cluster. The model has their state. This
+ * file names their holders: a client is the name of its node, the run of the service, and a
+ * number. */
 
 void readers_end(struct service *s, const char *holder)
 {
@@ -49,8 +50,9 @@ static uint32_t finish_claiming_reader(struct request *r, uint32_t result)
     return result;
 }
 
-/* A program that waits for a reader asks again and again, and each answer of the leader costs a sync on all nodes. So this node
- * repeats the refusal. Only the leader grants or confirms a claim. */
+/* A program that waits for a reader asks again and again, and each answer of the leader costs a
+ * sync on all nodes. So this node repeats the refusal. Only the leader grants or confirms a
+ * claim. */
 PRIVATE_OPERATION(ClaimReader)
 {
     command->kind = COMMAND_CLAIM_READER;

@@ -303,8 +303,9 @@ static uint32_t finish_registry_batch(struct request *r, uint32_t result)
     return result;
 }
 
-/* Turns a batch that only sets and deletes properties in one object's key into a command for these properties. Other batches
- * go to the model as they are, which refuses values that show properties. */
+/* Turns a batch that only sets and deletes properties in one object's key into a command for these
+ * properties. Other batches go to the model as they are, which refuses values that show
+ * properties. */
 static uint32_t set_in_batch(struct request *r, const char *key, const struct registry_batch *b,
                              struct model_command *command)
 {
@@ -417,7 +418,8 @@ OPERATION(GetKeySecurity)
     a->descriptor.data = NULL;
     a->descriptor.size = (uint32_t)descriptor.size;
     if (descriptor.size > capacity) {
-        /* Samba's client reads the needed size from this field, and the library from the other one. */
+        /* Samba's client reads the needed size from this field, and the library from the other
+         * one. */
         a->descriptor.capacity = a->descriptor.size;
         return ERR_INSUFFICIENT_BUFFER;
     }

@@ -7,15 +7,15 @@
 #include "service/account_groups.h"
 #include "service/request.h"
 
-/* Users of other machines. clusport-remote has authenticated them, and names them with SpeakFor. The service decides their
- * access itself, by the groups of the local account with that name: clusport-remote reads what unauthenticated clients send,
- * so an attacker may control it.
+/* Users of other machines. clusport-remote has authenticated them, and names them with SpeakFor.
+ * The service decides their access itself, by the groups of the local account with that name:
+ * clusport-remote reads what unauthenticated clients send, so an attacker may control it.
  *
  * The system's databases may ask a directory on the network, so threads look the groups up. */
 
 #define LOOKUPS_AT_A_TIME 8
-/* While a directory hangs, the lookups of clients that have given up stay in the queue. This is more than clusport-remote can
- * have connections that wait. */
+/* While a directory hangs, the lookups of clients that have given up stay in the queue. This is
+ * more than clusport-remote can have connections that wait. */
 #define MAX_LOOKUPS 8192
 
 struct remote_lookup {
@@ -35,7 +35,8 @@ static void find_remote_groups(struct worker_job *job)
         l->error = account_groups(l->local_name, &l->groups, &l->group_count);
 }
 
-/* The prefix "remote" keeps the ids of these users and clients apart from those of local users and processes. */
+/* The prefix "remote" keeps the ids of these users and clients apart from those of local users and
+ * processes. */
 static struct principal *create_remote_principal(const struct remote_lookup *l,
                                                  const struct private_SpeakFor *a)
 {

@@ -91,7 +91,8 @@ RESOURCE_COMMAND(OnlineResource, COMMAND_ONLINE_RESOURCE)
 RESOURCE_COMMAND(OfflineResource, COMMAND_OFFLINE_RESOURCE)
 RESOURCE_COMMAND(RestartResource, COMMAND_RESTART_RESOURCE)
 
-/* These flags are DO_NOT_UPDATE_PERSISTENT_STATE. The other flags have no effect: no resource locks itself. */
+/* These flags are DO_NOT_UPDATE_PERSISTENT_STATE. The other flags have no effect: no resource locks
+ * itself. */
 #define ONLINE_FOR_NOW 2u
 #define OFFLINE_FOR_NOW 4u
 
@@ -186,8 +187,8 @@ OPERATION(RemoveResourceDependency)
     return dependency_command(r, &a->resource, &a->depends_on, COMMAND_REMOVE_DEPENDENCY, command);
 }
 
-/* Returns ERROR_DEPENDENCY_NOT_ALLOWED if `from` is `to` or depends on it, directly or not. It visits each resource once,
- * because there may be very many paths between two. */
+/* Returns ERROR_DEPENDENCY_NOT_ALLOWED if `from` is `to` or depends on it, directly or not. It
+ * visits each resource once, because there may be very many paths between two. */
 static uint32_t check_no_dependency_path(const struct resource *from, const struct resource *to)
 {
     _cleanup_(map_destroyp) struct map *seen = map_create();

@@ -7,7 +7,8 @@
 #include "service/ops/codes.h"
 #include "service/request.h"
 
-/* Takes the name of an agent where Windows takes that of a DLL: "ocf:PROVIDER:AGENT" or "systemd:UNIT". */
+/* Takes the name of an agent where Windows takes that of a DLL: "ocf:PROVIDER:AGENT" or
+ * "systemd:UNIT". */
 static json_t *make_type_definition(const struct cmrp_CreateResourceType *a)
 {
     json_t *definition = json_pack("{s:s, s:s, s:s}", "name", a->type_name, "display_name",

@@ -72,7 +72,8 @@ static void drop_first_state_event(struct rpc_port *p)
     free(e);
 }
 
-/* Finds the next notification as port_peek() does. *ret_event is the state event that it stands for, or NULL. */
+/* Finds the next notification as port_peek() does. *ret_event is the state event that it stands
+ * for, or NULL. */
 static enum port_result peek_notification(struct rpc_port *p, struct port_notification *ret,
                                           const struct rpc_port_state_event **ret_event)
 {
@@ -193,7 +194,8 @@ static void keep_unsent(struct rpc_port_call *c)
     arena->used = 0;
 }
 
-/* Puts the kept notifications into the reply of another call. drop_unsent() follows when that reply is sent. */
+/* Puts the kept notifications into the reply of another call. drop_unsent() follows when that reply
+ * is sent. */
 static void fill_unsent(struct rpc_port_call *c)
 {
     const struct rpc_port_unsent *k = &c->port->unsent;
@@ -226,7 +228,8 @@ static void drop_unsent(struct rpc_port_unsent *k, bool only_first)
 
 /* ---- answering ---- */
 
-/* Fills the reply, and consumes only the notifications that it takes. With PORT_NOTIFICATION *ret is the call's result. */
+/* Fills the reply, and consumes only the notifications that it takes. With PORT_NOTIFICATION *ret
+ * is the call's result. */
 static enum port_result fill_port_call(struct rpc_port_call *c, uint32_t *ret)
 {
     struct rpc_port *p = c->port;
@@ -283,7 +286,8 @@ static void rpc_port_serve(struct rpc_port *p)
         enum port_result found =
             has_unsent(p) ? PORT_NOTIFICATION : fill_port_call(p->calls, &result);
         if (found == PORT_UNAVAILABLE && p->reader.error != 0) {
-            /* Nothing else would wake these calls. They get the error, and the next call tries again. */
+            /* Nothing else would wake these calls. They get the error, and the next call tries
+             * again. */
             rpc_port_end_calls(p, p->reader.error);
             port_reader_retry(&p->reader);
         }

@@ -7,8 +7,8 @@
 #include "service/journal_reader.h"
 #include "service/request.h"
 
-/* The service keeps a port for a client that knows only MS-CMRP. It has the library's port code on the same feed, and the
- * calls that wait for the next notification. */
+/* The service keeps a port for a client that knows only MS-CMRP. It has the library's port code on
+ * the same feed, and the calls that wait for the next notification. */
 
 enum rpc_port_form { FORM_ONE, FORM_MANY, FORM_MANY_V2 };
 
@@ -20,7 +20,8 @@ struct rpc_port_call {
     struct rpc_port_call *next;
 };
 
-/* The event of a ReAddNotify that finds that the object's state has changed since the client last knew it. */
+/* The event of a ReAddNotify that finds that the object's state has changed since the client last
+ * knew it. */
 struct rpc_port_state_event {
     uint32_t key, flag, sequence;
     uint64_t revision; /* revision of the change before which it is delivered */
@@ -28,8 +29,8 @@ struct rpc_port_state_event {
     char name[];
 };
 
-/* Consumed notifications whose reply could not be sent. The next call gets them first. Only the list of the port's version
- * is used. */
+/* Consumed notifications whose reply could not be sent. The next call gets them first. Only the
+ * list of the port's version is used. */
 struct rpc_port_unsent {
     struct rpc_arena arena; /* the arena of the failed call */
     struct rpc_notifications list;
@@ -66,11 +67,11 @@ int rpc_port_put_state(struct rpc_port *p, uint32_t key, uint32_t flag, uint32_t
                        const char *name);
 void rpc_port_wait(struct rpc_port *p, struct request *r, enum rpc_port_form form);
 void rpc_port_end_calls(struct rpc_port *p, uint32_t result);
-/* Ends the calls that wait, and all later ones: a client's last GetNotify may arrive after its UnblockGetNotifyCall, on
- * another connection. */
+/* Ends the calls that wait, and all later ones: a client's last GetNotify may arrive after its
+ * UnblockGetNotifyCall, on another connection. */
 void rpc_port_unblock(struct rpc_port *p);
-/* Makes a port of version 1 report lost changes with RECONNECT and this key, if no registration for the whole cluster gets
- * that event. [MS-CMRP] 3.1.4.2.66 asks for it on every port. */
+/* Makes a port of version 1 report lost changes with RECONNECT and this key, if no registration for
+ * the whole cluster gets that event. [MS-CMRP] 3.1.4.2.66 asks for it on every port. */
 void rpc_port_report_losses(struct rpc_port *p, uint32_t key);
 /* Appends the service's ports, as port_listing_append() does. */
 int rpc_port_list(const struct service *s, struct buffer *out);

@@ -29,7 +29,8 @@ const struct model *survey_model(const struct survey *s)
     return pipeline_model(s->service->pipeline);
 }
 
-/* Remote and guest nodes have no number. They never run a service, so a warning about them could not be resolved. */
+/* Remote and guest nodes have no number. They never run a service, so a warning about them could
+ * not be resolved. */
 bool survey_can_ask(const struct node *n)
 {
     return n && !n->o.id[strspn(n->o.id, "0123456789")];

@@ -7,7 +7,8 @@
 #include "service/conditions.h"
 #include "service/request.h"
 
-/* A survey asks the nodes for what Pacemaker's configuration does not show, and adds warnings to a forecast. */
+/* A survey asks the nodes for what Pacemaker's configuration does not show, and adds warnings to a
+ * forecast. */
 
 /* Borrows the forecast, which is NULL if memory ran out. */
 typedef void survey_done(struct request *r, const json_t *forecast);
@@ -26,7 +27,8 @@ void survey_cache_refresh(struct request *r, json_t *forecast, survey_done *done
 
 #define SURVEY_TIMEOUT_USEC 3000000
 
-/* It outlives the request if a node answers late, and has no pointers into the model, which changes meanwhile. */
+/* It outlives the request if a node answers late, and has no pointers into the model, which changes
+ * meanwhile. */
 struct survey {
     struct service *service;
     struct request *request; /* NULL after report(), and in a survey for the cache */
@@ -47,8 +49,8 @@ struct survey {
     json_t *clocks; /* {NODE: {"least", "most"}}: its time of day minus our monotonic time, in ms */
     json_t *devices; /* {NODE: {PATH: text of a warning, or null}} */
     json_t *silent;  /* {NODE: Win32 code}, for the nodes that have not described themselves */
-    json_t *
-        fence_devices; /* paths in the parameters of SBD's fence agents; NULL without such an agent */
+    /* paths in the parameters of SBD's fence agents; NULL without such an agent */
+    json_t *fence_devices;
     sd_event_source *timeout;
     size_t references;
     bool is_reported, lacks_memory;

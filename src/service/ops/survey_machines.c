@@ -68,7 +68,8 @@ static void on_sbd_device_read(struct survey *s, const struct survey_answer *a)
         survey_note_device(s, a->node, a->input, a->data, a->size);
 }
 
-/* Each device has its own question, so that one that hangs does not hide the state of the others. */
+/* Each device has its own question, so that one that hangs does not hide the state of the
+ * others. */
 static void survey_ask_for_devices(struct survey *s, const char *node, const char *configured)
 {
     static const char late[] = "no answer in time";
@@ -120,7 +121,8 @@ static int64_t survey_clock_bound(const struct survey *s, const char *node, cons
     return json_integer_value(json_object_get(json_object_get(s->clocks, node), bound));
 }
 
-/* A node has read its clock at some time between question and answer. Only the difference that no delay explains counts. */
+/* A node has read its clock at some time between question and answer. Only the difference that no
+ * delay explains counts. */
 static void survey_report_clocks(struct survey *s)
 {
     const char *node, *ahead = NULL, *behind = NULL;

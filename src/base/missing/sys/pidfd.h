@@ -2,7 +2,8 @@
 #ifndef BASE_MISSING_SYS_PIDFD_H
 #define BASE_MISSING_SYS_PIDFD_H
 
-/* Replaces <sys/pidfd.h> for musl and for glibc before 2.36. Linux has had these calls since 5.6. */
+/* Replaces <sys/pidfd.h> for musl and for glibc before 2.36. Linux has had these calls since
+ * 5.6. */
 
 #include <fcntl.h>
 #include <signal.h>
