@@ -85,8 +85,7 @@ using ::clusport_wprintf;
 #define wsprintfW(buffer, ...) clusport_swprintf(buffer, 1024, __VA_ARGS__)
 #define wsprintf wsprintfW
 
-/* ---- small string functions. Those with _s know the size of the buffer: ERANGE if it is too small
- * ---- */
+/* ---- small string functions; those with _s give ERANGE if the buffer is too small ---- */
 
 static inline LPWSTR lstrcatW(LPWSTR lpString1, LPCWSTR lpString2)
 {

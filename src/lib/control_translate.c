@@ -147,8 +147,7 @@ static int text_to_wire(const uint8_t *data, size_t size, struct buffer *out)
     return buffer_failed(out) ? -ENOMEM : 0;
 }
 
-/* ---- lists, whose entries have a DWORD syntax, a DWORD length without padding, and the data
- * ---- */
+/* ---- lists; an entry has a DWORD syntax, a DWORD length without padding, and the data ---- */
 
 static bool is_text_syntax(uint32_t syntax)
 {

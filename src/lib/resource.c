@@ -172,8 +172,7 @@ BOOL WINAPI GetClusterResourceNetworkName(HRESOURCE hResource, LPWSTR lpBuffer, 
     return api_bool(error == ERROR_SUCCESS ? wide_copy_to_caller(a.name, lpBuffer, nSize) : error);
 }
 
-/* ---- resource types, which have no handles; the caller gives the cluster's handle and the type's
- * name ---- */
+/* ---- resource types have no handles: the caller gives the cluster's, and a name ---- */
 
 DWORD WINAPI ClusterResourceTypeControl(HCLUSTER hCluster, LPCWSTR lpszResourceTypeName,
                                         HNODE hHostNode, DWORD dwControlCode, LPVOID lpInBuffer,

@@ -140,8 +140,7 @@ uint32_t session_majority_check(struct session *s);
 void session_majority_start(struct session *s);
 void session_majority_reset_locked(struct session *s, const struct attempt_result *connected);
 
-/* ---- session_copy.c: the feed of a service that cannot send its own; the caller holds no lock
- * ---- */
+/* ---- session_copy.c: the feed of a service that cannot send its own; hold no lock ---- */
 
 /* Returns the copy for this connection, and creates it unless another thread has done so. Returns a
  * Win32 code. */

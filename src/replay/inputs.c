@@ -13,8 +13,7 @@
 #define LATEST_TIME INT64_C(7000000000) /* its nanoseconds still fit into 64 bits */
 #define MAX_VALUE 256
 
-/* ---- the facts, which are read from the text because parsing each file twice would double the
- * time ---- */
+/* ---- the facts, read from the text because a second parse would double the time ---- */
 
 /* Returns the value of an attribute in the tag that begins at `tag`, or NULL. `key` is like
  * ` id="`. */

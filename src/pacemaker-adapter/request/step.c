@@ -107,8 +107,7 @@ static int write_step(struct running_step *s)
                                 cib_xpath | cib_multiple, on_step_written, s);
 }
 
-/* ---- programs: pcs, and crm_resource, which unlike the library is the same in all versions
- * ---- */
+/* ---- pcs, and crm_resource, which unlike the library is the same in all versions ---- */
 
 /* Returns the rest of the first line with this word, or the whole text if there is none. */
 static char *said_after(const char *text, const char *word)

@@ -152,8 +152,7 @@ struct waiting {
     bool is_inspecting;
 };
 
-/* ---- jobs.c: the thread that writes the journal, and the entries on their way to the service
- * ---- */
+/* ---- jobs.c: the journal's writing thread, and entries on their way to the service ---- */
 
 /*   WRITE ◄── entries to store or apply ──► NONE ◄── a part of a copy to store ──► IMPORT
  *
