@@ -35,6 +35,12 @@ static int starts_add_earlier_groups(struct starts *s, const struct model *m, co
     return e;
 }
 
+bool resource_awaits_start(const struct resource *r)
+{
+    return r->want_online &&
+           (r->o.state == RESOURCE_OFFLINE || r->o.state == RESOURCE_ONLINE_PENDING);
+}
+
 /* Adds a resource that should run and does not. */
 static int starts_add_if_down(struct starts *s, const struct resource *r)
 {
@@ -54,8 +60,10 @@ static int starts_add_waiting_disks(struct starts *s, const struct model *m, con
     int e = 0;
     for (const struct map_entry *i = map_first(all); i && e == 0; i = map_next(all, i)) {
         const struct resource *r = i->value;
-        if (resource_is_mount(r) && colocation_find_root(m, r->group) == root)
-            e = starts_add_if_down(s, r);
+        if (!resource_is_mount(r) || colocation_find_root(m, r->group) != root)
+            continue;
+        e = resource_awaits_start(r) ? list_append_once(&s->resources, (void *)r)
+                                     : starts_add_if_down(s, r);
     }
     return e;
 }

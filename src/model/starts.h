@@ -17,6 +17,9 @@ const struct group *command_find_started_group(const struct model *m,
 /* Returns whether the command ends a pause or maintenance, after which Pacemaker may start what is
  * wanted. */
 bool command_lifts_hold(const struct model_command *in);
+/* Returns whether a resource should run, and has neither started nor failed. It stays pending for
+ * some seconds after Pacemaker has given up on its provider. */
+bool resource_awaits_start(const struct resource *r);
 /* Lists what the command brings online, with providers and earlier groups, or what it gives
  * another attempt, with the disks that wait for that. Returns 0 or -ENOMEM; the caller calls
  * starts_fini() in both cases. */

@@ -219,6 +219,24 @@ class Owners(Nodes):
         self.clusport("node1", *repair)  # this alone starts the disk
         until(lambda: self.state("node1", "resource", "lun") == "Online", "the start")
 
+    def test_retry_on_the_node_of_a_mount_by_hand(self):
+        """The disk is still pending there, but the mount cannot be its own."""
+        device = self.share_disk("near")
+        self.own_group("gnear", "near", "Physical Disk", f"Device={device}", "Directory=/run/near")
+        self.clusport("node1", "resource", "create", "path", "--group", "gnear",
+                      "--type", "Generic Application", "CommandLine=/run/no-path")
+        self.clusport("node1", "resource", "depend", "near", "path")
+        self.configure("constraints", '<rsc_location id="far" rsc="gnear" node="node1" score="-INFINITY"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
+                        '<rsc_location id="far"/>')
+        self.clusport("node1", "group", "online", "gnear")
+        self.wait(self.nodes, "state=failed", "resource", "path")
+        self.settle()
+        self.inside("node2", "mount", device, "/run/near")
+        self.addCleanup(self.inside, "node2", "umount", "/run/near")
+        self.assertIn("node2 has mounted it outside",
+                      self.refused("node1", "resource", "cleanup", "path"))
+
     def test_retry_of_a_provider_in_another_group(self):
         device = self.share_disk("tied")
         self.own_group("store", "tied", "Physical Disk", f"Device={device}", "Directory=/run/tied")

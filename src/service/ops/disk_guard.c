@@ -43,7 +43,7 @@ static bool retries_possible_provider(const struct model *m, const struct model_
         return false;
     if (r->o.state == RESOURCE_FAILED)
         return true;
-    return cleans_up && (r->is_instance || (r->want_online && r->o.state == RESOURCE_OFFLINE));
+    return cleans_up && (r->is_instance || resource_awaits_start(r));
 }
 
 /* Lists the disks that should run and do not, although none of their own providers has failed.
@@ -54,7 +54,7 @@ static int list_disks_held_from_outside(const struct model *m, struct pointer_li
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         _cleanup_(list_fini) struct pointer_list providers = {0};
         const struct resource *r = e->value;
-        if (!resource_is_mount(r) || !r->want_online || r->o.state != RESOURCE_OFFLINE)
+        if (!resource_is_mount(r) || !resource_awaits_start(r))
             continue;
         if (dependency_closure(r, PROVIDERS, &providers) < 0)
             return -ENOMEM;

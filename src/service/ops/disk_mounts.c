@@ -46,11 +46,24 @@ static bool was_at_active_directory(const struct node_mount *m)
     return false;
 }
 
+/* Returns whether the resource has failed, or is pending only because a provider has. Out of memory
+ * it is taken for failed, which is the careful answer. */
+static bool is_held_by_failure(const struct resource *r)
+{
+    _cleanup_(list_fini) struct pointer_list providers = {0};
+    if (r->o.state != RESOURCE_ONLINE_PENDING)
+        return r->o.state == RESOURCE_FAILED;
+    bool has_failed = dependency_closure(r, PROVIDERS, &providers) < 0;
+    for (size_t i = 0; i < providers.count; i++)
+        has_failed |= ((const struct object *)providers.items[i])->state == RESOURCE_FAILED;
+    return has_failed;
+}
+
 /* A failed resource may still have its mount, or may have failed because of another. The stock
  * agent adopts whatever is at its directory. */
 static bool has_resource_mounted(const struct disk_claim *c, const struct node_mount *m)
 {
-    if (c->resource->o.state != RESOURCE_FAILED)
+    if (!is_held_by_failure(c->resource))
         return true;
     return resource_is_physical_disk(c->resource) ? m->is_noted : c->is_of_directory;
 }

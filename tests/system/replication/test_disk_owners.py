@@ -204,6 +204,18 @@ class Owners(ClusterTest):
         for name in "fence", "web":
             self.assertEqual(self.call("ClusportCleanUpResource", name), 0, name)
 
+    def test_retry_while_a_waiting_disk_is_still_pending(self):
+        pending = {"state": "OnlinePending", "node": "1", "wanted": True}
+        own, held = self.create(), self.create()
+        self.mount(own)
+        self.mount(held)
+        self.start(failed(service("vol", "G")), failed(service("other", "Go")),
+                   {**disk("data", own, of="G"), **pending, "depends": [guid("vol")]},
+                   {**disk("held", held), **pending})
+        self.refused("resource cleanup vol", "resource set vol fake=1",
+                     reason="'data' cannot use its disk")
+        self.refused("resource cleanup other", reason="'held' cannot use its disk")
+
     def test_other_cleanups_ask_no_node(self):
         self.start_with_waiting_disk()
         silent = self.nodes[2].process
