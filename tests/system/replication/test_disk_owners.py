@@ -216,11 +216,16 @@ class Owners(ClusterTest):
                      reason="'data' cannot use its disk")
         self.refused("resource cleanup other", reason="'held' cannot use its disk")
 
-    def test_other_cleanups_ask_no_node(self):
-        self.start_with_waiting_disk()
-        silent = self.nodes[2].process
+    def silence_bystander(self):
+        """Freezes a node that is not called and does not lead: any request waits for the leader."""
+        leader = self.nodes[1].journals()["leader"]
+        silent = next(node.process for node in self.nodes[::2] if node.name != leader)
         silent.send_signal(signal.SIGSTOP)
         self.addCleanup(silent.send_signal, signal.SIGCONT)
+
+    def test_other_cleanups_ask_no_node(self):
+        self.start_with_waiting_disk()
+        self.silence_bystander()
         # A request that asks the silent node waits longer than this.
         with mock.patch.dict(os.environ, CLUSPORT_CALL_TIMEOUT="9"):
             for name in "fence", "app", "web", "run":
@@ -231,9 +236,7 @@ class Owners(ClusterTest):
         self.start(disk("a", shared, "1"), failed(service("vol", "Gb")),
                    {**disk("b", shared), "wanted": True}, failed(service("app", "Gown")),
                    {**disk("own", self.create()), "wanted": True})
-        silent = self.nodes[2].process
-        silent.send_signal(signal.SIGSTOP)
-        self.addCleanup(silent.send_signal, signal.SIGCONT)
+        self.silence_bystander()
         with ThreadPoolExecutor() as threads:
             refusal = threads.submit(self.refused, "resource cleanup vol")
             self.assertEqual(self.call("ClusportCleanUpResource", "app"), 0)
