@@ -187,6 +187,8 @@ class Upgrades(UnitTest):
                           for each in self.json("status")["resources"]) >= OPERATIONS_AT_ONCE,
               "the wait of each resource")
         self.do("resource online other --wait --timeout 30s")
+        # Without the lock, one resource's start of the shared unit would cancel another's stop.
+        self.do(f"group offline {self.group} --wait")
 
     def test_other_failures_do_not_wait(self) -> None:
         """A wait would last three minutes."""
