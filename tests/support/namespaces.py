@@ -2,6 +2,7 @@
 """Namespaces of a test's own, which most containers do not allow."""
 
 import os
+import signal
 import subprocess
 import sys
 
@@ -25,6 +26,8 @@ def need_namespaces(*options):
 def enter_namespaces(*options):
     """Starts this program over in the new namespaces, and returns there. Skips the test if they are not allowed."""
     if ENTERED in os.environ:
+        # The child of `unshare --fork` 2.36 ignores SIGTERM, and so would each process of the test.
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
         return
     need_namespaces(*options)
     os.environ[ENTERED] = "1"
