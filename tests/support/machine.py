@@ -22,8 +22,6 @@ BUS_SERVICE = """[Unit]
 DefaultDependencies=no
 Requires=dbus.socket
 [Service]
-Type=notify
-NotifyAccess=all
 ExecStart=dbus-daemon --session --address=systemd: --nofork --nopidfile --systemd-activation
 """
 
@@ -92,6 +90,13 @@ def systemctl(*arguments):
     return subprocess.run(["systemctl", "--user", *arguments], capture_output=True, text=True, timeout=LIMIT)
 
 
+def is_systemd_on_bus() -> bool:
+    """The bus cannot be of Type=notify, because dbus-daemon 1.12 does not report that it is ready."""
+    return subprocess.run(["busctl", f"--address={BUS}", "call", "org.freedesktop.DBus", "/", "org.freedesktop.DBus",
+                           "GetNameOwner", "s", "org.freedesktop.systemd1"],
+                          capture_output=True, timeout=LIMIT, check=False).returncode == 0
+
+
 class Machine:
     def boot(self):
         # The kernel's name for this boot, as all programs in here read it.
@@ -105,6 +110,7 @@ class Machine:
             self.print_log()
             raise
         self.start("dbus")
+        until(is_systemd_on_bus, "systemd on the bus")
 
     def start(self, unit):
         if systemctl("start", unit).returncode != 0:
