@@ -177,11 +177,12 @@ class Upgrades(UnitTest):
 
     def test_many_waits_hold_up_no_other_resource(self) -> None:
         self.serve()
+        # One start at a time: systemd 247 spins after a client has held two references to a unit.
         for i in range(OPERATIONS_AT_ONCE - 1):
             self.do(f"resource create app{i} --group {self.group} --type 'Generic Service'"
-                    " ServiceName=server")
-        self.do(f"group online {self.group} --wait",
-                f"resource create other --group {self.group} --type ocf:heartbeat:Dummy")
+                    " ServiceName=server",
+                    f"resource online app{i} --wait")
+        self.do(f"resource create other --group {self.group} --type ocf:heartbeat:Dummy")
         self.stop_for_upgrade()
         until(lambda: sum(WAITS_FOR_APT in (each["detail"] or "")
                           for each in self.json("status")["resources"]) >= OPERATIONS_AT_ONCE,
