@@ -25,8 +25,8 @@ void feed_writer_destroy(struct feed_writer *w);  /* destroys its wake words too
 /* Returns the descriptor of the feed, which the service sends to readers. It belongs to the
  * writer. */
 int feed_writer_fd(const struct feed_writer *w);
-/* Publishes the encoded records of one commit, whose revisions follow the last one, and wakes the
- * readers once. Cannot fail. */
+/* Writes encoded records whose revisions follow the last one, and wakes the readers once. They see
+ * a transaction only when its last change is written, by this call or a later one. Cannot fail. */
 void feed_publish(struct feed_writer *w, const void *records, size_t size);
 /* Sets the revision before the first change of the feed. Called before the first feed_publish(). */
 void feed_writer_begin(struct feed_writer *w, uint64_t revision_before);

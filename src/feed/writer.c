@@ -27,7 +27,9 @@ struct feed_writer {
     _Atomic uint64_t *index;
     _Atomic uint64_t *ring; /* the ring, as 64-bit words */
     uint64_t ring_size;
-    uint64_t position;    /* position of the next record; ahead of page->head within a batch */
+    uint64_t position;    /* position of the next record; page->head ends a transaction */
+    uint64_t revision;    /* revision of the last record */
+    uint32_t open_bits;   /* wake bits of the records whose transaction has not ended */
     uint64_t last_stride; /* one more than the number of the last index entry, or 0 */
 };
 
@@ -195,6 +197,7 @@ int feed_writer_fd(const struct feed_writer *w)
 void feed_writer_begin(struct feed_writer *w, uint64_t revision_before)
 {
     PRE(w->position == 0);
+    w->revision = revision_before;
     atomic_store_explicit(&w->page->head_revision, revision_before, memory_order_release);
 }
 
@@ -270,23 +273,31 @@ static void ring_put_record(struct feed_writer *w, const void *record, size_t si
     w->position += size;
 }
 
+/* The beginning of a transaction waits in the ring, behind the head. So it needs no other memory,
+ * and if it overruns the ring, the readers find it in the journal. */
 void feed_publish(struct feed_writer *w, const void *records, size_t size)
 {
-    uint64_t revision = atomic_load_explicit(&w->page->head_revision, memory_order_relaxed);
+    uint64_t head = 0, head_revision = 0;
     uint32_t bits = 0;
 
     for (const char *at = records, *end = at + size; at < end;) {
         size_t record_size = change_size(at);
         PRE(record_size > 0 && record_size <= (size_t)(end - at));
-        PRE(change_peek_revision(at) == revision + 1);
-        revision++;
-        bits |= feed_bits_of_kind(change_peek_kind(at));
+        PRE(change_peek_revision(at) == w->revision + 1);
+        w->revision++;
+        w->open_bits |= feed_bits_of_kind(change_peek_kind(at));
         ring_put_record(w, at, record_size);
+        if (at[offsetof(struct record_head, flags)] & RECORD_LAST) {
+            head = w->position;
+            head_revision = w->revision;
+            bits |= w->open_bits;
+            w->open_bits = 0;
+        }
         at += record_size;
     }
     if (!bits)
         return;
-    atomic_store_explicit(&w->page->head_revision, revision, memory_order_release);
-    atomic_store_explicit(&w->page->head, w->position, memory_order_release);
+    atomic_store_explicit(&w->page->head_revision, head_revision, memory_order_release);
+    atomic_store_explicit(&w->page->head, head, memory_order_release);
     signal_all_wake_words(w, bits);
 }

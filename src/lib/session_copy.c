@@ -30,7 +30,9 @@ struct feed_copy {
     struct feed *feed;         /* a reference */
     pthread_mutex_t lock;      /* protects the following members; it is not held during a call */
     struct feed_writer *writer;
-    uint64_t next; /* revision of the first change that the copy lacks */
+    /* revision of the first change that the copy lacks; the feed's head may be further back,
+     * because an answer can end in the middle of a transaction */
+    uint64_t next;
     bool has_quorum;
     /* then only the follower sets the quorum, so that no older answer overwrites it */
     bool is_followed;

@@ -10,6 +10,7 @@ import signal
 import struct
 import subprocess
 import sys
+import tempfile
 import threading
 import time
 import unittest
@@ -17,7 +18,7 @@ from unittest import mock
 
 from case import FOLLOW_JOURNAL, GET_CLUSTER_NAME, descriptors
 from client import LAST, Client
-from harness import BUILD, LIMIT, main, until
+from harness import BUILD, LIMIT, SOURCE, main, until
 from remote_program import clusport, lib, realm
 
 ANOTHER_ANSWER = 8
@@ -342,6 +343,47 @@ class Waiting(unittest.TestCase):
                 return daemon.poll() is not None
             until(has_ended_after_change, "the end of the daemon")
             self.assertEqual((daemon.stdout.read(), daemon.returncode), ("untouched\n", 0))
+
+
+class Transactions(unittest.TestCase):
+    """An answer to a program has 256 KiB at most, and its copy of the feed 1 MiB."""
+
+    SET_VALUE, REG_BINARY = 1, 3
+
+    def commit(self, count, size):
+        """Sets new values in one transaction, and returns the revisions of its changes."""
+        batch, before = ctypes.c_void_p(), WRITER.status().revision
+        with WRITER._key("Following", create=True) as key:
+            self.assertEqual(lib.ClusterRegCreateBatch(ctypes.c_void_p(key), ctypes.byref(batch)), 0)
+            for number in range(count):
+                self.assertEqual(lib.ClusterRegBatchAddCommand(batch, self.SET_VALUE, f"{before}.{number}", self.REG_BINARY, bytes(size), size), 0)
+            self.assertEqual(lib.ClusterRegCloseBatch(batch, 1, None), 0)
+        return list(range(before + 1, before + 1 + count))
+
+    def ports(self):
+        """Yields a port on a cluster that is opened by name, and one behind a forwarded socket."""
+        path = f"{self.enterContext(tempfile.TemporaryDirectory())}/forwarded"
+        forwarder = self.enterContext(subprocess.Popen([f"{SOURCE}/tests/support/forward", path, NODE.socket], stdout=subprocess.PIPE))
+        self.addCleanup(forwarder.kill)
+        self.assertEqual(forwarder.stdout.readline(), b"ready\n")
+        for cluster in (clusport.Cluster(name="testcluster"), clusport.Cluster(path)):
+            self.addCleanup(cluster.close)
+            port = Port(cluster)
+            self.addCleanup(port.close)
+            yield port
+
+    def test_the_rest_is_there_with_the_first_change(self):
+        pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
+        for port in self.ports():
+            for _ in range(10):
+                read = pool.submit(lambda: [port.get(), *iter(lambda: port.get(0), -WAIT_TIMEOUT)])
+                revisions = self.commit(4, 150_000)
+                self.assertEqual(read.result(), revisions)
+
+    def test_one_that_is_larger_than_the_copy_comes_completely(self):
+        for port in self.ports():
+            revisions = [*self.commit(60, 50_000), *self.commit(3, 700_000), change()]
+            self.assertEqual([port.get() for _ in revisions], revisions)
 
 
 def connected_ports():

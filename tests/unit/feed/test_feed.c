@@ -224,6 +224,56 @@ static void a_batch_may_be_bigger_than_the_ring(_unused_ void **state)
     assert_int_equal(next(NULL), FEED_EMPTY);
 }
 
+/* Gives the writer the changes from..to of the transaction first..last. */
+static void publish_part(uint64_t from, uint64_t to, uint64_t first, uint64_t last)
+{
+    _cleanup_(buffer_fini) struct buffer part = {0};
+    for (uint64_t r = from; r <= to; r++) {
+        const size_t at = part.size;
+        append(&part, r, CHANGE_NODE_STATE, 200);
+        if (r >= first)
+            change_put_revision(part.data + at, r, first, r == last);
+    }
+    feed_publish(writer, part.data, part.size);
+}
+
+static void a_transaction_appears_with_its_last_change(_unused_ void **state)
+{
+    seek(1);
+    publish_part(1, 3, 2, 6);
+    const uint32_t ticket = feed_ticket(feed);
+    publish_part(4, 5, 2, 6);
+    assert_int_equal(feed_ticket(feed), ticket);
+    assert_int_equal(feed_head_revision(feed), 1);
+    assert_int_equal(feed_seek(feed, 3, &(struct feed_cursor){0}), -ERANGE);
+    expect_record(NULL, 1);
+    assert_int_equal(next(NULL), FEED_EMPTY);
+
+    publish_part(6, 6, 2, 6);
+    assert_int_not_equal(feed_ticket(feed), ticket);
+    for (uint64_t r = 2; r <= 6; r++)
+        expect_record(NULL, r);
+    assert_int_equal(next(NULL), FEED_EMPTY);
+}
+
+static void an_unfinished_transaction_may_overrun_the_ring(_unused_ void **state)
+{
+    struct feed_cursor behind;
+    publish(1, CHANGE_NODE_STATE, 200);
+    assert_int_equal(feed_seek(feed, 1, &behind), 0);
+    seek(2);
+    for (uint64_t r = 2; r < 1000; r++) {
+        publish_part(r, r, 2, 1000);
+        assert_int_equal(next(NULL), FEED_EMPTY);
+    }
+    assert_int_equal(feed_read(feed, &behind, NULL, RING, &chunk), FEED_OVERRUN);
+    assert_int_equal(feed_seek(feed, 1, &behind), -ENODATA);
+    publish_part(1000, 1000, 2, 1000);
+    assert_int_equal(feed_head_revision(feed), 1000);
+    assert_int_equal(next(NULL), FEED_OVERRUN);
+    assert_int_equal(cursor.revision, 2);
+}
+
 static void nobody_else_can_write_or_shrink_it(_unused_ void **state)
 {
     int fd = feed_writer_fd(writer);
@@ -392,6 +442,8 @@ int main(void)
         FEED_TEST(a_record_too_big_for_the_ring_leaves_a_gap),
         FEED_TEST(a_chunk_ends_before_a_gap),
         FEED_TEST(a_batch_may_be_bigger_than_the_ring),
+        FEED_TEST(a_transaction_appears_with_its_last_change),
+        FEED_TEST(an_unfinished_transaction_may_overrun_the_ring),
         FEED_TEST(nobody_else_can_write_or_shrink_it),
         FEED_TEST(what_is_no_feed_is_refused),
         FEED_TEST(processes_read_beside_a_fast_writer),

@@ -81,6 +81,20 @@ static void test_each_reason_ends_a_wait_on_a_private_feed(_unused_ void **state
     assert_memory_equal(chunk.data, expected.data, expected.size);
 }
 
+static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(_unused_ void **state)
+{
+    _cleanup_(buffer_fini) struct buffer first = {0};
+    struct waiting_thread t;
+    assert_int_equal(feed_create_private(RING, NULL, &writer, &feed), 0);
+    append(&first, 1, CHANGE_NODE_STATE, 0);
+    change_put_revision(first.data, 1, 1, false);
+    feed_publish(writer, first.data, first.size);
+    start_waiting(&t);
+    await_sleep(&t);
+    publish(2, CHANGE_GROUP_STATE, 0);
+    expect_woken(&t);
+}
+
 struct counting_supply {
     struct feed_supply supply;
     int result; /* of attend(); with 0 it waits for an interrupt first */
@@ -182,6 +196,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_teardown(test_each_reason_ends_a_wait_on_a_private_feed, tear_down),
+        cmocka_unit_test_teardown(test_the_end_of_a_transaction_wakes_for_its_earlier_kinds,
+                                  tear_down),
         cmocka_unit_test_teardown(test_a_supply_publishes_for_the_threads_that_do_not_attend,
                                   tear_down),
         cmocka_unit_test_teardown(test_a_single_thread_attends_and_leaves_silently, tear_down),

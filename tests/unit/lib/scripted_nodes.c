@@ -194,11 +194,14 @@ static void answer_with_changes(struct private_FollowJournal *a, struct rpc_aren
     _cleanup_(buffer_fini) struct buffer changes = {0};
     const uint64_t from = MAX((uint64_t)a->from, script.first_kept);
 
-    for (uint64_t r = from; r <= script.head && r < from + 2; r++)
-        change_encode(
-            &(struct change){
-                .revision = r, .transaction = r, .kind = CHANGE_GROUP_ADDED, .last = true},
-            &changes);
+    for (uint64_t r = from; r <= script.head && r < from + 2; r++) {
+        const bool is_long = r >= script.long_first && r <= script.long_last;
+        change_encode(&(struct change){.revision = r,
+                                       .transaction = is_long ? script.long_first : r,
+                                       .kind = CHANGE_GROUP_ADDED,
+                                       .last = !is_long || r == script.long_last},
+                      &changes);
+    }
     a->changes = (struct rpc_bytes){.size = (uint32_t)changes.size};
     if (changes.size > 0)
         a->changes.data = memcpy(rpc_arena_alloc(arena, changes.size), changes.data, changes.size);

@@ -53,6 +53,7 @@ extern struct script {
     _Atomic unsigned interruptions; /* calls of rpc_client_interrupt() */
 
     uint64_t head, first_kept;
+    uint64_t long_first, long_last; /* the only transaction with several changes */
     bool lacks_quorum;
     unsigned follows; /* number of answers to the follower before it gets follow_error */
     uint32_t follow_error, follow_wait_ms;

@@ -532,6 +532,51 @@ static void test_the_follower_keeps_the_connection_only_after_a_passing_error(_u
     }
 }
 
+/* The follower gets the changes 11 to 14, and then an error. A transaction has 12 to 17. */
+static struct session *copy_half_of_a_transaction(void)
+{
+    struct session *s = open_session(NULL, "a");
+    expect_feed(1, "OpenFeed FeedHead ");
+    script.long_first = 12;
+    script.head = script.long_last = 17;
+    script.follows = 2;
+    script.follow_error = ERR_IO_DEVICE;
+    session_follow_copy(s, 1);
+    expect_transcript(steps, "FollowJournal*2 ");
+    assert_int_equal(feed_head_revision(s->feed), 11);
+    return s;
+}
+
+static void test_the_rest_of_a_transaction_is_copied_once(_unused_ void **state)
+{
+    struct session *s = copy_half_of_a_transaction();
+    script.follows = 1;
+    session_follow_copy(s, 1);
+    assert_int_equal(feed_head_revision(s->feed), 11);
+    expect_feed(1, "FollowJournal FeedHead FollowJournal ");
+
+    _cleanup_(buffer_fini) struct buffer chunk = {0};
+    struct feed_cursor cursor;
+    assert_int_equal(feed_seek(s->feed, 11, &cursor), 0);
+    assert_int_equal(feed_read(s->feed, &cursor, NULL, 4096, &chunk), FEED_RECORD);
+    assert_int_equal(cursor.revision, 18);
+}
+
+static void test_half_of_a_transaction_ends_with_its_connection(_unused_ void **state)
+{
+    for (int has_gap = 0; has_gap < 2; has_gap++) {
+        struct session *s = copy_half_of_a_transaction();
+        _cleanup_(feed_unrefp) struct feed *old = feed_ref(s->feed);
+        if (has_gap)
+            script.first_kept = 17;
+        else
+            script.failure =
+                (struct failure){&private_op_FollowJournal, FAILURE_OF_CONNECTION, UNAVAILABLE, 1};
+        expect_feed(2, "FeedHead FollowJournal a OpenFeed FeedHead ");
+        assert_int_equal(feed_head_revision(old), 11);
+    }
+}
+
 static void test_the_head_of_a_remote_cluster_needs_no_copy(_unused_ void **state)
 {
     for (int i = 0; i < 4; i++) {
@@ -670,6 +715,8 @@ int main(void)
         TEST(test_the_feed_after_a_loss_at_each_step),
         TEST(test_a_used_up_connection_is_replaced),
         TEST(test_the_follower_keeps_the_connection_only_after_a_passing_error),
+        TEST(test_the_rest_of_a_transaction_is_copied_once),
+        TEST(test_half_of_a_transaction_ends_with_its_connection),
         TEST(test_the_head_of_a_remote_cluster_needs_no_copy),
         TEST(test_reading_the_journal),
         TEST(test_the_watch_reports_a_long_loss_once),

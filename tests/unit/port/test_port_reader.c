@@ -73,6 +73,7 @@ static void publish_kind(struct node *n, unsigned count, enum change_kind kind)
         const struct change c = {.kind = kind,
                                  .revision = n->last,
                                  .transaction = n->last,
+                                 .last = true,
                                  .object_id = "r",
                                  .name = "r"};
         assert_int_equal(change_encode(&c, &n->journal), 0);
