@@ -98,6 +98,39 @@ static void test_what_ends_a_stated_capacity(void **state)
     assert_int_equal(next_without_setting_size(name, &size), ERROR_MORE_DATA);
 }
 
+/* The returned length becomes the true capacity of a buffer whose address had a larger one. */
+static void test_buffer_that_grows_to_the_returned_length(void **state)
+{
+    static WCHAR name[LENGTH + 1];
+    static DWORD size = LENGTH + 1;
+    DWORD_PTR key;
+    DWORD flag, error, capacity = 0;
+
+    remove_group(make_group(L"a"));
+    remove_group(make_group(L"a longer one"));
+    assert_ok(next_without_setting_size(name, &size));
+    assert_ok(next_without_setting_size(name, &size));
+    do {
+        capacity = size > capacity ? size : capacity + 1;
+        wmemset(name, L'x', LENGTH + 1);
+        size = capacity;
+        error = GetClusterNotify(port, &key, &flag, name, &size, 0);
+        assert_int_equal(name[capacity], L'x');
+    } while (error == ERROR_MORE_DATA);
+    assert_ok(error);
+    assert_wide_equal(name, L"a longer one");
+}
+
+static void test_null_name_consumes_the_event(void **state)
+{
+    DWORD_PTR key;
+    DWORD flag, length = 0;
+
+    assert_ok(GetClusterNotify(port, &key, &flag, NULL, &length, 0));
+    assert_int_equal(length, LENGTH);
+    expect_nothing(port);
+}
+
 /* ---- loops that never set the size, beside each other ---- */
 
 #define ROOM 8
@@ -322,6 +355,8 @@ int main(void)
         CASE(test_size_that_is_never_set_again),
         CASE(test_returned_length_is_no_capacity),
         CASE(test_what_ends_a_stated_capacity),
+        CASE(test_buffer_that_grows_to_the_returned_length),
+        CASE(test_null_name_consumes_the_event),
         CASE(test_two_ports_with_one_buffer),
         CASE(test_two_ports_with_two_buffers),
         CASE(test_buffer_that_is_handed_between_threads),
