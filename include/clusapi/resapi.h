@@ -151,7 +151,8 @@ CLUSAPI_FUNCTION HRESOURCE WINAPI ResUtilGetResourceNameDependencyEx(LPCWSTR lps
 
 /* Returns Address, SubnetMask and Network of the "IP Address" on which a resource depends directly.
  * Each size is the buffer's capacity in WCHARs before the call, and the length with the NUL after
- * it. ERROR_NO_MORE_ITEMS (there is no such dependency), ERROR_MORE_DATA. */
+ * it. One variable for several buffers gets the greatest length. ERROR_NO_MORE_ITEMS (there is no
+ * such dependency), ERROR_MORE_DATA. */
 CLUSAPI_FUNCTION DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(
     HRESOURCE hResource, LPWSTR pszAddress, DWORD *pcchAddress, LPWSTR pszSubnetMask,
     DWORD *pcchSubnetMask, LPWSTR pszNetwork, DWORD *pcchNetwork);

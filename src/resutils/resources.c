@@ -422,7 +422,8 @@ DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(HRESOURCE hResource, LPWS
                                                        DWORD *pcchNetwork)
 {
     HRESOURCE address;
-    DWORD size, errors[3], error = ERROR_SUCCESS;
+    DWORD *const cch[] = {pcchAddress, pcchSubnetMask, pcchNetwork};
+    DWORD size, sizes[3], errors[3], error = ERROR_SUCCESS;
     void *list;
 
     if (!pszAddress || !pcchAddress || !pszSubnetMask || !pcchSubnetMask || !pszNetwork ||
@@ -437,10 +438,17 @@ DWORD WINAPI ResUtilGetResourceDependentIPAddressProps(HRESOURCE hResource, LPWS
     CloseClusterResource(address);
     if (!list)
         return error;
-    errors[0] = copy_property_to_caller(list, size, L"Address", pszAddress, pcchAddress);
-    errors[1] = copy_property_to_caller(list, size, L"SubnetMask", pszSubnetMask, pcchSubnetMask);
-    errors[2] = copy_property_to_caller(list, size, L"Network", pszNetwork, pcchNetwork);
+    /* One variable may be the capacity of several buffers. It then gets their greatest size. */
+    for (int i = 0; i < 3; i++)
+        sizes[i] = *cch[i];
+    errors[0] = copy_property_to_caller(list, size, L"Address", pszAddress, &sizes[0]);
+    errors[1] = copy_property_to_caller(list, size, L"SubnetMask", pszSubnetMask, &sizes[1]);
+    errors[2] = copy_property_to_caller(list, size, L"Network", pszNetwork, &sizes[2]);
     LocalFree(list);
+    *pcchAddress = *pcchSubnetMask = *pcchNetwork = 0;
+    for (int i = 0; i < 3; i++)
+        if (*cch[i] < sizes[i])
+            *cch[i] = sizes[i];
     for (int i = 0; error == ERROR_SUCCESS && i < 3; i++)
         error = errors[i];
     return error;

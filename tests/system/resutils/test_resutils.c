@@ -441,6 +441,14 @@ static void test_the_address_of_a_provider(void **state)
             assert_wide_equal(texts[i], i == small ? L"" : values[i]);
         }
     }
+    DWORD one_size = 2;
+    for (int call = 0; call < 2; call++) {
+        assert_int_equal(ResUtilGetResourceDependentIPAddressProps(database, texts[0], &one_size,
+                                                                   texts[1], &one_size, texts[2],
+                                                                   &one_size),
+                         call == 0 ? ERROR_MORE_DATA : ERROR_SUCCESS);
+        assert_int_equal(one_size, lstrlenW(values[0]) + 1);
+    }
     for (int missing = 0; missing <= 6; missing++) {
         DWORD size = 16;
         void *a[] = {texts[0], &size, texts[1], &size, texts[2], &size, database};
