@@ -103,6 +103,12 @@ static inline int64_t change_peek_time(const void *data)
     return (int64_t)le64toh(time_ns);
 }
 
+/* Returns whether the change ends its transaction. */
+static inline bool change_peek_last(const void *data)
+{
+    return ((const uint8_t *)data)[offsetof(struct record_head, flags)] & RECORD_LAST;
+}
+
 /* Returns whether a value or the detail has any bytes. */
 static inline bool change_peek_bytes(const void *data)
 {

@@ -287,7 +287,7 @@ void feed_publish(struct feed_writer *w, const void *records, size_t size)
         w->revision++;
         w->open_bits |= feed_bits_of_kind(change_peek_kind(at));
         ring_put_record(w, at, record_size);
-        if (at[offsetof(struct record_head, flags)] & RECORD_LAST) {
+        if (change_peek_last(at)) {
             head = w->position;
             head_revision = w->revision;
             bits |= w->open_bits;

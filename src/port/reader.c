@@ -45,8 +45,14 @@ static bool port_reader_find_in_chunk(struct port_reader *r, uint64_t from, cons
         }
         r->at += size;
         r->next = MAX(r->next, revision + 1);
+        r->continuation = change_peek_last(record) ? 0 : revision + 1;
     }
     return false;
+}
+
+static enum port_source_result port_reader_result_at_end(const struct port_reader *r, uint64_t from)
+{
+    return from < r->expected || from == r->continuation ? SOURCE_BEHIND : SOURCE_EMPTY;
 }
 
 /* Reads the next chunk of the feed and moves the cursor behind it. */
@@ -101,7 +107,7 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
             r->state = FETCH_NONE;
             if (had_nothing) {
                 *ret_next = from;
-                return from < r->expected ? SOURCE_BEHIND : SOURCE_EMPTY;
+                return port_reader_result_at_end(r, from);
             }
         }
 
@@ -112,7 +118,7 @@ static enum port_source_result port_reader_next(struct port_source *source, uint
         *ret_next = from;
         port_reader_drop_chunk(r); /* a waiting port does not need the memory */
         if (found == FEED_EMPTY)
-            return from < r->expected ? SOURCE_BEHIND : SOURCE_EMPTY;
+            return port_reader_result_at_end(r, from);
         if (found == FEED_NO_MEMORY) {
             r->error = ERR_NOT_ENOUGH_MEMORY;
             return SOURCE_ERROR;
@@ -204,6 +210,6 @@ void port_reader_begin_history(struct port_reader *r, struct feed *feed)
     port_reader_drop_chunk(r);
     r->state = FETCH_NONE;
     port_reader_set_feed(r, feed);
-    r->expected = 0;
+    r->expected = r->continuation = 0;
     r->is_paused = false;
 }

@@ -25,6 +25,9 @@ struct port_reader {
     uint32_t error;        /* the reason for SOURCE_ERROR, a Win32 code */
     /* Another node has published the changes before this revision, and this node will get them. */
     uint64_t expected;
+    /* This revision continues the transaction of the last examined record, or is 0. The journal can
+     * be ahead of the feed, and its chunks end anywhere. */
+    uint64_t continuation;
     bool is_paused;      /* the feed may be of another history, so its changes are not read */
     bool published_only; /* returns no changes from the journal before the feed has them */
     /* These are the feed's values at the last port_reader_has_regained_quorum(). */

@@ -221,6 +221,26 @@ static void unpublished_changes_are_held_back_on_request(_unused_ void **state)
     expect_revisions(3001, 3001);
 }
 
+/* The journal is ahead of the feed, and its chunk ends after the first of two changes. */
+static void test_the_middle_of_a_transaction_is_no_end(_unused_ void **state)
+{
+    const void *record;
+    size_t size;
+    uint64_t next;
+    start_behind_the_feed();
+    const size_t before = here.journal.size;
+    struct change c = {.kind = CHANGE_RESOURCE_STATE, .transaction = 3001};
+    for (c.revision = 3001; c.revision <= 3002; c.revision++, c.last = true)
+        assert_int_equal(change_encode(&c, &here.journal), 0);
+    assert_true(answer(fetches.number, 3001, 1));
+    expect_revisions(1, 3001);
+    struct port_source *s = &reader.source;
+    assert_int_equal(s->methods->next(s, 3002, port->kinds, &record, &size, &next), SOURCE_BEHIND);
+    feed_publish(here.writer, here.journal.data + before, here.journal.size - before);
+    expect_revisions(3002, 3002);
+    assert_int_equal(s->methods->next(s, 3003, port->kinds, &record, &size, &next), SOURCE_EMPTY);
+}
+
 /* A chunk that is held counts; then the port waits for what the other node is still to get. */
 static void a_node_that_is_behind_is_waited_for(_unused_ void **state)
 {
@@ -396,6 +416,7 @@ int main(void)
         TEST(a_failed_fetch_is_repeated_when_the_owner_says_so),
         TEST(a_peeked_change_outlives_the_ring),
         TEST(unpublished_changes_are_held_back_on_request),
+        TEST(test_the_middle_of_a_transaction_is_no_end),
         TEST(a_node_that_is_behind_is_waited_for),
         TEST(a_close_waits_for_what_the_other_node_lacks),
         TEST(a_restarted_service_is_read_on),
