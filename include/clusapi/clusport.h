@@ -25,6 +25,17 @@
  *   loss ("port.lost", with the history's name) and continue there. Handles then refer to the
  *   objects with the same id.
  *
+ * On request a port also says whether it has delivered the cluster's present state, so that one
+ * thread can keep an exact cache from a snapshot and the events after it (examples/owner.c):
+ * - "port.current" comes when nothing is unread, the service has answered within 3 seconds, and the
+ *   node has quorum. From then on the program's picture is complete whenever a call finds nothing.
+ * - "port.stale" ends that, and comes ahead of all unread events. Its NewValue is the reason, as a
+ *   text: "disconnected" from the service; "no-answer" from it; "no-quorum" on its node; "behind",
+ *   while the port waits for changes that exist already; or "lost", before "port.lost". After a
+ *   loss only a new port becomes current. Later releases may add reasons.
+ * The two alternate, either may be the first, and the last one read is true. An outage that ends
+ * before the program reads the port gives neither. docs/PROMISES.md has their limits.
+ *
  * The functions return ERROR_SUCCESS or a Win32 error code, and change no output on failure.
  * Besides the errors that its comment names, each may return those that clusapi.h names for all
  * functions. Any thread may call them. Strings of type char are UTF-8. A struct that begins with
@@ -65,12 +76,15 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pK
 typedef struct CLUSPORT_FILTER {
     DWORD cbSize;
     /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL
-     * matches all. */
+     * matches all. Only "port.current", "port.stale" and "port.*", which is both, ask for those two
+     * events; "*" does not. Each comes once, with the key of the first filter that asks for it.
+     * They exist since 1.7, and an older library refuses their names. */
     const char *pszKinds;
     /* The filter matches only changes of this object, or of all objects if it is NULL. It is a
      * handle of any kind that clusapi.h opens, and may be closed after the call. A key includes all
      * keys below it. It also gets changes of private properties, as one registry.value for each,
-     * with the same revision. */
+     * with the same revision. A group does not include its resources, so their kinds match nothing
+     * on its handle. */
     HANDLE hObject;
     DWORD_PTR dwKey; /* key that each notification returns */
 } CLUSPORT_FILTER;
@@ -84,7 +98,8 @@ typedef struct CLUSPORT_OPTIONS {
     BOOL fSince;
     ULONGLONG ullSince;
     /* The port first delivers every existing object, as notifications with fInitial, and then every
-     * later change. Each filter gets the objects of all types for which it has a kind. */
+     * later change. Each filter gets the objects of all types for which it has a kind. Their states
+     * can be the last known ones, as on a node without quorum: wait for "port.current". */
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or
      * "" stands for the current one. If the cluster has a different history by now, the port first
@@ -146,8 +161,9 @@ typedef struct CLUSPORT_NOTIFICATION {
     DWORD_PTR dwKey; /* key of the matching registration */
     /* The kind is a name of ClusportEnumKinds(), or one of the port's own, which have no revision.
      * "port.lost" comes to every port. "port.quorum-lost" and "port.quorum-regained" come to
-     * filters with "quorum.state"; see ClusportGetQuorum(). "port.reconnect", "port.cluster-lost"
-     * and "port.handle-close" come only to ports of clusapi.h that have registered their flags. */
+     * filters with "quorum.state"; see ClusportGetQuorum(). "port.current" and "port.stale" come to
+     * filters that name them. "port.reconnect", "port.cluster-lost" and "port.handle-close" come
+     * only to ports of clusapi.h that have registered their flags. */
     const char *pszKind;
     const char *pszObject;    /* "resource", ...; "" for the port's own events */
     ULONGLONG ullRevision;    /* 0 for the port's own events */

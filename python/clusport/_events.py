@@ -42,7 +42,8 @@ class Event:
 
     An event without a revision is about the reader itself. "port.lost" is the most important of them: the changes
     whose revisions are in `lost` are no longer stored. If `lost` is empty, the cluster's state was replaced, as by a restore.
-    Read the state again after either.
+    Read the state again after either. The filter "port.*" adds "port.current" and "port.stale", which say whether the
+    events so far show the cluster's present state. The reason for "port.stale" is in `new`.
     """
 
     __module__ = "clusport"  # pickles hold this name

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/own_fd.h"
@@ -128,14 +129,17 @@ uint32_t notify_event_get(struct notify_port *p, int *ret_fd, HANDLE *ret_handle
 /* ---- the event-fd thread ---- */
 
 /* Updates the descriptors of all ports of a session, and returns the bits that the thread has to
- * wait for. */
-static uint32_t update_port_events(const struct notify_session *ns)
+ * wait for. *ret_until_ns is the end of the first lease, or INT64_MAX. */
+static uint32_t update_port_events(const struct notify_session *ns, int64_t *ret_until_ns)
 {
     uint32_t bits = 0;
 
+    *ret_until_ns = INT64_MAX;
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (p->event && p->session == ns) {
+            const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
+            *ret_until_ns = MIN(*ret_until_ns, lease_end_ns);
             if (!p->event->set)
                 notify_event_update_locked(p);
             bits |= p->port->wake_bits;
@@ -157,10 +161,13 @@ static void *notify_event_thread_main(void *argument)
         uint64_t generation;
         struct feed *feed = session_mapped_feed(ns->session, &generation);
         uint32_t ticket = feed_ticket(feed);
-        uint32_t bits = update_port_events(ns);
+        int64_t until_ns;
+        uint32_t bits = update_port_events(ns, &until_ns);
+        const struct timespec until = timespec_from_ns(until_ns);
         pthread_mutex_lock(&t->lock);
         if (!t->stop && !t->look_again)
-            feed_wait_locked(&t->waiters, &t->lock, feed, ticket, bits, NULL);
+            feed_wait_locked(&t->waiters, &t->lock, feed, ticket, bits,
+                             until_ns == INT64_MAX ? NULL : &until);
         feed_unref(feed);
     }
     pthread_mutex_unlock(&t->lock);

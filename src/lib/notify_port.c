@@ -190,6 +190,7 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
     if (generation <= p->generation)
         return;
     p->generation = generation;
+    notify_lease_begin_locked(p);
     if (p->reader.feed == feed)
         return;
     INVARIANT(p->session);
@@ -301,6 +302,7 @@ static uint32_t notify_port_bind_locked(struct notify_port *p, struct notify_ses
         return ERR_NOT_ENOUGH_MEMORY;
     port_reader_init(&p->reader, feed, FEED_CHUNK, notify_port_fetch_journal);
     p->generation = generation;
+    notify_lease_begin_locked(p);
     p->history = session_history_of((*session)->session, generation);
     p->session = TAKE_PTR(*session);
     if (p->session->table)
@@ -348,6 +350,8 @@ static uint32_t notify_port_register_locked(struct notify_port *p, struct notify
         notify_rollback_note_locked(p);
         error = notify_rollback_check_locked(p, end);
     }
+    if (error == 0 && p->port->wanted_currency)
+        error = notify_session_check_ports(p->session);
     notify_port_changed_locked(p); /* waiting threads do not know the new bits yet */
     return error;
 }
@@ -417,6 +421,10 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
      * a connection it still cannot, and RECONNECT comes with the next one. */
     if (port_reader_has_regained_quorum(r) && !p->port->is_cut_off)
         port_reconnected(p->port, port_reader_end(r));
+    if (p->port->wanted_currency) {
+        p->port->stale_reason = notify_stale_reason_locked(p);
+        p->port->is_in_doubt = notify_rollback_has_doubt_locked(p);
+    }
     enum port_result result = port_peek(p->port, &r->source, ret);
     *ret_error = r->error == ERR_RPC_S_SERVER_UNAVAILABLE ? 0 : r->error;
     return result;
@@ -444,6 +452,7 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bo
     p->inside++;
     for (;;) {
         uint32_t ticket = p->port ? feed_ticket(p->reader.feed) : 0;
+        const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
         enum port_result result = PORT_EMPTY;
 
         error = ERR_INVALID_HANDLE;
@@ -467,7 +476,7 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bo
             deadline_ns = milliseconds == INFINITE
                               ? INT64_MAX
                               : clock_now_ns(CLOCK_MONOTONIC) + milliseconds * 1000000ll;
-        int64_t until_ns = deadline_ns;
+        int64_t until_ns = MIN(deadline_ns, lease_end_ns);
         if (result == PORT_UNAVAILABLE)
             until_ns = MIN(until_ns, clock_now_ns(CLOCK_MONOTONIC) + RETRY_NS);
         const struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};

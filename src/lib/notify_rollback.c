@@ -63,7 +63,7 @@ static void compare_doubted_change_locked(struct notify_port *p)
         p->doubt = (struct notify_doubt){0};
 }
 
-static bool has_doubt_locked(const struct notify_port *p)
+bool notify_rollback_has_doubt_locked(const struct notify_port *p)
 {
     return p->doubt.revision > 0 || p->reader.is_paused;
 }
@@ -72,7 +72,7 @@ static bool is_in_doubt_locked(const struct notify_port *p, const struct session
                                uint64_t generation)
 {
     return p->state == NOTIFY_BOUND && p->session->session == s && p->generation == generation &&
-           has_doubt_locked(p);
+           notify_rollback_has_doubt_locked(p);
 }
 
 /* Marks the doubts that the next sync decides. Returns whether there are any. */
@@ -84,7 +84,7 @@ static bool mark_doubts(const struct session *s, uint64_t generation)
         if (is_in_doubt_locked(p, s, generation)) {
             p->doubt.is_asked = true;
             compare_doubted_change_locked(p);
-            if (has_doubt_locked(p))
+            if (notify_rollback_has_doubt_locked(p))
                 has_any = true;
             else
                 notify_port_changed_locked(p);
@@ -107,8 +107,7 @@ static void report_to_ports_ahead(const struct session *s, uint64_t generation, 
     }
 }
 
-/* Returns whether this connection has told the last revision of the whole cluster. */
-static bool read_cluster_head(struct session *s, uint64_t generation, uint64_t *ret)
+bool notify_read_cluster_head(struct session *s, uint64_t generation, uint64_t *ret)
 {
     _cleanup_(session_client_unrefp) struct rpc_client *client = session_present_client(s);
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
@@ -121,14 +120,13 @@ static bool read_cluster_head(struct session *s, uint64_t generation, uint64_t *
     return true;
 }
 
-/* Returns true when no port of the present connection is in doubt. */
-static bool settle_doubts(struct session *s)
+bool notify_rollback_settle(struct session *s)
 {
     const uint64_t generation = session_generation(s);
     uint64_t head;
     if (!mark_doubts(s, generation))
         return true;
-    if (read_cluster_head(s, generation, &head))
+    if (notify_read_cluster_head(s, generation, &head))
         report_to_ports_ahead(s, generation, head);
     return false;
 }
@@ -161,5 +159,5 @@ uint32_t notify_rollback_check_locked(struct notify_port *p, uint64_t restart)
     p->doubt.restart = restart;
     p->doubt.is_asked = false;
     compare_doubted_change_locked(p);
-    return has_doubt_locked(p) ? session_repeat(p->session->session, settle_doubts) : 0;
+    return notify_rollback_has_doubt_locked(p) ? notify_session_check_ports(p->session) : 0;
 }

@@ -67,6 +67,16 @@ static void share_port_table(struct session *s)
 
 /* ---- the connection ---- */
 
+static void on_connection_lost(struct session *s)
+{
+    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
+        pthread_mutex_lock(&p->lock);
+        if (notify_port_wants_lease_locked(p, s))
+            notify_port_changed_locked(p);
+        pthread_mutex_unlock(&p->lock);
+    }
+}
+
 static void on_connection_given_up(struct session *s)
 {
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
@@ -103,6 +113,18 @@ static bool on_connection_back(struct session *s)
     return is_done;
 }
 
+static bool check_ports_of_session(struct session *s)
+{
+    const bool has_no_doubts = notify_rollback_settle(s);
+    const bool has_no_leases = notify_leases_renew(s);
+    return has_no_doubts && has_no_leases;
+}
+
+uint32_t notify_session_check_ports(struct notify_session *ns)
+{
+    return session_repeat(ns->session, check_ports_of_session);
+}
+
 /* ---- sessions ---- */
 
 static struct notify_session *notify_session_create(struct session *s)
@@ -125,8 +147,8 @@ static struct notify_session *notify_session_create(struct session *s)
 
 uint32_t notify_session_open(struct session *s, struct notify_session **ret)
 {
-    static const struct session_watch watch = {.given_up = on_connection_given_up,
-                                               .back = on_connection_back};
+    static const struct session_watch watch = {
+        .lost = on_connection_lost, .given_up = on_connection_given_up, .back = on_connection_back};
 
     pthread_mutex_lock(&sessions_lock);
     struct notify_session *ns = find_notify_session_locked(s);

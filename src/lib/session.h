@@ -176,6 +176,7 @@ uint32_t session_repeat(struct session *s, session_task *task);
 /* Callbacks for the state of the connection. The session's watch thread calls them one after the
  * other, and holds no lock. They may call all functions here except session_unref(). */
 struct session_watch {
+    void (*lost)(struct session *s); /* a connection has ended */
     /* There has been no usable connection for SESSION_RETRY_MS. Called once for each loss. The
      * thread continues to reconnect. */
     void (*given_up)(struct session *s);

@@ -166,6 +166,7 @@ static void *watch_thread(void *argument)
         own_fd_close(&s->hang_up);
         if (must_end)
             return NULL;
+        s->watch->lost(s);
         if (loss.state == LOSS_NONE)
             loss = (struct connection_loss){LOSS_RECENT, clock_now_ms(CLOCK_MONOTONIC)};
         if (connect_again(s, &loss, &generation) || report_connection(s, &loss, generation))

@@ -110,6 +110,7 @@ int registration_set_events(struct registration *r, const struct port_registrati
         return registration_set_v2(r, wanted->v2_type, wanted->v2_flags, wanted->handle_type);
     default:
         memcpy(r->kinds, wanted->kinds, sizeof(r->kinds));
+        r->currency = wanted->currency;
         r->subtree = true;
         return 0;
     }

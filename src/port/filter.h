@@ -22,6 +22,7 @@ struct registration {
     int64_t v2_flags;
     uint32_t v2_type;
     uint32_t v1_flags; /* as registered, including those of synthetic events */
+    unsigned currency; /* bits of port_currency */
     uint64_t key, owner, parent;
     char *object_id, *owner_name;
     /* Valid for revisions from <= r < until; `until` may be one of the two below. */

@@ -43,6 +43,9 @@
  * RECONNECT and CLUSTER_STATE each have one place, so the order of the two may be outdated when the
  * program reads them. After an outdated one the port repeats the other (repeat_true_event()).
  *
+ * PORT_STALE comes before all that is unread, and PORT_CURRENT after it. Neither is ever pending:
+ * port_peek() derives them from the facts, so each is true when it is delivered.
+ *
  * (1) Every change before `revision` was delivered to all matching registrations, or reported as
  *     lost.
  * (2) The registrations before `next_registration` have got the change at `revision`, except for
@@ -122,7 +125,8 @@ static void port_add_kinds(struct port *p, size_t first)
             p->kinds[word] |= r->kinds[word];
             p->read_kinds[word] |= r->kinds[word] | r->parameter_kinds[word];
         }
-        if (registration_asks_for(r, p->version, SYNTHETIC_RECONNECT))
+        p->wanted_currency |= r->currency;
+        if (r->currency || registration_asks_for(r, p->version, SYNTHETIC_RECONNECT))
             p->wake_bits |= feed_bits_of_kind(CHANGE_QUORUM_STATE);
     }
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
@@ -374,6 +378,7 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     p->lost_first = 1;
     p->lost_last = UINT64_MAX;
     p->new_history = true;
+    p->has_gap = true;
     p->is_cut_off = false;
     port_set_revision(p, next_revision);
 }
@@ -401,6 +406,7 @@ static void port_set_lost(struct port *p, uint64_t next)
     p->lost_first = p->revision;
     p->lost_last = next - 1;
     p->lost += next - p->revision;
+    p->has_gap = true;
     port_set_revision(p, next);
 }
 
@@ -668,10 +674,10 @@ static bool peek_change(struct port *p, const void *record, size_t size,
     return false;
 }
 
-enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret)
+/* Peeks at all but the events of port_currency. Sets *ret_is_at_end if no change is left. */
+static enum port_result peek_in_order(struct port *p, struct port_source *s,
+                                      struct port_notification *ret, bool *ret_is_at_end)
 {
-    p->peeked = PEEKED_NONE;
-    p->peeked_before = 0;
     if (p->snapshot.size > 0 && peek_initial(p, ret))
         return PORT_NOTIFICATION;
 
@@ -701,6 +707,7 @@ enum port_result port_peek(struct port *p, struct port_source *s, struct port_no
         case SOURCE_EMPTY:
             if (next > p->revision)
                 port_advance(p, next);
+            *ret_is_at_end = true;
             /* All changes before a pending event were published when it happened. */
             return peek_synthetic(p, UINT64_MAX, SYNTHETIC_ALL, ret) ? PORT_NOTIFICATION
                                                                      : PORT_EMPTY;
@@ -722,11 +729,57 @@ enum port_result port_peek(struct port *p, struct port_source *s, struct port_no
     }
 }
 
+/* Peeks at PORT_STALE, or at PORT_CURRENT if there is no reason, unless the program knows that or
+ * has not asked for it. */
+static bool peek_currency(struct port *p, const char *reason, struct port_notification *ret)
+{
+    const enum port_currency now = reason ? PORT_STALE : PORT_CURRENT;
+    if (!(p->wanted_currency & now))
+        p->told = now;
+    if (p->told == now)
+        return false;
+    size_t i = 0;
+    while (!(p->registrations[i]->currency & now))
+        i++;
+    notification_of_event(p->registrations[i], 0, 0, 0, p->cluster_name, ret);
+    ret->currency = now;
+    if (reason)
+        ret->change.new_value = (struct change_value){
+            .kind = VALUE_TEXT, .data = reason, .size = (uint32_t)strlen(reason)};
+    p->peeked = PEEKED_CURRENCY;
+    p->peeked_currency = now;
+    return true;
+}
+
+enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret)
+{
+    bool is_at_end = false;
+
+    p->peeked = PEEKED_NONE;
+    p->peeked_before = 0;
+    const enum port_result result = peek_in_order(p, s, ret, &is_at_end);
+    if (!p->wanted_currency)
+        return result;
+
+    const char *reason = p->has_gap ? "lost" : p->stale_reason;
+    if (!reason && result == PORT_NOTIFICATION)
+        return result;
+    if (!reason && (!is_at_end || p->is_in_doubt)) {
+        if (p->told != PORT_CURRENT) /* a new port is behind until it is current */
+            return result;
+        reason = "behind";
+    }
+    return peek_currency(p, reason, ret) ? PORT_NOTIFICATION : result;
+}
+
 void port_consume(struct port *p)
 {
     switch (p->peeked) {
     case PEEKED_NONE:
         return;
+    case PEEKED_CURRENCY:
+        p->told = p->peeked_currency;
+        break;
     case PEEKED_SYNTHETIC:
         INVARIANT(p->peeked_at < p->registration_count);
         p->registrations[p->peeked_at]->pending &= (uint8_t)~p->peeked_event;

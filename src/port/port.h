@@ -52,6 +52,10 @@ struct port_source_methods {
  * whole change. */
 enum port_version { PORT_V1 = 1, PORT_V2 = 2, PORT_CLUSPORT = 3 };
 
+/* These two events say whether a port has delivered the cluster's present state. They alternate,
+ * and each goes to the first registration that asks for it. */
+enum port_currency { PORT_CURRENT = 1, PORT_STALE = 2 };
+
 struct port {
     enum port_version version;
     bool report_lost; /* reports a lost range even if no registration asks for it */
@@ -82,12 +86,20 @@ struct port {
     bool quorum_lost; /* the last value of port_set_quorum() */
     bool is_cut_off;  /* the connection was given up, and is not restored yet */
 
+    unsigned wanted_currency; /* bits of port_currency of all registrations */
+    enum port_currency told;  /* the last of these events, or 0 */
+    bool has_gap;             /* changes were lost, so the port cannot become current */
+    /* With wanted_currency, the owner sets these two before each port_peek(). */
+    const char *stale_reason; /* why the source does not follow the cluster, or NULL */
+    bool is_in_doubt;         /* the source may lack changes that the port has delivered */
+
     /* The last result of port_peek(), for port_consume(). */
     enum port_peeked {
         PEEKED_NONE,
         PEEKED_CHANGE,
         PEEKED_SYNTHETIC,
         PEEKED_LOST,
+        PEEKED_CURRENCY,
         PEEKED_INITIAL
     } peeked;
     size_t peeked_at;       /* index of its registration */
@@ -96,6 +108,7 @@ struct port {
     /* The registration and type of a synthetic event that was peeked at and not consumed. */
     const struct registration *peeked_registration;
     uint8_t peeked_event;
+    enum port_currency peeked_currency;
 
     char *cluster_name;       /* the name in RECONNECT and CLUSTER_STATE */
     uint64_t delivered, lost; /* numbers of notifications and of lost changes */
@@ -114,6 +127,7 @@ struct port_registration {
     uint32_t v2_type;
     int64_t v2_flags;
     uint64_t kinds[PORT_KIND_WORDS]; /* for PORT_CLUSPORT */
+    unsigned currency;               /* for PORT_CLUSPORT: bits of port_currency */
     /* The objects. OBJECT_NONE is all objects. Otherwise the flags must be valid for handles of
      * that type, and object_id is an id, the path of a registry key, the name of a resource type,
      * or NULL for all objects of the type. PORT_CLUSPORT uses only object_id. */
@@ -192,6 +206,7 @@ struct port_notification {
     struct change change; /* has the kind CHANGE_NONE for synthetic events and losses */
     /* For a synthetic QUORUM_STATE: whether quorum was lost or regained. */
     bool quorum_lost;
+    enum port_currency currency;    /* 0 for other events; PORT_STALE has its reason as new value */
     uint64_t lost_first, lost_last; /* the revisions of lost changes, or 0 */
     /* The port continues in a different history, and the lost changes are unknown. */
     bool new_history;
@@ -204,7 +219,8 @@ enum port_result {
 };
 
 /* Returns the next notification, again and again until port_consume() moves past it, whatever
- * happens in between. An unreadable record is skipped and counted as lost. */
+ * happens in between; only the events of port_currency come and go as the facts do. An unreadable
+ * record is skipped and counted as lost. */
 enum port_result port_peek(struct port *p, struct port_source *s, struct port_notification *ret);
 void port_consume(struct port *p);
 

@@ -107,6 +107,26 @@ static void reconnect_comes_when_the_node_answers_again(void **state)
     expect_nothing(watch(CLUSTER_CHANGE_CLUSTER_RECONNECT, 9));
 }
 
+static void a_port_is_stale_without_quorum(void **state)
+{
+    HCHANGE port = watch_kinds("group.added,port.*", NULL, NULL);
+    HCHANGE witness = watch_kinds("quorum.state", NULL, NULL);
+    expect_kind(port, "port.current", NULL);
+    report(GROUP("unread") LOST);
+    expect_kind(witness, "port.quorum-lost", NULL);
+    assert_wide_equal(expect_kind(port, "port.stale", NULL)->NewValue.pData, L"no-quorum");
+    expect_kind(port, "group.added", L"unread");
+    expect_no_notification(port);
+
+    HCHANGE late = watch_kinds("cluster.*,port.*", NULL, &(CLUSPORT_OPTIONS){.fSnapshot = TRUE});
+    assert_wide_equal(expect_kind(late, "port.stale", NULL)->NewValue.pData, L"no-quorum");
+    assert_true(next_notification(late)->fInitial);
+    expect_no_notification(late);
+    report(REGAINED);
+    expect_kind(port, "port.current", NULL);
+    expect_kind(late, "port.current", NULL);
+}
+
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
 
 static void expect_vote(DWORD code, LPCWSTR node, DWORD wanted)
@@ -258,6 +278,7 @@ int main(void)
         CLUSTER_TEST(every_port_learns_it),
         CLUSTER_TEST(what_is_over_is_not_delivered),
         CLUSTER_TEST(reconnect_comes_when_the_node_answers_again),
+        CLUSTER_TEST(a_port_is_stale_without_quorum),
         CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
         CLUSTER_TEST(a_restart_keeps_nothing_wrong),
         CLUSTER_TEST(quorum_of_a_lost_service_is_no_reconnect),

@@ -132,6 +132,16 @@ class Nodes(unittest.TestCase):
         with ThreadPoolExecutor() as threads:
             list(threads.map(lambda watch: events_until(watch, lambda event: event.kind == "port.quorum-lost"), watches))
 
+    def test_a_port_is_current_again_on_the_next_node(self):
+        watches = [self.enterContext(clusport.Cluster(**way)).watch("port.*") for way in self.ways()]
+        for watch in watches:
+            self.addCleanup(watch.close)
+            self.assertEqual(watch.next(0).kind, "port.current")
+        self.cut(1, 0, 0)
+        with ThreadPoolExecutor() as threads:
+            for events in threads.map(lambda watch: events_until(watch, lambda event: event.kind == "port.current"), watches):
+                self.assertEqual([(event.kind, event.new) for event in events], [("port.stale", "no-quorum"), ("port.current", None)])
+
     def test_a_port_leaves_a_node_without_quorum(self):
         clusters, watches = self.watch_each_way()
         since = clusters[0].status().revision

@@ -37,6 +37,11 @@ bool notify_port_ready_locked(_unused_ struct notify_port *p)
     return is_ready;
 }
 
+int64_t notify_lease_end_ns_locked(_unused_ const struct notify_port *p)
+{
+    return INT64_MAX;
+}
+
 struct notify_port *notify_port_after(struct notify_port *previous)
 {
     void (*run)(void) = after_round;

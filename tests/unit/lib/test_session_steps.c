@@ -632,6 +632,12 @@ static void test_reading_the_journal(_unused_ void **state)
 
 static unsigned refused_connections, back_ms;
 
+static void on_lost(struct session *s)
+{
+    (void)s;
+    transcript_add(&script.pauses, "lost");
+}
+
 static void on_given_up(struct session *s)
 {
     (void)s;
@@ -648,7 +654,7 @@ static bool on_back(struct session *s)
 
 static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
 {
-    static const struct session_watch watch = {on_given_up, on_back};
+    static const struct session_watch watch = {on_lost, on_given_up, on_back};
     static const struct {
         const char *name;
         unsigned quiet_looks;
@@ -656,10 +662,10 @@ static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
         const char *pauses;
         unsigned back_ms;
     } cases[] = {
-        {NULL, 10, 0, "4 8 16 32 64 128 256 512 1024*2 back 5 back 10 back "},
-        {NULL, 0, 6000, "5 10 20 40 80 160 200*24 given_up 200*5 back 5 back 10 back "},
-        {NULL, 0, 0, "back 5 back given_up 10 back ", 3000},
-        {"far", 0, 6000, "2499 5 2499 given_up 10 2499 back 5 back 10 back "},
+        {NULL, 10, 0, "4 8 16 32 64 128 256 512 1024*2 lost back 5 back 10 back "},
+        {NULL, 0, 6000, "lost 5 10 20 40 80 160 200*24 given_up 200*5 back 5 back 10 back "},
+        {NULL, 0, 0, "lost back 5 back given_up 10 back ", 3000},
+        {"far", 0, 6000, "lost 2499 5 2499 given_up 10 2499 back 5 back 10 back "},
     };
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         struct session *s = open_session(cases[i].name, "d");
@@ -678,7 +684,7 @@ static void test_the_watch_reports_a_long_loss_once(_unused_ void **state)
 
 static void test_ports_have_the_events_of_a_command_when_it_returns(_unused_ void **state)
 {
-    static const struct session_watch watch = {on_given_up, on_back};
+    static const struct session_watch watch = {on_lost, on_given_up, on_back};
     struct session *s = open_session(NULL, "a");
     expect_feed(1, "OpenFeed FeedHead ");
     assert_int_equal(call_operation(&private_op_Recover, false), 0);

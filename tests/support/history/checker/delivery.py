@@ -187,6 +187,8 @@ class Delivery:
             return self._tell_close(w, call)
         if special == "lost" and "lost_first" in call.o:
             return self._tell_loss(w, call)
+        if special in ("current", "stale"):
+            return self._tell_currency(w, call, special)
         asks = [r for r in self.registrations if r.key == call.o["key"] and (
             r.reconnect if special == "reconnect" else r.lost if special == "lost" else
             r.quorum if special.startswith("quorum") else r.cluster_state)]
@@ -198,6 +200,12 @@ class Delivery:
         if call.result == TAKEN and special in ("reconnect", "lost"):
             w.owes = False
         return [w]
+
+    def _tell_currency(self, w, call, special):
+        """port.current says as much as a call that finds nothing."""
+        if not any(r.key == call.o["key"] and special in r.currency for r in self.registrations):
+            return []
+        return self._tell_nothing(w, call) if special == "current" else [w.copy()]
 
     def _tell_close(self, w, call):
         ways = []
@@ -409,7 +417,7 @@ class Delivery:
         if w.kept and due:
             return Deviation("buffers", call, "%s was shown to a buffer that was too small, and now comes %s"
                              % (due.record, self._said(call)))
-        if call.result == NOTHING:
+        if call.result == NOTHING or special == "current" and self._skip_to(w.copy(), self._bound(call)[1], call.end):
             return self._explain_nothing(w, call)
         if special == "handle-close":
             return self._explain_close(w, call)

@@ -65,6 +65,7 @@ class Registration:
         self.port, self.call, self.key = port, call, key
         self.kinds, self.ids, self.path, self.subtree, self.unsure = set(), None, None, False, False
         self.reconnect = self.lost = self.handle_close = False
+        self.currency = set()  # those of "current" and "stale" that it asks for
         self.owner = self.parent = None
         self.low = self.sure = 0
         self.close, self.close_low, self.close_sure = None, FOREVER, FOREVER
@@ -339,6 +340,7 @@ class History:
             patterns = c.a.get("kind%d" % i, "*").split(",")
             r.kinds = {n for n, k in enumerate(KINDS) if k and any(
                 k.name == p or p.endswith("*") and k.name.startswith(p[:-1]) for p in patterns)}
+            r.currency = {name for name in ("current", "stale") if "port." + name in patterns or "port.*" in patterns}
             target = table.get(c.a.get("obj%d" % i))
             r.subtree = True
             if target:
