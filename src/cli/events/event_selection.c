@@ -8,6 +8,12 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
+static bool is_currency_pattern(const char *pattern)
+{
+    return strcmp(pattern, "port.current") == 0 || strcmp(pattern, "port.stale") == 0 ||
+           strcmp(pattern, "port.*") == 0;
+}
+
 static bool is_known_kind_pattern(const char *pattern)
 {
     const size_t length = strlen(pattern);
@@ -16,6 +22,15 @@ static bool is_known_kind_pattern(const char *pattern)
     for (DWORD i = 0; ClusportEnumKinds(i, &kind) == ERROR_SUCCESS; i++)
         if (is_prefix ? strncmp(kind.pszName, pattern, length - 1) == 0
                       : strcmp(kind.pszName, pattern) == 0)
+            return true;
+    return is_currency_pattern(pattern);
+}
+
+bool selection_asks_for_currency(const char *kinds)
+{
+    _cleanup_free_ char *copy = or_exit(strdup(kinds));
+    for (char *rest = copy; rest;)
+        if (is_currency_pattern(strsep(&rest, ",")))
             return true;
     return false;
 }

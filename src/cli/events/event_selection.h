@@ -13,6 +13,8 @@
 
 /* Returns whether every name or pattern in the comma-separated list matches a kind of event. */
 bool selection_has_known_kinds(const char *kinds);
+/* Returns whether such a list asks for "port.current" or "port.stale". */
+bool selection_asks_for_currency(const char *kinds);
 bool selection_has_object_type(const char *object);
 /* Returns whether the event is about one of the objects. Every event matches an empty list, and the
  * port's own events, which have no revision, match any list. The name and id in the event are

@@ -139,9 +139,9 @@ static bool is_loss(const CLUSPORT_NOTIFICATION *n)
 static bool has_caught_up(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
-    if (n && (n->fInitial || *n->pszHistory))
+    if (n && (n->fInitial || *n->pszHistory || strcmp(n->pszKind, "port.stale") == 0))
         return false;
-    if (s->is_in_snapshot)
+    if (s->is_in_snapshot || (n && strcmp(n->pszKind, "port.current") == 0))
         return true;
     if (n)
         return n->ullRevision > s->head;

@@ -101,6 +101,16 @@ class OneMachine(CliTest):
             self.assertEqual([incident["id"] for incident in self.api.ask("incidents?" + query)["incidents"]], ids, query)
         self.assertEqual(["steps" in self.api.ask(f"incidents?steps={flag}")["incidents"][0] for flag in (0, 1)], [False, True])
 
+    def test_a_stream_says_whether_it_is_current(self):
+        streams = [self.api.stream(f"{start}&filter=node.*,port.*") for start in ("initial=1", "since=0", "follow=1")]
+        for stream in streams:
+            self.assertNotIn("current", [kind for _, kind, _ in self.api.past(stream)])
+            self.assertEqual(self.api.next(stream)[1], "current")
+        self.service.kill()
+        for stream in streams:
+            _, kind, data = self.api.next(stream)
+            self.assertEqual((kind, data["new"]), ("stale", "disconnected"))
+
     def test_wrong_parameters(self):
         for route in ("status?a=1", "check?wait=1h", "check?wait=soon", "incidents?limit=0", "incidents?id=-1", "incidents?name=%ff",
                       "incidents?%ff=1", "incidents?name=", "incidents?since=soon", "incidents?since=1d&until=2d", "incidents?steps=2",
@@ -231,6 +241,8 @@ class Pacemaker(PacemakerTest):
         self.report(quorate=False)
         until(lambda: api.next(stream)[1] == "quorum-lost")
         self.assertTrue(api.ask("status")["stale"])
+        late = api.past(api.stream("initial=1&filter=cluster.*,port.*"))
+        self.assertEqual([kind or "state" for _, kind, _ in late], ["begin", "stale", "state", "caught-up"])
 
 
 if __name__ == "__main__":

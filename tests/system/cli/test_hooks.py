@@ -261,11 +261,28 @@ class Hooks(CommandTest):
         deaf = f"{sys.executable} -Sc 'import select; end = select.poll(); end.register(0, 0); end.poll()'"
         self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "10ms", "--pipe", deaf))
 
+    def test_a_hook_hears_whether_it_is_current(self):
+        watch = self.spawn("watch", "--initial", "--filter", "group.state", "--filter", "port.*", "--object", f"group/{self.group}",
+                           "--exec", "echo $CLUSPORT_KIND $CLUSPORT_NEW $CRM_alert_kind")
+        self.assertEqual([watch.stdout.readline() for _ in range(2)], ["group.added Offline\n", "port.current\n"])
+        self.service.kill()
+        self.assertEqual(watch.stdout.readline(), "port.stale disconnected\n")
+        self.service.start()
+        self.assertEqual(watch.stdout.readline(), "port.current\n")
+        self.assertIn("cannot be combined", self.refused(2, "watch", "--filter", "group.*,port.stale", "--once-per-cluster", "a", "--exec", "true"))
+
+    def test_a_watch_that_cannot_become_current_exits(self):
+        write(self.position, "1 0123456789abcdef\n")
+        watch = self.watch("--filter", "port.*", "--exec", f"echo $CLUSPORT_KIND $CLUSPORT_NEW >>{self.log}")
+        self.assertIn("only a new watch can become current", self.ended(watch, 1))
+        self.assertEqual(lines_of(self.log), ["port.stale lost", "port.lost"])
+
     def test_a_position_follows_changes_that_the_filter_skips(self):
         watch = self.watch("--filter", "quorum.state", "--exec", "true")
-        self.make_groups(["skipped"])
-        revision = str(self.revision())
-        until(lambda: lines_of(self.position)[0].split()[0] == revision)
+        for name in "skipped", "skipped later":
+            self.make_groups([name])
+            revision = str(self.revision())
+            until(lambda: lines_of(self.position)[0].split()[0] == revision)
         watch.terminate()
         self.assertEqual(self.ended(watch, -signal.SIGTERM), "")
         self.assertIn("cannot open '/nonexistent/position'", self.refused(1, "watch", "--position", "/nonexistent/position"))
