@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
 """The program in docs/man/clusapi.7 compiles as it is printed and does what the page says,
-and so do loop.c, physical_disk.c and resume.c in examples/."""
+and so do loop.c, physical_disk.c, owner.c and resume.c in examples/."""
 
 import contextlib
 import os
@@ -9,7 +9,7 @@ import re
 import signal
 import subprocess
 
-from commands import CliTest, CommandTest
+from commands import DUMMY, CliTest, CommandTest
 from files import compile_example, read, shell, write
 from harness import BUILD, LIMIT, SOURCE, main, until
 from sample_loop import DISK_NAMES, compile_sample_loop
@@ -180,6 +180,36 @@ class Loop(CliTest):
         output, errors, code = self.result()
         self.assertEqual((output, code), ("", 1))
         self.assertIn("cannot read the type", errors)
+
+
+class Owner(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.options = "--feed-size", "64K", "--keep-changes", "100"
+        self.service.start()
+        self.program = self.spawn_program(f"{BUILD}/examples/owner", "Büro")
+        self.expect("not online here")
+
+    def expect(self, answer):
+        self.assertEqual(self.program.stdout.readline(), f"Büro: {answer}\n")
+
+    def start_group(self, name):
+        self.do(f"group create {name}", f"resource create app --group {name} {DUMMY}", f"group online {name} --wait")
+
+    def test_the_name_counts_and_not_the_group(self):
+        self.start_group("other")
+        for rename, answer in ("other Büro", "online here"), ("Büro other", "not online here"):
+            self.do(f"group rename {rename}")
+            self.expect(answer)
+
+    def test_a_loss_is_followed_by_a_new_snapshot(self):
+        self.program.send_signal(signal.SIGSTOP)
+        self.start_group("Büro")
+        for value in range(150):
+            self.done("registry", "set", "Key", "value", f"{value:01000}")
+        self.program.send_signal(signal.SIGCONT)
+        self.assertIn("unknown", self.program.stdout.readline())
+        self.expect("online here")
 
 
 class Resume(CliTest):
