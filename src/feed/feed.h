@@ -25,9 +25,11 @@ void feed_writer_destroy(struct feed_writer *w);  /* destroys its wake words too
 /* Returns the descriptor of the feed, which the service sends to readers. It belongs to the
  * writer. */
 int feed_writer_fd(const struct feed_writer *w);
-/* Writes encoded records whose revisions follow the last one, and wakes the readers once. They see
- * a transaction only when its last change is written, by this call or a later one. Cannot fail. */
+/* Publishes encoded records whose revisions follow the last one, with all that was held back, and
+ * wakes the readers once. Cannot fail. */
 void feed_publish(struct feed_writer *w, const void *records, size_t size);
+/* Does the same for a chunk that may end anywhere: it holds an unfinished transaction back. */
+void feed_publish_chunk(struct feed_writer *w, const void *records, size_t size);
 /* Sets the revision before the first change of the feed. Called before the first feed_publish(). */
 void feed_writer_begin(struct feed_writer *w, uint64_t revision_before);
 /* Marks all published changes as those of earlier runs of the service. Called before the feed has a

@@ -273,31 +273,56 @@ static void ring_put_record(struct feed_writer *w, const void *record, size_t si
     w->position += size;
 }
 
-/* The beginning of a transaction waits in the ring, behind the head. So it needs no other memory,
- * and if it overruns the ring, the readers find it in the journal. */
+/* The end of the records that the readers may see, and the wake bits of the new ones. */
+struct feed_end {
+    uint64_t position, revision;
+    uint32_t bits;
+};
+
+static void end_after_written(struct feed_writer *w, struct feed_end *end)
+{
+    *end = (struct feed_end){w->position, w->revision, end->bits | w->open_bits};
+    w->open_bits = 0;
+}
+
+/* Returns the end of the last whole transaction. The beginning of another one waits in the ring,
+ * behind the head. So it needs no other memory, and if it overruns the ring, the readers find it in
+ * the journal. */
+static struct feed_end ring_put_records(struct feed_writer *w, const uint8_t *records, size_t size)
+{
+    struct feed_end end = {0};
+
+    for (size_t at = 0, record_size; at < size; at += record_size) {
+        const uint8_t *record = records + at;
+        record_size = change_size(record);
+        PRE(record_size > 0 && record_size <= size - at);
+        PRE(change_peek_revision(record) == w->revision + 1);
+        w->revision++;
+        w->open_bits |= feed_bits_of_kind(change_peek_kind(record));
+        ring_put_record(w, record, record_size);
+        if (change_peek_last(record))
+            end_after_written(w, &end);
+    }
+    return end;
+}
+
+static void move_feed_head(struct feed_writer *w, struct feed_end end)
+{
+    if (!end.bits)
+        return;
+    atomic_store_explicit(&w->page->head_revision, end.revision, memory_order_release);
+    atomic_store_explicit(&w->page->head, end.position, memory_order_release);
+    signal_all_wake_words(w, end.bits);
+}
+
 void feed_publish(struct feed_writer *w, const void *records, size_t size)
 {
-    uint64_t head = 0, head_revision = 0;
-    uint32_t bits = 0;
+    struct feed_end end = ring_put_records(w, records, size);
+    end_after_written(w, &end);
+    move_feed_head(w, end);
+}
 
-    for (const char *at = records, *end = at + size; at < end;) {
-        size_t record_size = change_size(at);
-        PRE(record_size > 0 && record_size <= (size_t)(end - at));
-        PRE(change_peek_revision(at) == w->revision + 1);
-        w->revision++;
-        w->open_bits |= feed_bits_of_kind(change_peek_kind(at));
-        ring_put_record(w, at, record_size);
-        if (change_peek_last(at)) {
-            head = w->position;
-            head_revision = w->revision;
-            bits |= w->open_bits;
-            w->open_bits = 0;
-        }
-        at += record_size;
-    }
-    if (!bits)
-        return;
-    atomic_store_explicit(&w->page->head_revision, head_revision, memory_order_release);
-    atomic_store_explicit(&w->page->head, head, memory_order_release);
-    signal_all_wake_words(w, bits);
+void feed_publish_chunk(struct feed_writer *w, const void *records, size_t size)
+{
+    move_feed_head(w, ring_put_records(w, records, size));
 }

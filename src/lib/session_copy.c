@@ -194,7 +194,7 @@ static bool publish_changes_locked(struct feed_copy *c, struct private_FollowJou
             known = at;
     }
     if (known < a->changes.size)
-        feed_publish(c->writer, data + known, a->changes.size - known);
+        feed_publish_chunk(c->writer, data + known, a->changes.size - known);
     c->next = MAX(c->next, from);
     a->from = (int64_t)from;
     return true;

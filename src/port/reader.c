@@ -52,7 +52,10 @@ static bool port_reader_find_in_chunk(struct port_reader *r, uint64_t from, cons
 
 static enum port_source_result port_reader_result_at_end(const struct port_reader *r, uint64_t from)
 {
-    return from < r->expected || from == r->continuation ? SOURCE_BEHIND : SOURCE_EMPTY;
+    /* The feed's own head is an end, even if a recovery has cut its transaction. */
+    const bool is_in_transaction =
+        from == r->continuation && from > feed_head_revision(r->feed) + 1;
+    return from < r->expected || is_in_transaction ? SOURCE_BEHIND : SOURCE_EMPTY;
 }
 
 /* Reads the next chunk of the feed and moves the cursor behind it. */

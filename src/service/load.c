@@ -94,8 +94,9 @@ int load_changes(struct journal *j, const struct model *m, uint32_t feed_size, u
         r = model_hide_in_changes(m, &records);
         if (r < 0)
             return r;
-        feed_publish(w, records.data, records.size);
+        feed_publish_chunk(w, records.data, records.size);
     }
+    feed_publish(w, NULL, 0); /* a recovered journal can end in the middle of a transaction */
     return 0;
 }
 

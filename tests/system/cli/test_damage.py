@@ -102,6 +102,21 @@ class Damage(CliTest):
         self.assertIsNone(self.try_start())
         self.assertEqual(self.names("resource"), {"app", "user"})
 
+    def test_a_recovery_that_cuts_a_transaction(self):
+        self.done("resource", "create", "cut", "--group", "g", "--type", "ocf:heartbeat:Dummy")
+        self.assertFalse(self.history()[-2]["last"])
+        kept = self.revision() - 1
+        self.service.kill()
+        journal = sqlite3.connect(self.journal)
+        with journal:
+            journal.execute("UPDATE change SET checksum = 1 WHERE revision > ?", [kept])
+        journal.close()
+        self.assertEqual(self.recover().returncode, 0)
+        self.service.start()
+        for start in ("--initial",), ("--since", str(kept - 1)), ("--since", str(kept)):
+            watch = self.spawn("watch", "--filter", "port.*", "--count", "1", "--format", "json", *start)
+            self.assertIn("port.current", watch.stdout.readline(), start)
+
     def test_an_old_change_is_reported_as_lost(self):
         self.done("group", "delete", "later2")
         self.done("group", "create", "last")

@@ -234,7 +234,7 @@ static void publish_part(uint64_t from, uint64_t to, uint64_t first, uint64_t la
         if (r >= first)
             change_put_revision(part.data + at, r, first, r == last);
     }
-    feed_publish(writer, part.data, part.size);
+    feed_publish_chunk(writer, part.data, part.size);
 }
 
 static void a_transaction_appears_with_its_last_change(_unused_ void **state)

@@ -88,7 +88,7 @@ static void test_the_end_of_a_transaction_wakes_for_its_earlier_kinds(_unused_ v
     assert_int_equal(feed_create_private(RING, NULL, &writer, &feed), 0);
     append(&first, 1, CHANGE_NODE_STATE, 0);
     change_put_revision(first.data, 1, 1, false);
-    feed_publish(writer, first.data, first.size);
+    feed_publish_chunk(writer, first.data, first.size);
     start_waiting(&t);
     await_sleep(&t);
     publish(2, CHANGE_GROUP_STATE, 0);
