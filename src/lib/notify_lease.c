@@ -105,8 +105,7 @@ static void renew_lease_locked(struct notify_port *p, struct notify_lease answer
     if (lags)
         p->reader.expected = due + 1;
     p->lease = answer;
-    /* A change that ends a lag wakes no thread if the filters skip it. */
-    if (!had_lease || lags || p->port->told != PORT_CURRENT)
+    if (!had_lease || lags)
         notify_port_changed_locked(p);
 }
 

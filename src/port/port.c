@@ -126,7 +126,10 @@ static void port_add_kinds(struct port *p, size_t first)
             p->read_kinds[word] |= r->kinds[word] | r->parameter_kinds[word];
         }
         p->wanted_currency |= r->currency;
-        if (r->currency || registration_asks_for(r, p->version, SYNTHETIC_RECONNECT))
+        /* Such a port must keep up with the changes that it skips, or they would overrun it. */
+        if (r->currency)
+            p->wake_bits = UINT32_MAX;
+        if (registration_asks_for(r, p->version, SYNTHETIC_RECONNECT))
             p->wake_bits |= feed_bits_of_kind(CHANGE_QUORUM_STATE);
     }
     for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)

@@ -66,7 +66,7 @@ struct port {
     size_t closed_count, unresolved_count;
     uint64_t kinds[PORT_KIND_WORDS];      /* kinds of all registrations */
     uint64_t read_kinds[PORT_KIND_WORDS]; /* `kinds`, and those from which it derives values */
-    uint32_t wake_bits; /* feed_bits_of_kind() of `read_kinds`, and of quorum for RECONNECT */
+    uint32_t wake_bits; /* feed_bits_of_kind() of the changes that must wake a thread */
 
     uint64_t revision;              /* revision of the next change to deliver */
     size_t next_registration;       /* next registration to try with that change */

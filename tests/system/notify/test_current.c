@@ -153,6 +153,36 @@ static void test_only_a_new_port_is_current_after_a_loss(void **state)
     expect_no_notification(port);
 }
 
+static DWORD gets_marker(void *port)
+{
+    CLUSPORT_NOTIFICATION *n = NULL;
+    const bool is_marker = ClusportGetNotification(port, EVENT_WAIT_MS, &n) == ERROR_SUCCESS &&
+                           strcmp(n->pszKind, "group.added") == 0;
+    ClusportFreeNotification(n);
+    return is_marker;
+}
+
+static ULONGLONG position_of(HCHANGE port)
+{
+    CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
+    assert_ok(ClusportGetPosition(port, &position));
+    return position.ullRevision;
+}
+
+/* A port that looked only once a second would still wait when its thread's time is over. */
+static void test_skipped_changes_wake_a_waiting_port(void **state)
+{
+    HCHANGE port = watch_from_now("group.added,port.*");
+    HKEY key = make_key(open_root_key(), L"Key");
+    HANDLE thread = start_thread(gets_marker, port);
+    for (DWORD value[512] = {0}; value[0] < LAP; value[0]++) {
+        assert_ok(ClusterRegSetValue(key, L"v", REG_BINARY, (const BYTE *)value, sizeof(value)));
+        WAIT_WHILE(position_of(port) < last_revision());
+    }
+    make_group(L"marker");
+    assert_true(join_thread(thread));
+}
+
 #define FOLLOW_JOURNAL 11 /* the operation's number */
 
 static pthread_mutex_t following = PTHREAD_MUTEX_INITIALIZER;
@@ -222,6 +252,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_a_frozen_service_is_noticed, cluster_setup),
         OWN_CLUSTER_TEST(test_a_port_closes_while_its_service_is_frozen, cluster_setup),
         OWN_CLUSTER_TEST(test_a_port_that_needs_the_journal_is_behind, small_memory),
+        OWN_CLUSTER_TEST(test_skipped_changes_wake_a_waiting_port, small_memory),
         OWN_CLUSTER_TEST(test_only_a_new_port_is_current_after_a_loss, small_journal),
         OWN_CLUSTER_TEST(test_a_copy_that_lags_is_behind_although_the_service_answers,
                          cluster_setup),
