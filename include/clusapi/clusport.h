@@ -31,8 +31,9 @@
  *   node has quorum. From then on the program's picture is complete whenever a call finds nothing.
  * - "port.stale" ends that, and comes ahead of all unread events. Its NewValue is the reason, as a
  *   text: "disconnected" from the service; "no-answer" from it; "no-quorum" on its node; "behind",
- *   while the port waits for changes that exist already; or "lost", before "port.lost". After a
- *   loss only a new port becomes current. Later releases may add reasons.
+ *   while the port waits for changes that exist already; or "lost". A second reason gives no second
+ *   event, and later releases may add reasons.
+ * - After "port.lost" only a new port becomes current. It needs a snapshot to repair a cache.
  * The two alternate, either may be the first, and the last one read is true. An outage that ends
  * before the program reads the port gives neither. docs/PROMISES.md has their limits.
  *

@@ -99,6 +99,12 @@ class PositionFile:
                 os.close(folder)
         self._saved = position
 
+    def clear(self) -> None:
+        """Makes the next start a first one."""
+        if self._saved:
+            os.ftruncate(self._fd, 0)
+            self._saved = None
+
     def close(self) -> None:
         if identify(self._fd) != self._identity:
             return

@@ -96,6 +96,9 @@ class Watch(Iterator[Event]):
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
         self._position: Optional[Position] = None
+        # A watch that resumed after a loss would call a picture current that lacks the lost changes.
+        self._starts_over_at_loss = initial and "port." in filter
+        self._must_start_over = False
         _watches.add(self)
         try:
             self._pipe = os.pipe()
@@ -144,12 +147,15 @@ class Watch(Iterator[Event]):
     @property
     def position(self) -> Optional[Position]:
         """The position after all events that were returned. It also advances when next() times out. It is None until the
-        initial events are over, because a watch that continued there would miss the rest of them."""
+        initial events are over, because a watch that continued there would miss the rest of them. With `initial` and
+        the filter "port.*" it is None after "port.lost" too, so that the next watch begins with a snapshot."""
         return self._position
 
     def _note_position(self, delivered: int = 0) -> None:
         now = _api.Position(size=sizeof(_api.Position))
-        if lib.ClusportGetPosition(self._port, byref(now)) == 0:
+        if self._must_start_over:
+            self._position = None
+        elif lib.ClusportGetPosition(self._port, byref(now)) == 0:
             # The port stays before a delivered change until it has tried the filters of the other objects.
             self._position = Position(max(now.revision, delivered), now.history.decode())
 
@@ -157,7 +163,9 @@ class Watch(Iterator[Event]):
         """Records in the position file that the last event is handled. Call it before you leave a loop early, or the next
         run gets that event again. It does nothing after close()."""
         with self._files:
-            if self._file:
+            if self._file and self._must_start_over:
+                self._file.clear()
+            elif self._file:
                 self._file.save(self._position)
 
     def close(self) -> None:
@@ -249,6 +257,7 @@ class Watch(Iterator[Event]):
                     self._names[n.contents.id] = n.contents.name
                 if n.contents.key != _NAMES_KEY or not n.contents.revision:
                     event = to_event(n.contents, self._names)
+                    self._must_start_over |= self._starts_over_at_loss and event.kind == "port.lost"
                     self._note_position(n.contents.revision)
                     return event
             finally:

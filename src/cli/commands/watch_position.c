@@ -102,6 +102,13 @@ int position_save(struct cli *cli, struct position *p, HCHANGE port)
     return EXIT_DONE;
 }
 
+int position_clear(struct cli *cli, struct position *p)
+{
+    if (p->fd >= 0 && ftruncate(p->fd, 0) < 0)
+        return cli_fail(cli, 0, "cannot empty '%s': %s", p->path, strerror(errno));
+    return EXIT_DONE;
+}
+
 int position_begin(struct cli *cli, struct position *p, HCHANGE port)
 {
     if (p->fd < 0 || !p->is_new)

@@ -32,5 +32,7 @@ bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
 int position_begin(struct cli *cli, struct position *p, HCHANGE port);
 /* Records that all events which the port has delivered are handled. Returns an exit code. */
 int position_save(struct cli *cli, struct position *p, HCHANGE port);
+/* Empties the file, so that the next start is a first one. Returns an exit code. */
+int position_clear(struct cli *cli, struct position *p);
 
 #endif

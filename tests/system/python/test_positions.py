@@ -112,6 +112,18 @@ class Positions(OneMachine):
         with self.assertLogs("clusport"):
             self.resume()
 
+    def test_a_current_picture_starts_over_after_a_loss(self):
+        def by_python():
+            with clusport.watch("cluster.*,port.*", position=self.file, initial=True, timeout=0) as events:
+                return ["state" if event.initial else event.kind for event in events]
+
+        def by_command():
+            done = run("watch", "--filter", "cluster.*,port.*", "--position", self.file, "--initial", "--timeout", "0", "--format", "json")
+            return ["state" if event["initial"] else event["kind"] for event in self.parse(done.stdout)]
+        for watch in by_python, by_command:
+            self.file.write_text("1 0123456789abcdef\n")
+            self.assertEqual([watch() for _ in range(3)], [["port.stale", "port.lost"], ["state", "port.current"], ["port.current"]])
+
     def test_each_wrong_start_has_its_own_message(self):
         for options, said in (({"since": -1}, "not a revision"), ({"since": 2**64}, "not a revision"), ({"since": 999}, "reached revision 999"),
                               ({"since": 0, "initial": True}, "exclude each other"), ({"since": 0, "filter": "none"}, "matches no kind")):
