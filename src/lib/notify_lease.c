@@ -6,11 +6,12 @@
 #include "rpc/rpc_interface.h"
 
 /* A frozen service neither hangs up nor writes to the feed. So a port that asks for "port.current"
- * or "port.stale" holds a lease, which begins with its connection. One thread asks the service for
+ * or "port.stale" holds a lease. One thread asks the service for
  * all ports of a session, and each answer renews their leases. That thread may hang with the
  * service, so the threads that wait on a port notice the end of its lease themselves.
  *
- * A service that was silent may lag behind its cluster, so only a sync begins a new lease. */
+ * A service that was silent may lag behind its cluster, and a new connection cannot know that it
+ * was. So only a sync begins a lease. */
 
 #define RENEW_MS 1000
 #define LEASE_MS 3000
@@ -24,20 +25,29 @@ static int64_t lease_age_ms(const struct notify_port *p)
 
 static bool has_lease(const struct notify_port *p)
 {
-    return lease_age_ms(p) < LEASE_MS;
+    return p->lease.asked_ms != 0 && lease_age_ms(p) < LEASE_MS;
 }
 
-void notify_lease_begin_locked(struct notify_port *p)
+void notify_lease_await(struct notify_port *p)
 {
-    p->lease = (struct notify_lease){.asked_ms = clock_now_ms(CLOCK_BOOTTIME)};
+    const struct timespec deadline = clock_deadline(LEASE_MS * NS_PER_MS);
+
+    pthread_mutex_lock(&p->lock);
+    while (p->state == NOTIFY_BOUND && p->port->wanted_currency && !has_lease(p)) {
+        struct feed *feed = p->reader.feed;
+        const uint32_t ticket = feed_ticket(feed);
+        if (!feed_has_quorum(feed) || feed_wait_locked(&p->waiters, &p->lock, feed, ticket,
+                                                       p->port->wake_bits, &deadline) < 0)
+            break;
+    }
+    pthread_mutex_unlock(&p->lock);
 }
 
 int64_t notify_lease_end_ns_locked(const struct notify_port *p)
 {
-    if (!p->port || !p->port->wanted_currency)
+    if (!has_lease(p))
         return INT64_MAX;
-    const int64_t left_ms = LEASE_MS - lease_age_ms(p);
-    return left_ms > 0 ? clock_now_ns(CLOCK_MONOTONIC) + left_ms * NS_PER_MS : INT64_MAX;
+    return clock_now_ns(CLOCK_MONOTONIC) + (LEASE_MS - lease_age_ms(p)) * NS_PER_MS;
 }
 
 const char *notify_stale_reason_locked(const struct notify_port *p)
@@ -46,6 +56,8 @@ const char *notify_stale_reason_locked(const struct notify_port *p)
         return "disconnected";
     if (p->port->quorum_lost)
         return "no-quorum";
+    if (p->lease.asked_ms == 0 && p->port->told == PORT_CURRENT) /* the connection is a new one */
+        return "disconnected";
     return has_lease(p) ? NULL : "no-answer";
 }
 

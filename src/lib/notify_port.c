@@ -190,7 +190,7 @@ void notify_port_switch_feed_locked(struct notify_port *p, struct feed *feed, ui
     if (generation <= p->generation)
         return;
     p->generation = generation;
-    notify_lease_begin_locked(p);
+    p->lease = (struct notify_lease){0};
     if (p->reader.feed == feed)
         return;
     INVARIANT(p->session);
@@ -302,7 +302,6 @@ static uint32_t notify_port_bind_locked(struct notify_port *p, struct notify_ses
         return ERR_NOT_ENOUGH_MEMORY;
     port_reader_init(&p->reader, feed, FEED_CHUNK, notify_port_fetch_journal);
     p->generation = generation;
-    notify_lease_begin_locked(p);
     p->history = session_history_of((*session)->session, generation);
     p->session = TAKE_PTR(*session);
     if (p->session->table)

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: MIT
 """examples/owner.c knows on real nodes whether its group runs there, or that it cannot tell: test_owner.py BUILD [TEST...]."""
 
-from harness import BUILD, until
+from harness import BUILD, CLUSPORT, until
 from nodes import Nodes, lab, main
 
 HERE, ELSEWHERE = "online here", "not online here"
@@ -72,9 +72,12 @@ class Owner(Nodes):
         self.expect(**{second: "unknown: no-answer"})
         self.move_with_pacemaker(first)
         self.expect(**{first: HERE})
+        late = self.spawn([second], CLUSPORT, "watch", "--initial", "--filter", "group.state", "--object", "group/web", "--count", "1",
+                          "--exec", "echo $CLUSPORT_OWNER")
         self.inside(second, "sh", "-c", "kill -CONT $(pgrep -ox clusportd)", check=False)  # it may have been ended for hanging
         self.make_whole()
         self.expect(**{second: ELSEWHERE})
+        self.assertNotEqual(late.stdout.read(), f"{second}\n")
 
 
 if __name__ == "__main__":

@@ -10,9 +10,10 @@
 /* These create the port of `watch --initial`. Without quorum its snapshot has only the last known
  * states. Both return a Win32 code. */
 
-/* Waits for quorum, because a hook acts on what it gets. Returns WAIT_TIMEOUT at the deadline. */
-DWORD create_initial_port_with_quorum(struct cli *cli, const CLUSPORT_FILTER *filter,
-                                      const struct deadline *deadline, HCHANGE *ret);
+/* Waits until the node has the present states, because a hook acts on what it gets. Returns
+ * WAIT_TIMEOUT at the deadline. */
+DWORD create_initial_port_when_current(struct cli *cli, const CLUSPORT_FILTER *filter,
+                                       const struct deadline *deadline, HCHANGE *ret);
 /* Warns if there is no quorum. */
 DWORD create_initial_port_or_warn(struct cli *cli, const CLUSPORT_FILTER *filter, HCHANGE *ret);
 

@@ -115,6 +115,17 @@ static void test_a_port_closes_while_its_service_is_frozen(void **state)
     assert_int_equal(kill(service_pid(service), SIGCONT), 0);
 }
 
+static void test_a_new_port_is_not_current_without_an_answer(void **state)
+{
+    skip_if_remote("a new port waits until its copy of the feed has caught up");
+    watch_from_now("port.*");
+    assert_int_equal(kill(service_pid(service), SIGSTOP), 0);
+    HCHANGE port = watch_kinds("port.*", NULL, NULL);
+    expect_reason(port, L"no-answer");
+    assert_int_equal(kill(service_pid(service), SIGCONT), 0);
+    expect_kind(port, "port.current", NULL);
+}
+
 /* ---- a port that falls behind ---- */
 
 static void overrun_feed(void)
@@ -251,6 +262,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_stale_comes_ahead_of_unread_events, cluster_setup),
         OWN_CLUSTER_TEST(test_a_frozen_service_is_noticed, cluster_setup),
         OWN_CLUSTER_TEST(test_a_port_closes_while_its_service_is_frozen, cluster_setup),
+        OWN_CLUSTER_TEST(test_a_new_port_is_not_current_without_an_answer, cluster_setup),
         OWN_CLUSTER_TEST(test_a_port_that_needs_the_journal_is_behind, small_memory),
         OWN_CLUSTER_TEST(test_skipped_changes_wake_a_waiting_port, small_memory),
         OWN_CLUSTER_TEST(test_only_a_new_port_is_current_after_a_loss, small_journal),
