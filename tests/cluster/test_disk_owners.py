@@ -8,14 +8,15 @@ import subprocess
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import nodes
+from callers import Refused, call, library
 from harness import NoVerdict, until
 from nodes import Nodes
 
 
-class Owners(Nodes):
-    nodes = ("node1", "node2")
+class SharedDisks(Nodes):
     may_throttle = False
 
     def attach(self, image):
@@ -35,7 +36,7 @@ class Owners(Nodes):
         return folder.name
 
     def share_disk(self, name, folders=None):
-        """Returns a path at which each node has its own device for one new file system."""
+        """Returns a path at which node1 and node2 each have a device for one new file system."""
         first, second = (f"{each}/image" for each in folders or [self.new_folder()] * 2)
         for node, device in zip(self.nodes, (self.create_file_system(first), self.attach(second))):
             self.inside(node, "sh", "-ec", f"ln -s {device} /run/{name}.dev; mkdir /run/{name}")
@@ -44,6 +45,18 @@ class Owners(Nodes):
     def hosts(self, directory):
         return [node for node in self.nodes
                 if f" {directory} " in self.inside(node, "cat", "/proc/mounts")]
+
+    def clean_up_by_api(self, name):
+        with mock.patch.dict(os.environ, self.environment("node1")):
+            cluster = call("OpenCluster", None)
+        self.addCleanup(library.CloseCluster, cluster)
+        resource = call("OpenClusterResource", cluster, name)
+        self.addCleanup(library.CloseClusterResource, resource)
+        call("ClusportCleanUpResource", resource)
+
+
+class Owners(SharedDisks):
+    nodes = ("node1", "node2")
 
     def test_storage_pauses_and_then_dies(self):
         if not os.access("/dev/fuse", os.W_OK):
@@ -219,6 +232,94 @@ class Owners(Nodes):
         self.clusport("node1", *repair)  # this alone starts the disk
         until(lambda: self.state("node1", "resource", "lun") == "Online", "the start")
 
+    def test_retry_beside_a_rescue(self):
+        """The disk waits for "gate", because of a constraint that is no dependency."""
+        device = self.share_disk("saved")
+        self.own_group("rescue", "saved", "Physical Disk", f"Device={device}", "Directory=/run/saved")
+        self.clusport("node1", "resource", "create", "mate", "--group", "rescue",
+                      "--type", "ocf:pacemaker:Dummy")
+        self.own_group("gates", "gate", "Generic Application", "CommandLine=/run/no-gate")
+        self.configure("constraints", '<rsc_order id="gated" first="gate" then="saved"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
+                        '<rsc_order id="gated"/>')
+        self.clusport("node1", "group", "online", "gates")
+        self.clusport("node1", "group", "online", "rescue", "--node", "node1")
+        self.wait(self.nodes, "state=failed", "resource", "gate")
+        self.wait(self.nodes, "state=online", "resource", "mate")
+        self.settle()
+        self.inside("node2", "mount", device, "/run/saved")
+        self.addCleanup(self.inside, "node2", "umount", "/run/saved", check=False)
+
+        self.clusport("node1", "resource", "fail", "mate")
+        self.settle()
+        self.clean_up_by_api("mate")
+        self.settle()
+        self.assertNotIn("fail-count-mate", self.inside("node1", "cibadmin", "--query"))
+        self.assertRaisesRegex(Refused, "node2 has mounted it outside", self.clean_up_by_api, "gate")
+        repair = "resource", "set", "gate", "CommandLine=/bin/sleep infinity"
+        self.assertIn("node2 has mounted it outside", self.refused("node1", *repair))
+        self.settle()
+        self.assertEqual(self.hosts("/run/saved"), ["node2"])
+
+        self.inside("node2", "umount", "/run/saved")
+        self.clusport("node1", *repair)
+        self.wait(self.nodes, "state=online", "resource", "saved")
+
+    def test_retry_beside_a_disk_that_has_failed_for_a_mount_by_hand(self):
+        device = self.share_disk("stuck")
+        self.own_group("gstuck", "stuck", "Physical Disk", f"Device={device}", "Directory=/run/stuck")
+        self.clusport("node1", "resource", "create", "base", "--group", "gstuck",
+                      "--type", "ocf:pacemaker:Dummy")
+        self.clusport("node1", "resource", "depend", "stuck", "base")
+        self.clusport("node1", "group", "online", "gstuck", "--node", "node1", "--wait")
+        self.clusport("node1", "resource", "offline", "stuck", "--wait")
+        self.inside("node1", "mount", device, "/run/stuck")
+        self.addCleanup(self.inside, "node1", "umount", "/run/stuck")
+        self.inside("node1", "crm_resource", "--resource", "stuck", "--meta", "--set-parameter",
+                    "target-role", "--parameter-value", "Started")
+        self.wait(self.nodes, "state=failed", "resource", "stuck")
+        self.settle()
+        self.clean_up_by_api("base")
+        self.assertRaisesRegex(Refused, "node1 has mounted it outside", self.clean_up_by_api, "stuck")
+        self.settle()
+        self.assertEqual(self.hosts("/run/stuck"), ["node1"])
+
+    def test_retry_of_a_resource_that_a_disk_must_run_with(self):
+        device = self.share_disk("glued")
+        self.own_group("gglued", "glued", "Physical Disk", f"Device={device}", "Directory=/run/glued")
+        self.create(nodes.primitive("root", "ocf:heartbeat:Dummy", state="/run/no/state"), "primitive")
+        self.configure("constraints",
+                       '<rsc_colocation id="glue" rsc="gglued" with-rsc="root" score="INFINITY"/>')
+        self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
+                        '<rsc_colocation id="glue"/>')
+        self.wait(self.nodes, "state=failed", "resource", "root")
+        self.settle()
+        self.clusport("node1", "group", "online", "gglued")
+        self.settle()
+        self.inside("node2", "mount", device, "/run/glued")
+        self.addCleanup(self.inside, "node2", "umount", "/run/glued", check=False)
+        repair = "resource", "set", "root", "state=/run/root.state"
+        self.assertRaisesRegex(Refused, "node2 has mounted it outside", self.clean_up_by_api, "root")
+        self.assertIn("node2 has mounted it outside", self.refused("node1", *repair))
+        self.inside("node2", "umount", "/run/glued")
+        self.clusport("node1", *repair)
+        self.wait(self.nodes, "state=online", "resource", "glued")
+
+    def test_cleanup_in_a_native_group_retries_its_disk(self):
+        device = self.share_disk("row")
+        self.inside("node1", "mount", device, "/run/row")
+        self.addCleanup(self.inside, "node1", "umount", "/run/row")
+        head = nodes.primitive("head", "ocf:pacemaker:Dummy")
+        disk = nodes.primitive("row", "ocf:clusport:physical-disk", device=device, directory="/run/row")
+        self.clusport("node1", "node", "pause", "node2", "--drain")
+        self.create(f'<group id="native">{head}{disk}</group>', "group")
+        self.wait(self.nodes, "state=failed", "resource", "row")
+        self.inside("node1", "crm_standby", "--node", "node2", "--delete")
+        self.settle()
+        self.assertRaisesRegex(Refused, "node1 has mounted it outside", self.clean_up_by_api, "head")
+        self.settle()
+        self.assertEqual(self.hosts("/run/row"), ["node1"])
+
     def test_retry_on_the_node_of_a_mount_by_hand(self):
         """The disk is still pending there, but the mount cannot be its own."""
         device = self.share_disk("near")
@@ -332,6 +433,32 @@ class Owners(Nodes):
                                       f'with-rsc="{first}" score="INFINITY"/>')
         self.settle()
         self.clusport("node1", "resource", "online", second, "--dry-run")
+
+
+class NodeDown(SharedDisks):
+    def test_retry_beside_a_rescue(self):
+        """A cleanup then goes from node to node, so the disk need not start where its mount is."""
+        device = self.share_disk("left")
+        self.own_group("gleft", "left", "ocf:heartbeat:Filesystem", f"device={device}",
+                       "directory=/run/left", "fstype=ext4")
+        self.clusport("node1", "resource", "create", "mate", "--group", "gleft",
+                      "--type", "ocf:pacemaker:Dummy")
+        self.clusport("node1", "resource", "create", "gate", "--group", "gleft",
+                      "--type", "Generic Application", "CommandLine=/run/no-gate")
+        self.clusport("node1", "resource", "depend", "left", "gate")
+        self.addCleanup(self.make_whole)
+        nodes.lab("kill", "--wait", "node3", check=True)
+        self.wait(self.nodes[:2], "state=down", "node", "node3")
+        self.clusport("node1", "group", "online", "gleft")
+        self.wait(self.nodes[:2], "state=failed", "resource", "gate")
+        self.settle()
+        self.inside("node2", "mount", device, "/run/left")
+        self.addCleanup(self.inside, "node2", "umount", "/run/left")
+        self.clean_up_by_api("mate")
+        self.assertRaisesRegex(Refused, "node2 has mounted it outside", self.clean_up_by_api, "gate")
+        self.settle()
+        self.assertIn(" /run/left ", self.inside("node2", "cat", "/proc/mounts"))
+        self.assertNotIn(" /run/left ", self.inside("node1", "cat", "/proc/mounts"))
 
 
 if __name__ == "__main__":

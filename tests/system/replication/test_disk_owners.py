@@ -21,7 +21,7 @@ from replicated import ClusterTest
 from scripted_adapter import PacemakerTest, group, guid, resource
 
 GET_DISK_INFO, GET_AVAILABLE_DISKS = 0x01000191, 0x02000195
-SHARING_VIOLATION, RESOURCE_NOT_ONLINE = 32, 5004
+NOT_READY, SHARING_VIOLATION, RESOURCE_NOT_ONLINE = 21, 32, 5004
 
 os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
 os.environ["PATH"] += ":/usr/sbin:/sbin"
@@ -96,9 +96,10 @@ class Owners(ClusterTest):
         self.addCleanup(subprocess.run, ["umount", folder], check=True)
         return folder
 
-    def start(self, *resources, to="node1"):
-        """Each preview says that all resources go to the node `to`."""
-        actions = [{"action": "start", "resource": r["name"], "to": to} for r in resources]
+    def start(self, *resources, to="node1", staying=()):
+        """Each preview says that all resources go to the node `to`, except those in `staying`."""
+        actions = [{"action": "start", "resource": r["name"], "to": to} for r in resources
+                   if r["name"] not in staying]
         for node in self.nodes:
             node.prefix = ["unshare", "--mount", "sh", "-c",
                            f'mount --bind {node.folder}/dev "$0" && exec "$@"', self.own]
@@ -216,6 +217,33 @@ class Owners(ClusterTest):
                      reason="'data' cannot use its disk")
         self.refused("resource cleanup other", reason="'held' cannot use its disk")
 
+    def start_with_rescues(self, **previews):
+        """Node2 has two Physical Disks mounted by hand. One has failed, and one waits for "vol"."""
+        def physical(name, provider):
+            device = self.create()
+            self.mount(device)
+            other = self.attach(self.image)
+            return {**disk(name, self.name(name, other, device, other)), "wanted": True,
+                    "agent": "ocf:clusport:physical-disk", "depends": [guid(provider)]}
+        self.start(failed(physical("bad", "base")), failed(service("base", "Gbad")),
+                   physical("held", "vol"), failed(service("vol", "Gheld")),
+                   failed(service("mate", "Gheld")), **previews)
+
+    def test_retry_beside_a_rescue(self):
+        self.start_with_rescues(staying=("bad", "held"))
+        self.granted("resource set mate fake=1", "resource set base fake=1")
+        self.refused("resource set vol fake=1", reason="node2 has mounted it outside")
+        for name, code in (("mate", 0), ("base", 0),
+                           ("bad", SHARING_VIOLATION), ("vol", SHARING_VIOLATION)):
+            self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
+
+    def test_retry_that_would_start_a_disk_in_rescue(self):
+        self.start_with_rescues()
+        self.refused("resource set mate fake=1", "resource set base fake=1",
+                     reason="node2 has mounted it outside")
+        for name in "mate", "base":
+            self.assertEqual(self.call("ClusportCleanUpResource", name), SHARING_VIOLATION, name)
+
     def silence_bystander(self):
         """Freezes a node that is not called and does not lead: any request waits for the leader."""
         leader = self.nodes[1].journals()["leader"]
@@ -320,6 +348,17 @@ class Owners(ClusterTest):
             self.refused("resource online b")
             self.refused(*["resource online old"] * 20, reason="not read their disks in time")
             self.assertLess(len(os.listdir(f"/proc/{self.nodes[1].process.pid}/task")), 20)
+
+    def test_retry_that_may_end_the_hang_of_a_device(self):
+        hung, path = self.create(), f"{self.folder}/hung"
+        os.mknod(path, os.stat(hung).st_mode, os.stat(hung).st_rdev)
+        with hanging(path):
+            self.start(disk("a", self.create(), "1"), failed(service("login", "G")),
+                       {**disk("data", path, of="G"), "wanted": True, "depends": [guid("login")]},
+                       failed(disk("lost", path)), failed(service("path", "Glost")))
+            for name, code in ("login", 0), ("path", 0), ("lost", NOT_READY):
+                self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
+            self.granted("resource cleanup login --dry-run", "resource set login fake=1")
 
     def test_what_may_share_a_device(self):
         read, gfs, pinned = self.create(), self.create(), self.create()
