@@ -247,7 +247,13 @@ int preview_request(struct cli *cli, const struct cli_object *o, CLUSPORT_REQUES
     cli->has_changed = true; /* it may start or stop something */
     _cleanup_free_ char *refusal =
         formatted_text("cannot %s %s '%s'", cli->verb->name, object_type_word(o->type), o->name);
-    return report_missing_preview(cli, error, refusal);
+    const int verdict = report_missing_preview(cli, error, refusal);
+    /* A drain names no group, so its user would take silence to mean that all of them can move. */
+    if (verdict == REQUEST_GOES_ON && error == ERROR_CAN_NOT_COMPLETE &&
+        request == ClusportRequestDrain)
+        cli_note(cli, "warning: cannot predict whether this leaves something stopped%s%s",
+                 *ClusportGetReason() ? ": " : "", ClusportGetReason());
+    return verdict;
 }
 
 int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change)

@@ -396,6 +396,14 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("warning: cannot predict", run("group", "owners", "web", "node2").stderr)
         self.assertEqual(len(self.requests), 1)
 
+    def test_a_drain_without_a_prediction(self):
+        self.actions = None
+        self.assertIn("cannot predict", self.refused(1, "node", "drain", "node1", "--safe"))
+        self.assertEqual(self.requests, [])
+        result = run("node", "drain", "node1")
+        self.assertEqual((result.returncode, len(self.requests)), (0, 1))
+        self.assertIn("warning: cannot predict whether this leaves something stopped", result.stderr)
+
     def test_only_safe_stops_a_request(self):
         harmful, harmless = [action("stop", "pg", "db", True)], [action("stop", "app", "web", False)]
         for self.actions, options, code, message in (
