@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: MIT */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/dpkg_lock.h"
+#include "agent/shutdown_watch.h"
+#include "agent/unit_operation.h"
+#include "agent/watch.h"
+#include "base/clock.h"
+#include "base/macro.h"
+#include "base/quote.h"
+
+/* Reads the state of a unit and judges it: for checks, and for the starts and stops that look
+ * before they ask for a job. */
+
+static const struct unit_course *course_of_unit(const struct unit_operation *u)
+{
+    return watch_unit_course(runner_watch(u->o.runner), u->o.resource_id);
+}
+
+static bool is_unit_looping(const struct unit_operation *u)
+{
+    return u->o.reports_loop &&
+           unit_course_is_loop(course_of_unit(u), clock_now_ms(CLOCK_MONOTONIC));
+}
+
+/* The service's last run may have been waiting for the end of a loop. Only systemd remembers it. */
+static bool may_continue_loop(const struct unit_operation *u)
+{
+    return u->o.kind == OPERATION_PROBE && u->o.reports_loop;
+}
+
+static bool is_unit_unproven(const struct unit_state *s)
+{
+    return unit_state_awaits_restart(s) ||
+           (s->restarts > 0 && unit_state_runs(s) && !is_unit_steady(s));
+}
+
+/* With a RestartSec= beyond a check's time limit, we restart the unit before its third failure. */
+static bool may_loop_slowly(const struct unit_operation *u)
+{
+    const struct unit_state *s = &u->state;
+
+    return u->o.reports_loop && unit_state_awaits_restart(s) && unit_state_has_failure(s) &&
+           s->main.at_us >= s->active_since_us &&
+           s->main.at_us - s->active_since_us < UNIT_STEADY_MS * 1000ull;
+}
+
+static bool is_unit_failed(const struct unit_operation *u)
+{
+    return strcmp(u->state.active, "failed") == 0;
+}
+
+/* Some programs exit with an error when they are asked to stop. */
+static bool has_unit_crashed(const struct unit_operation *u)
+{
+    return is_unit_failed(u) && !course_of_unit(u)->is_stopped_by_job;
+}
+
+/* A probe does not wait for a job that has not begun: after a boot that may need the providers. */
+static bool has_foreign_job(const struct unit_operation *u)
+{
+    return u->state.job != 0 && !course_of_unit(u)->is_recovering &&
+           !(u->o.kind == OPERATION_PROBE && unit_state_is_down(&u->state));
+}
+
+/* A unit that is "activating" or "deactivating" is neither running nor failed. */
+static void report_stopped_unit(struct unit_operation *u)
+{
+    const bool is_probe = u->o.kind == OPERATION_PROBE;
+    char what[DETAIL_SIZE];
+
+    snprintf(what, sizeof(what), "%s is %s", u->unit, u->state.active);
+    if (has_foreign_job(u)) { /* the stop after a failed check would cancel the job */
+        if (!operation_wait(&u->o, u->o.wait_ms, what))
+            finish_with_explanation(u, AGENT_NOT_RUN, &u->state, what);
+    } else if (may_loop_slowly(u)) {
+        if (!operation_wait(&u->o, u->o.timeout_ms, what))
+            finish_with_looping_unit(u, &u->state);
+    } else if (!unit_state_is_down(&u->state)) {
+        operation_retry(&u->o, what);
+    } else if (!has_unit_crashed(u) && !unit_course_has_died(course_of_unit(u)) &&
+               dpkg_lock_is_held()) {
+        snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
+        operation_done(&u->o, AGENT_UPGRADING, what);
+    } else if (is_unit_failed(u)) {
+        finish_with_explanation(u, is_probe ? AGENT_NOT_RUNNING : AGENT_GENERIC, &u->state, what);
+    } else {
+        operation_done(&u->o, AGENT_NOT_RUNNING, what);
+    }
+}
+
+/* At shutdown systemd stops some units before the service: unit_order.h. */
+static int on_machine_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (machine_state_is_stopping(m) > 0 && runner_expect_shutdown(u->o.runner) == 0)
+        operation_done(&u->o, AGENT_SHUT_DOWN, "the machine is shutting down");
+    else
+        report_stopped_unit(u);
+    return 0;
+}
+
+static void judge_checked_unit(struct unit_operation *u)
+{
+    const bool is_probe = u->o.kind == OPERATION_PROBE;
+
+    if (is_unit_looping(u) && !unit_state_is_down(&u->state) && !has_foreign_job(u))
+        finish_with_looping_unit(u, &course_of_unit(u)->last_failure);
+    else if (may_continue_loop(u) && is_unit_unproven(&u->state))
+        await_steady_unit(u);
+    else if (unit_state_runs(&u->state) && is_probe && order_unit(u))
+        return; /* the service has not started the unit itself */
+    else if (unit_state_runs(&u->state))
+        report_running_unit(u);
+    else if (is_probe || has_unit_crashed(u) ||
+             machine_state_ask(bus_of_operation(u), &u->call, on_machine_state, u) < 0)
+        report_stopped_unit(u);
+}
+
+static int on_whole_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (sd_bus_message_is_method_error(m, NULL)) {
+        handle_bus_error(u, sd_bus_message_get_error(m));
+        return 0;
+    }
+    unit_state_read(&u->state, m);
+    if (u->o.has_started)
+        judge_started_unit(u);
+    else
+        judge_checked_unit(u);
+    return 0;
+}
+
+/* The start joins a start that is under way, and finds nothing to do after one. */
+static void start_after_upgrade(struct unit_operation *u)
+{
+    const bool is_started =
+        unit_state_runs(&u->state) || strcmp(u->state.active, "activating") == 0;
+    char reason[DETAIL_SIZE];
+
+    snprintf(reason, sizeof(reason),
+             "it waits for apt or dpkg, which may be upgrading it; to start it now: "
+             "systemctl start %s",
+             shell_escaped(u->unit));
+    if (!is_started && dpkg_lock_is_held() && operation_wait(&u->o, u->o.wait_ms, reason))
+        return;
+    u->o.care = CARE_NONE;
+    if (begin_unit_job(u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+static void handle_active_state(struct unit_operation *u, const char *state)
+{
+    snprintf(u->state.active, sizeof(u->state.active), "%s", state);
+    if (u->o.care == CARE_UPGRADE && u->o.kind == OPERATION_STOP)
+        operation_done(&u->o, AGENT_OK, "");
+    else if (u->o.care == CARE_UPGRADE)
+        start_after_upgrade(u);
+    else if (unit_state_runs(&u->state) && !u->o.has_started && !may_continue_loop(u))
+        judge_checked_unit(u);
+    else if (ask_for_unit_state(u, on_whole_state) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+static int on_active_state(sd_bus_message *m, void *userdata, sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+    const char *state;
+
+    (void)error;
+    u->call = sd_bus_slot_unref(u->call);
+    if (sd_bus_message_is_method_error(m, NULL))
+        handle_bus_error(u, sd_bus_message_get_error(m));
+    else if (sd_bus_message_read(m, "v", "s", &state) >= 0)
+        handle_active_state(u, state);
+    else
+        operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
+    return 0;
+}
+
+static int on_unit_loaded(sd_bus_message *m, void *userdata, sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+    const char *path;
+    int r;
+
+    (void)error;
+    u->call = sd_bus_slot_unref(u->call);
+    if (sd_bus_message_is_method_error(m, NULL)) {
+        handle_bus_error(u, sd_bus_message_get_error(m));
+        return 0;
+    }
+    r = sd_bus_message_read(m, "o", &path);
+    if (r >= 0) {
+        u->path = strdup(path);
+        r = !u->path
+                ? -ENOMEM
+                : sd_bus_call_method_async(sd_bus_message_get_bus(m), &u->call, SYSTEMD, path,
+                                           "org.freedesktop.DBus.Properties", "Get",
+                                           on_active_state, u, "ss", SYSTEMD_UNIT, "ActiveState");
+    }
+    if (r < 0)
+        operation_done(&u->o, AGENT_GENERIC, "systemd's reply cannot be parsed");
+    return 0;
+}
+
+int look_at_unit(struct unit_operation *u)
+{
+    return sd_bus_call_method_async(bus_of_operation(u), &u->call, SYSTEMD, SYSTEMD_PATH,
+                                    SYSTEMD_MANAGER, "LoadUnit", on_unit_loaded, u, "s", u->unit);
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef AGENT_UNIT_OPERATION_H
+#define AGENT_UNIT_OPERATION_H
+
+#include "agent/operation.h"
+#include "agent/unit_order.h"
+#include "agent/unit_state.h"
+#include "agent/unit_walk.h"
+
+/* The two files that run operations on units share these declarations. */
+
+#define BROKEN "the connection to systemd broke"
+
+struct unit_operation {
+    struct operation o;
+    char *unit;
+    char *path;      /* path of the unit's object; an alias has that of its unit */
+    char *job;       /* path of the latest job, once it is known */
+    char *part;      /* the part that a stop has turned to, or NULL for the unit itself */
+    json_t *stopped; /* its keys are the units that a stop has handled */
+    struct unit_state state;
+    char job_result[32];
+    sd_bus_slot *call;
+    struct unit_order order;
+    struct unit_walk walk;
+    struct unit_operation *next, **at; /* on the link's list */
+};
+
+/* systemd.c */
+sd_bus *bus_of_operation(const struct unit_operation *u);
+void handle_bus_error(struct unit_operation *u, const sd_bus_error *e);
+int ask_for_unit_state(struct unit_operation *u, sd_bus_message_handler_t on_reply);
+bool order_unit(struct unit_operation *u);
+int begin_unit_job(struct unit_operation *u);
+bool is_unit_steady(const struct unit_state *s);
+void await_steady_unit(struct unit_operation *u);
+void judge_started_unit(struct unit_operation *u);
+void report_running_unit(struct unit_operation *u);
+void finish_with_explanation(struct unit_operation *u, int exit_code, const struct unit_state *s,
+                             const char *what);
+void finish_with_looping_unit(struct unit_operation *u, const struct unit_state *failure);
+
+/* unit_look.c */
+int look_at_unit(struct unit_operation *u); /* returns -errno if nothing has happened */
+
+#endif
