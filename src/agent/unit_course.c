@@ -33,15 +33,19 @@ void unit_course_follow(struct unit_course *c, const struct unit_state *s, int64
         count_unit_exit(c, s, now_ms);
     if (runs && !c->runs)
         c->running_since_ms = now_ms;
+    if (!runs && c->runs)
+        c->left_active_us = s->left_active_us;
     c->runs = runs;
     c->had_job = s->job != 0 || (c->had_job && !is_active);
     c->was_active = c->was_active || is_active;
     c->awaits_restart = awaits_restart;
     c->is_recovering = awaits_restart || (c->is_recovering && !runs);
-    if (runs || strcmp(s->active, "activating") == 0)
+    if (runs || strcmp(s->active, "activating") == 0) {
+        c->was_started = true;
         c->is_stopped_by_job = false;
-    else if (strcmp(s->active, "deactivating") == 0 && s->job != 0 && !c->is_recovering)
+    } else if (strcmp(s->active, "deactivating") == 0 && s->job != 0 && !c->is_recovering) {
         c->is_stopped_by_job = true;
+    }
 }
 
 bool unit_course_has_died(const struct unit_course *c)

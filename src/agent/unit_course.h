@@ -15,11 +15,13 @@ struct unit_course {
     int64_t first_failure_ms, last_failure_ms;
     struct unit_state last_failure;
     int64_t running_since_ms;
+    uint64_t left_active_us;   /* systemd forgets it when it unloads the stopped unit */
     bool runs, awaits_restart; /* as in its last state */
     bool is_recovering;        /* Restart= has acted, and the unit has not run since */
     bool is_stopped_by_job;    /* a job has stopped it, perhaps with an error, or is doing so */
     bool had_job;              /* a job has run since it was last active without one */
     bool was_active;
+    bool was_started; /* it was active, or has begun to start */
 };
 
 void unit_course_follow(struct unit_course *c, const struct unit_state *s, int64_t now_ms);

@@ -6,6 +6,7 @@
 #include "agent/dpkg_lock.h"
 #include "agent/shutdown_watch.h"
 #include "agent/unit_operation.h"
+#include "agent/upgrade.h"
 #include "agent/watch.h"
 #include "base/clock.h"
 #include "base/macro.h"
@@ -13,6 +14,8 @@
 
 /* Reads the state of a unit and judges it: for checks, and for the starts and stops that look
  * before they ask for a job. */
+
+/* ---- checks ---- */
 
 static const struct unit_course *course_of_unit(const struct unit_operation *u)
 {
@@ -58,6 +61,25 @@ static bool has_unit_crashed(const struct unit_operation *u)
     return is_unit_failed(u) && !course_of_unit(u)->is_stopped_by_job;
 }
 
+static bool has_unit_ended_by_itself(const struct unit_operation *u)
+{
+    const struct unit_course *c = course_of_unit(u);
+
+    return has_unit_crashed(u) || unit_course_has_died(c) || c->is_recovering;
+}
+
+static bool is_unit_activating(const struct unit_operation *u)
+{
+    return strcmp(u->state.active, "activating") == 0;
+}
+
+/* The pause of RestartSec= is no such start. */
+static bool is_systemd_recovering(const struct unit_operation *u)
+{
+    return course_of_unit(u)->is_recovering && is_unit_activating(u) &&
+           !unit_state_awaits_restart(&u->state);
+}
+
 /* A probe does not wait for a job that has not begun: after a boot that may need the providers. */
 static bool has_foreign_job(const struct unit_operation *u)
 {
@@ -78,10 +100,16 @@ static void report_stopped_unit(struct unit_operation *u)
     } else if (may_loop_slowly(u)) {
         if (!operation_wait(&u->o, u->o.timeout_ms, what))
             finish_with_looping_unit(u, &u->state);
+    } else if (is_systemd_recovering(u)) {
+        snprintf(what, sizeof(what), "%s has ended, and systemd is still starting it", u->unit);
+        if (!operation_wait(&u->o, u->o.timeout_ms, what))
+            operation_done(&u->o, AGENT_RECOVERING, what);
     } else if (!unit_state_is_down(&u->state)) {
         operation_retry(&u->o, what);
-    } else if (!has_unit_crashed(u) && !unit_course_has_died(course_of_unit(u)) &&
-               dpkg_lock_is_held()) {
+    } else if (!has_unit_ended_by_itself(u) && dpkg_lock_is_held()) {
+        const int64_t stopped_ns = (int64_t)course_of_unit(u)->left_active_us * NS_PER_US;
+        if (stopped_ns > 0) /* a probe has not seen the stop, so any package may have made it */
+            upgrade_begin(runner_upgrades(u->o.runner), u->o.resource_id, stopped_ns);
         snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
         operation_done(&u->o, AGENT_UPGRADING, what);
     } else if (is_unit_failed(u)) {
@@ -138,31 +166,77 @@ static int on_whole_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_err
     return 0;
 }
 
-/* The start joins a start that is under way, and finds nothing to do after one. */
+/* ---- starts that are left to others ---- */
+
+bool resume_start_wait(struct unit_operation *u, const char *reason)
+{
+    return is_left_to_others(&u->o) && operation_wait(&u->o, u->o.wait_ms, reason);
+}
+
+/* The job joins a start that is under way, and finds nothing to do after one. */
+static void end_start_wait(struct unit_operation *u)
+{
+    u->o.care = CARE_NONE;
+    if (begin_unit_job(u) < 0)
+        operation_retry(&u->o, BROKEN);
+}
+
+static int on_failed_foreign_start(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
+{
+    struct unit_operation *u = userdata;
+    char what[DETAIL_SIZE];
+
+    u->call = sd_bus_slot_unref(u->call);
+    if (!sd_bus_message_is_method_error(m, NULL))
+        unit_state_read(&u->state, m);
+    snprintf(what, sizeof(what), "%s was started during the upgrade, and is %s", u->unit,
+             u->state.active);
+    finish_with_explanation(u, AGENT_GENERIC, &u->state, what);
+    return 0;
+}
+
 static void start_after_upgrade(struct unit_operation *u)
 {
-    const bool is_started =
-        unit_state_runs(&u->state) || strcmp(u->state.active, "activating") == 0;
     char reason[DETAIL_SIZE];
 
     snprintf(reason, sizeof(reason),
              "it waits for apt or dpkg, which may be upgrading it; to start it now: "
              "systemctl start %s",
              shell_escaped(u->unit));
-    if (!is_started && dpkg_lock_is_held() && operation_wait(&u->o, u->o.wait_ms, reason))
-        return;
-    u->o.care = CARE_NONE;
-    if (begin_unit_job(u) < 0)
-        operation_retry(&u->o, BROKEN);
+    if (unit_state_is_down(&u->state) && course_of_unit(u)->was_started &&
+        has_unit_ended_by_itself(u)) {
+        if (ask_for_unit_state(u, on_failed_foreign_start) < 0)
+            operation_retry(&u->o, BROKEN);
+    } else if (unit_state_runs(&u->state) || is_unit_activating(u) || !dpkg_lock_is_held() ||
+               upgrade_poll(runner_upgrades(u->o.runner), u->o.resource_id) ||
+               !operation_wait(&u->o, u->o.wait_ms, reason)) {
+        end_start_wait(u);
+    }
 }
+
+/* Unlike a job, this wait gives way to a request for offline. */
+static void start_after_recovery(struct unit_operation *u)
+{
+    char reason[DETAIL_SIZE];
+
+    snprintf(reason, sizeof(reason), "systemd is still starting %s", u->unit);
+    if (!is_unit_activating(u))
+        end_start_wait(u);
+    else if (!operation_wait(&u->o, u->o.wait_ms, reason))
+        finish_with_explanation(u, AGENT_TIMED_OUT, &u->state, reason);
+}
+
+/* ---- the first look ---- */
 
 static void handle_active_state(struct unit_operation *u, const char *state)
 {
     snprintf(u->state.active, sizeof(u->state.active), "%s", state);
-    if (u->o.care == CARE_UPGRADE && u->o.kind == OPERATION_STOP)
+    if (is_left_to_others(&u->o) && u->o.kind == OPERATION_STOP)
         operation_done(&u->o, AGENT_OK, "");
     else if (u->o.care == CARE_UPGRADE)
         start_after_upgrade(u);
+    else if (u->o.care == CARE_RECOVERY)
+        start_after_recovery(u);
     else if (unit_state_runs(&u->state) && !u->o.has_started && !may_continue_loop(u))
         judge_checked_unit(u);
     else if (ask_for_unit_state(u, on_whole_state) < 0)

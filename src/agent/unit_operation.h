@@ -26,6 +26,12 @@ struct unit_operation {
     struct unit_operation *next, **at; /* on the link's list */
 };
 
+/* Returns whether a package or systemd is to start the unit, so that our job would disturb. */
+static inline bool is_left_to_others(const struct operation *o)
+{
+    return o->care == CARE_UPGRADE || o->care == CARE_RECOVERY;
+}
+
 /* systemd.c */
 sd_bus *bus_of_operation(const struct unit_operation *u);
 void handle_bus_error(struct unit_operation *u, const sd_bus_error *e);
@@ -42,5 +48,8 @@ void finish_with_looping_unit(struct unit_operation *u, const struct unit_state 
 
 /* unit_look.c */
 int look_at_unit(struct unit_operation *u); /* returns -errno if nothing has happened */
+/* Lets a start that is left to others wait on without an answer of systemd, as during a
+ * daemon-reexec. Returns false if it does not wait. */
+bool resume_start_wait(struct unit_operation *u, const char *reason);
 
 #endif

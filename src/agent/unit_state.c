@@ -87,6 +87,8 @@ static int read_state_property(struct unit_state *s, const char *name, sd_bus_me
         return sd_bus_message_read(m, "v", "u", &s->restarts);
     if (strcmp(name, "ActiveEnterTimestampMonotonic") == 0)
         return sd_bus_message_read(m, "v", "t", &s->active_since_us);
+    if (strcmp(name, "ActiveExitTimestamp") == 0)
+        return sd_bus_message_read(m, "v", "t", &s->left_active_us);
     if (strcmp(name, "ExecMainCode") == 0)
         return sd_bus_message_read(m, "v", "i", &s->main.code);
     if (strcmp(name, "ExecMainStatus") == 0)

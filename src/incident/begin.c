@@ -8,6 +8,9 @@
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
     const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    /* A crash after an upgrade must not count as planned too. */
+    if (tracker_is_upgrade(t, i->is_planned, i->cause))
+        return false;
     /* A primary that was replaced is a replica now, whose trouble is another one. */
     return r && incident_has_recovered(i) && i->outcome != OUTCOME_PROMOTED &&
            t->clock.now_ms < i->until_ms + QUIET_MS &&

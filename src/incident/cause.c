@@ -422,7 +422,9 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
                                     .summary = is_fenced ? first->text : NULL,
                                     .has_gap = f->has_gap,
                                     .unnoticed_ms = f->unnoticed_ms};
-    if (!f->is_planned && !is_apart_from_incident(&i->setback))
+    /* The failure that begins an upgrade is no setback of it. */
+    const bool is_upgrade = tracker_is_upgrade(t, f->is_planned, f->cause);
+    if ((!f->is_planned || is_upgrade) && !is_apart_from_incident(&i->setback))
         setback_clear(i);
     take_first_cause(t, i, r || is_fenced ? &seen : f);
 }

@@ -111,7 +111,8 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
         i->timeout_ms = step.duration_ms;
         witness_ask(t, step.node);
     }
-    if (is_same_text(i->resource_id, r->o.id) && i->failure_ns != r->failure_time_ns) {
+    if (is_same_text(i->resource_id, r->o.id) && i->failure_ns != r->failure_time_ns &&
+        !tracker_is_upgrade(t, i->is_planned, i->cause)) {
         i->failure_ns = r->failure_time_ns;
         i->count++;
     }

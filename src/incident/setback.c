@@ -44,15 +44,16 @@ static bool may_be_planned(const struct incident *i)
 
 /* Pacemaker shows the monitor that has found an unmanaged resource stopped as a failure only when
  * it manages the resource again. */
-static bool is_echo_of_manual_stop(const struct incident *i, const struct resource *r)
+static bool is_echo_of_manual_stop(const struct incidents *t, const struct incident *i,
+                                   const struct resource *r)
 {
-    return i->is_planned && i->cause == CAUSE_RESOURCE_FAILED && r->failure &&
-           r->failure_time_ns <= i->began_ns + REPORT_MS * NS_PER_MS;
+    return tracker_is_mirror(t) && i->is_planned && i->cause == CAUSE_RESOURCE_FAILED &&
+           r->failure && r->failure_time_ns <= i->began_ns + REPORT_MS * NS_PER_MS;
 }
 
 void setback_note_failure(struct incidents *t, struct incident *i, const struct resource *r)
 {
-    if (!may_be_planned(i) || i->setback.resource_id || is_echo_of_manual_stop(i, r))
+    if (!may_be_planned(i) || i->setback.resource_id || is_echo_of_manual_stop(t, i, r))
         return;
     setback_mark(t, i);
     free(TAKE_PTR(i->setback.node_id));
@@ -142,12 +143,14 @@ static struct incident *copy_incident(const struct incident *i)
 
 /* Keeps the steps on one side of a setback whose cause has begun at that time. The request is
  * earlier, whenever it was made. */
-static void keep_side(struct incident *i, int64_t began_ms, bool is_later)
+static void keep_side(const struct incidents *t, struct incident *i, int64_t began_ms,
+                      bool is_later)
 {
     for (size_t k = i->step_count; k > 0; k--) {
         const struct incident_step *s = &i->steps[k - 1];
-        /* A failure is reported a moment after its end. */
-        const int64_t told_ms = step_end_ms(s) + (s->kind == STEP_FAIL ? REPORT_MS : 0);
+        /* Pacemaker reports a failure a moment after its end. */
+        const bool is_late = s->kind == STEP_FAIL && tracker_is_mirror(t);
+        const int64_t told_ms = step_end_ms(s) + (is_late ? REPORT_MS : 0);
         if (is_later !=
             (s->kind != STEP_REQUEST && (told_ms >= i->setback.at_ms || s->at_ms > began_ms)))
             steps_remove(i, k - 1);
@@ -158,7 +161,7 @@ static void keep_side(struct incident *i, int64_t began_ms, bool is_later)
 static void keep_earlier_part(struct incidents *t, struct incident *i, int64_t began_ms)
 {
     const struct setback *s = &i->setback;
-    keep_side(i, began_ms, false);
+    keep_side(t, i, began_ms, false);
     i->outcome = s->outcome == OUTCOME_ONGOING ? OUTCOME_SUPERSEDED : s->outcome;
     steps_end_earlier(i, s->outcome == OUTCOME_ONGOING ? began_ms : s->ended_ms);
     /* The loss of a node may have held up the result of a further start. */
@@ -176,7 +179,7 @@ static void keep_later_part(struct incidents *t, struct incident *i, int64_t beg
 {
     const struct setback *s = &i->setback;
     const struct spans all = i->spans;
-    keep_side(i, began_ms, true);
+    keep_side(t, i, began_ms, true);
     i->spans = (struct spans){0};
     for (const struct span *p = all.all; p < all.all + all.count; p++)
         if (p->until_ms >= (p->kind == SPAN_DOUBT ? s->at_ms : began_ms))

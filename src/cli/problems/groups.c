@@ -95,7 +95,7 @@ static unsigned weigh_group(const struct cluster_view *v, const struct diagnosis
     if (!v->is_busy && !d->incident)
         return WEIGHT_UNDER_WAY | WEIGHT_WEAKNESS;
     /* An unmanaged resource was stopped by hand, which the forecast does not know yet. */
-    if (d->cause == CAUSE_RESOURCE_FAILED)
+    if (d->cause == CAUSE_RESOURCE_FAILED && !d->is_upgrade)
         return WEIGHT_UNDER_WAY | WEIGHT_WEAKNESS;
     return WEIGHT_UNDER_WAY;
 }
@@ -115,7 +115,7 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
         return "node";
     if (d->root.type == ROOT_CLUSTER)
         return d->root.name;
-    if (d->failed || d->cause == CAUSE_RESOURCE_FAILED)
+    if (d->failed || (d->cause == CAUSE_RESOURCE_FAILED && !d->is_upgrade))
         return "failure";
     return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
 }

@@ -372,6 +372,7 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .now_ms = f->now_ms,
         .membership_ms = json_number_field(json_object_get(f->status, "timing"), "membership_ms"),
         .has_forecast = forecast,
+        .is_single_machine = json_is_set(f->forecast, "single_machine"),
         .is_forecast_current = json_has_text(f->forecast, "state", "current"),
         .is_forecast_outdated = json_has_text(forecast, "state", "outdated"),
         .forecast_state = json_text_field(forecast, "state"),

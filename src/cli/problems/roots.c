@@ -297,7 +297,10 @@ struct diagnosis diagnose_group(const struct cluster_view *v, const struct view_
     d.is_down = is_diagnosed_down(v, &d);
     d.is_stuck = is_group_stuck(v, g);
     d.has_old_failure = is_failure_older(&d);
-    if (d.has_old_failure)
+    /* A single machine plans no other failure, and the next one begins a new incident. */
+    d.is_upgrade = v->is_single_machine && d.cause == CAUSE_RESOURCE_FAILED && d.incident &&
+                   d.incident->is_planned;
+    if (d.has_old_failure || d.is_upgrade)
         d.failed = NULL;
     if (d.is_down || d.is_degraded)
         d.root = trace_group(v, &d);

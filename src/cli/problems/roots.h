@@ -15,6 +15,7 @@ struct diagnosis {
     const char *down_node; /* a node that is down and hosted one of the missing members */
     bool is_fence_device, is_down, is_degraded;
     bool has_old_failure; /* a member had failed before the incident; `failed` is then NULL */
+    bool is_upgrade;      /* a package has stopped a member; `failed` is NULL then too */
     bool is_stuck;        /* the cluster is not going to start the group */
     struct root root;     /* known if the group is down or degraded */
 };

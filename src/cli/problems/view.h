@@ -164,7 +164,7 @@ struct cluster_view {
     const char *forecast_state, *forecast_note;
     bool has_health;     /* a service of release 1.0 reports none */
     bool has_properties; /* properties were read; otherwise every `is_wanted` is false */
-    bool is_in_maintenance, is_from_files;
+    bool is_in_maintenance, is_from_files, is_single_machine;
     bool is_busy;          /* a group is starting or stopping */
     const char *down_node; /* any node that is down */
 

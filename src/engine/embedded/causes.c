@@ -46,6 +46,7 @@ void embedded_explain_incident(void *engine, const struct incident_question *q)
             .cause = CAUSE_REQUEST, .is_planned = true, .is_own = true, .summary = "requested"};
     } else if (failed) {
         fact = (struct cause_fact){.cause = CAUSE_RESOURCE_FAILED,
+                                   .is_planned = failover_is_failure_planned(m->failover, failed),
                                    .resource_id = failed->o.id,
                                    .unnoticed_ms =
                                        (int64_t)failover_take_unnoticed_ms(m->failover, failed)};

@@ -85,8 +85,8 @@ static uint32_t handle_fail_resource(struct failover *f, const struct model_comm
 }
 
 /* Takes a resource offline and brings it back with its dependents. A resource that is not wanted
- * online stays as it is, and so does one that starts with its current properties.
- * [MS-CMRP] 3.1.4.2.146 */
+ * online stays as it is, and so does one that starts with its current properties and waits for no
+ * package. [MS-CMRP] 3.1.4.2.146 */
 static uint32_t handle_restart_resource(struct failover *f, const struct model_command *in)
 {
     const struct resource *r = model_resource(f->model, in->object_id);
@@ -94,8 +94,12 @@ static uint32_t handle_restart_resource(struct failover *f, const struct model_c
         return ERR_RESOURCE_NOT_FOUND;
     if (r->o.state == RESOURCE_FAILED && r->want_online)
         return handle_online_resource(f, in);
-    if (r->o.state == RESOURCE_ONLINE || resource_needs_restart(r))
-        managed_restart(f, managed_of(f, r), in->actor.reason);
+    struct managed_resource *m = managed_of(f, r);
+    if (managed_stops_for_restart(m)) {
+        if (m->setback == SETBACK_UPGRADE)
+            m->setback = SETBACK_NONE;
+        managed_restart(f, m, in->actor.reason);
+    }
     return pending_or_success(r->o.state);
 }
 

@@ -52,10 +52,15 @@ void failover_operation_done(struct failover *f, uint64_t operation, int exit_co
 void failover_note_missing_property(struct failover *f, uint64_t operation);
 /* Returns how long a failure that a check has just found may have lasted; 0 for other failures. */
 uint64_t failover_take_unnoticed_ms(struct failover *f, const struct resource *r);
+/* Returns whether a package has stopped the failed resource, which is going to start again. */
+bool failover_is_failure_planned(const struct failover *f, const struct resource *r);
 void failover_timer(struct failover *f, uint64_t timer);
 /* Restarts a failed resource as soon as it is stopped, because what it lacked is back. Its failures
  * so far no longer count. One that does not restart automatically stays Failed. */
 void failover_prerequisite_back(struct failover *f, const char *resource_id);
+/* Makes the pending start of a failed resource now, because somebody else has started its unit. Its
+ * failures still count. */
+void failover_follow_start(struct failover *f, const char *resource_id);
 
 /* Tells programs what a resource has lost, until its agent has answered. failover_check() must
  * follow. */

@@ -123,7 +123,7 @@ static uint32_t preview_resource_request(struct preview *p, const struct model_c
         return failover_check_online_resource(p->f, r);
     }
     p->named = r;
-    if (!is_restart || r->o.state == RESOURCE_ONLINE || resource_needs_restart(r))
+    if (!is_restart || managed_stops_for_restart(managed_of(p->f, r)))
         preview_check(p, failover_list_stopping(p->f, r, is_restart ? &p->restarts : &p->stops));
     return ERR_SUCCESS;
 }

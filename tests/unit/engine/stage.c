@@ -118,6 +118,12 @@ WRAP(void, agent_overtake, struct agent_runner *r, uint64_t operation)
     assert_non_null(r);
 }
 
+WRAP(void, agent_forget, struct agent_runner *r, const char *resource_id)
+{
+    (void)resource_id;
+    assert_non_null(r);
+}
+
 WRAP(char *, agent_describe_watch, const struct agent_runner *r, const char *resource_id)
 {
     assert_non_null(r);
@@ -136,7 +142,8 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
      const struct resource_type *type)
 {
     static const char *const kinds[] = {"start", "stop", "look at", "check", "probe"};
-    static const char *const cares[] = {"", ", minding the package", ", until it stays up"};
+    static const char *const cares[] = {"", ", minding the package", ", until it stays up",
+                                        ", minding systemd"};
     const struct property *setting = property_find(&task->properties, "Setting");
     const int refusal = the.refusal;
     char limit[32] = "";
@@ -150,8 +157,9 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
     snprintf(the.tasks[the.task_count++].resource, NAME_SIZE, "%s", task->resource_name);
     if (task->timeout_ms)
         snprintf(limit, sizeof(limit), " within %u ms", task->timeout_ms);
-    report("%s %s%s%s%s%s", kinds[task->kind], task->resource_name, limit, setting ? " with " : "",
-           setting ? (const char *)setting->data : "", cares[task->care]);
+    report("%s %s%s%s%s%s%s", kinds[task->kind], task->resource_name, limit,
+           setting ? " with " : "", setting ? (const char *)setting->data : "", cares[task->care],
+           task->follows_start ? ", after somebody else" : "");
     the.reports_loop = task->reports_loop;
     return 0;
 }
@@ -500,6 +508,8 @@ static void play_event(char *const *words, const char *const *rest)
         if (*rest[2])
             the.agents->lost(the.agents->check_context, id, rest[2]);
         the.agents->check(the.agents->check_context, id);
+    } else if (strcmp(words[0], "started") == 0) {
+        the.agents->started(the.agents->check_context, id);
     } else if (strcmp(words[0], "watched") == 0) {
         report_watch(id);
     } else if (strcmp(words[0], "wait") == 0) {
