@@ -11,11 +11,13 @@ import json
 import os
 import re
 import sys
+import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 import debian_machine
 from files import read, shell, write, write_script
-from harness import SOURCE, main, skip, until
+from harness import LIMIT, SOURCE, main, skip, until
 from loops import Loop, isolate_disks
 
 # These are the units, their packages, and commands that succeed if the server answers.
@@ -94,6 +96,16 @@ SENDMAIL = 'mail=$(mktemp); cat >"$mail"; mv "$mail" /var/log/mails'
 NOTIFIER = """mkdir -p /var/log/mails
 (umask 077; echo MAIL=root >/etc/default/clusport-notify)
 systemctl enable --now clusport-notify@mail"""
+# dpkg sets this package up after the server's, and takes a minute for it.
+SLOW_PACKAGE = """mkdir -p /tmp/slow/DEBIAN; cd /tmp/slow
+printf '%s\\n' 'Package: slow' 'Version: 1' 'Architecture: all' 'Description: a test' >DEBIAN/control
+echo 'Maintainer: Nobody <nobody@example.org>' >>DEBIAN/control
+echo "Depends: $(dpkg-deb --field /var/packages/postgresql*.deb Package)" >>DEBIAN/control
+printf '#!/bin/sh\\ntouch /run/slow; sleep 60; rm /run/slow\\n' >DEBIAN/postinst
+chmod +x DEBIAN/postinst
+dpkg-deb --build . /var/packages/slow.deb"""
+REINSTALL = "DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall"
+BACK_WITHIN_S = 20  # a few seconds, on a busy machine
 CLEAN_STOP = ["client: the server answers, the disk is mounted",
               "base: the server is gone, the disk is mounted"]
 
@@ -177,6 +189,11 @@ class Servers(unittest.TestCase):
         self.machine.boot()
         self.await_server()
 
+    def start_notifier(self):
+        self.canaries = itertools.count(1)
+        self.install("sendmail", SENDMAIL)
+        self.done(NOTIFIER)
+
     def take_mails(self):
         """Returns the mails since the last call. A new group fails, so that the notifier has
         certainly told of all earlier events when it has told of that."""
@@ -193,6 +210,11 @@ class Servers(unittest.TestCase):
         self.done("rm /var/log/mails/*")
         return found
 
+    def assert_nobody_was_paged(self):
+        for mail in self.take_mails():
+            self.assertRegex(mail, "Subject: .*canary")
+            self.assertNotRegex(mail, rf"\b({self.group}|{self.server})\b")
+
     def check_renewal(self, command):
         old = set(self.pids())
         self.done(command)
@@ -201,22 +223,17 @@ class Servers(unittest.TestCase):
 
     def check_routine(self, name, unit):
         """The administrator restarts the server, apt replaces it, and the machine reboots."""
-        self.canaries = itertools.count(1)
-        self.install("sendmail", SENDMAIL)
-        self.done(NOTIFIER)
+        self.start_notifier()
         self.check_renewal(f"systemctl restart {unit}")
         if name in REINSTALLED:
-            self.check_renewal("DEBIAN_FRONTEND=noninteractive apt-get install -y --reinstall "
-                               f"/var/packages/{name}*.deb")
+            self.check_renewal(f"{REINSTALL} /var/packages/{name}*.deb")
             program = self.done(f"readlink /proc/{self.pids()[0]}/exe")
             self.assertNotIn("deleted", program, "the server runs its former binary")
         self.take_mails()
         self.machine.shut_down()
         self.machine.boot()
         self.await_server()
-        for mail in self.take_mails():
-            self.assertRegex(mail, "Subject: .*canary")
-            self.assertNotRegex(mail, rf"\b({self.group}|{self.server})\b")
+        self.assert_nobody_was_paged()
 
     def check_kill(self, pid):
         old = set(self.pids())
@@ -263,6 +280,37 @@ class Servers(unittest.TestCase):
         self.check_kill(self.pids()[0])
         self.stop()
         self.assertEqual(self.processes(), [])
+
+    def test_database_is_back_before_apt_ends(self):
+        """After a boot nothing has started postgresql.service, so the package starts no server."""
+        self.group, self.server = "g", "server"
+        self.install("answers", SERVERS["postgresql"][1])
+        self.done(SLOW_PACKAGE)
+        self.done("""clusport group create g
+            clusport resource create server --group g --type 'Generic Service' \\
+                "ServiceName=postgresql@$(ls /etc/postgresql)-main" """)
+        self.add_neighbours()
+        self.start()
+        self.start_notifier()
+        self.machine.shut_down()
+        self.machine.boot()
+        self.await_server()
+        old = set(self.pids())
+        with ThreadPoolExecutor() as pool:
+            apt = pool.submit(self.machine.run, f"{REINSTALL} /var/packages/postgresql*.deb "
+                              "/var/packages/slow.deb", 5 * LIMIT)
+            until(lambda: apt.done() or self.machine.run("test -e /run/slow").returncode == 0,
+                  "the set-up of the server's package", 3 * LIMIT)
+            began = time.monotonic()
+            self.await_server()
+            took = time.monotonic() - began
+            print(f"the database was back {took:.1f} s after its set-up", file=sys.stderr)
+            self.assertLess(took, BACK_WITHIN_S)
+            self.assertFalse(apt.done() and apt.result().stdout, "apt has ended too early")
+            self.assertEqual(apt.result().returncode, 0, apt.result().stdout)
+        self.assertTrue(old.isdisjoint(self.pids()), "the server was not restarted")
+        self.assertNotIn("deleted", self.done(f"readlink /proc/{self.pids()[0]}/exe"))
+        self.assert_nobody_was_paged()
 
     def test_podman(self):
         section = read(f"{SOURCE}/docs/FIRST-STEPS.md").split("\n## A container\n")[1]
