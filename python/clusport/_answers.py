@@ -30,6 +30,7 @@ class Step:
     resource: Optional[str] = None
     node: Optional[str] = None
     estimated: bool = False  #: the time was not measured
+    migration: bool = False  #: this start ended a live migration
 
 
 @dataclass(frozen=True)
@@ -64,6 +65,7 @@ class Incident:
     supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
     estimated: bool = False  #: the downtime counts from the estimated silence of a lost node
     old_data: bool = False  #: a standby that was behind has been promoted
+    migrated: bool = False  #: it was a live migration, and nothing else
 
 
 @dataclass(frozen=True)

@@ -29,7 +29,7 @@ _WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.
 
 # The values of these kinds are facts for programs, which the event's detail describes for people.
 _REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
-_BOOLEANS = {"at_risk", "planned"}  # a property list has no booleans
+_BOOLEANS = {"at_risk", "migrated", "planned"}  # a property list has no booleans
 
 CLUSTER_NAME_KEY = "(cluster)"  # has the cluster's own name among the names by id
 

@@ -85,6 +85,7 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     struct incident_step step = {.kind = o->fact.kind,
                                  .at_ms = began_ms,
                                  .duration_ms = o->fact.duration_ms,
+                                 .is_migration = o->fact.is_migration,
                                  .is_estimated = o->fact.is_unanswered,
                                  .has_timed_out = o->fact.has_timed_out,
                                  .resource = r->o.name,

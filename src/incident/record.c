@@ -76,6 +76,7 @@ static const struct record_field public_fields[] = {
     {FIELD("account", STRING, account), .is_optional = true},
     {FIELD("estimated", FLAG, is_estimated), .is_optional = true},
     {FIELD("old_data", FLAG, has_old_data), .is_optional = true},
+    {FIELD("migrated", FLAG, has_migrated), .event = IN_ENDED, .is_optional = true},
     {FIELD("lead_ms", NUMBER, lead_ms), .is_optional = true},
     {FIELD("detail", STRING, detail), .is_optional = true},
     {FIELD("remedy", STRING, remedy), .is_optional = true},
@@ -133,6 +134,7 @@ static const struct record_field setback_fields[] = {
     .name = (key), .type = TYPE_##kind, .offset = offsetof(struct incident_step, member)
 static const struct record_field step_fields[] = {
     {FIELD("kind", NAME, kind), .names = step_names},
+    {FIELD("migration", FLAG, is_migration), .is_optional = true},
     {FIELD("offset_ms", OFFSET, at_ms)},
     {FIELD("duration_ms", NUMBER, duration_ms)},
     {FIELD("text", STRING, text)},
@@ -497,7 +499,8 @@ int incident_to_properties(const struct incident *i, bool has_ended, struct prop
     if (r == 0 && has_ended)
         r = set_time_property(ret, "ended", incident_end_ns(i));
     for (const struct record_field *f = public_fields; f->name && r == 0; f++)
-        if (f->event == IN_BOTH_EVENTS || (f->event == IN_ENDED && has_ended))
+        if ((f->event == IN_BOTH_EVENTS || (f->event == IN_ENDED && has_ended)) &&
+            (!f->is_optional || is_field_set(f, i)))
             r = set_field_property(ret, f, i);
     return r;
 }

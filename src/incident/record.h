@@ -44,6 +44,7 @@ struct incident_step {
     int64_t at_ms, duration_ms;
     char *text, *resource, *node;
     bool is_estimated, has_timed_out;
+    bool is_migration; /* it is the start that ends a live migration */
 };
 
 /* Sets of kinds of steps. */
@@ -76,6 +77,7 @@ struct incident {
     unsigned cause, outcome; /* an enum incident_cause, and an enum incident_outcome */
     bool is_planned, has_gap, is_estimated;
     bool has_old_data; /* a standby that was behind has been promoted */
+    bool has_migrated; /* it was a live migration, and nothing else */
     char *summary, *from, *to, *by, *reason, *advice;
     char *account; /* reason for an outage according to the node's record: see account.h */
     int64_t count, cause_id, caused_by, supersedes, steps_left_out, lead_ms;

@@ -11,7 +11,10 @@
 
 static char *describe_end(const struct incident *i)
 {
-    char downtime[DURATION_TEXT_SIZE];
+    char time[DURATION_TEXT_SIZE];
+    if (i->has_migrated && i->to)
+        return text_format("migrated live to %s in %s: %s", i->to,
+                           duration_format(i->until_ms - i->began_ms, time), i->summary);
     const char *how = i->outcome == OUTCOME_SUPERSEDED ? "superseded by a new incident"
                       : i->outcome == OUTCOME_OFFLINE  ? "offline as requested"
                       : i->outcome == OUTCOME_DELETED  ? "deleted"
@@ -19,7 +22,7 @@ static char *describe_end(const struct incident *i)
                                                        : "online";
     return text_format(
         "%s%s%s after %s of downtime: %s", how, i->to ? " on " : "", i->to ? i->to : "",
-        duration_format_bounds(i->downtime_ms, i->max_downtime_ms, downtime), i->summary);
+        duration_format_bounds(i->downtime_ms, i->max_downtime_ms, time), i->summary);
 }
 
 static void record_incident_event(struct incidents *t, struct incident *i, enum change_kind kind)
@@ -97,11 +100,24 @@ static void update_bounds(const struct incidents *t, struct incident *i)
     i->has_gap = b.has_gap;
 }
 
+/* Returns whether the group has moved, the record of that is complete, and nothing in it speaks of
+ * an interruption. The cause, which adds steps, can arrive after the end. */
+static bool shows_only_migration(const struct incident *i)
+{
+    for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++)
+        if (!s->is_migration && !step_is(s, STEPS(REQUEST) | STEPS(WAIT)))
+            return false;
+    return i->outcome == OUTCOME_MOVED && steps_last(i, STEPS(START), NULL) &&
+           i->downtime_ms == 0 && !i->has_gap && i->steps_left_out == 0 && !i->supersedes &&
+           i->cause != CAUSE_RESOURCE_FAILED;
+}
+
 /* While an incident is open its row is outdated, and queries read the note. */
 static void commit_incident(struct incidents *t, struct incident *i)
 {
     outcome_update(t, i);
     update_bounds(t, i);
+    i->has_migrated &= shows_only_migration(i);
     if (i->is_outage && witness_awaited_by(i) && !tracker_object(t, i))
         free(TAKE_PTR(i->account));
     const bool begins = i->phase == PHASE_EXPLAINED;

@@ -177,6 +177,7 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
     if (is_report_event(n)) {
         json_object_del(event, "new_digits"); /* its numbers are too small to be rounded */
         convert_to_boolean(json_object_get(event, "new"), "planned");
+        convert_to_boolean(json_object_get(event, "new"), "migrated");
         convert_to_boolean(json_object_get(event, "new"), "at_risk");
         /* A property list has 0 in place of a missing id. */
         if (json_number_field(json_object_get(event, "new"), "supersedes") == 0)

@@ -52,6 +52,8 @@ static char *describe_outcome(const json_t *incident)
         return or_exit(strdup("migrating"));
     if (strcmp(outcome, "ongoing") == 0)
         return or_exit(strdup(incident_is_serving(incident) ? "DEGRADED" : "ONGOING"));
+    if (json_is_set(incident, "migrated"))
+        return formatted_text("migrated live: %s → %s", from, to);
     if (strcmp(outcome, "moved") == 0 && has_two_nodes)
         return join_two(from, " → ", to);
     if (strcmp(outcome, "promoted") == 0 && has_two_nodes)
@@ -93,6 +95,10 @@ char *downtime_text(int64_t least_ms, int64_t most_ms)
 
 char *incident_downtime(const json_t *incident)
 {
+    if (json_is_set(incident, "migrated")) {
+        _cleanup_free_ char *duration = duration_text(json_number_field(incident, "duration_ms"));
+        return formatted_text("no (took %s)", duration);
+    }
     char *text = downtime_text(json_number_field(incident, "downtime_ms"),
                                incident_max_downtime_ms(incident));
     if (json_is_true(json_object_get(incident, "has_gap")))
@@ -115,6 +121,8 @@ char *incident_length(const json_t *incident, bool is_last_known)
     const bool may_be_down = incident_max_downtime_ms(incident) >= duration_ms &&
                              json_number_field(incident, "downtime_ms") == 0 &&
                              json_has_text(incident, "cause", "resource-failed");
+    if (json_is_set(incident, "migrated"))
+        return formatted_text("migrated live in %s", duration);
     if (json_is_set(incident, "is_migrating"))
         return json_number_field(incident, "downtime_ms") > 0
                    ? formatted_text("migrating live after %s of downtime", downtime)
@@ -228,15 +236,17 @@ json_t *incident_rows(const json_t *incidents, const json_t *gaps)
 static json_t *merge_incidents(const json_t *alike)
 {
     json_t *merged = or_exit(json_copy(json_array_get(alike, 0)));
-    int64_t least_ms = INT64_MAX, most_ms = 0;
+    int64_t least_ms = INT64_MAX, most_ms = 0, longest_ms = 0;
     const json_t *each;
     size_t i;
     json_array_foreach (alike, i, each) {
         least_ms = MIN(least_ms, json_number_field(each, "downtime_ms"));
         most_ms = MAX(most_ms, incident_max_downtime_ms(each));
+        longest_ms = MAX(longest_ms, json_number_field(each, "duration_ms"));
         if (json_is_true(json_object_get(each, "has_gap")))
             json_object_set_new(merged, "has_gap", json_true());
     }
+    json_object_set_new(merged, "duration_ms", json_integer(longest_ms));
     json_object_set_new(merged, "downtime_ms", json_integer(least_ms));
     json_object_set_new(merged, "max_downtime_ms", json_integer(most_ms));
     json_object_set_new(
@@ -309,7 +319,7 @@ char *describe_open_gap(const json_t *gap)
 /* ---- totals ---- */
 
 /* Returns an object that maps the id of each group to its last "group" name and the sums of both
- * bounds. */
+ * bounds. A live migration adds nothing. */
 static json_t *sum_downtime_by_group(const json_t *incidents)
 {
     json_t *sums = or_exit(json_object());
@@ -318,13 +328,13 @@ static json_t *sum_downtime_by_group(const json_t *incidents)
     json_array_foreach (incidents, i, each) {
         const char *id = json_text_field(each, "group_id");
         const json_t *sum = json_object_get(sums, id);
+        const int64_t most_ms = json_is_set(each, "migrated") ? 0 : incident_max_downtime_ms(each);
         json_object_set_new(
             sums, id,
             or_exit(json_pack(
                 "{s:s, s:I, s:I}", "group", json_text_field(each, "group"), "downtime_ms",
                 json_number_field(sum, "downtime_ms") + json_number_field(each, "downtime_ms"),
-                "max_downtime_ms",
-                json_number_field(sum, "max_downtime_ms") + incident_max_downtime_ms(each))));
+                "max_downtime_ms", json_number_field(sum, "max_downtime_ms") + most_ms)));
     }
     return sums;
 }
@@ -385,6 +395,8 @@ static char *describe_wait_for(const json_t *step)
     static const char *const operations[] = {"fence", "stop", "start", "promote", "demote"};
     const char *kind = json_text_field(step, "kind");
     const char *object = json_text_field(step, strcmp(kind, "fence") == 0 ? "node" : "resource");
+    if (json_is_set(step, "migration"))
+        return formatted_text("live migration of %s", object);
     for (size_t i = 0; *object && i < ARRAY_SIZE(operations); i++)
         if (strcmp(kind, operations[i]) == 0)
             return formatted_text("waited for the cluster to %s %s", kind, object);
@@ -430,7 +442,8 @@ static char *describe_step(const json_t *step, bool needs_node)
     const char *kind = json_text_field(step, "kind"), *node = json_text_field(step, "node");
     const bool has_node = needs_node && *node && !strchr(json_text_field(step, "resource"), '@') &&
                           (strcmp(kind, "stop") == 0 || strcmp(kind, "start") == 0);
-    return formatted_text("%s%s%s%s", json_text_field(step, "text"), has_node ? " on " : "",
+    const char *link = json_is_set(step, "migration") ? " to " : " on ";
+    return formatted_text("%s%s%s%s", json_text_field(step, "text"), has_node ? link : "",
                           has_node ? node : "", mark_of_step(step));
 }
 

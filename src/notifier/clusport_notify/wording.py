@@ -4,7 +4,7 @@
 import re
 from typing import List, NamedTuple, Tuple
 
-from .item import STUCK, Item, Json
+from .item import MIGRATED, STUCK, Item, Json
 from .outbox import Message
 from .symptoms import Symptom, find_forecast, find_symptoms, is_condition
 from .text import duration, moment, name_some, plain, seconds_of
@@ -24,6 +24,8 @@ PHRASES = [("group", "", "is {still}DOWN", "are {still}DOWN"),
            ("failback", "over", "runs{on} again{after}", "run{on} again{after}"),
            ("sight", "over", "sees the cluster again{after}", "see the cluster again{after}"),
            ("group", "unproven", "runs{on}, and may have been down{during}", "run{on}, and may have been down{during}"),
+           ("migration", "flapping", "keeps migrating", "keep migrating"),
+           ("migration", "over", "migrated live{to}{took}", "migrated live{to}{took}"),
            ("fault", "over", "kept running", "kept running"),
            ("pause", "over", "was paused{during}", "were paused{during}"),
            ("problem", "over", "", "")]
@@ -47,7 +49,8 @@ class Part(NamedTuple):
         """Returns its place in PHRASES."""
         states, ending = [each[:2] for each in PHRASES], "flapping" if self.is_flapping and self.item.ending else self.item.ending
         ending = "over" if ending == "unproven" and self.was_told else ending
-        return states.index((self.item.kind, ending) if (self.item.kind, ending) in states else ("group", ending))
+        kind = "migration" if MIGRATED in self.item.marks else self.item.kind
+        return states.index((kind, ending) if (kind, ending) in states else ("group", ending))
 
     def order(self) -> Tuple[bool, bool, int, bool, str]:
         """News comes first, and no recovery comes before a critical condition."""
@@ -74,9 +77,11 @@ def describe_state(parts: List[Part]) -> str:
     time, phrase = describe_downtime(items), PHRASES[parts[0].rank()][2 if len(parts) == 1 else 3]
     if first.kind == "node" and not first.ending and all(each.problem.fencing in ("ordered", "failed") for each in items):
         phrase = "may still be running"
+    node = plain(first.node) if all(each.node == first.node for each in items) else ""
+    took = duration(first.downtime[1]) if len(items) == 1 and time else time
     return name_some([each.name for each in items]) + " " + phrase.format(
         still="still " * all(each.was_told for each in parts), during=time and f" for {time}", after=time and f" after {time}",
-        on=f" on {plain(first.node)}" if first.node and all(each.node == first.node for each in items) else "")
+        on=node and f" on {node}", to=node and f" to {node}", took=took and f" in {took}")
 
 
 def describe_cause(item: Item) -> str:

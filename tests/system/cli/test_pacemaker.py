@@ -273,6 +273,23 @@ class Pacemaker(PacemakerTest):
         self.report(groups=[group(f"g{i}", "Failed") for i in range(9)])
         self.assertIn("\nand 2 more\nat revision", until(lambda: "g8" in (text := self.done("status")) and text))
 
+    def test_a_finished_live_migration_is_no_outage(self):
+        self.start(**WEB)
+        self.report(groups=[group("web", "Pending")],
+                    resources=[resource("page", "web", "OnlinePending", migrating=True)])
+        until(lambda: re.search(r"migrating live for (0\.[2-9]|[1-9][.\d]*) s", outcome("why", "web")[1]))
+        self.report(groups=[group("web", owner="2")], resources=[resource("page", "web", node="2")],
+                    operations=[{"id": 1, "kind": "start", "resource": guid("page"), "node": "2",
+                                 "ago_ms": 0, "duration_ms": 1, "migration": True}])
+        why = until(lambda: "migrated" in (text := self.done("why", "web")) and text)
+        self.assertRegex(why, r"(?s)web, migrated live: node1 → node2 .*, migrated live in \d.*"
+                              r"live migration of page\n.*page was migrated to node2")
+        self.assertNotRegex(why, "down|waited")
+        self.assertRegex(self.done("history"), r"(?s)node1 → node2 +no \(took \d.*, 0 s down")
+        incident, = json.loads(self.done("history", "--format", "json"))["incidents"]
+        self.assertIs(incident["migrated"], True)
+        self.assertGreaterEqual(incident["max_downtime_ms"], incident["duration_ms"])
+
     def test_a_live_migration_is_no_outage(self):
         def report(**members):
             self.report(groups=[group("web", "Pending")], resources=[resource("page", "web", "OnlinePending", **members)])

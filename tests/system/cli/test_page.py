@@ -341,6 +341,11 @@ class Cluster(ClusterInBrowser):
                     resources=[resource("vm", "web", "OnlinePending", migrating=True)])
         self.open()
         self.browser.wait_for_text("incident-list", "migrating")
+        self.report(groups=[group("web", owner="2")], resources=[resource("vm", "web", node="2")],
+                    operations=[{"id": 1, "kind": "start", "resource": guid("vm"), "node": "2",
+                                 "ago_ms": 0, "duration_ms": 1, "migration": True}])
+        text = self.browser.wait_for_text("incident-list", "migrated live: node1 → node2")
+        self.assertNotIn("down", text)
 
     def test_lone_resources_with_one_cause_are_one_card(self):
         names = [f"rsc_application_{n}" for n in range(9)]

@@ -86,6 +86,9 @@ static void test_only_a_group_that_is_down_is_said_to_be(void **state)
          "down for 12 s"},
         {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0}",
          "23 s, without downtime"},
+        {"{'ended':'then','duration_ms':23000,'max_downtime_ms':24000,'migrated':true}",
+         "migrated live in 23 s"},
+        {"{'ended':'then','duration_ms':23000,'max_downtime_ms':24000}", "down for 0 s to 24 s"},
         {"{'group_id':'1','ended':'then','duration_ms':23000,'downtime_ms':0,'has_gap':true}",
          "down for 0 s?"}};
     json_t *health = parse_quoted("{'1':{'health':'degraded'},'2':{'health':'down'},"

@@ -100,12 +100,32 @@ class Failures(Cluster):
         self.set("web", "whole", state="Pending", migrating=True)
         return self.record("incidents", group="web", cause="health", summary="node2 is unhealthy", downtime_ms=0)
 
+    def end_migration(self, incident):
+        self.end(incident, outcome="moved", migrated=True, duration_ms=16000, max_downtime_ms=17000)
+
     def test_a_live_migration_is_told_when_it_is_over(self):
         incident = self.begin_migration()
         self.assert_silent(3 * QUIET)
         self.assertEqual(self.pager.firing(), set())
-        self.end(incident)
-        self.assert_sent("info: web kept running: node2 is unhealthy", within=3 * QUIET)
+        self.end_migration(incident)
+        self.assert_sent("info: web migrated live to node1 in 16 s: node2 is unhealthy")
+
+    def test_an_older_leader_does_not_mark_a_live_migration(self):
+        self.end(self.begin_migration(), outcome="moved", max_downtime_ms=17000)
+        self.assert_sent("info: web runs on node1 again after up to 17 s: node2 is unhealthy")
+
+    def test_a_live_migration_does_not_hide_a_failure_after_it(self):
+        self.end_migration(self.begin_migration())
+        self.wait(1)
+        self.end(self.begin("web"))
+        self.assertRegex(self.wait(60)[0], "^info: web runs on node1 again after 2.0 s: app failed")
+
+    def test_repeated_live_migrations_are_no_failures(self):
+        sent = []
+        for _ in range(3):
+            self.end_migration(self.begin_migration())
+            sent += self.wait(20)
+        self.assertEqual(sent[-1], "warning: web keeps migrating: node2 is unhealthy")
 
     def test_a_live_migration_fails(self):
         incident = self.begin_migration()

@@ -12,6 +12,7 @@ const ongoingOf = incidents => incidents?.find(i => !i.ended);
 const symbolOf = i => i.planned ? "◇" : "▼";
 const maxDowntimeOf = i => Math.max(i.max_downtime_ms ?? 0, i.downtime_ms);
 const downtimeOf = i => downtimeText(i.downtime_ms, maxDowntimeOf(i)) + (i.has_gap ? "?" : "");
+const lengthOf = i => i.migrated ? `took ${durationText(i.duration_ms)}` : `${downtimeOf(i)} down`;
 const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
 
 let servingGroups = new Map(); // by id, the word for a group that serves during an incident
@@ -27,7 +28,7 @@ function whatOf(i) {
     if (i.kind === "outage")
         return i.ended ? "node was down" : "node is down";
     const way = i.from && i.to && i.from !== i.to && `${i.from} → ${i.to}`;
-    const outcome = way && {moved: way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? servingGroups.get(i.group_id) : i.outcome);
+    const outcome = way && {moved: i.migrated ? `migrated live: ${way}` : way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? servingGroups.get(i.group_id) : i.outcome);
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
@@ -40,7 +41,7 @@ function incidentElement(i) {
         element("span", "", element("span", i.planned ? "off" : "bad", symbolOf(i)), " ", timeOf(i.time.from, momentText)),
         element("b", "", nameOf(i)),
         element("span", i.ended ? "" : isMigrating(i) ? "state busy" : "state bad", whatOf(i)),
-        weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && `${downtimeOf(i)} down`),
+        weak(i.ended && (maxDowntimeOf(i) > 0 || i.has_gap) && lengthOf(i)),
         element("span", "name", whyOf(i))));
 }
 
@@ -77,7 +78,7 @@ function stepsWithWaits(i) {
         const object = OPERATIONS.includes(step.kind) && (step.kind === "fence" ? step.node : step.resource);
         if (object && step.offset_ms - covered >= SHORTEST_WAIT)
             rows.push({kind: "between", offset_ms: covered, duration_ms: step.offset_ms - covered,
-                text: `waited for the cluster to ${step.kind} ${object}`});
+                text: step.migration ? `live migration of ${object}` : `waited for the cluster to ${step.kind} ${object}`});
         rows.push(step);
         if (step.kind !== "record")
             covered = Math.max(covered, step.offset_ms + step.duration_ms);
@@ -92,7 +93,8 @@ function waterfallElement(i) {
         const span = element("span", `span is-${look}`);
         span.style.left = `min(${100 * Math.max(0, step.offset_ms) / total}%, 100% - 4px)`;
         span.style.width = `${100 * Math.max(0, step.duration_ms + Math.min(0, step.offset_ms)) / total}%`;
-        const notes = [step.node && !step.text.includes(step.node) && `on ${step.node}`, step.estimated && "(estimated)"];
+        const notes = [step.node && !step.text.includes(step.node) && `${step.migration ? "to" : "on"} ${step.node}`,
+            step.estimated && "(estimated)"];
         return element("li", "step",
             timeOf(i.time.from + step.offset_ms, stepTimeText),
             element("span", step.kind === "between" ? "off" : "",
@@ -106,7 +108,8 @@ function factsElement(i) {
     const facts = {
         Began: fullTimeText(i.time.from),
         Ended: i.ended ? timeText(i.time.to) : "not yet",
-        Down: downtimeOf(i) + (i.ended ? "" : isServing(i) ? "; it serves now" : " so far"),
+        Took: i.migrated && durationText(i.duration_ms),
+        Down: !i.migrated && downtimeOf(i) + (i.ended ? "" : isServing(i) ? "; it serves now" : " so far"),
         Cause: i.cause,
         By: i.by,
     };

@@ -28,7 +28,7 @@ function markElement({left, right, count, incident: i}, index, marks) {
         element("span", "", symbolOf(i) + (count > 99 ? "99+" : count > 1 ? count : "")));
     mark.style.left = percentOf(left);
     mark.style.width = `calc(${percentOf(right - left)} + .75rem)`;
-    mark.title = mark.ariaLabel = `${momentText(i.time.from)} ${i.name}: ${whatOf(i)}, ${downtimeOf(i)} down. ${whyOf(i)}` +
+    mark.title = mark.ariaLabel = `${momentText(i.time.from)} ${i.name}: ${whatOf(i)}, ${lengthOf(i)}. ${whyOf(i)}` +
         (count > 1 ? ` (the worst of ${count})` : "");
     mark.tabIndex = index === marks.length - 1 ? 0 : -1;
     return mark;
