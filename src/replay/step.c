@@ -43,7 +43,9 @@ static xmlNode *rebuild_record(const struct result *r)
     g_autofree char *id = g_strconcat(history, "_last_0", NULL);
     g_autofree char *name = g_strconcat(history, "_", operation, "_0", NULL);
     g_autofree char *magic = g_strconcat(is_pending ? "-1:193;" : "0:0;", key, NULL);
-    set_record_value(record, "id", id);
+    /* The halves of a migration have records of their own, which their results replace. */
+    if (r->inferred || !g_str_has_prefix(operation, "migrate_"))
+        set_record_value(record, "id", id);
     set_record_value(record, "operation", operation);
     set_record_value(record, "operation_key", name);
     set_record_value(record, "transition-magic", magic);

@@ -39,17 +39,19 @@ class Series:
             self.start(resource, NODES[index % len(NODES)])
         self.save()
 
-    def record(self, resource: str, node: int, name: str, interval: int = 0, code: int = 0) -> None:
+    def record(self, resource: str, node: int, name: str, interval: int = 0, code: int = 0,
+               more: str = "") -> None:
         self.call += 1
         self.time += 1
         used = {**self.parameters[resource], **({"CRM_meta_timeout": "20000"} if interval else {})}
         slot = "last_0" if not interval else "last_failure_0" if code else f"monitor_{interval}"
+        slot = f"{name}_0" if name.startswith("migrate_") else slot
         key = f"{self.call}:{self.number}:{0 if interval else code}:6f1b2c3d-0000-4000-8000-000000000001"
         self.records.setdefault((resource, node), {})[slot] = (
             f'<lrm_rsc_op id="{resource}_{slot}" operation_key="{resource}_{name}_{interval}" operation="{name}" '
             f'crm-debug-origin="do_update_resource" crm_feature_set="3.16.2" transition-key="{key}" transition-magic="0:{code};{key}" '
             f'exit-reason="" on_node="node{node}" call-id="{self.call}" rc-code="{code}" op-status="0" interval="{interval}" '
-            f'last-rc-change="{self.time}" exec-time="12" queue-time="0" op-digest="{digest(used)}"/>\n')
+            f'last-rc-change="{self.time}" exec-time="12" queue-time="0" op-digest="{digest(used)}"{more}/>\n')
 
     def start(self, resource: str, node: int) -> None:
         if resource in self.places:
@@ -58,11 +60,19 @@ class Series:
         self.record(resource, node, "start")
         self.record(resource, node, "monitor", 10000)
 
-    def move_by_ban(self, resource: str) -> None:
+    def migrate(self, resource: str, node: int) -> None:
+        source, self.places[resource] = self.places[resource], node
+        way = f' migrate_source="node{source}" migrate_target="node{node}"'
+        self.record(resource, source, "migrate_to", more=way)
+        self.record(resource, node, "migrate_from", more=way)
+        self.record(resource, source, "stop")
+        self.record(resource, node, "monitor", 10000)
+
+    def move_by_ban(self, resource: str, is_live: bool = False) -> None:
         node = self.places[resource]
         self.constraints = f'<rsc_location id="cli-ban-{resource}-on-node{node}" rsc="{resource}" node="node{node}" score="-INFINITY"/>'
         self.save()
-        self.start(resource, node % len(NODES) + 1)
+        (self.migrate if is_live else self.start)(resource, node % len(NODES) + 1)
         self.constraints = ""
         self.save()
 

@@ -27,6 +27,15 @@ class SeriesTest(CliTest):
         return [f"{each['group']}: {each['summary']}" for each in self.json("history", "--from", self.series.folder)["incidents"]]
 
 
+class Migrations(SeriesTest):
+    def test_a_live_migration_ends_with_its_last_operation(self):
+        for is_live in True, True, True, False:  # the third returns to a node with a history
+            self.series.move_by_ban("app", is_live)
+        *live, cold = self.json("history", "--from", self.series.folder)["incidents"]
+        self.assertEqual([each.get("migrated") for each in (*live, cold)], [True, True, True, None])
+        self.assertLess(max(each["duration_ms"] for each in live), 5000)
+
+
 class Masks(SeriesTest):
     def mask(self, mask, step=1):
         for number in range(1, self.series.number + 1, step):
