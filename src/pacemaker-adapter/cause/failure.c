@@ -52,7 +52,8 @@ static json_t *describe_resource_failure(const struct comparison *c, const struc
 {
     json_t *answer = cause_answer_create(CAUSE_RESOURCE_FAILED, "%s failed on %s",
                                          obstacle_resource_name(r), n->name);
-    const char *id = disturbances_find_resource_id(c->past->disturbances, r->name);
+    const char *id =
+        disturbances_find_resource_id(c->past->disturbances, (r->whole ? r->whole : r)->name);
     const bool has_hit_node = n->failed_resource && strcmp(n->failed_resource, r->id) == 0;
     if (id)
         json_set_text(answer, "resource", id);

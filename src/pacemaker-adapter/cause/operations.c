@@ -11,7 +11,8 @@
  * replicas of a bundle share. They differ by their node. A stop ends when the state no longer has
  * the instance, so the ids are remembered. */
 struct operations {
-    GHashTable *ids; /* "XML id" or "XML id@id of a node" → id in the reports */
+    /* "XML id", "XML id@id of a node" or "id of a hidden part@" → id in the reports */
+    GHashTable *ids;
 };
 
 struct operations *operations_create(void)
@@ -29,6 +30,9 @@ void operations_destroy(struct operations *all)
 
 static void note_resource_id(struct operations *all, const struct cib_resource *r, const char *id)
 {
+    for (const struct cib_resource *part = r->first_part; part; part = part->next_part) {
+        g_hash_table_insert(all->ids, g_strconcat(part->id, "@", NULL), g_strdup(id));
+    }
     if (!r->is_instance || strchr(r->id, ':')) {
         g_hash_table_insert(all->ids, g_strdup(r->id), g_strdup(id));
         return;
@@ -60,12 +64,15 @@ void operations_note_state(struct operations *all, const struct cluster_snapshot
     }
 }
 
-/* Returns NULL for the resources that users do not see. */
+/* Returns NULL for a resource that users do not see, not even as a part of another. */
 static const char *find_resource_id(const struct operations *all,
                                     const struct timeline_operation *o)
 {
     g_autofree char *on_node = g_strconcat(o->history, "@", o->node, NULL);
     const char *id = g_hash_table_lookup(all->ids, on_node);
+    g_autofree char *as_part = g_strconcat(o->history, "@", NULL);
+    if (!id && !o->is_migration) /* a replica stays where it is when its connection moves */
+        id = g_hash_table_lookup(all->ids, as_part);
     return id ? id : g_hash_table_lookup(all->ids, o->history);
 }
 

@@ -315,11 +315,14 @@ static int add_replica(struct cib *c, const xmlNode *bundle, const char *technol
         return -ENOMEM;
     if (!inner)
         container->part = CIB_PART_RESOURCE;
+    struct instance *ip = NULL;
     if (first) {
         const char *address = count_address(c, first, n);
         name = address ? cib_format(&c->memory, "%s-ip-%s", id ? id : "", address) : NULL;
-        if (!add_implied(c, &like, name, "heartbeat", "IPaddr2", CIB_PART_ADDRESS))
+        ip = add_implied(c, &like, name, "heartbeat", "IPaddr2", CIB_PART_ADDRESS);
+        if (!ip)
             return -ENOMEM;
+        ip->whole = container;
     }
     if (!inner)
         return 0;
@@ -338,6 +341,9 @@ static int add_replica(struct cib *c, const xmlNode *bundle, const char *technol
     i->home = cib_get(&c->names, NULL, name);
     i->container = container;
     i->home->node.internal = true;
+    container->whole = i->home->connection->whole = i;
+    if (ip)
+        ip->whole = i;
     return 0;
 }
 

@@ -61,7 +61,7 @@ static enum obstacle_design find_design_of_nodes(struct obstacle_search s,
     for (s.node = s.state->nodes; s.node < s.state->nodes + s.state->node_count; s.node++) {
         if (s.node->internal)
             continue;
-        if (obstacle_find_failures(&s).kind && !obstacle_find_ban(&s).kind)
+        if (obstacle_find_failures_with_parts(&s).kind && !obstacle_find_ban(&s).kind)
             return DESIGN_NONE;
         const enum obstacle_design own = find_design_of_node(&s, need);
         design = MAX(design, own);

@@ -119,6 +119,8 @@ char *obstacle_explain_shutdown_lock(const struct obstacle_search *s);
 /* These return one kind of obstacle: the state of the node, or failures there. */
 struct obstacle obstacle_find_node_trouble(const struct obstacle_search *s);
 struct obstacle obstacle_find_failures(const struct obstacle_search *s);
+/* Looks at the hidden parts too, as reports do and requests do not. */
+struct obstacle obstacle_find_failures_with_parts(const struct obstacle_search *s);
 
 struct obstacle obstacle_find(const struct obstacle_search *s);
 /* Returns whether some primitive in the element cannot run on the node, regardless of where other

@@ -119,6 +119,17 @@ struct obstacle obstacle_find_failures(const struct obstacle_search *s)
     return o;
 }
 
+struct obstacle obstacle_find_failures_with_parts(const struct obstacle_search *s)
+{
+    struct obstacle o = obstacle_find_failures(s);
+    struct obstacle_search of_part = *s;
+    for (const struct cib_resource *part = s->r->first_part; part; part = part->next_part) {
+        of_part.r = part;
+        o = o.kind ? o : obstacle_find_failures(&of_part);
+    }
+    return o;
+}
+
 /* ---- other resources ---- */
 
 typedef struct obstacle obstacle_finder(const struct obstacle_search *s);

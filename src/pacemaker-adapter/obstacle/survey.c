@@ -41,7 +41,7 @@ void obstacle_add_partners(const struct cluster_state *state, const xmlNode *cib
 {
     for (guint i = 0; i < needs->len; i++) {
         const struct cib_resource r = g_array_index(needs, struct obstacle_need, i).resource;
-        if (!r.xml)
+        if (r.orphan)
             continue;
         struct obstacle_search s = obstacle_search_for(state, cib, &r);
         g_autoptr(GArray) ties = obstacle_find_ties(&s);
@@ -83,7 +83,7 @@ GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
         g_array_append_vals(found, &(struct obstacle){.kind = OBSTACLE_MAINTENANCE}, 1);
     while ((o = obstacle_find_ban(&s)).kind && !has_obstacle(found, &o))
         g_array_append_val(found, o);
-    o = obstacle_find_failures(&s);
+    o = obstacle_find_failures_with_parts(&s);
     if (o.kind && !o.may_pass)
         g_array_append_val(found, o);
     return found;

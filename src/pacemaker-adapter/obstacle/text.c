@@ -116,7 +116,8 @@ static char *explain_each_node(const struct obstacle_search *s, bool *ret_may_pa
         each.node = &state->nodes[i];
         if (!is_candidate_node(s, each.node))
             continue;
-        const struct obstacle o = obstacle_find(&each);
+        struct obstacle o = obstacle_find(&each);
+        o = o.kind ? o : obstacle_find_failures_with_parts(&each);
         has_free_node = !o.kind;
         may_pass = may_pass || o.may_pass;
         all[count++] = word_obstacle(each.node, o);
@@ -207,20 +208,6 @@ static char *explain_failed_instance(const struct obstacle_search *s)
             strcmp(other->id, s->r->id) == 0)
             return text_format("%s has failed, and on-fail=stop keeps all instances stopped",
                                other->name);
-    }
-    return NULL;
-}
-
-/* Users do not see the containers and addresses of a bundle. */
-static char *explain_failed_part(const struct obstacle_search *s)
-{
-    for (size_t i = 0; s->r->is_instance && i < s->state->resource_count; i++) {
-        const struct cib_resource *r = &s->state->resources[i];
-        if (r->part != CIB_PART_RESOURCE && r->failed_operation && r->condition != CIB_ONLINE &&
-            !g_strcmp0(r->group, s->r->group))
-            return text_format("its bundle's %s failed on %s: %s", r->id, r->failed_node->name,
-                               *r->failed_reason ? r->failed_reason
-                                                 : obstacle_exit_text(r->failed_result));
     }
     return NULL;
 }
@@ -353,7 +340,7 @@ static char *explain_absence_of(struct obstacle_search s, bool may_pass)
         explain_cluster_obstacle, obstacle_explain_ticket, obstacle_explain_shutdown_lock,
         explain_failed_instance,  explain_stray_ban,       explain_hindered_partner};
     static char *(*const waits[])(const struct obstacle_search *s) = {
-        explain_predecessor, explain_awaited_partner, explain_fencing, explain_failed_part};
+        explain_predecessor, explain_awaited_partner, explain_fencing};
     g_autoptr(GArray) ties = obstacle_find_ties(&s);
     char *text = NULL;
     bool nodes_may_pass = false;

@@ -41,6 +41,14 @@ static char *text_of_timeout(const char *operation, const char *node, const char
     return g_strdup_printf("%s on %s timed out%s%s", operation, node, *reason ? ": " : "", reason);
 }
 
+static const char *name_failed_part(const struct cib_resource *r)
+{
+    return r->failed_part == CIB_PART_CONTAINER    ? "its container: "
+           : r->failed_part == CIB_PART_ADDRESS    ? "its address: "
+           : r->failed_part == CIB_PART_CONNECTION ? "its connection: "
+                                                   : "";
+}
+
 char *text_of_failure(const struct cib_resource *r)
 {
     if (!has_failure(r))
@@ -55,7 +63,8 @@ char *text_of_failure(const struct cib_resource *r)
                                r->failed_operation, where);
     const char *reason = reason_of_failure(r);
     char buffer[EXIT_NOTE_SIZE];
-    return g_strdup_printf("%s on %s failed: %s%s", r->failed_operation, where, reason,
+    return g_strdup_printf("%s on %s failed: %s%s%s", r->failed_operation, where,
+                           name_failed_part(r), reason,
                            exit_note_format(reason, r->failed_result, buffer));
 }
 
@@ -152,6 +161,20 @@ char *text_of_node_failure(const struct cib_node *n)
                                : "'%s' failed there with on-fail=standby, which lasts until the "
                                  "failure is cleaned up",
                            n->failed_resource);
+}
+
+char *text_of_connection_failure(const struct cib_node *n)
+{
+    for (size_t i = 0; n->kind != CIB_NODE_MEMBER && i < n->in->resource_count; i++) {
+        const struct cib_resource *r = &n->in->resources[i];
+        if (r->part != CIB_PART_CONNECTION || strcmp(r->id, n->name) != 0 || !has_failure(r) ||
+            !(r->failed || r->condition == CIB_FAILED))
+            continue;
+        struct cib_resource named = *r;
+        named.failed_part = r->part;
+        return text_of_failure(&named);
+    }
+    return NULL;
 }
 
 /* Returns what Pacemaker does about the failure, or "" if it simply restarts the resource. */

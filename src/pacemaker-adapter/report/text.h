@@ -25,6 +25,8 @@ char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *a
 
 /* Returns the failure that has put a node in standby or has it fenced, or "". */
 char *text_of_node_failure(const struct cib_node *n);
+/* Returns the failure that keeps the connection to a remote or guest node down, or NULL. */
+char *text_of_connection_failure(const struct cib_node *n);
 
 bool resource_is_promoted(const struct cib_resource *r);
 

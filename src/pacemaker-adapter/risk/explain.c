@@ -161,6 +161,23 @@ static void explain_lost_guests(const struct risk_loss *loss, const GPtrArray *m
     }
 }
 
+/* The first replica of a bundle stands for all. It may have hidden parts, or no <primitive>. */
+static void add_member_need(const struct risk_view *after, const struct cib_resource *member,
+                            bool is_promoted, GArray *needs)
+{
+    const struct cluster_state *s = after->state;
+    const bool is_first = needs->len == 0;
+    obstacle_add_need(s, after->cib, find_simulated_primitive(after, member), is_promoted, needs);
+    for (const struct cib_resource *r = s->resources;
+         is_first && r < s->resources + s->resource_count; r++) {
+        if (r->part != CIB_PART_RESOURCE || r->orphan || strcmp(r->name, member->name) != 0)
+            continue;
+        if (needs->len == 0)
+            g_array_append_vals(needs, &(struct obstacle_need){.resource = *r}, 1);
+        g_array_index(needs, struct obstacle_need, 0).resource.first_part = r->first_part;
+    }
+}
+
 /* Returns the members, and all that they need after the loss. */
 static GArray *list_group_needs(const struct risk_loss *loss, const GPtrArray *members,
                                 bool is_promoted)
@@ -168,8 +185,7 @@ static GArray *list_group_needs(const struct risk_loss *loss, const GPtrArray *m
     const struct risk_view *after = loss->after;
     GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     for (guint i = 0; i < members->len; i++)
-        obstacle_add_need(after->state, after->cib,
-                          find_simulated_primitive(after, members->pdata[i]), is_promoted, needs);
+        add_member_need(after, members->pdata[i], is_promoted, needs);
     explain_lost_guests(loss, members, needs);
     obstacle_add_partners(after->state, after->cib, needs);
     return needs;

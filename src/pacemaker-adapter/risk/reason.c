@@ -100,17 +100,22 @@ static void add_failures(json_t *reasons, const struct risk_view *view,
                          const struct cib_resource *r, const struct cib_node *n,
                          const struct obstacle *o)
 {
+    for (const struct cib_resource *part = r->first_part; part; part = part->next_part) {
+        if (g_strcmp0(part->id, o->resource) == 0)
+            r = part;
+    }
     const char *name = obstacle_resource_name(r);
     g_autofree char *remedy = command_to_clean_up(view, r, n);
     const struct cib_failures f = cib_read_failures(n->state, r->id);
     const struct cib_resource *failed = find_last_failed_on(r->id, n);
     const bool was_stop = failed && g_strcmp0(failed->failed_operation, "stop") == 0;
-    const struct risk_reason reason = {.kind = "failures",
-                                       .subject = failed ? obstacle_resource_name(failed) : NULL,
-                                       .node = n,
-                                       .time = f.last_time,
-                                       .remedy = remedy,
-                                       .group = r->in};
+    const struct risk_reason reason = {
+        .kind = "failures",
+        .subject = failed ? obstacle_resource_name(failed->whole ? failed->whole : failed) : NULL,
+        .node = n,
+        .time = f.last_time,
+        .remedy = remedy,
+        .group = r->in};
     /* An agent's own message may contain a secret, so the service adds it for the subject. */
     if (o->kind == OBSTACLE_AGENT)
         reason_add(reasons, reason, "%s failed with an error that rules out another attempt", name);

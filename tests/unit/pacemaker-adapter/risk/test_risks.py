@@ -386,6 +386,17 @@ class Risks(unittest.TestCase):
                     (BUNDLE + "constraints(location(no2 box node2)) $fencing", None,
                      *(f"node{n} | box was banned by the constraint no{n}" for n in (2, 3)))], name="box")
 
+    def test_a_container_that_has_failed_rules_out_its_node(self) -> None:
+        failed = ("box-podman-0@2(start=1 stop=0 agent=ocf:heartbeat:podman) $fencing "
+                  "transient(2 fail-count-box-podman-0#start_0=INFINITY)")
+        plain = ("resources(bundle(box podman(image=i))) constraints(location(no3 box node3)) "
+                 "box-podman-0@1(runs agent=ocf:heartbeat:podman) ")
+        self.check([(bundle + failed, None,
+                     "node2 | box-podman-0 failed to start | "
+                     "crm_resource --cleanup --resource box-podman-0 --node node2",
+                     "node3 | box was banned by the constraint no3")
+                    for bundle in (BUNDLE, plain)], name="box")
+
     def test_promotion(self):
         self.check([(PROMOTED + "transient(3 master-app=5)", "node3"),
                     (PROMOTED + "transient(3 master-app=5) constraints(location(no all node3 role=Promoted))", None,

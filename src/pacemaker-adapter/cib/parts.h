@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef PACEMAKER_ADAPTER_CIB_PARTS_H
+#define PACEMAKER_ADAPTER_CIB_PARTS_H
+
+#include "pacemaker-adapter/cib/state.h"
+
+/* What users see as one object has the newest failure and all operations of its hidden parts. That
+ * holds for reports only: requests clean up and await what the state itself lists. */
+
+/* Returns a copy of the resource with the failure, the operation and the condition to report. */
+struct cib_resource cib_with_parts(const struct cib_resource *r);
+
+/* Returns the hidden part of this kind, or NULL. */
+const struct cib_resource *cib_find_part(const struct cib_resource *r, enum cib_part kind);
+
+#endif
