@@ -172,15 +172,22 @@ class LongErrors(AgentTest):
 
     def test_application(self) -> None:
         for size, words, values in ((5, "the command ended.* with exit code 3: ", {}),
-                                    (45, "exit code 3: ", {}), (58, "", {}),
+                                    (45, "exit code 3: ", {}),
                                     (58, "the command .*", {"CLUSPORT_RESOURCE_NAME": "r"})):
             error = f"{'ü' * size}: in use"
             reason = self.reason("generic-application", command_line=f"echo {error}; exit 3",
                                  wait_for_exit="1", **values)
             self.assertRegex(reason, f"^{words}{error}$")
 
+    def test_the_exit_code_and_the_end_of_the_error_stay(self) -> None:
+        command = f"echo {'wörd ' * 50}in use; exit 3"
+        script = write_script("/run/script", f"[ $1 != Online ] || {{ {command}; }}")
+        for reason in self.reason("generic-application", command_line=command, wait_for_exit="1"), self.reason("generic-script", script=script):
+            self.assertRegex(reason, r"^exit code 3: \.\.\.(wörd ){10,}in use$")
+            self.assertLessEqual(len(reason.encode()), 128)
+
     def test_script(self) -> None:
-        for size, words in (5, "Online gave exit code 3: "), (120, ""):
+        for size, words in (5, "Online gave exit code 3: "), (100, "exit code 3: "):
             error = f"{'x' * size}: in use"
             script = write_script("/run/script", f"[ $1 != Online ] || {{ echo {error}; exit 3; }}")
             self.assertEqual(self.reason("generic-script", script=script), words + error)
