@@ -206,6 +206,18 @@ typedef struct CLUSPORT_NOTIFICATION {
      * state again, using a port with fSnapshot. After a rollback the name is the same as before,
      * and revisions are used again. */
     const char *pszHistory;
+    /* These say what has failed, in a state event of a resource that is Failed now, and in its
+     * initial event. They exist since 1.7: with an older library cbSize ends before them. The
+     * outcome is "failed", "timed-out", "not-run" (the agent could not be run) or "simulated". It is
+     * "" for other events, for those that an older release has recorded, and if the state has
+     * another cause than an operation, such as running on two nodes. Each other fact can be unknown
+     * too, and is then "" or (DWORD)-1. clusport-events(7) has the details. */
+    const char *pszFailureOutcome;
+    const char *pszFailureOperation; /* "start", "stop", "monitor", "promote", ... */
+    const WCHAR *pszFailureNodeId;   /* id of the node where it ran */
+    DWORD dwFailureResult;           /* the agent's exit code, as in OCF */
+    DWORD dwFailureExitCode;         /* the application's exit code */
+    DWORD dwFailureSignal;           /* the signal that has ended the application */
 } CLUSPORT_NOTIFICATION;
 
 /* Waits for the next notification of a port of any version. On a port of clusapi.h it returns the

@@ -18,7 +18,7 @@ from . import _events
 from ._answers import Forecast, Gap, GroupForecast, GroupHealth, Incident, Obstacle, Outage, Step
 from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
-from ._events import Event, kinds
+from ._events import Event, Failure, kinds
 from ._lab import Lab
 from ._objects import Group, Info, Node, Resource
 from ._position import Position
@@ -26,7 +26,7 @@ from ._problems import Affected, Condition, Problem
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Forecast", "Gap",
+__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Failure", "Forecast", "Gap",
            "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab", "Node", "NotFound",
            "Obstacle", "Outage", "Position", "Problem", "Resource", "Status", "Step", "Timeout",
            "Value", "Watch", "kinds", "watch", "watch_async"]

@@ -31,6 +31,12 @@ class Step:
     node: Optional[str] = None
     estimated: bool = False  #: the time was not measured
     migration: bool = False  #: this start ended a live migration
+    # A step of the kind "fail" can have the fields of a Failure.
+    outcome: Optional[str] = None
+    operation: Optional[str] = None
+    result: Optional[int] = None
+    exit_code: Optional[int] = None
+    signal: Optional[int] = None
 
 
 @dataclass(frozen=True)

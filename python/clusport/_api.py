@@ -80,7 +80,9 @@ class Notification(ctypes.Structure):
         ("node", c_wchar_p), ("name", c_wchar_p), ("type", c_wchar_p), ("old_state", DWORD), ("new_state", DWORD),
         ("old", Value), ("new", Value), ("actor_node", c_wchar_p), ("program", c_wchar_p), ("uid", DWORD),
         ("pid", DWORD), ("reason", c_char_p), ("lost_first", c_uint64), ("lost_last", c_uint64),
-        ("lost_count", c_uint64), ("detail", c_wchar_p), ("history", c_char_p)]
+        ("lost_count", c_uint64), ("detail", c_wchar_p), ("history", c_char_p),
+        ("failure_outcome", c_char_p), ("failure_operation", c_char_p), ("failure_node", c_wchar_p),
+        ("failure_result", DWORD), ("failure_exit_code", DWORD), ("failure_signal", DWORD)]
 
 
 _text = (c_wchar_p, POINTER(DWORD))  # a buffer and its size in characters

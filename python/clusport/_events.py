@@ -31,9 +31,25 @@ _WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.
 _REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
 _BOOLEANS = {"at_risk", "migrated", "planned"}  # a property list has no booleans
 
+_UNKNOWN = 0xFFFFFFFF
+
 CLUSTER_NAME_KEY = "(cluster)"  # has the cluster's own name among the names by id
 
 Change = Union[None, Value, dict[str, Value]]
+
+
+@dataclass(frozen=True)
+class Failure:
+    """What has failed; clusport-events(7) describes the fields. Those that are unknown are None."""
+
+    __module__ = "clusport"  # pickles hold this name
+
+    outcome: str  #: "failed", "timed-out", "not-run" or "simulated"
+    operation: Optional[str] = None  #: "start", "stop", "monitor", "promote", ...
+    node: Optional[str] = None  #: the name of the node where it ran
+    result: Optional[int] = None  #: the agent's exit code
+    exit_code: Optional[int] = None  #: the application's exit code
+    signal: Optional[int] = None  #: the signal that has ended the application
 
 
 @dataclass(frozen=True)
@@ -65,6 +81,7 @@ class Event:
     lost: range  #: the revisions of lost changes
     uid: Optional[int] = None  #: the local user who requested the change; None for other changes
     cluster: str = ""  #: the name of the cluster
+    failure: Optional[Failure] = None  #: for a resource that is Failed now, unless that is unknown
 
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
@@ -100,6 +117,14 @@ def _change(kind: str, object_type: str, state: int, value: Any, names: Mapping[
     return data if value.kind == 6 else None
 
 
+def _failure(n: Any, names: Mapping[str, str]) -> Optional[Failure]:
+    if n.size <= _api.Notification.failure_signal.offset or not n.failure_outcome:  # an older library lacks the members
+        return None
+    result, exit_code, signal = (None if number == _UNKNOWN else number
+                                 for number in (n.failure_result, n.failure_exit_code, n.failure_signal))
+    return Failure(n.failure_outcome.decode(), n.failure_operation.decode() or None, names.get(n.failure_node), result, exit_code, signal)
+
+
 def to_event(n: Any, names: Mapping[str, str]) -> Event:
     kind, object_type = n.kind.decode(), n.object.decode()
     is_change = bool(n.revision) and not n.initial
@@ -114,7 +139,7 @@ def to_event(n: Any, names: Mapping[str, str]) -> Event:
         revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
         reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
         lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
-        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""))
+        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""), failure=_failure(n, names))
 
 
 def kinds() -> list[str]:

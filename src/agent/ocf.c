@@ -23,6 +23,7 @@
 #include "agent/output.h"
 #include "agent/scratch.h"
 #include "base/child.h"
+#include "base/exit_note.h"
 #include "base/fd_limit.h"
 #include "base/log.h"
 #include "base/macro.h"
@@ -196,9 +197,15 @@ static void describe_exit(struct ocf_operation *p, const siginfo_t *info, const 
                                   exit_code_of(info) == AGENT_NOT_RUNNING);
 
     /* Stock agents may give reasons at successful checks too, and other ones each time. */
-    o->has_remark =
-        output_explain(output, o->resource_name, o->name, is_news && !o->metadata, ret) &&
-        (o->kind == OPERATION_STOP || strncmp(o->spec, "clusport:", 9) == 0);
+    const bool has_reason =
+        output_explain(output, o->resource_name, o->name, is_news && !o->metadata, ret);
+    const bool is_own_reason = has_reason && strncmp(o->spec, "clusport:", 9) == 0;
+    o->has_remark = is_own_reason || (has_reason && o->kind == OPERATION_STOP);
+    o->failure = (struct failure){0};
+    if (info->si_code == CLD_EXITED)
+        failure_set_result(&o->failure, info->si_status);
+    if (info->si_code == CLD_EXITED && is_own_reason)
+        exit_note_read_end(ret, &o->failure);
     default_reason_from_log(o, output, ret);
     if (info->si_code != CLD_EXITED)
         snprintf(ret, OUTPUT_LINE_SIZE, "%s was terminated by signal %d", o->name, info->si_status);

@@ -148,3 +148,14 @@ void unit_state_explain(const struct unit_state *s, const char *unit, const char
     snprintf(ret, size, "%s%s; for its log: journalctl -u %s", what, why,
              shell_escaped(s->id[0] ? s->id : unit));
 }
+
+void unit_state_read_end(const struct unit_state *s, struct failure *f)
+{
+    const struct unit_process_end end = choose_first_failure(s->main, s->command);
+    if (end.status == 0 || !unit_state_has_failure(s))
+        return;
+    if (end.code == CLD_EXITED)
+        failure_set_exit_code(f, end.status);
+    else
+        failure_set_signal(f, end.status);
+}

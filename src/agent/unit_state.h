@@ -6,6 +6,8 @@
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
+#include "base/failure.h"
+
 /* Reads the state of a unit from systemd's properties, and explains a failure to people. */
 
 struct unit_process_end {
@@ -38,5 +40,7 @@ bool unit_state_has_failure(const struct unit_state *s);
  * that shows its log. It quotes no line of that log, which may hold secrets. */
 void unit_state_explain(const struct unit_state *s, const char *unit, const char *what, char *ret,
                         size_t size);
+/* Adds the exit status that unit_state_explain() names. */
+void unit_state_read_end(const struct unit_state *s, struct failure *f);
 
 #endif

@@ -52,6 +52,33 @@ static struct change_value value_with_detail(const struct change *c)
     return v;
 }
 
+static void put_head_failure(struct record_head *h, const struct change_failure *f)
+{
+    h->failure_outcome = f->facts.outcome;
+    h->failure_operation = f->facts.operation;
+    h->failure_flags = (uint8_t)((f->facts.has_result ? RECORD_HAS_RESULT : 0) |
+                                 (f->facts.has_exit_code ? RECORD_HAS_EXIT_CODE : 0) |
+                                 (f->is_on_own_node ? RECORD_ON_OWN_NODE : 0));
+    h->failure_node = htole32(f->node_number);
+    h->failure_result = f->facts.result;
+    h->failure_exit_code = f->facts.exit_code;
+    h->failure_signal = f->facts.signal;
+}
+
+static struct change_failure read_head_failure(const struct record_head *h)
+{
+    return (struct change_failure){
+        .facts = {.outcome = h->failure_outcome,
+                  .operation = h->failure_operation,
+                  .has_result = h->failure_flags & RECORD_HAS_RESULT,
+                  .has_exit_code = h->failure_flags & RECORD_HAS_EXIT_CODE,
+                  .result = h->failure_result,
+                  .exit_code = h->failure_exit_code,
+                  .signal = h->failure_signal},
+        .is_on_own_node = h->failure_flags & RECORD_ON_OWN_NODE,
+        .node_number = le32toh(h->failure_node)};
+}
+
 int change_encode(const struct change *c, struct buffer *out)
 {
     const struct change_value old_value = value_with_detail(c);
@@ -81,6 +108,7 @@ int change_encode(const struct change *c, struct buffer *out)
     size_t lengths[RECORD_TEXT_COUNT];
     size_t size = sizeof(h);
 
+    put_head_failure(&h, &c->failure);
     collect_texts(c, texts);
     for (size_t i = 0; i < RECORD_TEXT_COUNT; i++) {
         lengths[i] = texts[i] ? strlen(texts[i]) : 0;
@@ -183,6 +211,8 @@ int change_decode(const void *data, size_t size, struct change *ret)
                   .pid = le32toh(h.pid),
                   .reason = h.reason},
     };
+    if (h.failure_outcome != FAILURE_ABSENT)
+        ret->failure = read_head_failure(&h);
     return 0;
 }
 

@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "base/buffer.h"
+#include "base/failure.h"
 
 /* A change is one event in the cluster. The encoded form is the same in the journal, in the feed
  * and on the private interface: little-endian, a fixed head, then the texts and values. */
@@ -71,6 +72,14 @@ struct change_actor {
     enum change_reason reason;
 };
 
+/* A record has no space for another text. The id of a member is its number, but that of a remote
+ * node is its name. So such a node is known only if it is the change's own. */
+struct change_failure {
+    struct failure facts;
+    bool is_on_own_node;  /* the failure was on the node `node_id` of the change */
+    uint32_t node_number; /* else its node's id, or 0 if that is unknown */
+};
+
 /* Texts are never NULL in a decoded change; NULL encodes as "". */
 struct change {
     uint64_t revision;    /* counts from 1 without gaps, and is never reused */
@@ -89,6 +98,7 @@ struct change {
     const char *detail; /* the reason for the object's state, for people; UTF-8 without a NUL */
     size_t detail_size; /* 0 without a reason, and for all but changes of state */
     struct change_actor actor;
+    struct change_failure failure; /* only for a resource whose new state is Failed */
 };
 
 #define CHANGE_ALIGNMENT 64

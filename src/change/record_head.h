@@ -13,6 +13,12 @@
 
 enum { RECORD_LAST = 1, RECORD_INITIAL = 2, RECORD_KNOWN_FLAGS = 3 };
 
+enum {
+    RECORD_HAS_RESULT = 1,
+    RECORD_HAS_EXIT_CODE = 2,
+    RECORD_ON_OWN_NODE = 4
+}; /* failure_flags */
+
 enum record_text {
     RECORD_TEXT_OBJECT_ID,
     RECORD_TEXT_PARENT_ID,
@@ -46,7 +52,15 @@ struct record_head {
     uint32_t new_size;
     uint32_t text_length[RECORD_TEXT_COUNT]; /* lengths of the texts, without the NUL */
     uint8_t newer_kind;                      /* 0 if `kind` is the kind; see kind_of_head() */
-    uint8_t reserved[39];
+    /* These are a struct change_failure, and all 0 without one. Release 1.6 and older skip them. */
+    uint8_t failure_outcome;
+    uint8_t failure_operation;
+    uint8_t failure_flags;
+    uint32_t failure_node;
+    uint8_t failure_result;
+    uint8_t failure_exit_code;
+    uint8_t failure_signal;
+    uint8_t reserved[29];
 };
 static_assert(sizeof(struct record_head) == CHANGE_HEAD_SIZE, "the head has no holes");
 static_assert(CHANGE_KIND_COUNT <= UINT8_MAX, "a kind fits its byte");

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/failure_json.h"
 #include "base/json_write.h"
 #include "base/text.h"
 #include "model/json_text.h"
@@ -347,6 +348,7 @@ static int finish_record(const struct incident *i, struct buffer *out)
     for (size_t k = 0; k < i->step_count; k++) {
         json_begin(out, '{');
         put_record_fields(out, step_fields, &i->steps[k], i->began_ms);
+        failure_put_fields(out, &i->steps[k].failure);
         json_end(out, '}');
     }
     json_end(out, ']');
@@ -450,8 +452,10 @@ int incident_decode_note(const char *text, struct incident **ret)
         return -EBADMSG;
     i->steps = calloc(json_array_size(steps) + 1, sizeof(*i->steps));
     r = i->steps ? 0 : -ENOMEM;
-    for (size_t k = 0; k < json_array_size(steps) && r == 0; k++)
+    for (size_t k = 0; k < json_array_size(steps) && r == 0; k++) {
+        i->steps[k].failure = failure_from_json(json_array_get(steps, k));
         r = read_record_fields(step_fields, json_array_get(steps, k), &i->steps[i->step_count++]);
+    }
     if (r < 0)
         return r;
     i->phase = read_phase(json, i);

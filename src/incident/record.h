@@ -44,7 +44,8 @@ struct incident_step {
     int64_t at_ms, duration_ms;
     char *text, *resource, *node;
     bool is_estimated, has_timed_out;
-    bool is_migration; /* it is the start that ends a live migration */
+    bool is_migration;      /* it is the start that ends a live migration */
+    struct failure failure; /* for STEP_FAIL */
 };
 
 /* Sets of kinds of steps. */

@@ -109,6 +109,26 @@ static void change_add_detail(const struct object *o, struct change *c)
     c->detail_size = strlen(c->detail);
 }
 
+/* Returns the number that an id consists of, or 0. */
+static uint32_t number_of_node_id(const char *id)
+{
+    char *end;
+    const unsigned long long number = strtoull(id, &end, 10);
+    return *id >= '1' && *id <= '9' && !*end && number <= UINT32_MAX ? (uint32_t)number : 0;
+}
+
+void change_add_failure(const struct object *o, struct change *c)
+{
+    if (o->type != OBJECT_RESOURCE || c->new_value.number != RESOURCE_FAILED)
+        return;
+    const struct resource *r = (const struct resource *)o;
+    c->failure.facts = r->failure_facts;
+    if (r->failure_node_id && strcmp(r->failure_node_id, c->node_id) == 0)
+        c->failure.is_on_own_node = true;
+    else if (r->failure_node_id)
+        c->failure.node_number = number_of_node_id(r->failure_node_id);
+}
+
 static void change_stamp(const struct model *m, struct change *c, enum change_reason reason)
 {
     c->revision = m->revision + 1;
@@ -237,6 +257,7 @@ static struct change change_of_state(const struct model *m, const struct object 
                        .new_value = value_number(to)};
     change_describe(m, o, &c);
     change_add_detail(o, &c);
+    change_add_failure(o, &c);
     change_stamp(m, &c, reason);
     return c;
 }

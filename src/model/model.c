@@ -279,6 +279,7 @@ void object_free(struct object *o)
         list_fini(&((struct resource *)o)->alternatives);
         list_fini(&((struct resource *)o)->dependents);
         free(((struct resource *)o)->failure);
+        free(((struct resource *)o)->failure_node_id);
         free(((struct resource *)o)->fail_counts);
         free(((struct resource *)o)->loss);
         free(((struct resource *)o)->plain_detail);

@@ -180,11 +180,28 @@ void model_record_due_fencing(struct model *m, const struct node *n, const char 
     object_touch(m, &own->o);
 }
 
+void model_record_failure_facts(struct model *m, const struct resource *r, struct failure facts,
+                                const char *node_id)
+{
+    struct resource *own = (struct resource *)r;
+    if (facts.outcome == FAILURE_ABSENT || !node_id || !*node_id)
+        node_id = NULL;
+    if (memcmp(&r->failure_facts, &facts, sizeof(facts)) == 0 &&
+        text_equal(r->failure_node_id, node_id))
+        return;
+    own->failure_facts = facts;
+    char *copy = node_id ? text_copy(m, node_id) : NULL;
+    free(own->failure_node_id);
+    own->failure_node_id = copy;
+    object_touch(m, &own->o);
+}
+
 void model_record_failure(struct model *m, const struct resource *r, const char *reason,
                           int64_t time_ns)
 {
     struct resource *own = (struct resource *)r;
     loss_forget(own); /* the resource is checked now */
+    model_record_failure_facts(m, r, (struct failure){0}, NULL);
     text_replace(m, &own->failure, reason);
     if (own->failure)
         text_make_utf8(own->failure);
@@ -201,13 +218,18 @@ void model_record_simulated_failure(struct model *m, const struct resource *r)
         by->uid == 0            ? strdup("failure simulated by root")
         : by->uid == UINT32_MAX ? text_format("failure simulated by %s", text_or_empty(by->program))
                                 : text_format("failure simulated by uid %u", (unsigned)by->uid);
-    if (check_memory(m, reason))
-        model_record_failure(m, r, reason, 0);
+    if (!check_memory(m, reason))
+        return;
+    const struct node *n = resource_node(r);
+    model_record_failure(m, r, reason, 0);
+    model_record_failure_facts(m, r, (struct failure){.outcome = FAILURE_SIMULATED},
+                               n ? n->o.id : NULL);
 }
 
 void model_forget_failure(struct model *m, const struct resource *r)
 {
     struct resource *own = (struct resource *)r;
+    model_record_failure_facts(m, r, (struct failure){0}, NULL);
     if (!r->failure)
         return;
     free(TAKE_PTR(own->failure));

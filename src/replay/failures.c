@@ -18,12 +18,14 @@ static void add_recorded_failure(json_t *all, const struct cib_node *n, const xm
     for (const struct cib_resource *r = n->in->resources;
          r < n->in->resources + n->in->resource_count; r++)
         group = strcmp(r->id, id) == 0 || strcmp(r->id, history) == 0 ? r->group : group;
-    g_autofree char *text = text_of_failure(&(struct cib_resource){
+    const struct cib_resource failed = {
+        .xml = record->parent, /* a history names its agent as the configuration does */
         .failed_operation = cib_attribute(record, "operation"),
         .failed_reason = words ? words : "",
         .failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0),
         .failed_status = (int)cib_number(cib_attribute(record, "op-status"), 0),
-        .failed_node = n});
+        .failed_node = n};
+    g_autofree char *text = text_of_failure(&failed);
     const bool fences =
         n->unclean && n->on_fail == ON_FAIL_FENCE && !g_strcmp0(n->failed_resource, id);
     json_auto_t *failure = json_must(json_pack("{s:s, s:I, s:s?, s:s, s:s, s:s+++}", "kind", "fail",
@@ -34,8 +36,10 @@ static void add_recorded_failure(json_t *all, const struct cib_node *n, const xm
     json_set_value(failure, "duration_ms", json_integer(CLAMP(duration_ms, 0, INT32_MAX)));
     if (cib_has(record, "op-status", "2"))
         json_set_value(failure, "timed_out", json_true());
-    if (*text)
-        json_array_append(all, failure);
+    if (!*text)
+        return;
+    failure_set_facts(failure, &failed);
+    json_array_append(all, failure);
 }
 
 void failures_collect(json_t *all, const xmlNode *cib, int64_t since)

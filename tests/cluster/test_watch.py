@@ -7,6 +7,7 @@ Pacemaker's actions with and without ClusPort."""
 
 import os
 import random
+import json
 import re
 import time
 
@@ -127,6 +128,8 @@ class Watch(Nodes):
         _, pid = self.kill("killed", outcome="recovered at once")
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
         self.assertNotEqual(self.watched("killed")[1], pid)
+        step, = (each for each in json.loads(self.clusport("node1", "why", "own", "--format", "json"))["incident"]["steps"] if each["kind"] == "fail")
+        self.assertEqual((step["operation"], step["outcome"], step["signal"]), ("monitor", "failed", 9))
         self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
         self.assertIn("foreign is DOWN: foreign has failed", self.clusport("node1", "top", "-1"))
         stored = self.attempt("node1", "check", "--timeout", "0", "--format", "json")  # the warning needs no current forecast
@@ -145,6 +148,9 @@ class Watch(Nodes):
         node = self.show("vip")["owner"]
         self.inside(node, "touch", "/run/sick")
         self.first("node1", "resource/script", "IsAlive gave exit code 1")
+        for observer in self.nodes:
+            self.assertEqual(self.first(observer, "resource/script", '"failure":')["failure"],
+                             {"operation": "monitor", "outcome": "failed", "node": node, "result": 1, "exit_code": 1})
         self.inside(node, "ip", "link", "set", "far", "down")
         self.first("node1", "resource/vip", "the network interface near has no carrier")
 

@@ -2,6 +2,8 @@
 #ifndef CLI_COMMANDS_WATCH_ALERT_H
 #define CLI_COMMANDS_WATCH_ALERT_H
 
+#include <stdbool.h>
+
 #include <jansson.h>
 
 /* These functions set the variables that agents for Pacemaker's alerts expect. */
@@ -9,10 +11,11 @@
 /* An alert tracks which operation an event has completed. The state alone does not show that: an
  * instance is Online after its start, and again after its promotion. */
 struct alert {
-    json_t *online;   /* maps the ids of online resources to the names of their nodes */
-    json_t *lost;     /* its keys are the names of the nodes that are down */
-    const char *task; /* "start" and so on; NULL if no operation has ended */
-    json_t *node;     /* name of the node where the operation ran */
+    json_t *online;         /* maps the ids of online resources to the names of their nodes */
+    json_t *lost;           /* its keys are the names of the nodes that are down */
+    const char *task;       /* "start" and so on; NULL if no operation has ended */
+    json_t *node;           /* name of the node where the operation ran */
+    bool is_single_machine; /* set by the owner */
 };
 
 void alert_read_event(struct alert *a, const json_t *event); /* must see every event, in order */

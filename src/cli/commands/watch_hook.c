@@ -49,26 +49,32 @@ static void setenv_json(const char *name, const json_t *value)
     free(text);
 }
 
-/* Sets a variable such as CLUSPORT_INCIDENT_CAUSE for each field in the value of these events, and
+/* Sets a variable such as CLUSPORT_INCIDENT_CAUSE for each fact in a field of these events, and
  * unsets those of others. */
 static void set_fact_variables(const json_t *event)
 {
     static const struct {
-        const char *kinds, *prefix, *keys[16];
+        const char *kinds, *field, *prefix, *keys[16];
     } all[] = {
         {"incident.",
+         "new",
          "CLUSPORT_INCIDENT_",
          {"id", "cause", "cause_id", "planned", "summary", "began", "ended", "outcome", "from",
           "to", "by", "reason", "count", "downtime_ms", "max_downtime_ms", "supersedes"}},
-        {"group.at-risk", "CLUSPORT_", {"at_risk", "would_run_on"}},
+        {"group.at-risk", "new", "CLUSPORT_", {"at_risk", "would_run_on"}},
         {"node.fenc",
+         "new",
          "CLUSPORT_FENCING_",
          {"action", "reason", "executor", "origin", "client", "error"}},
+        {"resource.",
+         "failure",
+         "CLUSPORT_FAILURE_",
+         {"operation", "outcome", "node", "result", "exit_code", "signal"}},
     };
     const char *kind = json_text_field(event, "kind");
     for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         const bool is_own = strncmp(kind, all[i].kinds, strlen(all[i].kinds)) == 0;
-        const json_t *facts = is_own ? json_object_get(event, "new") : NULL;
+        const json_t *facts = is_own ? json_object_get(event, all[i].field) : NULL;
         for (size_t k = 0; k < ARRAY_SIZE(all[i].keys) && all[i].keys[k]; k++) {
             char *name = join_two(all[i].prefix, "", all[i].keys[k]);
             for (char *c = name; *c; c++)

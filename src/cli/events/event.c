@@ -149,6 +149,30 @@ static void convert_to_boolean(json_t *facts, const char *key)
         json_object_set_new(facts, key, json_boolean(json_number_field(facts, key) != 0));
 }
 
+bool event_has_failure(const CLUSPORT_NOTIFICATION *n)
+{
+    return n->cbSize > offsetof(CLUSPORT_NOTIFICATION, dwFailureSignal) && *n->pszFailureOutcome;
+}
+
+static void set_known_number(json_t *object, const char *key, DWORD number)
+{
+    if (number != (DWORD)-1)
+        json_object_set_new(object, key, json_integer(number));
+}
+
+static json_t *event_failure_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
+{
+    json_t *failure = or_exit(json_object());
+    if (*n->pszFailureOperation)
+        json_object_set_new(failure, "operation", json_string(n->pszFailureOperation));
+    json_object_set_new(failure, "outcome", json_string(n->pszFailureOutcome));
+    set_event_name(failure, "node", n->pszFailureNodeId, names);
+    set_known_number(failure, "result", n->dwFailureResult);
+    set_known_number(failure, "exit_code", n->dwFailureExitCode);
+    set_known_number(failure, "signal", n->dwFailureSignal);
+    return failure;
+}
+
 json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
 {
     json_t *event = or_exit(json_object());
@@ -184,6 +208,8 @@ json_t *event_to_json(const CLUSPORT_NOTIFICATION *n, const json_t *names)
             json_object_del(json_object_get(event, "new"), "supersedes");
     }
     set_event_text(event, "detail", n->pszDetail);
+    if (event_has_failure(n))
+        json_object_set_new(event, "failure", event_failure_to_json(n, names));
     if (n->ullRevision && !n->fInitial)
         json_object_set_new(event, "actor", actor_to_json(n));
     if (n->ullLostCount)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "cli/events/event.h"
 #include "cli/events/known_names.h"
 #include "cli/text/text.h"
 
@@ -132,6 +133,8 @@ json_t *shared_names_for_event(const CLUSPORT_NOTIFICATION *n)
                             n->ullRevision ? n->ullRevision : UINT64_MAX);
     copy_shared_name_locked(by_id, n->pszParentId, n->ullRevision);
     copy_shared_name_locked(by_id, n->pszNodeId, n->ullRevision);
+    if (event_has_failure(n))
+        copy_shared_name_locked(by_id, n->pszFailureNodeId, n->ullRevision);
     pthread_mutex_unlock(&names.lock);
     return by_id;
 }

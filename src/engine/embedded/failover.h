@@ -44,9 +44,10 @@ uint32_t failover_apply(struct failover *f, const struct model_command *in);
 uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
                           size_t *refused, struct buffer *out);
 /* Handles the result of an operation. exit_code is an enum agent_exit, and detail is the reason for
- * people. A result that is no longer awaited changes nothing. */
+ * people, and `failure` is that of agent_done_fn.
+ * A result that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,
-                             const char *detail);
+                             const char *detail, struct failure failure);
 /* Says that a start is about to fail with a reason that names the command to set a missing
  * property. */
 void failover_note_missing_property(struct failover *f, uint64_t operation);

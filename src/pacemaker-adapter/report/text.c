@@ -5,6 +5,8 @@
 
 #include "base/exit_note.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 
 void add_note(GString *notes, const char *note)
@@ -66,6 +68,45 @@ char *text_of_failure(const struct cib_resource *r)
     return g_strdup_printf("%s on %s failed: %s%s%s", r->failed_operation, where,
                            name_failed_part(r), reason,
                            exit_note_format(reason, r->failed_result, buffer));
+}
+
+static enum failure_outcome outcome_of_status(int status)
+{
+    enum { TIMEOUT = 2, NOT_SUPPORTED = 3, NOT_INSTALLED = 7 };
+    if (status == TIMEOUT)
+        return FAILURE_TIMED_OUT;
+    /* The later ones say that a connection, a fence device or a secret was missing. */
+    return status == NOT_SUPPORTED || status >= NOT_INSTALLED ? FAILURE_NOT_RUN : FAILURE_FAILED;
+}
+
+static struct failure read_failure_facts(const struct cib_resource *r)
+{
+    if (failure_is_simulated(r))
+        return (struct failure){.outcome = FAILURE_SIMULATED};
+    struct failure f = {.outcome = outcome_of_status(r->failed_status),
+                        .operation = failure_operation_of_name(r->failed_operation)};
+    if (strcmp(r->failed_operation, "asyncmon") == 0)
+        f.operation = FAILED_MONITOR;
+    if (f.outcome == FAILURE_TIMED_OUT)
+        return f;
+    failure_set_result(&f, r->failed_result);
+    if (cib_has(r->xml, "provider", "clusport"))
+        exit_note_read_end(r->failed_reason, &f);
+    return f;
+}
+
+void failure_set_facts(json_t *object, const struct cib_resource *r)
+{
+    const struct failure f = read_failure_facts(r);
+    json_set_text(object, "outcome", failure_outcome_name(f.outcome));
+    if (f.operation != FAILED_UNKNOWN)
+        json_set_text(object, "operation", failure_operation_name(f.operation));
+    if (f.has_result)
+        json_set_value(object, "result", json_integer(f.result));
+    if (f.has_exit_code)
+        json_set_value(object, "exit_code", json_integer(f.exit_code));
+    if (f.signal != 0)
+        json_set_value(object, "signal", json_integer(f.signal));
 }
 
 char *text_of_overlooked_failure(const struct cib_resource *r)

@@ -2,7 +2,10 @@
 #ifndef PACEMAKER_ADAPTER_REPORT_TEXT_H
 #define PACEMAKER_ADAPTER_REPORT_TEXT_H
 
+#include "base/macro.h" /* before GLib, which defines MIN and MAX too */
+
 #include <glib.h>
+#include <jansson.h>
 
 #include "pacemaker-adapter/cib/state.h"
 
@@ -14,6 +17,8 @@ const char *text_of_state(const struct cib_resource *r);
 /* Returns the last failure, even if the resource has recovered: "start on node1 failed: ...".
  * Returns "" if there was none. */
 char *text_of_failure(const struct cib_resource *r);
+/* Adds the fields of base/failure.h for the same failure to an object. There must be one. */
+void failure_set_facts(json_t *object, const struct cib_resource *r);
 /* Returns the failure, why Pacemaker does nothing about it, and the remedy. */
 char *text_of_overlooked_failure(const struct cib_resource *r);
 /* Returns whether the last failure was reported to Pacemaker, and not found by an operation. */

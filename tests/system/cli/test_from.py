@@ -102,6 +102,10 @@ class Options(FromTest):
 
 
 class Files(FromTest):
+    def test_a_failure_has_fields(self):
+        step, = (each for each in self.json("history", "--from", "report")["incidents"][0]["steps"] if each["kind"] == "fail")
+        self.assertLessEqual({"operation": "monitor", "outcome": "failed", "node": "node1", "result": 1}.items(), step.items())
+
     def test_it_says_what_it_rests_on(self):
         for command in "history", "why", "status":
             self.assertRegex(self.done(command, "--from", "report"),

@@ -22,7 +22,8 @@
 
 #define CHECK_WAIT_USEC 10000000u
 
-static void on_done(void *context, uint64_t operation, int exit_code, const char *detail)
+static void on_done(void *context, uint64_t operation, int exit_code, const char *detail,
+                    _unused_ struct failure failure)
 {
     struct agent_fixture *f = context;
 

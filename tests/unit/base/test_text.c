@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/exit_note.h"
+#include "base/macro.h"
 #include "base/text.h"
 #include "support/test.h"
 
@@ -223,6 +225,37 @@ static void test_a_time_is_shown_in_utc(void **state)
     assert_string_equal(text, "2023-11-14 22:13:20 UTC");
 }
 
+static void test_only_the_start_of_a_reason_says_how_a_program_ended(void **state)
+{
+    static const struct {
+        const char *reason;
+        int exit_code, signal;
+    } cases[] = {
+        {"the application ended with exit code 3: ended by signal 9", 3},
+        {"the command ended immediately by signal 11 (Segmentation fault): exit code 4", -1, 11},
+        {"the command left exit code 9 running and ended with exit code 0; it has to stay", 0},
+        {"it was not ready within PendingTimeout: CheckCommand failed with exit code 4: no", 4},
+        {"CheckCommand failed by signal 15 (Terminated)", -1, 15},
+        {"IsAlive gave exit code 255", 255},
+        {"exit code 2: ...in use", 2},
+        {"ended by signal 6 (Aborted): ...twice", -1, 6},
+        {"the application ended with an unknown exit status", -1},
+        {"CheckCommand did not finish within 9 ms: exit code 3", -1},
+        {"not ready: exit code 3", -1},
+        {"exit code 256", -1},
+        {"exit code ", -1},
+        {"", -1},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        struct failure f = {0};
+        exit_note_read_end(cases[i].reason, &f);
+        if ((f.has_exit_code ? f.exit_code : -1) != cases[i].exit_code ||
+            f.signal != cases[i].signal)
+            fail_msg("'%s' gives %d and signal %d", cases[i].reason, f.exit_code, f.signal);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -239,6 +272,7 @@ int main(void)
         cmocka_unit_test(test_malformed_bytes_are_compared_and_counted),
         cmocka_unit_test(test_only_letters_of_ascii_are_folded),
         cmocka_unit_test(test_a_time_is_shown_in_utc),
+        cmocka_unit_test(test_only_the_start_of_a_reason_says_how_a_program_ended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -163,7 +163,8 @@ void answer_id(struct fixture *f, enum action_kind kind, uint64_t id, int exit_c
     if (kind == ACTION_TIMER)
         failover_timer(m->failover, id);
     else
-        failover_operation_done(m->failover, id, exit_code, exit_code ? "a test" : "");
+        failover_operation_done(m->failover, id, exit_code, exit_code ? "a test" : "",
+                                (struct failure){0});
     end(f, NULL, ERR_SUCCESS);
 }
 

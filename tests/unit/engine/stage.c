@@ -455,7 +455,7 @@ static void end_task(size_t i, int exit_code, const char *detail)
 {
     const uint64_t id = the.tasks[i].id;
     memmove(&the.tasks[i], &the.tasks[i + 1], (--the.task_count - i) * sizeof(the.tasks[0]));
-    the.done(the.done_context, id, exit_code, detail);
+    the.done(the.done_context, id, exit_code, detail, (struct failure){0});
     perform_stored_actions();
 }
 

@@ -238,7 +238,7 @@ static void answer_call(char node, const struct rpc_op *op, void *args, struct r
 uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
                          const struct rpc_op *op, void *args, struct rpc_arena *arena)
 {
-    struct failure *f = &script.failure;
+    struct scripted_failure *f = &script.failure;
 
     (void)i;
     if (c->is_broken)

@@ -25,7 +25,7 @@ enum failure_kind {
     FAILURE_AFTER_ANSWER,  /* the call succeeds, but the session has lost the client by then */
 };
 
-struct failure {
+struct scripted_failure {
     const struct rpc_op *op;
     enum failure_kind kind;
     uint32_t error;
@@ -44,7 +44,7 @@ extern struct script {
     const char *nodes;
     uint64_t down_until_us;   /* all services are down until this time of the frozen clock */
     void (*on_connect)(void); /* runs during the next attempt */
-    struct failure failure;
+    struct scripted_failure failure;
     struct session *session; /* the session of FAILURE_AFTER_ANSWER */
 
     const char *first_addresses, *later_addresses; /* results of DNS, as in CLUSPORT_SOCKET */

@@ -133,9 +133,11 @@ static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(_un
 static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ void **state)
 {
     struct session *s = open_session(NULL, "a");
-    script.failure = (struct failure){&private_op_Identify, FAILURE_OF_CALL, CALL_FAILED, 2};
+    script.failure =
+        (struct scripted_failure){&private_op_Identify, FAILURE_OF_CALL, CALL_FAILED, 2};
     expect_attempts(s, (struct attempt[]){{"1", "a*2 ", UNAVAILABLE, ""}, {0}});
-    script.failure = (struct failure){&private_op_Identify, FAILURE_OF_OPERATION, ERR_IO_DEVICE, 1};
+    script.failure =
+        (struct scripted_failure){&private_op_Identify, FAILURE_OF_OPERATION, ERR_IO_DEVICE, 1};
     expect_attempts(s,
                     (struct attempt[]){{"1", "a ", ERR_IO_DEVICE, ""}, {"w", "a ", 0, "a"}, {0}});
 }
@@ -308,11 +310,12 @@ static void test_a_remote_session_is_shared_by_name_port_and_user(_unused_ void 
 static void test_a_new_handle_does_not_share_a_session_that_loses_its_service(_unused_ void **state)
 {
     open_session(NULL, "a");
-    script.failure = (struct failure){&cmrp_op_GetClusterName, FAILURE_OF_CALL, ERR_TIMEOUT, 1};
+    script.failure =
+        (struct scripted_failure){&cmrp_op_GetClusterName, FAILURE_OF_CALL, ERR_TIMEOUT, 1};
     assert_int_equal(session_open(NULL, &(struct session *){NULL}), ERR_TIMEOUT);
     script.nodes = "2";
     script.failure =
-        (struct failure){&cmrp_op_GetClusterName, FAILURE_OF_CONNECTION, UNAVAILABLE, 1};
+        (struct scripted_failure){&cmrp_op_GetClusterName, FAILURE_OF_CONNECTION, UNAVAILABLE, 1};
     assert_false(shares_session(NULL));
 
     rpc_client_close(open_session(NULL, "a")->client);
@@ -335,7 +338,7 @@ static void test_which_calls_are_repeated(_unused_ void **state)
 {
     const struct rpc_op *query = &private_op_Sync, *command = &private_op_Recover;
     const struct {
-        struct failure failure;
+        struct scripted_failure failure;
         bool once;
         uint32_t error;
         const char *steps, *pauses;
@@ -434,8 +437,8 @@ static void test_a_copy_catches_up(_unused_ void **state)
 
     script.head = 17;
     script.lacks_quorum = false;
-    script.failure =
-        (struct failure){&private_op_FeedHead, FAILURE_OF_CALL, ERR_RPC_S_PROCNUM_OUT_OF_RANGE, 1};
+    script.failure = (struct scripted_failure){&private_op_FeedHead, FAILURE_OF_CALL,
+                                               ERR_RPC_S_PROCNUM_OUT_OF_RANGE, 1};
     expect_feed(1, "FeedHead FollowJournal*2 ");
     assert_int_not_equal(feed_ticket(s->feed), ticket);
 
@@ -447,7 +450,7 @@ static void test_a_copy_catches_up(_unused_ void **state)
 static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
 {
     static const struct {
-        struct failure failure;
+        struct scripted_failure failure;
         uint32_t error, error_at_once;
         const char *steps, *steps_at_once;
     } cases[] = {
@@ -494,14 +497,14 @@ static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
 /* An older service counts the descriptors that a program had no room for, and then refuses for ever. */
 static void test_a_used_up_connection_is_replaced(_unused_ void **state)
 {
-    const struct failure refusal = {&private_op_OpenFeed, FAILURE_OF_OPERATION,
-                                    ERR_NOT_ENOUGH_MEMORY, 1};
+    const struct scripted_failure refusal = {&private_op_OpenFeed, FAILURE_OF_OPERATION,
+                                             ERR_NOT_ENOUGH_MEMORY, 1};
     struct session *s = open_session(NULL, "a");
     struct feed *feed = NULL;
     script.failure = refusal;
     assert_int_equal(session_feed(s, &feed, NULL), ERR_NOT_ENOUGH_MEMORY);
-    script.failure =
-        (struct failure){&private_op_OpenFeed, FAILURE_OF_CALL, ERR_TOO_MANY_OPEN_FILES, 1};
+    script.failure = (struct scripted_failure){&private_op_OpenFeed, FAILURE_OF_CALL,
+                                               ERR_TOO_MANY_OPEN_FILES, 1};
     assert_int_equal(session_feed(s, &feed, NULL), ERR_TOO_MANY_OPEN_FILES);
     script.failure = refusal;
     expect_feed(2, "OpenFeed*3 a OpenFeed FeedHead ");
@@ -570,8 +573,8 @@ static void test_half_of_a_transaction_ends_with_its_connection(_unused_ void **
         if (has_gap)
             script.first_kept = 17;
         else
-            script.failure =
-                (struct failure){&private_op_FollowJournal, FAILURE_OF_CONNECTION, UNAVAILABLE, 1};
+            script.failure = (struct scripted_failure){&private_op_FollowJournal,
+                                                       FAILURE_OF_CONNECTION, UNAVAILABLE, 1};
         expect_feed(2, "FeedHead FollowJournal a OpenFeed FeedHead ");
         assert_int_equal(feed_head_revision(old), 11);
     }
@@ -619,7 +622,7 @@ static void test_reading_the_journal(_unused_ void **state)
                                  .max_bytes = 3,
                                  .done = on_read_done};
         script.failure =
-            (struct failure){&private_op_ReadJournal, cases[i].kind, cases[i].failure, 1};
+            (struct scripted_failure){&private_op_ReadJournal, cases[i].kind, cases[i].failure, 1};
         assert_int_equal(session_read_journal(s, &r), 0);
         sem_wait(&thread_is_done);
         expect_transcript(steps, cases[i].steps);
