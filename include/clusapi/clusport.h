@@ -123,7 +123,8 @@ typedef struct CLUSPORT_OPTIONS {
  *   phPort    out: the port, which the caller closes with CloseClusterNotifyPort
  * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that
  * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize),
- * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. */
+ * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. A port that asks
+ * for "port.current" or "port.stale" begins with a sync, and waits up to 3 seconds for it. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters,
                                                  DWORD dwCount, const CLUSPORT_OPTIONS *pOptions,
                                                  HCHANGE *phPort);
