@@ -8,6 +8,7 @@ import itertools
 import re
 import threading
 from ctypes import byref, c_uint32, c_void_p
+from typing import NamedTuple
 from xml.etree import ElementTree
 
 from callers import Refused, call, library
@@ -19,6 +20,7 @@ from twins import (CONTROLS, FLAGS, GET_COMMON, GET_PRIVATE, GET_READ_ONLY, V2_T
 KINDS = {kind.upper(): kind for kind in ("Node", "Group", "Resource", "Network", "NetInterface")}
 GET_ID, INFINITE = 0x39, c_uint32(0xffffffff)
 KEY_READ = 0x20019
+PENDING_ROLES = {"Starting", "Stopping", "Promoting", "Demoting"}
 GONE = {5006, 5007, 5012, 5013, 5042, 5045, 5047}
 SILENT = set(re.findall(r"`(\w+)`", read(f"{SOURCE}/docs/COMPATIBILITY.md")
                         .split("### Values without an event")[1].split("\n#")[0]))
@@ -164,22 +166,59 @@ class Cache:
                 if (kind, state["state"]) == ("Group", "Online")}
 
 
+class Replica(NamedTuple):
+    name: str  # also that of its guest node
+    resource: str
+    state: str
+    host: str
+
+
+def read_replicas(status: ElementTree.Element) -> list[Replica]:
+    """Returns the replicas of bundles with a resource inside, each as the sum of its parts."""
+    replicas = []
+    failed_starts = {each.get("op_key") for each in status.iterfind("failures/failure")}
+    for bundle in status.iterfind("resources/bundle"):
+        for parts in bundle.iterfind("replica"):
+            inner, container, _ = parts.findall("resource")[-3:]
+            pending = {each.get("role") for each in parts} & PENDING_ROLES
+            if pending:
+                state = "OfflinePending" if "Stopping" in pending else "OnlinePending"
+            elif any(each.get("failed") == "true" for each in parts):
+                state = "Failed"
+            elif inner.get("active") == "true":
+                state = "Online"
+            elif container.get("active") == "true" and container.get("target_role") == "Stopped":
+                state = "OfflinePending"  # Pacemaker stops one container after the other
+            else:
+                state = "Failed" if f"{container.get('id')}_start_0" in failed_starts else "Offline"
+            host = "".join(node.attrib["name"] for node in container.iter("node"))
+            replicas.append(Replica(f"{bundle.get('id')}-{parts.get('id')}", inner.attrib["id"],
+                                    state, host))
+    return replicas
+
+
 def list_places_by_crm_mon(status):
     """Returns each node with whether it is online, and each sound resource with its node."""
-    places = {(each.get("name"), each.get("online") == "true") for each in status.find("nodes")}
+    replicas = {each.name: each for each in read_replicas(status)}
+    places = {(each.get("name"), each.get("online") == "true") for each in status.find("nodes")
+              if each.get("name") not in replicas}
+    places |= {(each.resource, each.host if each.state == "Online" else "")
+               for each in replicas.values() if each.state not in ("Offline", "Failed")}
+    parts = status.findall("resources/bundle/replica/resource")
     for each in status.find("resources").iter("resource"):
         is_hidden = re.search("clusport:group|pacemaker:remote", each.get("resource_agent"))
-        if each.get("failed") == "false" and not is_hidden:
+        if each.get("failed") == "false" and not is_hidden and each not in parts:
             places |= {(each.get("id"), node.get("name")) for node in each.iter("node")}
     return places
 
 
 def list_wrong_owners(owners, status):
     """An owner runs the group's primary, or else any part of it."""
-    wrong = []
+    wrong, hosts = [], {each.name: each.host for each in read_replicas(status)}
     for each in status.find("resources"):
         nodes = each.findall(".//resource[@role='Promoted']/node") or each.iter("node")
-        if owners.get(each.get("id")) not in [None, *(node.get("name") for node in nodes)]:
+        names = [hosts.get(node.get("name"), node.get("name")) for node in nodes]
+        if owners.get(each.get("id")) not in [None, *names]:
             wrong.append(("owner", each.get("id"), owners[each.get("id")]))
     return wrong
 
