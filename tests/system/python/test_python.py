@@ -132,6 +132,14 @@ class Python(CommandTest):
         with self.assertRaisesRegex(clusport.Error, "broken' failed: .*/no/such/program"):
             self.cluster.resources["broken"].online(wait=True, timeout=30)
 
+    def test_a_failure_has_fields(self):
+        self.resources.append("job")
+        job = self.cluster.create_resource("job", group=self.group, type="Generic Application", properties={"CommandLine": "exit 3", "WaitForExit": 1})
+        with self.cluster.watch("resource.state", timeout=LIMIT) as watch:
+            job.online()
+            failure = next(event.failure for event in watch if event.failure)
+        self.assertEqual(failure, clusport.Failure("failed", "start", "node1", result=1, exit_code=3))
+
     def test_registry(self):
         for value in "text", 7, 1 << 40, b"\0\1", ["a", "b"], []:
             self.cluster.set_value("Software\\Test", "v", value)

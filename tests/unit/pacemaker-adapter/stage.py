@@ -63,7 +63,9 @@ def flatten(value, prefix=""):
     """Returns the fields of a reported object that are neither empty nor usual, with nested ones as "outer.inner"."""
     fields = {}
     for name, each in value.items():
-        if isinstance(each, dict):
+        if name == "failure_facts":
+            fields["facts"] = ",".join(fact if key in ("outcome", "operation") else f"{key}:{fact}" for key, fact in each.items())
+        elif isinstance(each, dict):
             fields |= flatten(each, prefix + name + ".")
         elif (each or name == "drains_to" or prefix) and (prefix != "common." or USUAL_COMMON.get(name) != each):
             fields[prefix + name] = each
