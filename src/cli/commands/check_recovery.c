@@ -24,16 +24,16 @@ static bool is_in_selection(const struct buffer *words, const json_t *resource)
     return false;
 }
 
-/* Returns whether the group was made through ClusPort. `known` keeps the answers by name. */
-static bool is_own_group(HCLUSTER cluster, const char *name, json_t *known)
+/* Returns "" for a group that was made through ClusPort. `known` keeps the answers by name. */
+static const char *recall_group_kind(HCLUSTER cluster, const char *name, json_t *known)
 {
     if (!json_object_get(known, name)) {
         _cleanup_object_ struct cli_object o = cli_object_find(cluster, CLI_GROUP, name);
         char *kind = pacemaker_kind(o.group);
-        json_object_set_new(known, name, json_boolean(!kind));
+        json_object_set_new(known, name, json_string(kind ? kind : ""));
         free(kind);
     }
-    return json_is_true(json_object_get(known, name));
+    return json_text_field(known, name);
 }
 
 static bool is_promotable_clone(const json_t *forecast, const char *name)
@@ -64,7 +64,10 @@ json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const
             strcmp(json_text_field(row, "state"), "Online") != 0 || status_is_fence_device(row) ||
             is_promotable_clone(forecast, own_group))
             continue;
-        if (is_default ? !is_own_group(cluster, own_group, known) : !is_in_selection(&words, row))
+        const char *kind = recall_group_kind(cluster, own_group, known);
+        if (strcmp(kind, "bundle") == 0) /* immediate recovery never applies to containers */
+            continue;
+        if (is_default ? *kind != '\0' : !is_in_selection(&words, row))
             json_array_append(names, json_object_get(row, "name"));
     }
     json_decref(known);

@@ -56,6 +56,11 @@ if node2 fails, groups on other nodes STOP too: web
         self.assertIn("group 'idle' has no node to lose", self.done("check", "idle"))
         self.assertIn("did you mean 'web'?", self.refused(1, "check", "wbe"))
 
+    def test_no_recovery_is_advised_for_containers(self):
+        self.report(groups=[group("db", owner="2", kind="bundle", settings={"kind": "bundle"})])
+        self.forecast(groups=FATES)
+        self.assertNotIn("WatchResources", outcome("check")[1])
+
     def test_a_live_migration_fails_only_a_strict_check(self):
         self.report(groups=[group("web", "Pending")],
                     resources=[resource("app", "web", "OnlinePending", migrating=True)])
