@@ -109,9 +109,9 @@ static void report_stopped_unit(struct unit_operation *u)
     } else if (!has_unit_ended_by_itself(u) && dpkg_lock_is_held()) {
         const int64_t stopped_ns = (int64_t)course_of_unit(u)->left_active_us * NS_PER_US;
         if (stopped_ns > 0) /* a probe has not seen the stop, so any package may have made it */
-            upgrade_begin(runner_upgrades(u->o.runner), u->o.resource_id, stopped_ns);
+            upgrade_begin(runner_upgrades(u->o.runner), u->o.resource_id, u->unit, stopped_ns);
         snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
-        operation_done(&u->o, AGENT_UPGRADING, what);
+        operation_done(&u->o, u->state.is_bound ? AGENT_MAYBE_UPGRADING : AGENT_UPGRADING, what);
     } else if (is_unit_failed(u)) {
         finish_with_explanation(u, is_probe ? AGENT_NOT_RUNNING : AGENT_GENERIC, &u->state, what);
     } else {
@@ -195,6 +195,15 @@ static int on_failed_foreign_start(sd_bus_message *m, void *userdata, _unused_ s
     return 0;
 }
 
+static bool is_unit_upgraded(const struct unit_operation *u)
+{
+    struct upgrades *upgrades = runner_upgrades(u->o.runner);
+
+    if (u->o.care == CARE_OWN_PACKAGES && !u->o.has_waited)
+        upgrade_begin(upgrades, u->o.resource_id, u->unit, 0);
+    return upgrade_poll(upgrades, u->o.resource_id);
+}
+
 static void start_after_upgrade(struct unit_operation *u)
 {
     char reason[DETAIL_SIZE];
@@ -208,8 +217,7 @@ static void start_after_upgrade(struct unit_operation *u)
         if (ask_for_unit_state(u, on_failed_foreign_start) < 0)
             operation_retry(&u->o, BROKEN);
     } else if (unit_state_runs(&u->state) || is_unit_activating(u) || !dpkg_lock_is_held() ||
-               upgrade_poll(runner_upgrades(u->o.runner), u->o.resource_id) ||
-               !operation_wait(&u->o, u->o.wait_ms, reason)) {
+               is_unit_upgraded(u) || !operation_wait(&u->o, u->o.wait_ms, reason)) {
         end_start_wait(u);
     }
 }
@@ -233,7 +241,7 @@ static void handle_active_state(struct unit_operation *u, const char *state)
     snprintf(u->state.active, sizeof(u->state.active), "%s", state);
     if (is_left_to_others(&u->o) && u->o.kind == OPERATION_STOP)
         operation_done(&u->o, AGENT_OK, "");
-    else if (u->o.care == CARE_UPGRADE)
+    else if (u->o.care == CARE_UPGRADE || u->o.care == CARE_OWN_PACKAGES)
         start_after_upgrade(u);
     else if (u->o.care == CARE_RECOVERY)
         start_after_recovery(u);

@@ -29,7 +29,7 @@ struct unit_operation {
 /* Returns whether a package or systemd is to start the unit, so that our job would disturb. */
 static inline bool is_left_to_others(const struct operation *o)
 {
-    return o->care == CARE_UPGRADE || o->care == CARE_RECOVERY;
+    return o->care == CARE_UPGRADE || o->care == CARE_OWN_PACKAGES || o->care == CARE_RECOVERY;
 }
 
 /* systemd.c */

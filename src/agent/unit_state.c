@@ -36,6 +36,18 @@ static int read_unmet_condition(sd_bus_message *m, char *ret, size_t size)
     return r < 0 ? r : sd_bus_message_exit_container(m);
 }
 
+static int read_unit_bonds(sd_bus_message *m, bool *is_bound)
+{
+    int r = sd_bus_message_enter_container(m, 'v', "as");
+    if (r >= 0)
+        r = sd_bus_message_enter_container(m, 'a', "s");
+    while (r >= 0 && (r = sd_bus_message_read(m, "s", NULL)) > 0)
+        *is_bound = true;
+    if (r >= 0)
+        r = sd_bus_message_exit_container(m);
+    return r < 0 ? r : sd_bus_message_exit_container(m);
+}
+
 /* Returns the one that has failed first. A later failure may only be systemd's cleanup. */
 static struct unit_process_end choose_first_failure(struct unit_process_end a,
                                                     struct unit_process_end b)
@@ -81,6 +93,8 @@ static int read_state_property(struct unit_state *s, const char *name, sd_bus_me
         return read_text_property(m, s->result, sizeof(s->result));
     if (strcmp(name, "Conditions") == 0)
         return read_unmet_condition(m, s->unmet_condition, sizeof(s->unmet_condition));
+    if (strcmp(name, "BindsTo") == 0 || strcmp(name, "StopPropagatedFrom") == 0)
+        return read_unit_bonds(m, &s->is_bound);
     if (strcmp(name, "Job") == 0)
         return sd_bus_message_read(m, "v", "(uo)", &s->job, NULL);
     if (strcmp(name, "NRestarts") == 0)

@@ -24,6 +24,7 @@ struct unit_state {
     uint32_t restarts;         /* by Restart=, since it was last started otherwise */
     uint64_t active_since_us;  /* by CLOCK_MONOTONIC */
     uint64_t left_active_us;   /* by CLOCK_REALTIME */
+    bool is_bound;             /* systemd stops it with a job when another unit ends */
     struct unit_process_end main;
     struct unit_process_end command; /* the first command of the start that has failed */
 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/upgrade.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <jansson.h>
 #include <limits.h>
@@ -19,10 +20,11 @@
 
 #define DPKG_QUERY "/usr/bin/dpkg-query"
 #define DPKG_STATUS "/var/lib/dpkg/status"
-#define DPKG_FILE_LIST "/var/lib/dpkg/info/%s.list"
+#define DPKG_INFO "/var/lib/dpkg/info/%s.%s"
 #define QUERY_LIMIT_US 5000000
 
 struct upgrade {
+    char word[256]; /* the unit's name without instance and suffix */
     int64_t stopped_ns;
     uint64_t first_query; /* the queries before it have begun before the stop */
     json_t *packages;     /* names of those that were at work then; empty or NULL until known */
@@ -76,6 +78,11 @@ static bool is_package_at_work(const json_t *state)
     return strncmp(json_string_value(state), "half-", 5) == 0;
 }
 
+static bool is_package_unfinished(const json_t *state)
+{
+    return is_package_at_work(state) || strcmp(json_string_value(state), "unpacked") == 0;
+}
+
 /* dpkg writes a package's list of files when it has unpacked it. Returns NULL if it has written
  * none since, for a package that is not configured yet. */
 static const char *find_first_unpacked(json_t *states, int64_t since_ns)
@@ -86,9 +93,9 @@ static const char *find_first_unpacked(json_t *states, int64_t since_ns)
     json_t *state;
 
     json_object_foreach (states, name, state) {
-        if (!is_package_at_work(state) && strcmp(json_string_value(state), "unpacked") != 0)
+        if (!is_package_unfinished(state))
             continue;
-        snprintf(path, sizeof(path), DPKG_FILE_LIST, name);
+        snprintf(path, sizeof(path), DPKG_INFO, name, "list");
         const int64_t written_ns = read_write_time_ns(path);
         if (written_ns >= since_ns && written_ns < first_ns) {
             first = name;
@@ -99,19 +106,64 @@ static const char *find_first_unpacked(json_t *states, int64_t since_ns)
 }
 
 /* Returns the names of the packages that may have stopped a unit at that time, or NULL. dpkg
- * unpacks a small package faster than it answers, and is then at work on the next one. */
+ * unpacks a small package faster than it answers, and is then at work on the next one. A package that
+ * another one breaks stops its unit before that one is unpacked, and stays half-configured. */
 static json_t *list_stopping_packages(json_t *states, int64_t stopped_ns)
 {
-    const char *name = find_first_unpacked(states, stopped_ns);
+    const char *name, *first = find_first_unpacked(states, stopped_ns);
+    json_auto_t *names = json_array();
     json_t *state;
 
-    if (name)
-        return json_pack("[s]", name);
-    json_auto_t *names = json_array();
-    json_object_foreach (states, name, state)
-        if (is_package_at_work(state) && json_array_append_new(names, json_string(name)) < 0)
+    json_object_foreach (states, name, state) {
+        const bool may_have_stopped =
+            first ? name == first || strcmp(json_string_value(state), "half-configured") == 0
+                  : is_package_at_work(state);
+        if (may_have_stopped && json_array_append_new(names, json_string(name)) < 0)
             return NULL;
+    }
     return json_incref(names);
+}
+
+static bool is_part_of_word(char c)
+{
+    return isalnum((unsigned char)c) || c == '-' || c == '_';
+}
+
+/* A file that exists, but cannot be read, may have the word. */
+static bool may_file_have_word(const char *path, const char *word)
+{
+    _cleanup_free_ char *line = NULL;
+    FILE *file = fopen(path, "re");
+    bool is_found = false;
+    size_t size = 0;
+
+    if (!file)
+        return errno != ENOENT;
+    while (!is_found && getline(&line, &size, file) > 0)
+        for (const char *at = line; !is_found && *at && (at = strstr(at, word)); at++)
+            is_found =
+                (at == line || !is_part_of_word(at[-1])) && !is_part_of_word(at[strlen(word)]);
+    is_found = is_found || !feof(file);
+    fclose(file);
+    return is_found;
+}
+
+/* Nobody sees a package stop a unit that is down already, so its files and scripts have to tell. A
+ * word that means something else only prolongs the wait, at most until dpkg ends. */
+static bool is_named_by_unfinished_package(json_t *states, const char *word)
+{
+    static const char *const kinds[] = {"prerm", "preinst", "postinst", "list"};
+    char path[PATH_MAX];
+    const char *name;
+    json_t *state;
+
+    json_object_foreach (states, name, state)
+        for (size_t i = 0; i < ARRAY_SIZE(kinds) && is_package_unfinished(state); i++) {
+            snprintf(path, sizeof(path), DPKG_INFO, name, kinds[i]);
+            if (may_file_have_word(path, word))
+                return true;
+        }
+    return false;
 }
 
 /* Triggers may wait for the end of dpkg's run, and a package starts its unit before them. */
@@ -132,9 +184,12 @@ static void take_package_states(struct upgrades *u, json_t *states)
     for (struct map_entry *e = map_first(u->resources); e; e = map_next(u->resources, e)) {
         struct upgrade *upgrade = e->value;
 
-        if (json_array_size(upgrade->packages) > 0) {
-            upgrade->is_over = are_packages_configured(upgrade->packages, states);
-        } else if (u->queries >= upgrade->first_query) {
+        if (u->queries < upgrade->first_query)
+            continue;
+        if (upgrade->stopped_ns == 0 || json_array_size(upgrade->packages) > 0) {
+            upgrade->is_over = are_packages_configured(upgrade->packages, states) &&
+                               !is_named_by_unfinished_package(states, upgrade->word);
+        } else {
             json_decref(upgrade->packages);
             upgrade->packages = list_stopping_packages(states, upgrade->stopped_ns);
         }
@@ -240,7 +295,8 @@ void upgrade_forget(struct upgrades *u, const char *resource_id)
     upgrade_free(map_remove(u->resources, resource_id));
 }
 
-void upgrade_begin(struct upgrades *u, const char *resource_id, int64_t stopped_ns)
+void upgrade_begin(struct upgrades *u, const char *resource_id, const char *unit,
+                   int64_t stopped_ns)
 {
     struct upgrade *upgrade = calloc(1, sizeof(*upgrade));
 
@@ -249,6 +305,7 @@ void upgrade_begin(struct upgrades *u, const char *resource_id, int64_t stopped_
         free(upgrade);
         return;
     }
+    snprintf(upgrade->word, sizeof(upgrade->word), "%.*s", (int)strcspn(unit, "@."), unit);
     upgrade->stopped_ns = stopped_ns;
     upgrade->first_query = u->queries + 1;
     ask_dpkg(u);

@@ -96,7 +96,7 @@ static uint32_t handle_restart_resource(struct failover *f, const struct model_c
         return handle_online_resource(f, in);
     struct managed_resource *m = managed_of(f, r);
     if (managed_stops_for_restart(m)) {
-        if (m->setback == SETBACK_UPGRADE)
+        if (managed_minds_packages(m))
             m->setback = SETBACK_NONE;
         managed_restart(f, m, in->actor.reason);
     }
@@ -115,6 +115,7 @@ static uint32_t handle_clean_up_resource(struct failover *f, const struct model_
     if (code != ERR_SUCCESS && code != ERR_IO_PENDING)
         return code;
     model_record_restarts(f->model, r, 0, 0);
+    managed_of(f, r)->due_ms = 0;
     model_forget_failure(f->model, r);
     return ERR_SUCCESS;
 }

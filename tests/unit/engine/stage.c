@@ -143,7 +143,7 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
 {
     static const char *const kinds[] = {"start", "stop", "look at", "check", "probe"};
     static const char *const cares[] = {"", ", minding the package", ", until it stays up",
-                                        ", minding systemd"};
+                                        ", minding systemd", ", minding its own packages"};
     const struct property *setting = property_find(&task->properties, "Setting");
     const int refusal = the.refusal;
     char limit[32] = "";
