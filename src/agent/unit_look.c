@@ -111,7 +111,8 @@ static void report_stopped_unit(struct unit_operation *u)
         if (stopped_ns > 0) /* a probe has not seen the stop, so any package may have made it */
             upgrade_begin(runner_upgrades(u->o.runner), u->o.resource_id, u->unit, stopped_ns);
         snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
-        operation_done(&u->o, u->state.is_bound ? AGENT_MAYBE_UPGRADING : AGENT_UPGRADING, what);
+        const bool is_clear = stopped_ns > 0 && !u->state.is_bound;
+        operation_done(&u->o, is_clear ? AGENT_UPGRADING : AGENT_MAYBE_UPGRADING, what);
     } else if (is_unit_failed(u)) {
         finish_with_explanation(u, is_probe ? AGENT_NOT_RUNNING : AGENT_GENERIC, &u->state, what);
     } else {
