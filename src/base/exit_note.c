@@ -53,6 +53,7 @@ void exit_note_read_end(const char *reason, struct failure *f)
         "the command ended immediately ",
         "the command ended ",
         "it was not ready within PendingTimeout: CheckCommand failed ",
+        "not ready: CheckCommand failed ",
         "CheckCommand failed ",
         "Online gave ",
         "Offline gave ",

@@ -179,12 +179,13 @@ class LongErrors(AgentTest):
                                  wait_for_exit="1", **values)
             self.assertRegex(reason, f"^{words}{error}$")
 
-    def test_the_exit_code_and_the_end_of_the_error_stay(self) -> None:
-        command = f"echo {'wörd ' * 50}in use; exit 3"
-        script = write_script("/run/script", f"[ $1 != Online ] || {{ {command}; }}")
-        for reason in self.reason("generic-application", command_line=command, wait_for_exit="1"), self.reason("generic-script", script=script):
-            self.assertRegex(reason, r"^exit code 3: \.\.\.(wörd ){10,}in use$")
-            self.assertLessEqual(len(reason.encode()), 128)
+    def test_the_exit_code_and_both_ends_of_the_error_stay(self) -> None:
+        for shift in "", "x", "xx":
+            command = f"echo No such file: {shift}{'€' * 60}{shift}.conf; exit 3"
+            script = write_script("/run/script", f"[ $1 != Online ] || {{ {command}; }}")
+            for reason in self.reason("generic-application", command_line=command, wait_for_exit="1"), self.reason("generic-script", script=script):
+                self.assertRegex(reason, rf"^exit code 3: No such file: {shift}€{{10,}}\.\.\.€{{10,}}{shift}\.conf$")
+                self.assertLessEqual(len(reason.encode()), 128)
 
     def test_script(self) -> None:
         for size, words in (5, "Online gave exit code 3: "), (100, "exit code 3: "):
