@@ -85,8 +85,8 @@ static struct failure read_failure_facts(const struct cib_resource *r)
         return (struct failure){.outcome = FAILURE_SIMULATED};
     struct failure f = {.outcome = outcome_of_status(r->failed_status),
                         .operation = failure_operation_of_name(r->failed_operation)};
-    if (strcmp(r->failed_operation, "asyncmon") == 0)
-        f.operation = FAILED_MONITOR;
+    if (strcmp(r->failed_operation, "asyncmon") == 0) /* no agent has given its result */
+        return (struct failure){.outcome = FAILURE_FAILED, .operation = FAILED_MONITOR};
     if (f.outcome == FAILURE_TIMED_OUT)
         return f;
     failure_set_result(&f, r->failed_result);

@@ -3,6 +3,7 @@
 """A failure has fields, which events, hooks, alert agents, the HTTP stream and an incident's steps share."""
 
 import json
+import os
 
 from commands import DUMMY, CliTest
 from files import write, write_script
@@ -51,8 +52,7 @@ class OneMachine(Failures):
 
     def check(self, name, alert, **facts):
         failed = super().check(name, alert, node="node1", **facts)
-        incident, = until(lambda: self.json("history", name)["incidents"])
-        step, = (each for each in incident["steps"] if each["kind"] == "fail")
+        step, = until(lambda: [each for incident in self.json("history", name)["incidents"] for each in incident["steps"] if each["kind"] == "fail"])
         self.assertEqual({key: step[key] for key in FACTS if key in step}, facts)
         return failed
 
@@ -79,6 +79,14 @@ class OneMachine(Failures):
         self.check("script", "start node1 4 4", operation="start", outcome="failed", result=1, exit_code=4)
         self.check("nowhere", "start node1 5 4", operation="start", outcome="failed", result=5)
         self.check("slow", "start node1 1 2", operation="start", outcome="timed-out")
+
+    def test_an_agent_that_answers_has_run(self):
+        script = write_script(f"{self.service.folder}/script", "exit 0")
+        self.start("app", "Generic Script", f"ScriptFilepath={script}", "PendingTimeout=2000")
+        self.await_state("online", "app")
+        os.remove(script)
+        self.done("resource", "offline", "app")
+        self.check("app", "stop node1 5 4", operation="stop", outcome="failed", result=5)
 
     def test_the_facts_outlast_a_restart_and_go_with_the_state(self):
         self.do("group create app", f"resource create app --group app {DUMMY} RestartAction=0", "group online app --wait", "resource fail app")
