@@ -200,7 +200,10 @@ void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
 const json_t *disk_claim_identities(const struct survey *s, const struct disk_claim *c,
                                     const struct node *n)
 {
-    const json_t *identities = json_object_get(json_object_get(s->disks, n->o.name), c->name);
+    const json_t *answer = json_object_get(s->disks, n->o.name);
+    if (c->is_from_memory)
+        answer = json_object_get(answer, DISKS_LAST_KNOWN);
+    const json_t *identities = json_object_get(answer, c->name);
     return json_array_size(identities) > 0 ? identities : NULL;
 }
 

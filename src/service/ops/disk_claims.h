@@ -6,7 +6,8 @@
 #include "service/ops/survey.h"
 
 /* Finds out which resources own which file systems. The model has the names of the devices, and
- * each node knows what a name stands for there. Nothing is stored, so nothing can be outdated. */
+ * each node knows what a name stands for there. Nothing is stored, so nothing can be outdated,
+ * except for a claim that is_from_memory. */
 
 #define DISK_TIMEOUT_USEC 10000000 /* how long a request waits for the nodes */
 
@@ -20,10 +21,11 @@ struct disk_claim {
     struct pointer_list nodes; /* where the resource could mount it */
     bool is_of_directory;
     bool writes;
-    bool is_shareable; /* the file system is made for several nodes */
-    bool is_planned;   /* the resource gets this device only with the request */
-    bool is_requested; /* a request is about to put the claim into effect, or to widen it */
-    bool may_mount;    /* the claim is requested, or a request may restart or move its resource */
+    bool is_shareable;   /* the file system is made for several nodes */
+    bool is_planned;     /* the resource gets this device only with the request */
+    bool is_requested;   /* a request is about to put the claim into effect, or to widen it */
+    bool may_mount;      /* the claim is requested, or a request may restart or move its resource */
+    bool is_from_memory; /* the device hangs, and its last known identities stand in */
 };
 
 struct disk_claims {

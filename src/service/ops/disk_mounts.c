@@ -19,7 +19,7 @@ bool node_mount_is_of_disk(const struct node_mount *m, const struct disk_claim *
         return false;
     /* Images on different file systems can have one inode, so that proves nothing. */
     const bool has_storage_id = strchr(identity, ' ') && !strstr(identity, " inode:");
-    return json_object_get(m->names, c->device) ||
+    return c->is_from_memory || json_object_get(m->names, c->device) ||
            (has_storage_id && strcasecmp(identity, m->identity) == 0);
 }
 

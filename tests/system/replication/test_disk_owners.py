@@ -217,16 +217,18 @@ class Owners(ClusterTest):
                      reason="'data' cannot use its disk")
         self.refused("resource cleanup other", reason="'held' cannot use its disk")
 
+    def rescued(self, name, *providers):
+        """Returns a Physical Disk that should run, and that node2 has mounted by hand."""
+        device = self.create()
+        self.mount(device)
+        other = self.attach(self.image)
+        return {**disk(name, self.name(name, other, device, other)), "wanted": True,
+                "agent": "ocf:clusport:physical-disk", "depends": list(map(guid, providers))}
+
     def start_with_rescues(self, **previews):
-        """Node2 has two Physical Disks mounted by hand. One has failed, and one waits for "vol"."""
-        def physical(name, provider):
-            device = self.create()
-            self.mount(device)
-            other = self.attach(self.image)
-            return {**disk(name, self.name(name, other, device, other)), "wanted": True,
-                    "agent": "ocf:clusport:physical-disk", "depends": [guid(provider)]}
-        self.start(failed(physical("bad", "base")), failed(service("base", "Gbad")),
-                   physical("held", "vol"), failed(service("vol", "Gheld")),
+        """Of two disks in rescue one has failed, and one waits for "vol"."""
+        self.start(failed(self.rescued("bad", "base")), failed(service("base", "Gbad")),
+                   self.rescued("held", "vol"), failed(service("vol", "Gheld")),
                    failed(service("mate", "Gheld")), **previews)
 
     def test_retry_beside_a_rescue(self):
@@ -243,6 +245,15 @@ class Owners(ClusterTest):
                      reason="node2 has mounted it outside")
         for name in "mate", "base":
             self.assertEqual(self.call("ClusportCleanUpResource", name), SHARING_VIOLATION, name)
+
+    def test_retry_that_may_start_a_disk_unforeseen(self):
+        """The start of "gate" may set a node attribute that a rule of the disk requires."""
+        self.start(self.rescued("att"), failed(service("gate", "Gatt")),
+                   service("mate", "Gatt", "1"), failed(service("app", "Goff")),
+                   {**self.rescued("off"), "wanted": False}, staying=("att", "off"))
+        self.refused("resource set gate fake=1", reason="node2 has mounted it outside")
+        for name, code in ("gate", SHARING_VIOLATION), ("mate", 0), ("app", 0):
+            self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
 
     def silence_bystander(self):
         """Freezes a node that is not called and does not lead: any request waits for the leader."""
@@ -358,7 +369,31 @@ class Owners(ClusterTest):
                        failed(disk("lost", path)), failed(service("path", "Glost")))
             for name, code in ("login", 0), ("path", 0), ("lost", NOT_READY):
                 self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
-            self.granted("resource cleanup login --dry-run", "resource set login fake=1")
+            self.granted("resource cleanup login --dry-run")
+            result = self.nodes[1].run("resource", "set", "login", "fake=1")
+            self.assertEqual(result.returncode, 0, result.stderr)
+            self.assertIn("the device of 'data' does not answer", result.stderr)
+
+    def test_retry_is_judged_by_what_a_hanging_device_last_held(self):
+        devices = {name: self.create() for name in ("hand", "held", "free")}
+        self.mount(devices["hand"])
+        hung, resources = self.image, [disk("a", devices["held"], "1")]
+        for name, device in devices.items():
+            login = failed(service(f"login-{name[:2]}", f"G{name[:2]}"))
+            os.symlink(device, f"{self.folder}/{name}")
+            resources += [login, {**disk(name, f"{self.folder}/{name}", of=login["group_name"]),
+                                  "wanted": True, "depends": [login["id"]]}]
+        with hanging(hung):
+            self.start(*resources)
+            self.granted("resource set login-fr fake=1")  # the nodes read all devices
+            for name in devices:
+                os.unlink(f"{self.folder}/{name}")
+                os.symlink(hung, f"{self.folder}/{name}")
+            self.refused("resource online free", reason="not read their disks in time")
+            self.refused("resource set login-ha fake=1", reason="has mounted it outside")
+            self.refused("resource set login-he fake=1")
+            for name, code in ("ha", SHARING_VIOLATION), ("he", SHARING_VIOLATION), ("fr", 0):
+                self.assertEqual(self.call("ClusportCleanUpResource", f"login-{name}"), code, name)
 
     def test_what_may_share_a_device(self):
         read, gfs, pinned = self.create(), self.create(), self.create()
