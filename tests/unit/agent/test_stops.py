@@ -227,14 +227,23 @@ class Script(AgentTest):
         for action in "start", "monitor", "stop":
             self.expect(script, action, OK)
 
-    def test_hung_offline_gets_its_terminate(self) -> None:
+    def test_timeout_that_kills_only_its_child(self) -> None:
+        """The `timeout` of uutils has a process group, but sends no signal to it."""
+        os.mkdir("/run/uutils")
+        write_script("/run/uutils/timeout", f"""
+            [ $1 = --preserve-status ] || exec setsid sh -c '"$0" --foreground "$@"; exit 124' {shutil.which("timeout")} "$@"
+            exec setsid {shutil.which("timeout")} --foreground "$@" """)
+        self.test_hung_offline_gets_its_terminate(PATH="/run/uutils:" + os.environ["PATH"])
+
+    def test_hung_offline_gets_its_terminate(self, **variables: str) -> None:
         """Terminate gets the lock only when the processes of Offline are gone."""
         write_script("/run/script", """trap '' TERM; echo $1 >/run/last
             case $1 in
             Offline) flock /run/held sleep 1000 ;;
             Terminate) flock /run/held true ;;
             esac""")
-        script = Resource("generic-script", script="/run/script", CRM_meta_timeout="500")
+        script = Resource("generic-script", script="/run/script", CRM_meta_timeout="500",
+                          **variables)
         self.expect(script, "start", OK)
         self.expect(script, "stop", OK, "Offline did not finish within 0.400 s")
         self.assertEqual(read("/run/last"), "Terminate\n")
