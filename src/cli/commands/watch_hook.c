@@ -187,11 +187,23 @@ static char *event_summary(const json_t *event)
 /* Reports how the hook ended. The watch continues with the next event. */
 static void report_hook_exit(struct cli *cli, const struct hook *h, const json_t *event, int status)
 {
-    char *summary = event_summary(event);
-    cli_fail(cli, 0, "'%s' ended with %s %d at %s", h->command,
+    char *summary = event_summary(event), *format = describe_script_format(h->command);
+    cli_fail(cli, 0, "'%s' ended with %s %d at %s%s%s", h->command,
              WIFEXITED(status) ? "exit code" : "signal",
-             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), summary);
+             WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), summary,
+             format ? "; " : "", format ? format : "");
+    free(format);
     free(summary);
+}
+
+/* sh has printed a reason, but for a script with CRLF that is only "not found". */
+static int report_unusable_hook(struct cli *cli, const struct hook *h)
+{
+    char *format = describe_script_format(h->command);
+    const int exit_code = cli_fail(cli, 0, "'%s' cannot be run%s%s", h->command, format ? ": " : "",
+                                   format ? format : "");
+    free(format);
+    return exit_code;
 }
 
 /* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of
@@ -237,7 +249,7 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, c
     }
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
-        return cli_fail(cli, 0, "'%s' cannot be run", h->command); /* sh has printed the reason */
+        return report_unusable_hook(cli, h);
     if (code == EX_TEMPFAIL && h->retry_ms > 0)
         plan_next_attempt(cli, h, event, attempts);
     else if (status != 0)
@@ -320,10 +332,11 @@ static int hook_run_pipe(struct cli *cli, struct hook *h, const json_t *event, c
         if (!done)
             hook_end(h);
     }
-    int exit_code =
-        done ? EXIT_DONE
-             : cli_fail(cli, 0, "'%s' did not confirm %s; it must print a line for each event",
-                        h->command, summary);
+    char *format = done ? NULL : describe_script_format(h->command);
+    int exit_code = done ? EXIT_DONE
+                         : cli_fail(cli, 0, "'%s' did not confirm %s; %s", h->command, summary,
+                                    format ? format : "it must print a line for each event");
+    free(format);
     free(summary);
     free(line);
     return exit_code;

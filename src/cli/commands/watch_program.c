@@ -15,6 +15,7 @@
 
 #define BLANKS " \t"
 #define FIRST_LINE_SIZE 256 /* Linux reads no more of a script */
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 /* ---- the words of a command ---- */
 
@@ -66,6 +67,25 @@ static bool precedes_program(const char *word)
            word[strcspn(word, "=/")] == '=';
 }
 
+/* Returns the first program like take_shell_word(), and sets whether the command gives it a PATH. */
+static char *take_program_word(const char **rest, bool *ret_has_own_path)
+{
+    char *word;
+    *ret_has_own_path = false;
+    *rest += strspn(*rest, BLANKS "\n");
+    while ((word = take_shell_word(rest)) && precedes_program(word)) {
+        *ret_has_own_path = *ret_has_own_path || strncmp(word, "PATH=", strlen("PATH=")) == 0;
+        free(word);
+    }
+    return word;
+}
+
+static bool names_shell(const char *program)
+{
+    const char *name = last_path_part(program);
+    return strcmp(name, "sh") == 0 || strcmp(name, "bash") == 0;
+}
+
 /* ---- programs ---- */
 
 static bool is_executable_file(const char *path)
@@ -84,14 +104,22 @@ static bool is_unknown_to_shell(const char *name)
            waitpid(pid, &status, 0) == pid && WIFEXITED(status) && WEXITSTATUS(status) != 0;
 }
 
+/* Reads only a regular file, because a pipe would block or lose the line. */
+static bool read_script_start(const char *path, char line[static FIRST_LINE_SIZE])
+{
+    struct stat status;
+    FILE *file = stat(path, &status) == 0 && S_ISREG(status.st_mode) ? fopen(path, "re") : NULL;
+    if (!file)
+        return false;
+    const bool has_line = fgets(line, FIRST_LINE_SIZE, file) != NULL;
+    fclose(file);
+    return has_line;
+}
+
 static bool script_lacks_interpreter(const char *path)
 {
     char line[FIRST_LINE_SIZE], *rest;
-    FILE *file = fopen(path, "re");
-    if (!file)
-        return false;
-    const bool is_script = fgets(line, sizeof(line), file) && strncmp(line, "#!", 2) == 0;
-    fclose(file);
+    const bool is_script = read_script_start(path, line) && strncmp(line, "#!", 2) == 0;
     const char *interpreter = is_script ? strtok_r(line + 2, BLANKS "\n", &rest) : NULL;
     if (!interpreter)
         return false;
@@ -105,8 +133,7 @@ static bool script_lacks_interpreter(const char *path)
 /* Returns whether the command is like "bash FILE", and the file is missing. */
 static bool shell_lacks_script(const char *program, const char *arguments)
 {
-    const char *name = last_path_part(program);
-    if (strcmp(name, "sh") != 0 && strcmp(name, "bash") != 0)
+    if (!names_shell(program))
         return false;
     char *script = take_shell_word(&arguments);
     const bool is_missing = script && strchr(script, '/') && access(script, R_OK) != 0;
@@ -116,13 +143,8 @@ static bool shell_lacks_script(const char *program, const char *arguments)
 
 bool command_lacks_program(const char *command)
 {
-    bool has_own_path = false, is_missing;
-    char *word;
-    command += strspn(command, BLANKS "\n");
-    while ((word = take_shell_word(&command)) && precedes_program(word)) {
-        has_own_path = has_own_path || strncmp(word, "PATH=", strlen("PATH=")) == 0;
-        free(word);
-    }
+    bool has_own_path, is_missing;
+    char *word = take_program_word(&command, &has_own_path);
     if (!word)
         return false;
     if (strchr(word, '/'))
@@ -132,4 +154,55 @@ bool command_lacks_program(const char *command)
     is_missing = is_missing || shell_lacks_script(word, command);
     free(word);
     return is_missing;
+}
+
+/* ---- scripts from Windows ---- */
+
+/* Returns the malloc'ed path of a program in the PATH, or NULL. */
+static char *locate_hook_program(const char *name)
+{
+    const char *variable = getenv("PATH");
+    char *folders = or_exit(strdup(variable ? variable : "")), *rest = folders, *path = NULL;
+    while (rest && !path) {
+        path = join_two(strsep(&rest, ":"), "/", name);
+        if (!is_executable_file(path)) {
+            free(path);
+            path = NULL;
+        }
+    }
+    free(folders);
+    return path;
+}
+
+/* Returns the malloc'ed path of the first program, or of the file in "bash FILE", or NULL. */
+static char *find_command_script(const char *command)
+{
+    bool has_own_path;
+    char *word = take_program_word(&command, &has_own_path), *path = NULL;
+    if (!word)
+        return NULL;
+    if (names_shell(word))
+        path = take_shell_word(&command);
+    else if (strchr(word, '/'))
+        return word;
+    else if (!has_own_path)
+        path = locate_hook_program(word);
+    free(word);
+    return path;
+}
+
+char *describe_script_format(const char *command)
+{
+    char line[FIRST_LINE_SIZE], *path = find_command_script(command), *text = NULL;
+    if (path && read_script_start(path, line)) {
+        const bool has_mark = strncmp(line, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0;
+        if (strstr(line, "\r\n"))
+            text = join_two(path, " has Windows line ends (CRLF)",
+                            has_mark ? " and a byte order mark (BOM); save it with LF and no BOM"
+                                     : "; save it with LF");
+        else if (has_mark)
+            text = join_two(path, " ", "begins with a byte order mark (BOM); save it without one");
+    }
+    free(path);
+    return text;
 }

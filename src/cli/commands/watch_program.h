@@ -10,4 +10,8 @@
  * the command. */
 bool command_lacks_program(const char *command);
 
+/* Returns a malloc'ed sentence if the script that a shell command begins with was saved in a format
+ * of Windows, and otherwise NULL. Some such scripts work, so this only explains a failure. */
+char *describe_script_format(const char *command);
+
 #endif

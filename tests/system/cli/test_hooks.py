@@ -156,6 +156,30 @@ class Hooks(CommandTest):
         watch = self.watch("--filter", "group.added", "--pipe", "true")
         self.assertIn("it must print a line for each event", self.ended(watch, 1))
 
+    def test_a_hook_from_windows(self):
+        script = write_script(f"{self.folder}/hook", "")
+        crlf, mark = f"{script} has Windows line ends (CRLF)", "a byte order mark (BOM)"
+        for text, option, command, code, cause in (
+                ("#!/bin/sh\r\n", "--exec", script, 1, f"cannot be run: {crlf}"),
+                ("#!/usr/bin/env sh\r\n", "--exec", script, 1, f"cannot be run: {crlf}"),
+                ("#!/bin/sh\r\n", "--pipe", script, 1, crlf),
+                ("#!/bin/sh\r\n", "--exec", "hook", 0, crlf),
+                ("#!/bin/sh -e\r\n", "--exec", script, 0, crlf),
+                ("true\r\n", "--exec", f"bash {script}", 0, crlf),
+                ("\ufeff#!/bin/sh\r\ntrue\r\n", "--exec", script, 0, f"{crlf} and {mark}"),
+                ("\ufeff#!/usr/bin/python3\nprint()\n", "--pipe", script, 1, f"{script} begins with {mark}"),
+                # These two work, and the last has another fault.
+                ("\ufeff#!/bin/sh\necho\n", "--exec", script, 0, None),
+                ("#!/bin/sh\r\necho \r\n", "--pipe", f"sh {script}", 0, None),
+                ("#!/bin/sh\nexit 3\n", "--exec", script, 0, None)):
+            with self.subTest(text=text, option=option, command=command):
+                write(script, text)
+                watch = self.spawn("watch", "--since", "0", "--count", "1", option, command,
+                                   env={**os.environ, "PATH": f"{os.environ['PATH']}:{self.folder}"})
+                errors = self.ended(watch, code)
+                self.assertEqual("; save it with" in errors, bool(cause), errors)
+                self.assertIn(cause or "", errors)
+
     def test_a_hook_that_lacks_a_tool_fails_as_any_other(self):
         script = write_script(f"{self.folder}/a hook", "no-such-tool")
         for command, code in ((f"'{script}' now", 127), (f"A=b exec sh '{script}'", 127), (f"echo | {self.log}", 126), ("exit 127", 127),

@@ -126,6 +126,8 @@ class NothingRuns(AgentTest):
             os.chmod(write("/run/script", f"#!{line}\n"), 0o755)
             with self.subTest(line):
                 self.cannot_start("generic-script", "the interpreter", script="/run/script")
+        write("/run/script", "#!/bin/sh\r\n")
+        self.cannot_start("generic-script", "Windows line ends (CRLF)", script="/run/script")
 
     def test_application(self) -> None:
         for line in "/run/none", "'":
