@@ -3,13 +3,14 @@
 """`make install` and `make uninstall` with several PREFIXes, on a machine of this test's own with a real systemd: everything
 is found where it is, and nothing stays behind. test_prefixes.py BUILD"""
 
+import glob
 import os
 import re
 import subprocess
 import unittest
 
 import machine
-from files import code_blocks, write
+from files import code_blocks, read, write
 from harness import BUILD, LIMIT, SOURCE, main
 
 AGENTS = "/usr/lib/ocf/resource.d/clusport"
@@ -46,6 +47,16 @@ def make(target):
 def installed():
     return sorted(os.path.join(folder, name) for place in PLACES for folder, folders, files in os.walk(place)
                   for name in folders + files)
+
+
+class Units(unittest.TestCase):
+    def test_variables_have_defaults(self):
+        """Since version 254, systemd warns at each start of a command with an unset variable."""
+        units = "".join(map(read, glob.glob(f"{SOURCE}/packaging/*.service.in")))
+        variables = re.findall(r"^ExecStart=.*\$(\w+)", units, re.M)
+        self.assertIn("CLUSPORTD_OPTIONS", variables)
+        for variable in variables:
+            self.assertIn(f"\nEnvironment={variable}=\n", units)
 
 
 class Prefixes(unittest.TestCase):
