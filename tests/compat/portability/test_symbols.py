@@ -27,6 +27,7 @@ class Symbols(unittest.TestCase):
             imports = subprocess.check_output(["nm", "--dynamic", "--undefined-only", program], text=True)
             versions = re.findall(r"(\w+)@+(GLIBC|LIBSYSTEMD)_([\d.]+)", imports)
             self.assertTrue(versions, program)
+            self.assertNotIn("XXH", imports, f"{program} needs libxxhash, which RHEL 10 lacks")
             self.assertEqual([(name, library, version) for name, library, version in versions if name not in SUBSTITUTED and
                               tuple(map(int, version.split("."))) > OLDEST[library] and not RENEWED.fullmatch(name)], [], program)
 

@@ -288,6 +288,23 @@ static void test_an_older_journal_gets_checksums(void **state)
     journal_close(j);
 }
 
+/* Stored journals have the checksums of libxxhash, which has a method for each of these sizes. */
+static void test_checksums_stay_the_same(void **state)
+{
+    static const struct {
+        size_t size;
+        uint64_t checksum;
+    } all[] = {{0, 0x2d06800538d394c2},   {3, 0x5f4299fc161c9cbb},   {8, 0x3a1c2d7c85af88f8},
+               {16, 0x8355e3a6f61770db},  {100, 0x004e4f921a64bd1c}, {200, 0xf42a8864feaf0703},
+               {5000, 0xb418500fc42320ee}};
+    uint8_t data[5000];
+    (void)state;
+    for (size_t i = 0; i < sizeof(data); i++)
+        data[i] = (uint8_t)(i % 251);
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++)
+        assert_int_equal(journal_checksum_bytes(data, all[i].size), all[i].checksum);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -296,6 +313,7 @@ int main(void)
         SCRATCH_TEST(test_copies_begin_after_a_damaged_change),
         SCRATCH_TEST(test_the_mark_is_never_ahead),
         SCRATCH_TEST(test_an_older_journal_gets_checksums),
+        cmocka_unit_test(test_checksums_stay_the_same),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
