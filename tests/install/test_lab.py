@@ -251,6 +251,14 @@ class Long(LabTest):
                 '<rsc_location id="a" rsc-pattern="db" role="Promoted" node="node1" score="1"/>'
             cp -r /tmp/clusport-lab-$CLUSPORT_LAB/node1/log .""", "--nodes", "1")
 
+    def test_command_is_in_sbin(self):
+        """As on Fedora, where /usr/sbin is /usr/bin."""
+        parts = shell("dirname $(realpath /usr/bin/clusport-lab)").strip() + "/installed.sh"
+        moved = write("/mnt/moved", read(parts).replace("/usr/bin/clusport", "/usr/sbin/clusport"))
+        shell(f"cp /usr/bin/clusport /usr/sbin; chmod a+r {moved}; mount --bind {moved} {parts}")
+        self.addCleanup(shell, f"umount {parts}; rm /usr/sbin/clusport")
+        self.run_script("clusport-lab node1 /usr/sbin/clusport status", "--nodes", "1")
+
     def test_frozen_command_ends_with_the_lab(self):
         lab = "clusport-lab", "--name", NAME
         self.addCleanup(self.as_user, *lab, "down")
