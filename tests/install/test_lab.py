@@ -183,6 +183,17 @@ class Embedded(LabTest):
         result, said = outcome("--name", NAME, "run", "true", env={**ENVIRONMENT, "CLUSPORT_LAB_OPTIONS": "--no-such-option"})
         self.assertEqual((result, said.count("clusportd does not start")), (125, 1), said)
 
+    def test_python3_is_too_old(self):
+        """As on SLE 15. This Python 3.6 runs no program."""
+        # Links stand in for /usr/bin, because a container allows no further overlay.
+        shell("""mkdir -m 755 /mnt/bin /mnt/real; mount --bind /usr/bin /mnt/real; cd /mnt/bin
+                 find /mnt/real -mindepth 1 -type l -exec cp -Pt . {} + -o -exec ln -st . {} +
+                 ln -sf /mnt/real/$(basename $(realpath /usr/bin/python3)) python3.11
+                 cp --remove-destination /bin/false python3.6; ln -sf python3.6 python3
+                 mount --bind /mnt/bin /usr/bin""")
+        self.addCleanup(shell, "umount --lazy /usr/bin /mnt/real")
+        self.run_script("clusport status")
+
     def test_what_is_missing_is_named(self):
         self.assertIn("need --nodes", self.run_script("true", "--timing", "cloud", code=125))
         self.addCleanup(write, "/mnt/ids", IDS)
