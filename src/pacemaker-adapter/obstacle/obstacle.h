@@ -24,6 +24,7 @@ enum obstacle_kind {
     OBSTACLE_APART,       /* subject: the resource there with which it must not run */
     OBSTACLE_AWAY,        /* subject: the resource with which it must run, and which is not there */
     OBSTACLE_CAPACITY,    /* subject: the attribute of which the node has too little left */
+    OBSTACLE_KIND_COUNT,
 };
 
 struct obstacle {

@@ -10,8 +10,8 @@
 /* ---- the obstacles on each node ---- */
 
 /* The number of a sentence is that of an enum obstacle_kind, or one of these. */
-#define SENTENCE_SHARED (OBSTACLE_CAPACITY + 1)
-#define SENTENCE_EXCLUSIVE (OBSTACLE_CAPACITY + 2)
+#define SENTENCE_SHARED OBSTACLE_KIND_COUNT
+#define SENTENCE_EXCLUSIVE (OBSTACLE_KIND_COUNT + 1)
 
 struct node_obstacle {
     const struct cib_node *node;

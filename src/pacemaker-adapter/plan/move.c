@@ -110,6 +110,7 @@ static char *describe_obstacle(const struct obstacle *o, const struct cib_resour
     case OBSTACLE_CAPACITY:
         return text_format("%s has too little %s left", name, subject);
     case OBSTACLE_NONE:
+    case OBSTACLE_KIND_COUNT:
         break;
     }
     return NULL;

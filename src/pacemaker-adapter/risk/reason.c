@@ -250,6 +250,7 @@ void reason_add_obstacle(json_t *reasons, const struct risk_view *view,
     struct risk_reason reason = {.kind = "constraint", .node = n};
     switch (o->kind) {
     case OBSTACLE_NONE:
+    case OBSTACLE_KIND_COUNT:
         break;
     case OBSTACLE_DOWN:
     case OBSTACLE_STOPPING:
