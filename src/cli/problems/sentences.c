@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/problems/view.h"
 
-/* This file reads what is said only in words. No other file here looks into a text.
- *
- * Services up to 1.3 have no fields for a fencing or a crash, nor for the parts of the advice, a
- * node's health, the cluster's warning and the reason why this node is away. Those up to 1.2 have
- * none for the subject of a warning. */
+/* Reads what the service says only in words; other files here only compare whole texts, to avoid
+ * repeating one. Today's service needs most of this, so rewording one of its sentences can change
+ * what `status` concludes. The rest is for older services and leaders, which lack some fields. */
 
 bool note_has_failed_fencing(const char *note)
 {
