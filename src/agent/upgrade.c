@@ -24,7 +24,7 @@
 #define QUERY_LIMIT_US 5000000
 
 struct upgrade {
-    char word[256]; /* the unit's name without instance and suffix */
+    char word[256]; /* by which a package names the unit */
     int64_t stopped_ns;
     uint64_t first_query; /* the queries before it have begun before the stop */
     json_t *packages;     /* names of those that were at work then; empty or NULL until known */
@@ -305,7 +305,10 @@ void upgrade_begin(struct upgrades *u, const char *resource_id, const char *unit
         free(upgrade);
         return;
     }
-    snprintf(upgrade->word, sizeof(upgrade->word), "%.*s", (int)strcspn(unit, "@."), unit);
+    /* No package is known to have touched a unit that we have stopped, so a bare "nginx" is too
+     * little to keep it down. */
+    const size_t length = stopped_ns > 0 ? strcspn(unit, "@.") : strcspn(unit, "@") + 1;
+    snprintf(upgrade->word, sizeof(upgrade->word), "%.*s", (int)length, unit);
     upgrade->stopped_ns = stopped_ns;
     upgrade->first_query = u->queries + 1;
     ask_dpkg(u);
