@@ -361,13 +361,21 @@ class Owners(ClusterTest):
             self.assertLess(len(os.listdir(f"/proc/{self.nodes[1].process.pid}/task")), 20)
 
     def test_retry_that_may_end_the_hang_of_a_device(self):
-        hung, path = self.create(), f"{self.folder}/hung"
-        os.mknod(path, os.stat(hung).st_mode, os.stat(hung).st_rdev)
-        with hanging(path):
-            self.start(disk("a", self.create(), "1"), failed(service("login", "G")),
+        other, path, lost = self.create(), f"{self.folder}/data", f"{self.folder}/lost"
+        for link in path, lost:
+            os.symlink(self.create(), link)
+        hung = self.image
+        with hanging(hung):
+            self.start(disk("a", other, "1"), failed(service("login", "G")),
                        {**disk("data", path, of="G"), "wanted": True, "depends": [guid("login")]},
-                       failed(disk("lost", path)), failed(service("path", "Glost")))
-            for name, code in ("login", 0), ("path", 0), ("lost", NOT_READY):
+                       failed(service("first", "Gnew")),
+                       {**disk("new", hung, of="Gnew"), "wanted": True, "depends": [guid("first")]},
+                       failed(disk("lost", lost)), failed(service("path", "Glost")))
+            self.granted("resource set login fake=0")  # the nodes read the devices
+            for link in path, lost:
+                os.unlink(link)
+                os.symlink(hung, link)
+            for name, code in ("login", 0), ("path", 0), ("first", NOT_READY), ("lost", NOT_READY):
                 self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
             self.granted("resource cleanup login --dry-run")
             result = self.nodes[1].run("resource", "set", "login", "fake=1")
