@@ -5,6 +5,7 @@
 
 #include "base/exit_note.h"
 #include "base/quote.h"
+#include "pacemaker-adapter/cib/parts.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
@@ -256,6 +257,17 @@ static void note_failure_once(GString *notes, const struct cib_resource *r)
     add_note(notes, failure);
 }
 
+/* A request cleans up only the replica's own failures. */
+static void note_cleanup_of_part(GString *notes, const struct cib_resource *r)
+{
+    const struct cib_resource *part = cib_find_part(r, r->failed_part);
+    if (!part)
+        return;
+    g_autofree char *note = g_strdup_printf("'crm_resource --cleanup --resource %s' does that",
+                                            shell_escaped(part->id));
+    add_note(notes, note);
+}
+
 char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *absence)
 {
     const char *response = text_of_response(r);
@@ -278,5 +290,7 @@ char *text_of_detail(const struct cib_resource *r, bool is_failed, const char *a
     if (*response || (is_failed && r->node_count < 2))
         note_failure_once(notes, r);
     add_note(notes, response);
+    if (r->blocked && *response)
+        note_cleanup_of_part(notes, r);
     return g_string_free(notes, FALSE);
 }
