@@ -61,6 +61,11 @@ static enum intention find_intention(const struct cluster_view *v, const struct 
 {
     if (d->failed || (d->has_old_failure && d->is_stuck))
         return INTENTION_FAULT;
+    /* A ticket can be lost after planned work has stopped the group. A standby has a remedy. */
+    VECTOR_FOREACH (reason, d->group->reasons) {
+        if (reason->kind == OBSTACLE_TICKET && !*reason->remedy)
+            return INTENTION_FAULT;
+    }
     if (d->cause == CAUSE_TIME || d->cause == CAUSE_REBALANCE)
         return INTENTION_PLANNED;
     if (d->incident)

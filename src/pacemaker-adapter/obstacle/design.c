@@ -85,12 +85,13 @@ static bool was_ticket_held(const xmlNode *state)
 }
 
 const char *obstacle_withdrawn_ticket(const struct cluster_state *state, const xmlNode *cib,
-                                      const struct obstacle_need *need)
+                                      const struct obstacle_need *need, bool *ret_is_in_standby)
 {
     struct obstacle_search s = obstacle_search_for(state, cib, &need->resource);
     const xmlNode *ticket = NULL;
     s.is_for_promotion = need->is_promoted;
     const char *name = obstacle_find_ticket(&s, &ticket);
+    *ret_is_in_standby = cib_true(cib_attribute(ticket, "granted"), false);
     return was_ticket_held(ticket) ? name : NULL;
 }
 

@@ -53,9 +53,10 @@ enum obstacle_design {
 enum obstacle_design obstacle_find_design(const struct cluster_state *s, const xmlNode *cib,
                                           const struct obstacle_need *need);
 
-/* Returns the ticket that the resource lacks, if the site has held it before; otherwise NULL. */
+/* Returns the ticket that the resource lacks, if the site has held it before; otherwise NULL. One
+ * that is only in standby is still granted. */
 const char *obstacle_withdrawn_ticket(const struct cluster_state *s, const xmlNode *cib,
-                                      const struct obstacle_need *need);
+                                      const struct obstacle_need *need, bool *ret_is_in_standby);
 
 /* Returns a meta attribute of a resource, which may be inherited, or NULL. */
 const char *obstacle_read_meta(const struct cluster_state *s, const xmlNode *cib,

@@ -155,6 +155,7 @@ static char *explain_cluster_obstacle(const struct obstacle_search *s)
 const char *obstacle_find_ticket(const struct obstacle_search *s, const xmlNode **ret_state)
 {
     const xmlNode *tickets = cib_first(cib_first(s->cib, "status"), "tickets");
+    const char *in_standby = NULL; /* it must not hide one that is lost */
     CIB_FOREACH (c, cib_first(s->configuration, "constraints"), "rsc_ticket") {
         const char *ticket = cib_attribute(c, "ticket");
         const xmlNode *state = cib_first(tickets, "ticket_state");
@@ -162,13 +163,16 @@ const char *obstacle_find_ticket(const struct obstacle_search *s, const xmlNode 
             continue;
         while (state && !cib_has(state, "id", ticket))
             state = cib_next(state, "ticket_state");
-        if (!cib_true(cib_attribute(state, "granted"), false) ||
-            cib_true(cib_attribute(state, "standby"), false)) {
+        if (!cib_true(cib_attribute(state, "granted"), false)) {
             *ret_state = state;
             return ticket;
         }
+        if (!in_standby && cib_true(cib_attribute(state, "standby"), false)) {
+            *ret_state = state;
+            in_standby = ticket;
+        }
     }
-    return NULL;
+    return in_standby;
 }
 
 static char *obstacle_explain_ticket(const struct obstacle_search *s)

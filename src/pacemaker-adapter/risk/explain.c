@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/quote.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/risk/agents.h"
@@ -244,6 +245,24 @@ void explain_standbys(const struct risk_loss *loss, const struct risk_group *g, 
     }
 }
 
+static void add_withdrawn_ticket(json_t *reasons, const struct risk_view *view,
+                                 const struct obstacle_need *need)
+{
+    bool is_in_standby;
+    const char *ticket = obstacle_withdrawn_ticket(view->state, view->cib, need, &is_in_standby);
+    if (ticket && is_in_standby) {
+        g_autofree char *remedy =
+            g_strdup_printf("crm_ticket --ticket %s --activate", shell_escaped(ticket));
+        reason_add(reasons, (struct risk_reason){.kind = "ticket", .remedy = remedy},
+                   "ticket %s is in standby", ticket);
+    } else if (ticket) {
+        reason_add(
+            reasons, (struct risk_reason){.kind = "ticket"},
+            "ticket %s was withdrawn; if another site has it now, take the group offline here",
+            ticket);
+    }
+}
+
 void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members, bool is_promoted,
                          json_t *reasons)
 {
@@ -260,12 +279,8 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     NEEDS_FOREACH (need, needs) {
         if (!loss->node && !need->resource.managed && !need->resource.blocked)
             reason_add_unmanaged(reasons, after, &need->resource);
-        const char *ticket = loss->node ? NULL : obstacle_withdrawn_ticket(s, after->cib, need);
-        if (ticket)
-            reason_add(
-                reasons, (struct risk_reason){.kind = "ticket"},
-                "ticket %s was withdrawn; if another site has it now, take the group offline here",
-                ticket);
+        if (!loss->node)
+            add_withdrawn_ticket(reasons, after, need);
         if (need->needed_by)
             reason_add(reasons, (struct risk_reason){.kind = "dependency"},
                        "%s must %s %s, which would not %s", need->needed_by,

@@ -259,6 +259,15 @@ static void test_a_paused_node_has_only_its_own_risks(_unused_ void **state)
 
 #define RESUME "{'kind':'standby','node':'n3','remedy':'resume'}"
 
+static void test_ticket_is_lost_during_its_standby(_unused_ void **state)
+{
+#define PLANNED CAUSE("a", "a", "'cause':'attribute','planned':true")
+    expect_problems(PLANNED "'groups':[" STUCK("a", "{'kind':'ticket','remedy':'activate'}") "]",
+                    "group:a critical/critical a -> activate");
+    expect_problems(PLANNED "'groups':[" STUCK("a", "{'kind':'ticket'}") "]",
+                    "group:a critical/critical! a");
+}
+
 static void test_only_the_root_gives_advice(_unused_ void **state)
 {
     expect_problems("'groups':[" STUCK("a", RESUME ",{'kind':'ticket','remedy':'grant'}") "]",
@@ -530,6 +539,7 @@ int main(void)
         cmocka_unit_test(test_a_stop_by_hand_is_a_warning),
         cmocka_unit_test(test_dependents_belong_to_their_root),
         cmocka_unit_test(test_a_paused_node_has_only_its_own_risks),
+        cmocka_unit_test(test_ticket_is_lost_during_its_standby),
         cmocka_unit_test(test_only_the_root_gives_advice),
         cmocka_unit_test(test_the_dependents_of_an_offline_group_are_named),
         cmocka_unit_test(test_planned_work_is_not_urgent),

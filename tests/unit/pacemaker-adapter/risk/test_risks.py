@@ -516,9 +516,14 @@ class Risks(unittest.TestCase):
 
     def test_a_withdrawn_ticket_is_no_design(self):
         needs = " constraints(rsc_ticket(t rsc=app ticket=site)) tickets(ticket_state(site %s))"
-        for state in "granted=false last-granted=5", "granted=true standby=true":
-            group = forecast("resources(app)" + needs % state)["app"]
-            self.assertEqual((group["outcome"], group["reasons"][0]["kind"]), ("down", "ticket"))
+        lost = "granted=false last-granted=5"
+        second = (" constraints(rsc_ticket(t rsc=app ticket=site) rsc_ticket(u rsc=app ticket=far))"
+                  f" tickets(ticket_state(site granted=true standby=true) ticket_state(far {lost}))")
+        for sketch, remedy in ((needs % lost, None), (needs % f"{lost} standby=true", None), (second, None),
+                               (needs % "granted=true standby=true", "crm_ticket --ticket site --activate")):
+            group = forecast("resources(app)" + sketch)["app"]
+            reason = group["reasons"][0]
+            self.assertEqual((group["outcome"], reason["kind"], reason.get("remedy") or None), ("down", "ticket", remedy), sketch)
         self.outcomes([("resources(app)" + needs % "granted=false", {}),
                        ("resources(primitive(app target-role=Stopped))" + needs % "granted=false last-granted=5", {})])
 
