@@ -236,7 +236,7 @@ const json_t *disk_claim_expect_identities(const struct survey *s, const struct 
     return expected;
 }
 
-static bool is_claim_identified(const struct survey *s, const struct disk_claim *c)
+bool disk_claim_is_identified(const struct survey *s, const struct disk_claim *c)
 {
     for (size_t i = 0; i < c->nodes.count; i++)
         if (disk_claim_identities(s, c, c->nodes.items[i]))
@@ -277,7 +277,7 @@ bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
 {
     if (!disk_claims_could_clash(a, b))
         return false;
-    if (!is_claim_identified(s, a) || !is_claim_identified(s, b))
+    if (!disk_claim_is_identified(s, a) || !disk_claim_is_identified(s, b))
         return have_same_device_name(a, b);
     for (size_t i = 0; i < a->nodes.count; i++) {
         const json_t *here = disk_claim_expect_identities(s, a, a->nodes.items[i]);

@@ -59,6 +59,7 @@ const json_t *disk_claim_identities(const struct survey *s, const struct disk_cl
  * or where a volume is not active yet, is expected to see what all others see. */
 const json_t *disk_claim_expect_identities(const struct survey *s, const struct disk_claim *c,
                                            const struct node *n);
+bool disk_claim_is_identified(const struct survey *s, const struct disk_claim *c);
 /* Returns whether no node has identified the claim, and one was too slow or too busy for that. */
 bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c);
 /* Returns whether they could clash, and are for one file system. */
