@@ -209,8 +209,8 @@ typedef struct CLUSPORT_NOTIFICATION {
     const char *pszHistory;
     /* These say what has failed, in a state event of a resource that is Failed now, and in its
      * initial event. They exist since 1.7: with an older library cbSize ends before them. The
-     * outcome is "failed", "timed-out", "not-run" (the agent could not be run) or "simulated". It is
-     * "" for other events, for those that an older release has recorded, and if the state has
+     * outcome is "failed", "timed-out", "not-run" (the agent could not be run) or "simulated". It
+     * is "" for other events, for those that an older release has recorded, and if the state has
      * another cause than an operation, such as running on two nodes. Each other fact can be unknown
      * too, and is then "" or (DWORD)-1. clusport-events(7) has the details. */
     const char *pszFailureOutcome;

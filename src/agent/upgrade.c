@@ -106,8 +106,8 @@ static const char *find_first_unpacked(json_t *states, int64_t since_ns)
 }
 
 /* Returns the names of the packages that may have stopped a unit at that time, or NULL. dpkg
- * unpacks a small package faster than it answers, and is then at work on the next one. A package that
- * another one breaks stops its unit before that one is unpacked, and stays half-configured. */
+ * unpacks a small package faster than it answers, and is then at work on the next one. A package
+ * that another one breaks stops its unit before that one is unpacked, and stays half-configured. */
 static json_t *list_stopping_packages(json_t *states, int64_t stopped_ns)
 {
     const char *name, *first = find_first_unpacked(states, stopped_ns);

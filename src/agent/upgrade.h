@@ -6,9 +6,9 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
-/* Asks dpkg when the packages of a resource's unit are configured again: those that may have stopped
- * it, and all that name it.
- * Nothing here waits for the answer. Without a clear one, an upgrade never counts as over. */
+/* Asks dpkg when the packages of a resource's unit are configured again: those that may have
+ * stopped it, and all that name it. Nothing here waits for the answer. Without a clear one, an
+ * upgrade never counts as over. */
 
 struct upgrades;
 

@@ -85,7 +85,7 @@ void emit_quorum(struct model *m, struct change_value old_value, struct change_v
                  enum change_reason reason);
 /* Sets ids, parent, node, name and type. */
 void change_describe(const struct model *m, const struct object *o, struct change *c);
-/* Adds what has failed to a described change, if its new value is the state of a failed resource. */
+/* Adds what has failed to a described change, if its new value is a resource's state Failed. */
 void change_add_failure(const struct object *o, struct change *c);
 /* Sets the state of a group, resource, network, interface or node. A new detail alone is a change
  * of the property that shows it. Returns whether the state has changed. */

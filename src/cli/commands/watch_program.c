@@ -67,7 +67,7 @@ static bool precedes_program(const char *word)
            word[strcspn(word, "=/")] == '=';
 }
 
-/* Returns the first program like take_shell_word(), and sets whether the command gives it a PATH. */
+/* Returns the first program like take_shell_word(), and whether the command gives it a PATH. */
 static char *take_program_word(const char **rest, bool *ret_has_own_path)
 {
     char *word;
