@@ -138,6 +138,59 @@ static void test_utf16_round_trip(void **state)
     assert_memory_equal(b.data, "a\0\x3D\xD8\x00\xDE", 6);
 }
 
+/* ASCII is examined in words of eight bytes. The text ends where its memory does, with no NUL. */
+static void check_among_ascii(size_t before, const char *other, const char *wide, size_t units,
+                              size_t after)
+{
+    const size_t bytes = before + strlen(other) + after;
+    _cleanup_free_ char *text = malloc(bytes ? bytes : 1), *back = NULL;
+    _cleanup_(buffer_fini) struct buffer got = {0}, wanted = {0};
+    assert_non_null(text);
+    for (size_t i = 0; i < bytes; i++)
+        text[i] = (char)(0x7F - i);
+    memcpy(text + before, other, bytes - before - after);
+    buffer_append(&got, "-", 1); /* so the units are not aligned */
+    buffer_append(&wanted, "-", 1);
+
+    assert_int_equal(text_is_utf8(text, bytes), wide != NULL);
+    assert_int_equal(utf16_append_bytes(&got, text, bytes, false), wide ? 0 : -EILSEQ);
+    if (!wide) {
+        assert_int_equal(got.size, 1);
+        return;
+    }
+    for (size_t i = 0; i < before; i++)
+        buffer_append_u16(&wanted, (uint8_t)text[i]);
+    buffer_append(&wanted, wide, 2 * units);
+    for (size_t i = bytes - after; i < bytes; i++)
+        buffer_append_u16(&wanted, (uint8_t)text[i]);
+    assert_int_equal(got.size, wanted.size);
+    assert_memory_equal(got.data, wanted.data, wanted.size);
+    assert_int_equal(utf16_to_utf8(got.data + 1, got.size / 2, &back), 0);
+    assert_int_equal(strlen(back), bytes);
+    assert_memory_equal(back, text, bytes);
+    assert_int_equal(utf16_length(back), before + units + after);
+}
+
+static void test_other_characters_at_the_edges_of_words(void **state)
+{
+    static const struct {
+        const char *utf8, *wide; /* wide is NULL if the text is malformed */
+        size_t units;
+    } others[] = {{"", "", 0},
+                  {"\xC2\x80", "\x80\0", 1},
+                  {"\xC5\x81", "\x41\x01", 1}, /* both bytes of its unit look like ASCII */
+                  {"磁", "\xC1\x78", 1},
+                  {"😀", "\x3D\xD8\x00\xDE", 2},
+                  {"\x80", NULL, 0},
+                  {"\xC3", NULL, 0},
+                  {"\xFF", NULL, 0}};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+        for (size_t before = 0; before <= 25; before++)
+            for (size_t after = 0; after <= 17; after++)
+                check_among_ascii(before, others[i].utf8, others[i].wide, others[i].units, after);
+}
+
 static void test_utf16_at_the_ends_of_the_surrogates(void **state)
 {
     static const struct {
@@ -266,6 +319,7 @@ int main(void)
         cmocka_unit_test(test_end_of_long_text_is_not_hashed),
         cmocka_unit_test(test_paths),
         cmocka_unit_test(test_utf16_round_trip),
+        cmocka_unit_test(test_other_characters_at_the_edges_of_words),
         cmocka_unit_test(test_utf16_at_the_ends_of_the_surrogates),
         cmocka_unit_test(test_utf16_ends_at_a_nul),
         cmocka_unit_test(test_a_sequence_must_end_within_the_size),
