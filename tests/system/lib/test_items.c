@@ -267,6 +267,32 @@ static void all_resources(void **state)
     remove_group(group);
 }
 
+/* Their order is that of the control, whatever the order of the names. */
+static void all_properties_of_a_resource(void **state)
+{
+    static DWORD list[2048];
+    static WCHAR names[2048], backwards[2048];
+    DWORD list_size, names_size, size;
+    HGROUP group = NULL;
+    HRESOURCE resource = make_with_group(L"item", DUMMY, &group);
+    assert_ok(ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES, NULL,
+                                     0, list, sizeof(list), &list_size));
+    assert_ok(ClusterResourceControl(resource, NULL, CLUSCTL_RESOURCE_ENUM_COMMON_PROPERTIES, NULL,
+                                     0, names, sizeof(names), &names_size));
+    WCHAR *at = backwards + names_size / sizeof(WCHAR) - 1;
+    for (LPCWSTR name = names; *name; name += lstrlenW(name) + 1) {
+        at -= lstrlenW(name) + 1;
+        memcpy(at, name, size_of_string(name));
+    }
+    HRESENUMEX items = ClusterResourceOpenEnumEx(cluster, backwards, names_size, NULL, 0, 0);
+    CLUSTER_RESOURCE_ENUM_ITEM *item = get_item(ClusterResourceEnumEx, items, 0, &size);
+    assert_int_equal(item->cbProperties, list_size);
+    assert_memory_equal(item->pProperties, list, list_size);
+    free(item);
+    assert_ok(ClusterResourceCloseEnumEx(items));
+    remove_with_group(resource, group);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -276,6 +302,7 @@ int main(void)
         cmocka_unit_test(node_objects),
         cmocka_unit_test(all_groups),
         cmocka_unit_test(all_resources),
+        cmocka_unit_test(all_properties_of_a_resource),
         cmocka_unit_test(a_user_who_may_only_read),
     };
     return cmocka_run_group_tests(tests, cluster_setup_with_network, cluster_teardown);
