@@ -26,7 +26,7 @@
 #define MAX_VALUE_NAME 16383
 #define MAX_KEY_NAME 255
 #define MAX_VALUE (1u << 20)
-/* The service loads the whole registry at its start, and every snapshot contains it. */
+/* The service loads the whole registry at its start, and a snapshot can contain it. */
 #define MAX_REGISTRY (32u << 20)
 /* The old and new values of a batch are one message to other nodes. */
 #define MAX_CHANGED (4u << 20)

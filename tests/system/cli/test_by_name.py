@@ -66,6 +66,10 @@ class ByName(CliTest):
                        env=dict(os.environ, CLUSPORT_CLUSTER="testcluster"))
         self.assertEqual(self.node.clusport("export"), script)
 
+    def test_a_reader_gets_the_status(self):
+        reader = self.spawn(*SHOP, "status", KRB5CCNAME=self.realm.ccache("bob"))
+        self.assertIn("node2  Up", reader.communicate(timeout=LIMIT)[0])
+
     def test_which_cluster_is_meant(self):
         def reached(*options, **environment):
             return json.loads(run(*options, "status", "--format", "json", env={**os.environ, **environment}).stdout)["cluster"]

@@ -1,0 +1,118 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""The service sends the registry only to a program whose filter asks for it."""
+
+import contextlib
+import json
+import os
+import socket
+import struct
+import subprocess
+import sys
+import threading
+
+from commands import CliTest, open_url
+from harness import LIMIT, main
+
+VALUES, VALUE = 4, "x" * 100_000
+REGISTRY_BYTES = VALUES * 2 * len(VALUE)
+# A request's context and operation are at this offset of its header.
+CALL = slice(20, 24)
+SNAPSHOT_OF_OBJECTS, UNKNOWN_CALL = struct.pack("<HH", 1, 45), struct.pack("<HH", 1, 60000)
+
+
+class Relay:
+    """Stands between programs and the service, and counts the bytes of the answers."""
+
+    def __init__(self, service: str) -> None:
+        self.path = service + ".relay"
+        self.answers: list[int] = []
+        self.is_old = False  # the service seems to lack SnapshotOfObjects, as 1.6.0 does
+        self.listener = socket.create_server(self.path, family=socket.AF_UNIX)
+        threading.Thread(target=self.accept, args=(service,), daemon=True).start()
+
+    def accept(self, service: str) -> None:
+        while True:
+            near, far = self.listener.accept()[0], socket.socket(socket.AF_UNIX)
+            far.connect(service)
+            threading.Thread(target=self.copy, args=(near, far, False), daemon=True).start()
+            threading.Thread(target=self.copy, args=(far, near, True), daemon=True).start()
+
+    def copy(self, source: socket.socket, target: socket.socket, is_answer: bool) -> None:
+        with source, contextlib.suppress(OSError):
+            while True:
+                data, descriptors, _, _ = socket.recv_fds(source, 65536, 1)
+                if not data:
+                    return target.shutdown(socket.SHUT_WR)
+                if is_answer:
+                    self.answers.append(len(data))
+                elif self.is_old and data[CALL] == SNAPSHOT_OF_OBJECTS:
+                    data = data[:CALL.start] + UNKNOWN_CALL + data[CALL.stop:]
+                sent = socket.send_fds(target, [data], descriptors)
+                target.sendall(data[sent:])
+                for descriptor in descriptors:
+                    os.close(descriptor)
+
+
+class Snapshots(CliTest):
+    def setUp(self) -> None:
+        self.service = self.new_service()
+        self.service.start()
+        for i in range(VALUES):
+            self.done("registry", "set", "Large", f"value{i}", VALUE)
+        self.done("group", "create", "web")
+        self.relay = Relay(self.service.socket)
+        os.environ["CLUSPORT_SOCKET"] = self.relay.path
+
+    def registries_sent(self) -> int:
+        self.assertTrue(self.relay.answers)
+        count = sum(self.relay.answers) // REGISTRY_BYTES
+        self.relay.answers.clear()
+        return count
+
+    def initial(self, *options: str) -> list[dict]:
+        lines = self.done("watch", "--initial", "--timeout", "0", "--format", "json", *options).splitlines()
+        return [json.loads(line) for line in lines]
+
+    def python(self, code: str) -> str:
+        return subprocess.run([sys.executable, "-c", "import clusport\n" + code], check=True, text=True,
+                              stdout=subprocess.PIPE, timeout=LIMIT).stdout
+
+    def test_commands(self) -> None:
+        for command in "status", "top -1", "watch --since 0 --filter group.added --count 2", \
+                "watch --initial --filter group.* --timeout 0":
+            with self.subTest(command):
+                self.assertIn("web", self.do(command))
+                self.assertEqual(self.registries_sent(), 0)
+
+    def test_serve(self) -> None:
+        address = self.spawn("serve", "--listen", "127.0.0.1:0").stdout.readline().strip().rstrip("/")
+        for path in "/api/v1/status", "/metrics", "/api/v1/events?initial=1&filter=group.*":
+            with self.subTest(path), open_url(address + path) as answer:
+                self.assertTrue(any(b'"web"' in line for line in answer))
+                self.assertEqual(self.registries_sent(), 0)
+
+    def test_python(self) -> None:
+        self.assertIn("web", self.python("print(clusport.Cluster().status())"))
+        self.assertEqual(self.registries_sent(), 0)
+
+    def test_filter_of_only_the_port(self) -> None:
+        self.assertEqual(self.python("print(next(clusport.watch('port.*', initial=True)).kind)"), "port.current\n")
+        self.assertEqual(self.registries_sent(), 0)
+
+    def test_filters_that_ask_for_the_registry(self) -> None:
+        for options in (), ("--filter", "registry.value"), ("--filter", "group.*,registry.attributes"):
+            with self.subTest(options):
+                self.assertEqual(sum(event["kind"] == "registry.value" and VALUE in json.dumps(event)
+                                     for event in self.initial(*options)), VALUES)
+                self.assertEqual(self.registries_sent(), 1)
+
+    def test_service_that_lacks_the_operation(self) -> None:
+        wanted = self.initial("--filter", "group.*,node.*")
+        self.relay.is_old = True
+        self.assertEqual(self.initial("--filter", "group.*,node.*"), wanted)
+        self.assertGreater(self.registries_sent(), 0)
+
+
+if __name__ == "__main__":
+    main()
