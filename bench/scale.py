@@ -66,7 +66,7 @@ def add_resources(lab: Lab, count: int) -> None:
     file = Path(lab.folder, "resources.xml")
     file.write_text(f"<cib><configuration><resources>{resources}</resources><constraints>{constraints}</constraints>"
                     f"</configuration><status>{states}</status></cib>")
-    with follow_events(lab, count):
+    with follow_events(lab, "node1", count):
         lab.run("node1", "cibadmin", "--modify", "--xml-file", str(file))
 
 
@@ -81,10 +81,10 @@ def prepare(lab: Lab, count: int) -> None:
 
 
 @contextmanager
-def follow_events(lab: Lab, starts: int) -> Iterator[Times]:
-    """Notes when a program on node1 learns of stops and starts. The block ends after that many starts."""
+def follow_events(lab: Lab, node: str, starts: int) -> Iterator[Times]:
+    """Notes when a program on the node learns of stops and starts. The block ends after that many starts."""
     times: Times = {}
-    program = lab.clusport("node1", "watch", "--initial", "--filter", "resource.state", "--filter", "node.state",
+    program = lab.clusport(node, "watch", "--initial", "--filter", "resource.state", "--filter", "node.state",
                            "--timeout", LIMIT, "--format", "json")
 
     def read() -> None:
@@ -113,10 +113,10 @@ def follow_events(lab: Lab, starts: int) -> Iterator[Times]:
 
 
 @contextmanager
-def follow_cib(lab: Lab) -> Iterator[Times]:
-    """Notes when the CIB of node1 announces stops and starts. The times are there after the block."""
+def follow_cib(lab: Lab, node: str) -> Iterator[Times]:
+    """Notes when the CIB of the node announces stops and starts. The times are there after the block."""
     times: Times = {}
-    with subprocess.Popen([HERE + "/../tools/lab", "--name", lab.name, "node1", lab.build + "/bench/cib_results"], text=True,
+    with subprocess.Popen([HERE + "/../tools/lab", "--name", lab.name, node, lab.build + "/bench/cib_results"], text=True,
                           stdin=subprocess.PIPE, stdout=subprocess.PIPE, env={**os.environ, "BUILD": lab.build}) as program:
         assert program.stdout
         if not program.stdout.readline():
@@ -127,19 +127,27 @@ def follow_cib(lab: Lab) -> Iterator[Times]:
             times.setdefault(key, int(at) / 1e6)
 
 
+def find_leader(lab: Lab) -> str:
+    return str(lab.ask("status")["journals"]["leader"])
+
+
 def measure(lab: Lab, title: str, starts: int, *command: str) -> None:
+    """Events come from the leader's CIB, which can have a result sooner or later than that of another node."""
+    leader = find_leader(lab)
     before = read_parts_at_rest(lab)
-    with follow_cib(lab) as changes:
-        with follow_events(lab, starts) as events:
+    with follow_cib(lab, leader) as changes:
+        with follow_events(lab, leader, starts) as events:
             lab.run("node1", *command)
         used = read_parts_at_rest(lab) - before
+    if find_leader(lab) != leader:
+        raise RuntimeError(f"{leader} no longer leads, so the clock ran on the wrong node")
     ours = used["service"] + used["adapter"]
     delays = [(events[key] - at) * 1000 for key, at in changes.items() if key in events]
     if len(delays) != 2 * starts:
         raise RuntimeError(f"{len(delays)} stops and starts have events, not {2 * starts}; is the machine too busy for Pacemaker?")
     print(f"{title}: CPU time / Pacemaker's {ours / used['Pacemaker']:.2f} "
           f"(ms of {', '.join(f'{part} {used[part] / 1000:.0f}' for part in ('service', 'adapter', 'Pacemaker'))}); "
-          f"from the CIB to the event: median {median(delays):.0f} ms, longest {max(delays):.0f} ms; "
+          f"from the CIB of {leader} to the event: median {median(delays):.0f} ms, longest {max(delays):.0f} ms; "
           f"load {os.getloadavg()[0]:.1f}", flush=True)
 
 
