@@ -16,6 +16,7 @@ struct backlog {
     unsigned events;
     double target; /* times the rate of the best peer */
     const char *target_text;
+    const struct backlog_peer *equal; /* one more peer, which carries as much as we do; or NULL */
 };
 
 struct replayer {
@@ -49,14 +50,14 @@ static double drain(HCHANGE port, unsigned events)
     return (events - 1) / seconds / 1e6;
 }
 
-static size_t start_replayers(struct replayer *all, unsigned events)
+static size_t start_replayers(struct replayer *all, const struct backlog *b)
 {
-    const struct backlog_peer *peers[] = {&backlog_redis, &backlog_nats, &backlog_etcd};
+    const struct backlog_peer *peers[] = {&backlog_redis, &backlog_nats, &backlog_etcd, b->equal};
     size_t count = 0;
     for (size_t i = 0; i < ARRAY_SIZE(peers) && !bench_options.smoke; i++) {
-        if (!is_installed(peers[i]->program))
+        if (!peers[i] || !is_installed(peers[i]->program))
             continue;
-        peers[i]->start(events);
+        peers[i]->start(b->events);
         all[count++].peer = peers[i];
     }
     return count;
@@ -85,6 +86,13 @@ static void report_backlog(const struct backlog *b, enum cpus cpus, struct sampl
     if (best)
         l = line_with_target(l, l.ratio >= b->target, b->target_text);
     report(&l);
+    for (size_t i = 0; i < count; i++)
+        if (peers[i].peer == b->equal) {
+            l = line_of(b->measure, cpus, "beside equal events", "million/s", rate, &peers[i].rate,
+                        b->equal->name);
+            l = line_with_target(l, l.ratio >= b->target, "as fast as that peer");
+            report(&l);
+        }
 }
 
 static void run_backlog(const struct backlog *b, enum cpus cpus)
@@ -93,10 +101,10 @@ static void run_backlog(const struct backlog *b, enum cpus cpus)
         "--feed-size", b->feed_size, "--keep-changes", "100000000", "--keep-bytes", "64G", NULL};
     char *folder = make_folder(bench_options.folder);
     struct samples rate = {0};
-    struct replayer peers[3] = {0};
+    struct replayer peers[4] = {0};
 
     place(cpus, PLACE_FIRST);
-    const size_t count = start_replayers(peers, b->events);
+    const size_t count = start_replayers(peers, b);
     struct test_service *service = cluster_start(folder, extra);
     HCLUSTER cluster = open_cluster();
     HCHANGE port =
@@ -125,16 +133,21 @@ static void run_backlog(const struct backlog *b, enum cpus cpus)
 
 void measure_drain(void)
 {
-    struct backlog b = {"drain", "GetClusterNotify",         "64M", usual_or(200000, 500),
-                        2,       "2 x the best peer or more"};
+    struct backlog b = {"drain", "GetClusterNotify",          "64M", usual_or(200000, 500),
+                        2,       "2 x the best peer or more", NULL};
     for (enum cpus cpus = CPUS_ONE; cpus <= CPUS_TWO; cpus++)
         run_backlog(&b, cpus);
 }
 
 void measure_catch_up(void)
 {
-    struct backlog b = {"catch-up", "GetClusterNotify",        "64K", usual_or(300000, 500),
-                        1,          "as fast as the best peer"};
+    struct backlog b = {"catch-up",
+                        "GetClusterNotify",
+                        "64K",
+                        usual_or(300000, 500),
+                        1,
+                        "as fast as the best peer",
+                        &backlog_redis_detailed};
     for (enum cpus cpus = CPUS_ONE; cpus <= CPUS_TWO; cpus++)
         run_backlog(&b, cpus);
 }

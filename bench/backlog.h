@@ -17,5 +17,7 @@ struct backlog_peer {
 #define BACKLOG_EVENT "Cluster Disk 12"
 
 extern const struct backlog_peer backlog_redis, backlog_nats, backlog_etcd;
+/* The exception: its events have eight more fields, and so carry about as much as ours. */
+extern const struct backlog_peer backlog_redis_detailed;
 
 #endif
