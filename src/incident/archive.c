@@ -270,7 +270,8 @@ static bool is_pacemaker_recovering(const struct model *m, const struct group *g
 static bool goes_round_in_circles(const struct model *m, const struct incident *i,
                                   const struct resource *r)
 {
-    if (i->cause != CAUSE_RESOURCE_FAILED || !r->want_online || (r->is_instance && !i->is_down))
+    if (i->cause != CAUSE_RESOURCE_FAILED || !r->want_online ||
+        (r->is_instance && !i->note.is_down))
         return false;
     if (!model_cluster(m)->is_mirror)
         return i->count > 1;
@@ -317,7 +318,7 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
     const bool is_circling = goes_round_in_circles(m, i, r);
     if (is_pacemaker_recovering(m, r->group) && !is_circling)
         return strdup("");
-    if (is_given_up && (r->is_promotable || (r->is_instance && i->promoted_from)))
+    if (is_given_up && (r->is_promotable || (r->is_instance && i->note.promoted_from)))
         return advise_on_replica(r->group);
     if (find_current_advice(m, i))
         return strdup(i->advice);
@@ -340,21 +341,21 @@ static int advise_on_open(const struct model *m, struct incident *i)
     const struct group *g = model_group(m, i->object_id);
     const struct resource *r = g ? find_awaited_resource(g) : NULL;
     if (!r) {
-        i->remedy = strdup(
+        i->query.remedy = strdup(
             find_current_advice(m, i) && g && !is_pacemaker_recovering(m, g) ? i->advice : "");
-        return i->remedy ? 0 : -ENOMEM;
+        return i->query.remedy ? 0 : -ENOMEM;
     }
     const char *state = r->o.state == RESOURCE_ONLINE_PENDING    ? "starting"
                         : r->o.state == RESOURCE_OFFLINE_PENDING ? "stopping"
                                                                  : "not running";
-    i->detail = text_format("%s: %s", r->o.name, r->o.detail ? r->o.detail : state);
-    i->remedy = describe_remedy(m, i, r);
-    if (!i->detail || !i->remedy)
+    i->query.detail = text_format("%s: %s", r->o.name, r->o.detail ? r->o.detail : state);
+    i->query.remedy = describe_remedy(m, i, r);
+    if (!i->query.detail || !i->query.remedy)
         return -ENOMEM;
-    const bool only_waits = !*i->remedy && !r->o.detail && r->o.state > RESOURCE_PENDING;
-    const char *action = only_waits ? "Wait for that to finish." : i->remedy;
+    const bool only_waits = !*i->query.remedy && !r->o.detail && r->o.state > RESOURCE_PENDING;
+    const char *action = only_waits ? "Wait for that to finish." : i->query.remedy;
     free(i->advice);
-    i->advice = text_format("%s%s%s", i->detail, *action ? ". " : "", action);
+    i->advice = text_format("%s%s%s", i->query.detail, *action ? ". " : "", action);
     return i->advice ? 0 : -ENOMEM;
 }
 
@@ -375,8 +376,8 @@ static char *describe_last_failure(const struct group *g, const struct incident 
 
 static int describe_open_incident(const struct model *m, struct incident *i)
 {
-    i->last_failure = describe_last_failure(model_group(m, i->object_id), i);
-    return i->last_failure ? advise_on_open(m, i) : -ENOMEM;
+    i->query.last_failure = describe_last_failure(model_group(m, i->object_id), i);
+    return i->query.last_failure ? advise_on_open(m, i) : -ENOMEM;
 }
 
 /* A failed fencing may be older than the outage, so it counts only if that has an attempt. */
@@ -386,8 +387,8 @@ static int describe_open_outage(const struct model *m, struct incident *i)
     if (!n || !n->fencing)
         return 0;
     const bool is_old = is_same_text(n->fencing, "failed") && !steps_last(i, STEPS(FENCE), NULL);
-    i->fencing = strdup(is_old ? "pending" : n->fencing);
-    return i->fencing ? 0 : -ENOMEM;
+    i->query.fencing = strdup(is_old ? "pending" : n->fencing);
+    return i->query.fencing ? 0 : -ENOMEM;
 }
 
 int archive_encode_open(const struct model *m, bool is_outage, int64_t id,

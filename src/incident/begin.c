@@ -7,21 +7,23 @@
  * recovery. */
 static bool has_failed_again(const struct incidents *t, const struct incident *i)
 {
-    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    const struct resource *r =
+        i->note.resource_id ? model_resource(t->model, i->note.resource_id) : NULL;
     /* A crash after an upgrade must not count as planned too. */
     if (tracker_is_upgrade(t, i->is_planned, i->cause))
         return false;
     /* A primary that was replaced is a replica now, whose trouble is another one. */
     return r && incident_has_recovered(i) && i->outcome != OUTCOME_PROMOTED &&
            t->clock.now_ms < i->until_ms + QUIET_MS &&
-           (r->o.state == RESOURCE_FAILED || (r->failure && r->failure_time_ns != i->failure_ns));
+           (r->o.state == RESOURCE_FAILED ||
+            (r->failure && r->failure_time_ns != i->note.failure_ns));
 }
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
     /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it
      * goes on. */
-    const bool is_undecided = incident_needs_cause(i) && !i->is_repeated;
+    const bool is_undecided = incident_needs_cause(i) && !i->note.is_repeated;
     if (is_undecided && !i->is_outage && !i->setback.is_pending)
         setback_mark(t, i);
     else if (tracker_gap_ms(t) > 0)
@@ -30,14 +32,14 @@ static void continue_incident(struct incidents *t, struct incident *i)
         incident_advance(i, MAX(t->clock.now_ms, i->until_ms));
     } else {
         incident_pass(i, ON_RECURRENCE);
-        i->is_repeated = true;
-        i->question = 0;
-        i->report = t->report;
-        i->transaction = t->transaction;
+        i->note.is_repeated = true;
+        i->local.question = 0;
+        i->local.report = t->report;
+        i->local.transaction = t->transaction;
     }
-    i->failure_ns = 0;
-    i->is_down = i->is_outage;
-    i->is_row_outdated = true;
+    i->note.failure_ns = 0;
+    i->note.is_down = i->is_outage;
+    i->local.is_row_outdated = true;
     i->outcome = OUTCOME_ONGOING;
     free(TAKE_PTR(i->to));
 }
@@ -45,8 +47,8 @@ static void continue_incident(struct incidents *t, struct incident *i)
 static void reopen_incident(struct incident *i)
 {
     incident_pass(i, ON_REOPENING);
-    i->may_reopen = false;
-    i->is_down = i->is_row_outdated = true;
+    i->local.may_reopen = false;
+    i->note.is_down = i->local.is_row_outdated = true;
     i->outcome = OUTCOME_ONGOING;
 }
 
@@ -54,7 +56,7 @@ static void reopen_incident(struct incident *i)
 void begin_after_restart(struct incidents *t, struct incident *i)
 {
     const bool may_be_retried = t->latest_ms && i->cause == CAUSE_RESOURCE_FAILED;
-    if ((i->may_reopen || may_be_retried) && i->outcome == OUTCOME_OFFLINE &&
+    if ((i->local.may_reopen || may_be_retried) && i->outcome == OUTCOME_OFFLINE &&
         t->clock.now_ms < i->until_ms + QUIET_MS)
         reopen_incident(i);
 }
@@ -65,22 +67,22 @@ static struct incident *create_incident(struct incidents *t, const struct object
     _cleanup_(incident_freep) struct incident *i = malloc(sizeof(*i));
     if (!i)
         return NULL;
-    *i = (struct incident){.is_outage = o->type == OBJECT_NODE,
-                           .name = strdup(o->name),
-                           .object_id = strdup(o->id),
-                           .began_ns = model_time(t->model),
-                           .count = 1,
-                           .clock = strdup(t->clock.name),
-                           .transaction = t->transaction,
-                           .report = t->report,
-                           .has_room = sound_ms != NEVER_MS,
-                           .room_ms = sound_ms != NEVER_MS ? MAX(t->clock.now_ms - sound_ms, 0) : 0,
-                           .gap_ms = tracker_gap_ms(t)};
-    i->began_ms = i->shown_ms = i->until_ms = t->clock.now_ms;
-    i->is_down = i->began_down = i->is_outage;
-    if (!i->name || !i->object_id || !i->clock || map_put(t->latest, o->id, i) < 0)
+    *i = (struct incident){
+        .is_outage = o->type == OBJECT_NODE,
+        .name = strdup(o->name),
+        .object_id = strdup(o->id),
+        .began_ns = model_time(t->model),
+        .count = 1,
+        .note = {.clock = strdup(t->clock.name),
+                 .has_room = sound_ms != NEVER_MS,
+                 .room_ms = sound_ms != NEVER_MS ? MAX(t->clock.now_ms - sound_ms, 0) : 0,
+                 .gap_ms = tracker_gap_ms(t)},
+        .local = {.transaction = t->transaction, .report = t->report}};
+    i->began_ms = i->local.shown_ms = i->until_ms = t->clock.now_ms;
+    i->note.is_down = i->note.began_down = i->is_outage;
+    if (!i->name || !i->object_id || !i->note.clock || map_put(t->latest, o->id, i) < 0)
         return NULL;
-    if (i->gap_ms > 0)
+    if (i->note.gap_ms > 0)
         steps_add_first_gap(t, i);
     return TAKE_PTR(i);
 }
@@ -91,7 +93,8 @@ struct incident *begin_incident(struct incidents *t, const struct object *o)
     if (i && list_append_once(&t->changed, i) < 0)
         return tracker_require(t, NULL);
     /* A fencing can be reported before its node is missed. */
-    if (i && i->is_outage && i->may_reopen && t->clock.now_ms < i->until_ms + tracker_notice_ms(t))
+    if (i && i->is_outage && i->local.may_reopen &&
+        t->clock.now_ms < i->until_ms + tracker_notice_ms(t))
         reopen_incident(i);
     if (i && !incident_is_open(i) &&
         (i->id == 0 || i->setback.is_pending || has_failed_again(t, i)))
@@ -100,7 +103,7 @@ struct incident *begin_incident(struct incidents *t, const struct object *o)
         return i;
     if (i) {
         map_remove(t->latest, o->id);
-        i->is_replaced = true;
+        i->local.is_replaced = true;
         incident_pass(i, ON_ANSWER); /* the cause of its last recurrence no longer matters */
     }
     i = tracker_require(t, create_incident(t, o, i ? i->until_ms : past_find_last_start(t, o)));
@@ -113,9 +116,10 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
                                       const char *node_id)
 {
     struct incident *i = begin_incident(t, &g->o);
-    if (i && !i->from && i->transaction == t->transaction) {
+    if (i && !i->from && i->local.transaction == t->transaction) {
         tracker_set_string(t, &i->from, name_of_node(tracker_find_node(t, node_id)));
-        tracker_set_string(t, &i->promoted_from, name_of_node(outcome_read_condition(g).promoted));
+        tracker_set_string(t, &i->note.promoted_from,
+                           name_of_node(outcome_read_condition(g).promoted));
     }
     return i;
 }
@@ -137,17 +141,17 @@ void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, 
     if (!i)
         return;
     outcome_date_outage(t, i, began_ms, ended_ms);
-    i->is_dated = !has_gap;
+    i->local.is_dated = !has_gap;
 }
 
 void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_ms)
 {
     const int64_t now_ms = t->clock.now_ms;
-    spans_add(&i->spans, SPAN_DOUBT, sign_ms, now_ms);
+    spans_add(&i->note.spans, SPAN_DOUBT, sign_ms, now_ms);
     if (!t->latest_ms)
         return;
     /* Files have whole seconds, so the return may be later than its date says.
      * Nothing after the end counts, so that doubt is added here. */
-    spans_add(&i->spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - REPORT_MS, now_ms);
-    spans_add(&i->spans, SPAN_UNSEEN, now_ms, t->latest_ms);
+    spans_add(&i->note.spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - REPORT_MS, now_ms);
+    spans_add(&i->note.spans, SPAN_UNSEEN, now_ms, t->latest_ms);
 }

@@ -146,8 +146,8 @@ static void shorten_gap(struct incidents *t, int64_t from_ms)
 {
     t->blind[0].from_ms = MAX(t->blind[0].from_ms, from_ms); /* it is this leader's first */
     LATEST_FOREACH (i, t)
-        if (i->transaction >= t->term.transaction) {
-            spans_keep_within(&i->spans, MIN(from_ms, i->began_ms), INT64_MAX);
+        if (i->local.transaction >= t->term.transaction) {
+            spans_keep_within(&i->note.spans, MIN(from_ms, i->began_ms), INT64_MAX);
             tracker_touch(t, i);
         }
 }
@@ -211,7 +211,7 @@ void incidents_note_pause(struct incidents *t, const char *node, int64_t began_n
     /* The engine was paused too, so it has seen an outage of that time too late. */
     LATEST_FOREACH (i, t)
         if (reason == BLIND_LONG_PAUSE && incident_lasts_beyond(i, from_ms))
-            i->is_dated = false;
+            i->local.is_dated = false;
     /* The reports that have waited follow just after it. */
     blind_add(t, (struct blind_period){reason, from_ms, until_ms + REPORT_MS, until_ms});
 }

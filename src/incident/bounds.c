@@ -8,10 +8,10 @@ static bool does_period_count(const struct incident *i, const struct blind_perio
 {
     /* The engine tells afterwards whether the group went down then, but not exactly when. */
     if (!blind_is_gap(p->reason))
-        return spans_touch(&i->spans, SPAN_DOWN, p->from_ms, p->until_ms) ||
-               (i->began_down && p->from_ms <= i->began_ms && i->began_ms <= p->until_ms);
+        return spans_touch(&i->note.spans, SPAN_DOWN, p->from_ms, p->until_ms) ||
+               (i->note.began_down && p->from_ms <= i->began_ms && i->began_ms <= p->until_ms);
     /* Trouble in a gap may show only when the cluster has settled. */
-    const bool may_show_late = i->is_beginning_unseen || i->gap_ms > 0 ||
+    const bool may_show_late = i->local.is_beginning_unseen || i->note.gap_ms > 0 ||
                                (p->reason == BLIND_LONG_PAUSE && i->id > 0 && !i->is_planned);
     return p->from_ms < i->until_ms && i->began_ms < p->until_ms + (may_show_late ? notice_ms : 0);
 }
@@ -35,8 +35,8 @@ static int64_t add_blind_periods(const struct incident *i, const struct bounds_i
                   MAX(p->until_ms, i->began_ms));
         /* An engine that dates a beginning back into the period has proof of it, unless it was
          * paused itself. */
-        if ((i->shown_ms < p->until_ms || is_long_pause) &&
-            spans_touch(&i->spans, SPAN_DOWN, p->from_ms, p->until_ms))
+        if ((i->local.shown_ms < p->until_ms || is_long_pause) &&
+            spans_touch(&i->note.spans, SPAN_DOWN, p->from_ms, p->until_ms))
             spans_add(&b->spans, SPAN_UNSEEN, p->from_ms, p->starts_until_ms);
         if (blind_is_gap(p->reason)) {
             b->has_gap = true;
@@ -52,14 +52,16 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
 {
     const struct incident *outage = in->host_outage;
     int64_t at_ms = i->began_ms;
-    if (i->is_beginning_unseen)
-        at_ms = blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->gap_ms, in->notice_ms);
+    if (i->local.is_beginning_unseen)
+        at_ms =
+            blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->note.gap_ms, in->notice_ms);
     /* A gap already includes the silence before a loss of quorum. */
-    at_ms = MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->unnoticed_ms);
+    at_ms =
+        MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->local.unnoticed_ms);
     /* Whatever the cause is, it may have been down since its node was lost. A superseded incident
      * has counted that, if it was seen. */
-    const bool is_counted = i->supersedes && !i->is_beginning_unseen;
-    if (outage && outage->id > 0 && !outage->is_planned && i->began_down && !is_counted &&
+    const bool is_counted = i->supersedes && !i->local.is_beginning_unseen;
+    if (outage && outage->id > 0 && !outage->is_planned && i->note.began_down && !is_counted &&
         outage->began_ms < i->began_ms - REPORT_MS && incident_lasts_beyond(outage, i->began_ms))
         at_ms = MIN(at_ms, MAX(outage->began_ms, incident_sound_ms(i)));
     return at_ms;
@@ -89,7 +91,7 @@ static bool follows_unanswered(const struct incident *i, const struct incident_s
 static bool is_evidence(const struct downtime *d, const struct incident_step *s)
 {
     const unsigned operations =
-        d->incident->promoted_from ? STEPS(PROMOTE) | STEPS(DEMOTE) : STEPS_UP | STEPS_DOWN;
+        d->incident->note.promoted_from ? STEPS(PROMOTE) | STEPS(DEMOTE) : STEPS_UP | STEPS_DOWN;
     if (s->is_estimated || !step_is(s, operations | STEPS(NOTICE) | STEPS(FENCE) | STEPS(FAIL)) ||
         (s->kind == STEP_FAIL && follows_unanswered(d->incident, s)))
         return false;
@@ -116,7 +118,7 @@ static bool may_end_service(const struct downtime *d, const struct incident_step
     if (s->kind == STEP_FENCE)
         return i->cause != CAUSE_NODE_LOST && follows_unanswered(i, s);
     if (step_is(s, STEPS_DOWN) || follows_unanswered(i, s) ||
-        (d->input->is_of_clone && !i->promoted_from && !step_is(s, STEPS_UP)))
+        (d->input->is_of_clone && !i->note.promoted_from && !step_is(s, STEPS_UP)))
         return true;
     return i->cause == CAUSE_NODE_LOST && !i->has_gap && !steps_last(i, STEPS(NOTICE), NULL) &&
            is_same_text(s->node, incident_host(i));
@@ -138,12 +140,13 @@ static int64_t find_proven_beginning(const struct downtime *d)
 static int64_t find_proven_end(const struct downtime *d)
 {
     const struct incident *i = d->incident;
-    const bool do_failures_count = !i->has_gap && !d->input->is_from_files && !i->promoted_from;
+    const bool do_failures_count =
+        !i->has_gap && !d->input->is_from_files && !i->note.promoted_from;
     const unsigned proofs = STEPS_UP | (do_failures_count ? STEPS(FAIL) : 0) |
                             (d->input->is_of_clone ? STEPS(DEMOTE) : STEPS_DOWN);
     int64_t end_ms = NEVER_MS;
     if (d->until_ms == i->until_ms &&
-        (incident_is_open(i) ? i->is_down : !incident_has_recovered(i)))
+        (incident_is_open(i) ? i->note.is_down : !incident_has_recovered(i)))
         return d->until_ms;
     for (const struct incident_step *s = i->steps; (s = find_evidence(d, s, NULL)); s++)
         end_ms = step_is(s, proofs) ? MAX(end_ms, step_end_ms(s)) : end_ms;
@@ -174,12 +177,12 @@ static int64_t measure_proven(const struct downtime *d, const struct spans *span
 
 struct bounds bounds_compute(const struct incident *i, const struct bounds_input *in)
 {
-    struct bounds b = {.spans = i->spans, .has_gap = i->has_gap};
+    struct bounds b = {.spans = i->note.spans, .has_gap = i->has_gap};
     const int64_t blind_since_ms = add_blind_periods(i, in, &b);
     spans_add(&b.spans, SPAN_DOUBT, find_earliest_fall(i, in, blind_since_ms), i->began_ms);
     b.most_ms = b.spans.most_ms + spans_most(&b.spans, i->until_ms);
     /* This is no span, because an incident that supersedes this one would inherit it. */
-    if (i->is_failure_ignored)
+    if (i->note.is_failure_ignored)
         b.most_ms = MAX(b.most_ms, spans_most(&b.spans, i->began_ms) + i->until_ms - i->began_ms);
     b.least_ms = b.spans.least_ms;
     for (const struct span *s = b.spans.all; s < b.spans.all + b.spans.count; s++) {

@@ -20,20 +20,20 @@ static void hide_group_secrets(const struct incidents *t, const struct incident 
 static struct incident_question ask_about(const struct incidents *t, const struct incident *i)
 {
     const struct setback *s = i->id > 0 && i->setback.is_pending ? &i->setback : NULL;
-    const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->lost_node_id;
-    const bool is_open_ended = !node_id && i->id == 0 && !i->report && i->has_room;
-    const bool is_inherited = !node_id && i->id == 0 && i->transaction < t->term.transaction;
+    const char *node_id = i->is_outage ? i->object_id : s ? s->node_id : i->local.lost_node_id;
+    const bool is_open_ended = !node_id && i->id == 0 && !i->local.report && i->note.has_room;
+    const bool is_inherited = !node_id && i->id == 0 && i->local.transaction < t->term.transaction;
     return (struct incident_question){
-        .number = i->question,
+        .number = i->local.question,
         .type = node_id ? OBJECT_NODE : OBJECT_GROUP,
         .id = node_id ? node_id : i->object_id,
         .report = node_id ? 0
                   : s     ? s->report
-                          : i->report,
+                          : i->local.report,
         .sound_ago_ms = is_open_ended ? t->clock.now_ms - incident_sound_ms(i) : 0,
         .began_ago_ms = is_inherited ? t->clock.now_ms - i->began_ms : 0,
-        .is_setback = !node_id && (s || i->is_repeated),
-        .is_failure = s ? s->resource_id != NULL : i->began_by_failure && i->id == 0};
+        .is_setback = !node_id && (s || i->note.is_repeated),
+        .is_failure = s ? s->resource_id != NULL : i->local.began_by_failure && i->id == 0};
 }
 
 /* An answer that comes at once can raise the next question about the same incident. */
@@ -41,10 +41,10 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
 {
     for (; t->next_to_ask < t->changed.count; t->next_to_ask++) {
         struct incident *i = t->changed.items[t->next_to_ask];
-        if (!incident_needs_cause(i) || i->question)
+        if (!incident_needs_cause(i) || i->local.question)
             continue;
-        i->question = number;
-        i->asked_ms = t->clock.now_ms;
+        i->local.question = number;
+        i->local.asked_ms = t->clock.now_ms;
         *ret = ask_about(t, i);
         return true;
     }
@@ -55,7 +55,7 @@ bool incidents_next_question(struct incidents *t, uint64_t number, struct incide
  * latest one instead. `r` is NULL for an instance that Pacemaker has forgotten. */
 static const char *find_failure_step(const struct incident *i, const struct resource *r)
 {
-    for (size_t k = 0; !i->is_repeated && k < i->step_count; k++)
+    for (size_t k = 0; !i->note.is_repeated && k < i->step_count; k++)
         if (i->steps[k].kind == STEP_FAIL && i->steps[k].text &&
             (!r || is_same_text(i->steps[k].resource, r->o.name)))
             return i->steps[k].text;
@@ -76,29 +76,31 @@ static bool describes_failed_start(const char *text, const struct resource *r)
 static void set_summary(struct incidents *t, struct incident *i, const struct cause_fact *f,
                         const struct known_request *q)
 {
-    const struct resource *r = i->resource_id ? model_resource(t->model, i->resource_id) : NULL;
+    const struct resource *r =
+        i->note.resource_id ? model_resource(t->model, i->note.resource_id) : NULL;
     /* The recovery can fail too before the engine answers, and a fencing erases the failure with
      * the node's history. */
-    const char *first = i->resource_id ? find_failure_step(i, r) : NULL;
+    const char *first = i->note.resource_id ? find_failure_step(i, r) : NULL;
     _cleanup_free_ char *last =
         !first && r && r->failure ? tracker_require(t, steps_describe_failure(r)) : NULL;
     if (r)
-        i->failure_ns = r->failure_time_ns;
+        i->note.failure_ns = r->failure_time_ns;
     /* A failed start has the agent's reason, and may have barred its node. A later crash says
      * less. */
-    if (last && i->is_repeated && describes_failed_start(i->summary, r) &&
+    if (last && i->note.is_repeated && describes_failed_start(i->summary, r) &&
         !describes_failed_start(last, r)) {
-        i->lacked_memory = false;
+        i->local.lacked_memory = false;
         return;
     }
     const char *text = first ? first : last ? last : q ? q->summary : f->summary;
     /* The agent finds only that the process is gone. */
-    const char *memory = (first || last) && i->lacked_memory ? PROCESS_END_NO_MEMORY_TEXT : "";
+    const char *memory =
+        (first || last) && i->local.lacked_memory ? PROCESS_END_NO_MEMORY_TEXT : "";
     text = has_text(text) ? text : "the cause is unknown";
     _cleanup_free_ char *summary =
         tracker_require(t, text_format("%s%s%s", text, strstr(text, memory) ? "" : memory,
                                        f->addition ? f->addition : ""));
-    i->lacked_memory = false;
+    i->local.lacked_memory = false;
     tracker_set_string(t, &i->summary, summary);
     tracker_set_string(t, &i->advice, f->advice);
     hide_group_secrets(t, i, i->summary);
@@ -125,17 +127,17 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
     const struct node *lost = f->cause == CAUSE_NODE_LOST ? tracker_find_node(t, f->node_id) : NULL;
     /* The primary has then gone down for another reason, at some time while Pacemaker was busy with
      * that loss. */
-    const bool is_loss_of_replica = i->is_unnoticed && lost && i->promoted_from &&
-                                    !is_same_text(i->promoted_from, lost->o.name);
-    i->began_down &= !is_loss_of_replica;
+    const bool is_loss_of_replica = i->note.is_unnoticed && lost && i->note.promoted_from &&
+                                    !is_same_text(i->note.promoted_from, lost->o.name);
+    i->note.began_down &= !is_loss_of_replica;
     steps_begin_earlier(i, t->clock.now_ms - f->began_ago_ms);
-    if (!i->began_down &&
-        (is_loss_of_replica || i->is_outage || (i->lost_node_id && !has_served_throughout(t, i))))
-        spans_add(&i->spans, SPAN_DOUBT, i->began_ms, shown_ms);
-    i->is_beginning_unseen =
-        f->has_gap || (i->gap_ms > 0 && (f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN));
-    i->unnoticed_ms =
-        i->is_unnoticed || i->is_outage || i->is_beginning_unseen ? f->unnoticed_ms : 0;
+    if (!i->note.began_down && (is_loss_of_replica || i->is_outage ||
+                                (i->local.lost_node_id && !has_served_throughout(t, i))))
+        spans_add(&i->note.spans, SPAN_DOUBT, i->began_ms, shown_ms);
+    i->local.is_beginning_unseen =
+        f->has_gap || (i->note.gap_ms > 0 && (f->began_ago_ms == 0 || f->cause == CAUSE_UNKNOWN));
+    i->local.unnoticed_ms =
+        i->note.is_unnoticed || i->is_outage || i->local.is_beginning_unseen ? f->unnoticed_ms : 0;
     if (!incident_is_open(i) && !i->setback.is_pending)
         steps_end_earlier(i, t->clock.now_ms - f->ended_ago_ms);
 }
@@ -143,7 +145,7 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 static void take_steps(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     /* The estimate of when a resource failed is of no use if its loss was seen. */
-    const bool has_seen_loss = i->resource_id && steps_last(i, STEPS(NOTICE), NULL);
+    const bool has_seen_loss = i->note.resource_id && steps_last(i, STEPS(NOTICE), NULL);
     for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++) {
         const struct incident_step step = {.kind = s->kind,
                                            .at_ms = t->clock.now_ms - s->ago_ms,
@@ -166,9 +168,9 @@ static bool has_caused(const struct incident *other, const struct incident *i)
 {
     const bool overlaps =
         incident_lasts_beyond(other, i->began_ms) && incident_lasts_beyond(i, other->began_ms);
-    if (!is_same_text(i->other_group_id, other->object_id) || i->caused_by || other->id == 0)
+    if (!is_same_text(i->note.other_group_id, other->object_id) || i->caused_by || other->id == 0)
         return false;
-    return is_same_text(i->key, other->key) || overlaps;
+    return is_same_text(i->note.key, other->note.key) || overlaps;
 }
 
 static void link_to_cause(struct incidents *t, struct incident *i, const struct incident *other)
@@ -176,7 +178,7 @@ static void link_to_cause(struct incidents *t, struct incident *i, const struct 
     i->caused_by = other->id;
     i->cause_id = other->cause_id;
     i->is_planned = other->is_planned;
-    i->is_row_outdated = true;
+    i->local.is_row_outdated = true;
     tracker_set_string(t, &i->by, other->by);
     tracker_set_string(t, &i->reason, other->reason);
     tracker_touch(t, i);
@@ -185,7 +187,8 @@ static void link_to_cause(struct incidents *t, struct incident *i, const struct 
 void cause_link_by_key(struct incidents *t, struct incident *i)
 {
     LATEST_FOREACH (other, t)
-        if (other != i && other->id > 0 && !other->is_outage && is_same_text(i->key, other->key)) {
+        if (other != i && other->id > 0 && !other->is_outage &&
+            is_same_text(i->note.key, other->note.key)) {
             i->cause_id = other->cause_id;
             return;
         }
@@ -193,10 +196,10 @@ void cause_link_by_key(struct incidents *t, struct incident *i)
 
 static void link_related(struct incidents *t, struct incident *i)
 {
-    const struct incident *other = tracker_latest(t, i->other_group_id);
+    const struct incident *other = tracker_latest(t, i->note.other_group_id);
     if (other && other != i && has_caused(other, i))
         link_to_cause(t, i, other);
-    else if (i->key)
+    else if (i->note.key)
         cause_link_by_key(t, i);
     /* Only Pacemaker stops a group because of another one. */
     if (!tracker_is_mirror(t))
@@ -214,7 +217,7 @@ static char *doubt_cause(struct incidents *t, struct incident *i, struct cause_f
     const struct blind_period *pause = blind_find_confusion(t, i, n ? CAUSE_UNKNOWN : f->cause);
     if (!pause)
         return NULL;
-    i->gap_ms = MAX(i->gap_ms, i->began_ms - pause->from_ms);
+    i->note.gap_ms = MAX(i->note.gap_ms, i->began_ms - pause->from_ms);
     f->has_gap = true;
     f->cause = n ? CAUSE_UNKNOWN : f->cause;
     return n ? tracker_require(
@@ -237,18 +240,19 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
     i->is_planned = f->is_planned;
     tracker_set_string(t, &i->by, q ? q->user : f->by);
     tracker_set_string(t, &i->reason, q ? q->reason : NULL);
-    tracker_set_string(t, &i->key, f->key);
-    tracker_set_string(t, &i->resource_id,
+    tracker_set_string(t, &i->note.key, f->key);
+    tracker_set_string(t, &i->note.resource_id,
                        f->cause == CAUSE_RESOURCE_FAILED ? f->resource_id : NULL);
-    tracker_set_string(t, &i->other_group_id, f->cause == CAUSE_DEPENDENCY ? f->group_id : NULL);
+    tracker_set_string(t, &i->note.other_group_id,
+                       f->cause == CAUSE_DEPENDENCY ? f->group_id : NULL);
     set_summary(t, i, f, q);
     if (f->has_gap)
         steps_add_first_gap(t, i);
     take_times(t, i, f);
     take_steps(t, i, f);
-    free(TAKE_PTR(i->lost_node_id));
-    i->is_estimated = is_loss && i->began_down;
-    tracker_set_string(t, &i->silent_node,
+    free(TAKE_PTR(i->local.lost_node_id));
+    i->is_estimated = is_loss && i->note.began_down;
+    tracker_set_string(t, &i->note.silent_node,
                        is_loss ? name_of_node(tracker_find_node(t, f->node_id)) : NULL);
     if (is_loss)
         fencing_take_earlier(t, i, f->node_id);
@@ -257,7 +261,7 @@ static void take_first_cause(struct incidents *t, struct incident *i, const stru
                   q->summary);
     steps_trim(i);
     if (!i->is_outage) {
-        i->may_reopen = f->may_restart;
+        i->local.may_reopen = f->may_restart;
         link_related(t, i);
         return;
     }
@@ -305,7 +309,7 @@ static bool is_new_incident(const struct incidents *t, const struct incident *i,
     /* Planned work excuses only what nobody could see. */
     const bool may_be_sequel = f->cause == CAUSE_UNKNOWN && (!i->is_planned || f->has_gap);
     const bool is_same_cause =
-        is_same_text(f->key, i->key) || is_same_text(f->resource_id, i->resource_id) ||
+        is_same_text(f->key, i->note.key) || is_same_text(f->resource_id, i->note.resource_id) ||
         (i->setback.node_id && !is_trouble(i, f)) ||
         (may_be_sequel && i->setback.at_ms < i->began_ms + tracker_notice_ms(t));
     return is_apart_from_incident(&i->setback) && !is_same_cause;
@@ -316,7 +320,7 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
 static bool is_waiting_for(const struct incident *i, const struct incident *cause,
                            const struct cause_fact *f)
 {
-    for (size_t k = 0; i->is_down && k < json_array_size(f->dependents); k++)
+    for (size_t k = 0; i->note.is_down && k < json_array_size(f->dependents); k++)
         if (is_same_text(json_string_value(json_array_get(f->dependents, k)), i->object_id))
             return true;
     return i->caused_by == cause->supersedes;
@@ -338,7 +342,7 @@ static void supersede_dependents(struct incidents *t, const struct incident *cau
         supersede(t, i,
                   &(struct cause_fact){.cause = CAUSE_DEPENDENCY,
                                        .summary = summary,
-                                       .key = cause->key,
+                                       .key = cause->note.key,
                                        .group_id = cause->object_id,
                                        .began_ago_ms = t->clock.now_ms - cause->began_ms});
     }
@@ -358,13 +362,13 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
 static void take_further_fall(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const struct setback *s = &i->setback;
-    const int64_t fell_ms = s->is_pending ? s->at_ms : MAX(i->fell_ms, i->began_ms);
+    const int64_t fell_ms = s->is_pending ? s->at_ms : MAX(i->local.fell_ms, i->began_ms);
     const int64_t cause_ms =
         s->is_pending ? MAX(t->clock.now_ms - f->began_ago_ms, i->began_ms) : fell_ms;
     if (s->outcome != OUTCOME_ONGOING && s->gap_ms > 0)
         steps_add_gap(t, i, MAX(fell_ms - s->gap_ms, i->began_ms), fell_ms);
-    spans_add(&i->spans, SPAN_DOUBT,
-              MIN(cause_ms, fell_ms) - (i->is_unnoticed ? f->unnoticed_ms : 0), fell_ms);
+    spans_add(&i->note.spans, SPAN_DOUBT,
+              MIN(cause_ms, fell_ms) - (i->note.is_unnoticed ? f->unnoticed_ms : 0), fell_ms);
 }
 
 static void take_further_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
@@ -386,7 +390,7 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
     if (!i->setback.is_pending || i->setback.takes_down)
         take_further_fall(t, i, f);
     setback_clear(i);
-    if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->resource_id))
+    if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->note.resource_id))
         set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
 }
 
@@ -404,7 +408,7 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
     struct cause_fact completed = *fact, *f = &completed;
     _cleanup_free_ char *summary = shutdowns_complete_cause(t, i, f);
     f->summary = summary ? summary : f->summary;
-    i->question = 0; /* a setback that is still pending gets the next one */
+    i->local.question = 0; /* a setback that is still pending gets the next one */
     tracker_touch(t, i);
     if (i->id > 0) {
         incident_pass(i, ON_ANSWER);
@@ -416,7 +420,8 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
     const struct resource *r = first && first->kind == STEP_FAIL && first->resource
                                    ? model_resource(t->model, first->resource)
                                    : NULL;
-    const bool is_fenced = first && first->kind == STEP_FENCE && i->is_outage && !i->began_down;
+    const bool is_fenced =
+        first && first->kind == STEP_FENCE && i->is_outage && !i->note.began_down;
     const struct cause_fact seen = {.cause = r ? CAUSE_RESOURCE_FAILED : CAUSE_FENCED,
                                     .resource_id = r ? r->o.id : NULL,
                                     .summary = is_fenced ? first->text : NULL,
@@ -434,10 +439,10 @@ void incidents_explain(struct incidents *t, uint64_t question, const struct caus
     /* An engine that knows the cause at once answers for the incident that was asked last. */
     struct incident *i =
         t->next_to_ask < t->changed.count ? t->changed.items[t->next_to_ask] : NULL;
-    for (struct map_entry *e = map_first(t->latest); e && !(i && i->question == question);
+    for (struct map_entry *e = map_first(t->latest); e && !(i && i->local.question == question);
          e = map_next(t->latest, e))
         i = e->value;
-    if (i && i->question == question && incident_needs_cause(i)) {
+    if (i && i->local.question == question && incident_needs_cause(i)) {
         cause_take(t, i, fact);
         witness_explain_gap_incident(t, i);
     }

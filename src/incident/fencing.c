@@ -52,7 +52,7 @@ static bool concerns_node(const struct incident *i, const struct node *n)
 {
     return is_same_text(i->is_outage ? i->name : i->from, n->o.name) ||
            is_same_text(i->setback.node_id, n->o.id) || is_same_text(i->setback.from, n->o.name) ||
-           (i->is_down && steps_last(i, STEPS_ALL, n->o.name));
+           (i->note.is_down && steps_last(i, STEPS_ALL, n->o.name));
 }
 
 /* A node can be back before any state has shown it as down. The fencer also repeats what is older
@@ -62,7 +62,7 @@ static void begin_unshown_outage(struct incidents *t, const struct node *n,
 {
     struct incident *last = tracker_latest(t, n->o.id);
     /* Files show only after a gap that the node is down. */
-    if (t->latest_ms && incident_is_open(last) && last->is_beginning_unseen)
+    if (t->latest_ms && incident_is_open(last) && last->local.is_beginning_unseen)
         steps_begin_earlier(last, fencing->at_ms);
     if (step_end_ms(fencing) < t->term.blind_since_ms - tracker_notice_ms(t) ||
         incident_lasts_beyond(last, step_end_ms(fencing)) ||
@@ -71,8 +71,8 @@ static void begin_unshown_outage(struct incidents *t, const struct node *n,
     struct incident *i = begin_incident(t, &n->o);
     if (!i)
         return;
-    i->began_down = false;
-    i->may_reopen = true;
+    i->note.began_down = false;
+    i->local.may_reopen = true;
     steps_begin_earlier(i, fencing->at_ms);
     begin_downtime(t, i, i->began_ms);
 }
@@ -86,7 +86,7 @@ static void doubt_time_of_fencing(struct incidents *t, const struct node *n,
     if (!i || i->cause == CAUSE_NODE_LOST || fencing->is_estimated ||
         i->began_ms <= fencing->at_ms || i->began_ms > step_end_ms(fencing) + REPORT_MS)
         return;
-    spans_add(&i->spans, SPAN_DOUBT, MAX(fencing->at_ms, incident_sound_ms(i)), i->began_ms);
+    spans_add(&i->note.spans, SPAN_DOUBT, MAX(fencing->at_ms, incident_sound_ms(i)), i->began_ms);
     tracker_touch(t, i);
 }
 

@@ -99,9 +99,9 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         past_add_ignored_failure(t, r, past, step);
     struct incident *i = tracker_latest(t, r->group->o.id);
     /* A monitor that hung at the time of the loss shows that the trouble may be older. */
-    if (step.kind == STEP_FAIL && i && i->has_seen_loss && step.duration_ms > REPORT_MS &&
-        began_ms < t->clock.now_ms - i->sign_ago_ms + REPORT_MS)
-        i->has_seen_loss = false;
+    if (step.kind == STEP_FAIL && i && i->sign.is_loss && step.duration_ms > REPORT_MS &&
+        began_ms < t->clock.now_ms - i->sign.ago_ms + REPORT_MS)
+        i->sign.is_loss = false;
     /* The states do not show a restart that is over within one report. */
     if (!incident_is_open(i) && (is_way_down(step.kind) ? past->restarted_in == t->transaction
                                                         : reveals_unseen_stop(t, o, r)))
@@ -110,14 +110,15 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
         return;
     /* A primary keeps its state while it is demoted. */
     if (step.kind == STEP_DEMOTE || ((step.kind == STEP_STOP || reveals_unseen_stop(t, o, r)) &&
-                                     i->transaction == t->transaction))
-        i->sign_ago_ms = MAX(i->sign_ago_ms, t->clock.now_ms - began_ms);
+                                     i->local.transaction == t->transaction))
+        i->sign.ago_ms = MAX(i->sign.ago_ms, t->clock.now_ms - began_ms);
     if (!is_way_down(step.kind))
-        i->started_in = t->transaction;
+        i->local.started_in = t->transaction;
     /* The resource serves during most of a live migration, although its state is pending. That
      * does not make up for a member that has stopped. */
     if (o->fact.is_migration && !steps_last(i, STEPS(STOP), NULL))
-        spans_add(&i->spans, SPAN_UNSEEN, began_ms - LONGEST_AGO_MS, t->clock.now_ms + REPORT_MS);
+        spans_add(&i->note.spans, SPAN_UNSEEN, began_ms - LONGEST_AGO_MS,
+                  t->clock.now_ms + REPORT_MS);
     steps_add(t, i, step, "%s %s", r->o.name,
               o->fact.is_migration ? "was migrated" : words[step.kind]);
 }

@@ -99,8 +99,8 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
         i = begin_group_incident(t, r->group, NULL);
         if (!i)
             return;
-        i->began_by_failure = true;
-    } else if (!i->began_by_failure || i->transaction != t->transaction) {
+        i->local.began_by_failure = true;
+    } else if (!i->local.began_by_failure || i->local.transaction != t->transaction) {
         setback_note_failure(t, i, r);
     }
     _cleanup_free_ char *text = steps_describe_failure(r);
@@ -109,12 +109,12 @@ void past_add_failure(struct incidents *t, const struct resource *r, struct reso
     if (tracker_require(t, text))
         steps_add(t, i, step, "%s", text);
     if (step.has_timed_out) {
-        i->timeout_ms = step.duration_ms;
+        i->local.timeout_ms = step.duration_ms;
         witness_ask(t, step.node);
     }
-    if (is_same_text(i->resource_id, r->o.id) && i->failure_ns != r->failure_time_ns &&
+    if (is_same_text(i->note.resource_id, r->o.id) && i->note.failure_ns != r->failure_time_ns &&
         !tracker_is_upgrade(t, i->is_planned, i->cause)) {
-        i->failure_ns = r->failure_time_ns;
+        i->note.failure_ns = r->failure_time_ns;
         i->count++;
     }
 }
@@ -135,7 +135,7 @@ void past_add_ignored_failure(struct incidents *t, const struct resource *r,
     struct incident *i = tracker_latest(t, g->o.id);
     if (!incident_is_open(i))
         return;
-    i->is_failure_ignored = true;
+    i->note.is_failure_ignored = true;
     tracker_set_string(t, &i->from, step.node);
 }
 

@@ -79,10 +79,10 @@ static const struct record_field public_fields[] = {
     {FIELD("old_data", FLAG, has_old_data), .is_optional = true},
     {FIELD("migrated", FLAG, has_migrated), .event = IN_ENDED, .is_optional = true},
     {FIELD("lead_ms", NUMBER, lead_ms), .is_optional = true},
-    {FIELD("detail", STRING, detail), .is_optional = true},
-    {FIELD("remedy", STRING, remedy), .is_optional = true},
-    {FIELD("last_failure", STRING, last_failure), .is_optional = true},
-    {FIELD("fencing", STRING, fencing), .is_optional = true},
+    {FIELD("detail", STRING, query.detail), .is_optional = true},
+    {FIELD("remedy", STRING, query.remedy), .is_optional = true},
+    {FIELD("last_failure", STRING, query.last_failure), .is_optional = true},
+    {FIELD("fencing", STRING, query.fencing), .is_optional = true},
     {0},
 };
 static const struct record_field note_fields[] = {
@@ -91,29 +91,29 @@ static const struct record_field note_fields[] = {
     {FIELD("name", STRING, name)},
     {FIELD("object_id", STRING, object_id)},
     {FIELD("began_ns", TIME, began_ns)},
-    {FIELD("clock", STRING, clock)},
+    {FIELD("clock", STRING, note.clock)},
     {FIELD("began_ms", NUMBER, began_ms)},
-    {FIELD("updated_ns", TIME, updated_ns)},
-    {FIELD("down", FLAG, is_down)},
-    {FIELD("began_down", FLAG, began_down)},
-    {FIELD("may_serve", FLAG, may_serve)},
-    {FIELD("settled_least_ms", NUMBER, spans.least_ms)},
-    {FIELD("settled_most_ms", NUMBER, spans.most_ms)},
-    {FIELD("silent_node", STRING, silent_node), .is_optional = true},
-    {FIELD("abandoned", FLAG, has_abandoned), .is_optional = true},
-    {FIELD("stopped_in_gap", FLAG, has_stopped_in_gap), .is_optional = true},
-    {FIELD("failure_ignored", FLAG, is_failure_ignored), .is_optional = true},
-    {FIELD("repeated", FLAG, is_repeated)},
-    {FIELD("key", STRING, key)},
-    {FIELD("resource_id", STRING, resource_id)},
-    {FIELD("failure_ns", TIME, failure_ns)},
-    {FIELD("other_group_id", STRING, other_group_id)},
-    {FIELD("promoted_from", STRING, promoted_from)},
-    {FIELD("primary", STRING, primary)},
-    {FIELD("unnoticed", FLAG, is_unnoticed)},
-    {FIELD("gap_ms", NUMBER, gap_ms)},
-    {FIELD("has_room", FLAG, has_room)},
-    {FIELD("room_ms", NUMBER, room_ms)},
+    {FIELD("updated_ns", TIME, note.updated_ns)},
+    {FIELD("down", FLAG, note.is_down)},
+    {FIELD("began_down", FLAG, note.began_down)},
+    {FIELD("may_serve", FLAG, note.may_serve)},
+    {FIELD("settled_least_ms", NUMBER, note.spans.least_ms)},
+    {FIELD("settled_most_ms", NUMBER, note.spans.most_ms)},
+    {FIELD("silent_node", STRING, note.silent_node), .is_optional = true},
+    {FIELD("abandoned", FLAG, note.has_abandoned), .is_optional = true},
+    {FIELD("stopped_in_gap", FLAG, note.has_stopped_in_gap), .is_optional = true},
+    {FIELD("failure_ignored", FLAG, note.is_failure_ignored), .is_optional = true},
+    {FIELD("repeated", FLAG, note.is_repeated)},
+    {FIELD("key", STRING, note.key)},
+    {FIELD("resource_id", STRING, note.resource_id)},
+    {FIELD("failure_ns", TIME, note.failure_ns)},
+    {FIELD("other_group_id", STRING, note.other_group_id)},
+    {FIELD("promoted_from", STRING, note.promoted_from)},
+    {FIELD("primary", STRING, note.primary)},
+    {FIELD("unnoticed", FLAG, note.is_unnoticed)},
+    {FIELD("gap_ms", NUMBER, note.gap_ms)},
+    {FIELD("has_room", FLAG, note.has_room)},
+    {FIELD("room_ms", NUMBER, note.room_ms)},
     {0},
 };
 static const struct record_field setback_fields[] = {
@@ -200,9 +200,9 @@ void incident_free(struct incident *i)
     for (size_t k = 0; k < i->step_count; k++)
         incident_step_fini(&i->steps[k]);
     free(i->steps);
-    free(i->lost_node_id);
-    free(i->departed);
-    free(i->note);
+    free(i->local.lost_node_id);
+    free(i->local.departed);
+    free(i->local.note_key);
     free(i);
 }
 
@@ -226,14 +226,14 @@ static const struct {
 
 void incident_pass(struct incident *i, enum incident_trigger trigger)
 {
-    const enum incident_phase next = phases[i->phase].successors[trigger];
+    const enum incident_phase next = phases[i->note.phase].successors[trigger];
     PRE(next || trigger != ON_EVENT);
-    i->phase = next ? next : i->phase;
+    i->note.phase = next ? next : i->note.phase;
 }
 
 bool incident_needs_cause(const struct incident *i)
 {
-    return phases[i->phase].needs_cause || i->setback.is_pending;
+    return phases[i->note.phase].needs_cause || i->setback.is_pending;
 }
 
 static enum incident_phase read_phase(const json_t *note, const struct incident *i)
@@ -263,20 +263,20 @@ static void shift_incident(struct incident *i, int64_t by_ms)
     i->until_ms += by_ms;
     i->setback.at_ms += by_ms;
     i->setback.ended_ms += by_ms;
-    i->spans.settled_ms += by_ms;
-    i->shown_ms += by_ms;
-    i->fell_ms += by_ms;
+    i->note.spans.settled_ms += by_ms;
+    i->local.shown_ms += by_ms;
+    i->local.fell_ms += by_ms;
     for (size_t k = 0; k < i->step_count; k++)
         i->steps[k].at_ms += by_ms;
-    for (struct span *s = i->spans.all; s < i->spans.all + i->spans.count; s++)
+    for (struct span *s = i->note.spans.all; s < i->note.spans.all + i->note.spans.count; s++)
         *s = (struct span){s->kind, s->from_ms + by_ms, s->until_ms + by_ms};
 }
 
 void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns)
 {
-    const int64_t ago_ms = strcmp(i->clock, clock->name) == 0
+    const int64_t ago_ms = strcmp(i->note.clock, clock->name) == 0
                                ? clock->now_ms - i->until_ms
-                               : (now_ns - i->updated_ns) / NS_PER_MS;
+                               : (now_ns - i->note.updated_ns) / NS_PER_MS;
     const int64_t age_ms = MIN(i->until_ms - i->began_ms + MAX(ago_ms, 0), LONGEST_MS);
     shift_incident(i, clock->now_ms - age_ms - i->began_ms);
     i->began_ms = clock->now_ms - age_ms;
@@ -284,10 +284,11 @@ void incident_set_clock(struct incident *i, const struct incident_clock *clock, 
 
 void incident_advance(struct incident *i, int64_t until_ms)
 {
-    const int64_t down_ms = i->is_down ? MAX(until_ms - i->until_ms, 0) : 0;
-    spans_add(&i->spans, i->may_serve ? SPAN_DOUBT : SPAN_DOWN, until_ms - down_ms, until_ms);
-    i->downtime_ms += i->may_serve ? 0 : down_ms;
-    i->max_downtime_ms += i->is_failure_ignored ? MAX(until_ms - i->until_ms, 0) : down_ms;
+    const int64_t down_ms = i->note.is_down ? MAX(until_ms - i->until_ms, 0) : 0;
+    spans_add(&i->note.spans, i->note.may_serve ? SPAN_DOUBT : SPAN_DOWN, until_ms - down_ms,
+              until_ms);
+    i->downtime_ms += i->note.may_serve ? 0 : down_ms;
+    i->max_downtime_ms += i->note.is_failure_ignored ? MAX(until_ms - i->until_ms, 0) : down_ms;
     i->until_ms = until_ms;
 }
 
@@ -376,12 +377,13 @@ int incident_encode_note(const struct incident *i, struct buffer *out)
     json_key(out, "needs_cause");
     json_put_flag(out, incident_needs_cause(i));
     json_key(out, "announced");
-    json_put_flag(out, phases[i->phase].is_announced);
+    json_put_flag(out, phases[i->note.phase].is_announced);
     if (i->setback.is_pending)
         put_record_fields(out, setback_fields, i, i->began_ms);
     json_key(out, "spans");
     json_begin(out, '[');
-    for (const struct span *s = i->spans.all; s < i->spans.all + i->spans.count; s++) {
+    for (const struct span *s = i->note.spans.all; s < i->note.spans.all + i->note.spans.count;
+         s++) {
         json_begin(out, '{');
         put_record_fields(out, span_fields, s, i->began_ms);
         json_end(out, '}');
@@ -422,12 +424,12 @@ static int read_spans(const json_t *spans, struct incident *i)
 {
     i->max_downtime_ms = MAX(i->max_downtime_ms, i->downtime_ms);
     if (!spans)
-        i->spans = (struct spans){.least_ms = i->downtime_ms, .most_ms = i->max_downtime_ms};
+        i->note.spans = (struct spans){.least_ms = i->downtime_ms, .most_ms = i->max_downtime_ms};
     int r = json_array_size(spans) < MAX_SPANS ? 0 : -EBADMSG;
     for (size_t k = 0; k < json_array_size(spans) && r == 0; k++) {
         struct span s = {0};
         r = read_record_fields(span_fields, json_array_get(spans, k), &s);
-        spans_add(&i->spans, s.kind, s.from_ms, s.until_ms);
+        spans_add(&i->note.spans, s.kind, s.from_ms, s.until_ms);
     }
     return r;
 }
@@ -448,7 +450,7 @@ int incident_decode_note(const char *text, struct incident **ret)
     if (r < 0)
         return r;
     const json_t *steps = json_object_get(json, "steps");
-    if (!i->name || !i->object_id || !i->clock || json_array_size(steps) > INCIDENT_MAX_STEPS)
+    if (!i->name || !i->object_id || !i->note.clock || json_array_size(steps) > INCIDENT_MAX_STEPS)
         return -EBADMSG;
     i->steps = calloc(json_array_size(steps) + 1, sizeof(*i->steps));
     r = i->steps ? 0 : -ENOMEM;
@@ -458,7 +460,7 @@ int incident_decode_note(const char *text, struct incident **ret)
     }
     if (r < 0)
         return r;
-    i->phase = read_phase(json, i);
+    i->note.phase = read_phase(json, i);
     shift_incident(i, i->began_ms);
     *ret = TAKE_PTR(i);
     return 0;

@@ -54,20 +54,110 @@ struct incident_step {
 #define STEPS_DOWN (STEPS(STOP) | STEPS(DEMOTE))
 #define STEPS_ALL (~0u)
 
-/* A turn for the worse whose cause is awaited: see setback.c. */
+/* A setback is new trouble within an incident, whose cause the engine has yet to name: see
+ * setback.c. It begins with setback_mark(), and the incident's note stores it while it is pending.
+ * setback_clear() clears it once the cause is known. */
 struct setback {
     bool is_pending, was_down, takes_down;
     int64_t at_ms;
     char *resource_id, *node_id; /* the resource that has failed, or the node that went down */
     char *from;                  /* name of the node that served, unless the group was down */
-    int64_t gap_ms;              /* see `gap_ms` of struct incident */
+    int64_t gap_ms;              /* see `gap_ms` of struct incident_note */
     unsigned outcome;            /* the incident's outcome, if it had ended before the setback */
     int64_t ended_ms;            /* time of that earlier end */
     uint64_t transaction;        /* `transaction` and `report` are not stored */
     int64_t report;
 };
 
-/* Strings that do not apply are NULL. */
+/* This is the tracker's working state that the next leader needs to continue an incident. It begins
+ * with the incident, and each commit that touches the incident stores it in a note of the model.
+ * The note is removed after incident.ended, unless the incident still awaits a node's record. The
+ * copy in memory is never cleared as a whole, because the incident may recur. */
+struct incident_note {
+    enum incident_phase phase;
+    char *clock;        /* name of the clock of the incident's times in milliseconds */
+    int64_t updated_ns; /* wall clock time of the last update */
+    struct spans spans;
+    bool is_down, began_down;
+    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or
+     * is migrating the group live. */
+    bool may_serve;
+    bool has_abandoned; /* the node of an outage has left without stopping an instance */
+    /* The node's own record shows that it stopped running in the gap before the outage. */
+    bool has_stopped_in_gap;
+    bool is_repeated;     /* the incident is a crash loop */
+    char *key;            /* see struct cause_fact */
+    char *resource_id;    /* the resource whose failure is the cause */
+    int64_t failure_ns;   /* time of that resource's last counted failure */
+    char *other_group_id; /* for CAUSE_DEPENDENCY, the group on which this group depends */
+    /* This is the name of the lost node. It is cleared once the node's record has shown how long
+     * the node kept running. */
+    char *silent_node;
+    char *promoted_from; /* name of the node that had the promoted instance at the beginning */
+    char *primary;       /* name of the node that had the promoted instance most recently */
+    bool is_unnoticed;   /* the group may have gone down before the first sign of trouble */
+    int64_t gap_ms;      /* length of the gap in which the incident began, or 0 */
+    /* Pacemaker ignores the failure that began the incident, so the group may be down although it
+     * is shown as online. */
+    bool is_failure_ignored;
+    bool has_room;
+    /* If `has_room` is set, the group was healthy this long before `began_ms`, so the incident
+     * cannot be backdated further. */
+    int64_t room_ms;
+};
+
+/* This state exists only in the memory of one tracker. It begins when the tracker creates the
+ * incident or decodes its note, and is lost when the incident is freed. The next leader therefore
+ * starts without it. A new term of the same tracker clears only `question` and `report`. */
+struct incident_local {
+    uint64_t question; /* number of the open question to the engine, or 0 */
+    int64_t asked_ms;
+    uint64_t transaction; /* the transaction in which the incident began or last recurred */
+    int64_t report;       /* see struct incident_question */
+    /* This is when the states first showed the incident. Its cause may move `began_ms` to an
+     * earlier time. */
+    int64_t shown_ms;
+    int64_t fell_ms;          /* when the group last went down */
+    int64_t unnoticed_ms;     /* see struct cause_fact */
+    bool is_beginning_unseen; /* the engine cannot date the beginning */
+    bool is_dated;            /* this leader's blind periods do not widen the bounds */
+    bool lacked_memory;       /* see struct resource_past */
+    /* This is the full duration of the last operation that timed out. Its step may have been
+     * trimmed. */
+    int64_t timeout_ms;
+    uint64_t started_in; /* the last transaction that had a start or promotion */
+    /* A failure began the incident, although no online resource changed its state. */
+    bool began_by_failure;
+    /* If not NULL, the loss of this node began the incident, although no online resource changed
+     * its state. */
+    char *lost_node_id;
+    /* If a late probe revealed the incident, this names the node, or the majority of the nodes,
+     * that had shut down before. It is NULL otherwise. */
+    char *departed;
+    char *note_key;       /* key of the stored note, or NULL if there is none */
+    bool may_reopen;      /* the incident may be reopened after it has ended: see begin.c */
+    bool is_row_outdated; /* a field of the index row in the archive has changed */
+    bool is_replaced;     /* the incident is not in the tracker's `latest`: the commit frees it */
+};
+
+/* This is the first sign of a group's trouble in the current transaction. incidents_observe()
+ * collects it from the changes and operations. At the end of that call, setback_review() dates the
+ * downtime by it and clears it. */
+struct incident_sign {
+    int64_t ago_ms; /* age of the sign */
+    bool is_loss;   /* the sign is the loss itself, so no time passed unnoticed */
+};
+
+/* These details exist only while a query about an open incident is answered. archive_encode_open()
+ * derives them from the model, for a copy of the incident that it frees before it returns. */
+struct incident_query {
+    char *detail, *remedy; /* the two parts of `advice` */
+    char *last_failure, *fencing;
+};
+
+/* The plain fields are the public record. They begin with the incident, are never cleared as a
+ * whole, and outlast the tracker in the rows of the archive. Each shorter lifetime has a struct at
+ * the end. In all of them, strings that do not apply are NULL. */
 struct incident {
     int64_t id; /* 0 until the cause is known */
     bool is_outage;
@@ -85,75 +175,11 @@ struct incident {
     struct incident_step *steps; /* in the order of their beginnings */
     size_t step_count;
 
-    /* These fields are set only in the answer to a query about an open incident: see
-     * archive_encode_open(). */
-    char *detail, *remedy; /* the two parts of `advice` */
-    char *last_failure, *fencing;
-
-    /* Only the note has these fields. */
-    enum incident_phase phase;
-    char *clock;        /* name of its clock */
-    int64_t updated_ns; /* wall clock time of the last update */
-    struct spans spans;
-    bool is_down, began_down;
-    /* The group is shown as down, but may be serving: Pacemaker has lost track of an instance, or
-     * is migrating the group live. */
-    bool may_serve;
-    bool has_abandoned; /* the node of an outage has left without stopping an instance */
-    /* The node's own record shows that it stopped running in the gap before the outage. */
-    bool has_stopped_in_gap;
-    bool is_repeated;     /* it is a crash loop */
-    char *key;            /* see struct cause_fact */
-    char *resource_id;    /* the resource whose failure is the cause */
-    int64_t failure_ns;   /* time of its last failure that was counted */
-    char *other_group_id; /* the group on which it depends */
-    /* This is the name of the lost node. It is cleared once the node's record has shown how long
-     * the node kept running. */
-    char *silent_node;
-    char *promoted_from; /* name of the node that had the promoted instance */
-    char *primary;       /* name of the node that had it most recently */
-    bool is_unnoticed;   /* the group went down, maybe before the first sign of it */
-    int64_t gap_ms;      /* length of the time without a record in which it began, or 0 */
-    /* Pacemaker ignores the failure that began the incident, so the group may be down although it
-     * is shown as online. */
-    bool is_failure_ignored;
-    bool has_room;
-    /* If `has_room` is set, the group was healthy this long before `began_ms`, so the incident
-     * cannot be backdated further. */
-    int64_t room_ms;
+    struct incident_note note;
     struct setback setback;
-
-    /* These fields are not stored. */
-    uint64_t question; /* 0 until the engine has been asked */
-    int64_t asked_ms;
-    uint64_t transaction; /* the transaction in which it began, or began again */
-    int64_t report;       /* see struct incident_question */
-    /* This is when the states first showed the incident. Its cause may move `began_ms` to an
-     * earlier time. */
-    int64_t shown_ms;
-    int64_t fell_ms;          /* when the group last went down */
-    int64_t unnoticed_ms;     /* see struct cause_fact */
-    bool is_beginning_unseen; /* the engine cannot date it */
-    bool is_dated;            /* this leader's blind periods do not widen its bounds */
-    int64_t sign_ago_ms;      /* age of the first sign of the trouble in this transaction */
-    bool has_seen_loss;       /* that sign is the loss itself, so no time passed unnoticed */
-    bool lacked_memory;       /* see struct resource_past */
-    /* This is the full duration of the last operation that timed out. Its step may have been
-     * trimmed. */
-    int64_t timeout_ms;
-    uint64_t started_in; /* the last transaction that had a start or promotion */
-    /* A failure began the incident, although no online resource changed its state. */
-    bool began_by_failure;
-    /* If not NULL, the loss of this node began the incident, although no online resource changed
-     * its state. */
-    char *lost_node_id;
-    /* If a late probe revealed the incident, this names the node, or the majority of the nodes,
-     * that had shut down before. It is NULL otherwise. */
-    char *departed;
-    char *note;           /* key of its note, or NULL if it has none */
-    bool may_reopen;      /* it may be reopened after it has ended: see begin.c */
-    bool is_row_outdated; /* a field of its index row in the archive has changed */
-    bool is_replaced;     /* it is not in the tracker's `latest`, so the commit frees it */
+    struct incident_local local;
+    struct incident_sign sign;
+    struct incident_query query;
 };
 
 void incident_free(struct incident *i); /* accepts NULL */
@@ -201,12 +227,12 @@ static inline int64_t incident_end_ns(const struct incident *i)
  * limit. */
 static inline int64_t incident_sound_ms(const struct incident *i)
 {
-    return i->has_room ? i->began_ms - i->room_ms : NEVER_MS;
+    return i->note.has_room ? i->began_ms - i->note.room_ms : NEVER_MS;
 }
 
 static inline const char *incident_host(const struct incident *i)
 {
-    return i->promoted_from ? i->promoted_from : i->from;
+    return i->note.promoted_from ? i->note.promoted_from : i->from;
 }
 
 /* These two accept NULL. */

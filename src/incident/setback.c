@@ -16,23 +16,23 @@ void setback_clear(struct incident *i)
 void setback_mark(struct incidents *t, struct incident *i)
 {
     struct setback *s = &i->setback;
-    if (!s->is_pending && !i->is_down) {
-        tracker_set_string(t, &s->from, i->primary ? i->primary : i->to);
-        if (!s->from && i->is_failure_ignored)
+    if (!s->is_pending && !i->note.is_down) {
+        tracker_set_string(t, &s->from, i->note.primary ? i->note.primary : i->to);
+        if (!s->from && i->note.is_failure_ignored)
             tracker_set_string(t, &s->from, i->from);
         s->gap_ms = tracker_gap_ms(t);
         s->outcome = i->outcome;
         s->ended_ms = i->until_ms;
     }
     /* The mark moves on, so what comes before it no longer ends with a recovery. */
-    if (i->is_down)
+    if (i->note.is_down)
         s->outcome = OUTCOME_ONGOING;
     s->at_ms = MAX(t->clock.now_ms, i->until_ms);
-    s->was_down = i->is_down;
+    s->was_down = i->note.is_down;
     s->transaction = t->transaction;
     s->is_pending = true;
     s->report = t->report;
-    i->question = i->id > 0 ? 0 : i->question;
+    i->local.question = i->id > 0 ? 0 : i->local.question;
     tracker_touch(t, i);
 }
 
@@ -68,7 +68,7 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
      * mark. */
     if (!i->setback.takes_down)
         setback_mark(t, i);
-    i->question = i->id > 0 ? 0 : i->question;
+    i->local.question = i->id > 0 ? 0 : i->local.question;
     tracker_set_string(t, &i->setback.node_id, node->id);
     tracker_touch(t, i);
 }
@@ -84,7 +84,7 @@ static void note_failed_primary(struct incidents *t, struct incident *i, const s
     for (size_t k = 0; k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
         const struct resource_past *past = map_get(t->resources, r->o.id);
-        if (past && past->failed_in == t->transaction && i->promoted_from &&
+        if (past && past->failed_in == t->transaction && i->note.promoted_from &&
             is_same_text(past->node, i->setback.from))
             tracker_set_string(t, &i->setback.resource_id, r->o.id);
     }
@@ -93,22 +93,21 @@ static void note_failed_primary(struct incidents *t, struct incident *i, const s
 void setback_review(struct incidents *t, struct incident *i)
 {
     const struct group *g = model_group(t->model, i->object_id);
-    const int64_t sign_ms = t->clock.now_ms - i->sign_ago_ms;
-    const bool has_seen_loss = i->has_seen_loss;
-    i->sign_ago_ms = 0;
-    i->has_seen_loss = false;
-    if (!g || i->is_down)
+    const int64_t sign_ms = t->clock.now_ms - i->sign.ago_ms;
+    const bool has_seen_loss = i->sign.is_loss;
+    i->sign = (struct incident_sign){0};
+    if (!g || i->note.is_down)
         return;
-    const bool has_begun = i->transaction == t->transaction;
-    const bool is_first = has_begun && !i->is_repeated;
+    const bool has_begun = i->local.transaction == t->transaction;
+    const bool is_first = has_begun && !i->note.is_repeated;
     const bool takes_down =
         outcome_is_interrupted(t, i, g) || (is_first && steps_last(i, STEPS(DEMOTE), NULL));
     if (has_begun || takes_down)
-        i->is_unnoticed = (takes_down || i->is_failure_ignored) && !has_seen_loss;
+        i->note.is_unnoticed = (takes_down || i->note.is_failure_ignored) && !has_seen_loss;
     if (takes_down)
         begin_downtime(t, i, sign_ms);
     if (is_first) {
-        i->began_down = takes_down;
+        i->note.began_down = takes_down;
         steps_begin_earlier(i, sign_ms);
         return;
     }
@@ -119,7 +118,7 @@ void setback_review(struct incidents *t, struct incident *i)
     const int64_t served_ms = has_begun || i->setback.is_pending ? i->until_ms
                               : start ? MIN(step_end_ms(start), i->until_ms)
                                       : i->began_ms;
-    i->fell_ms = i->until_ms = MAX(sign_ms, served_ms);
+    i->local.fell_ms = i->until_ms = MAX(sign_ms, served_ms);
     if (!has_begun && !i->setback.is_pending)
         setback_mark(t, i);
     if (i->setback.transaction == t->transaction)
@@ -127,7 +126,7 @@ void setback_review(struct incidents *t, struct incident *i)
     if (i->setback.is_pending && !i->setback.resource_id)
         note_failed_primary(t, i, g);
     i->setback.takes_down = i->setback.is_pending;
-    i->is_down = true;
+    i->note.is_down = true;
 }
 
 /* ---- splitting ---- */
@@ -168,9 +167,9 @@ static void keep_earlier_part(struct incidents *t, struct incident *i, int64_t b
     const struct incident_step *last = steps_last(i, STEPS_ALL, NULL);
     if (!s->resource_id && last && last->kind == STEP_START &&
         step_end_ms(last) < i->until_ms - REPORT_MS)
-        spans_add(&i->spans, SPAN_UNSEEN, step_end_ms(last), i->until_ms);
-    i->is_down = false;
-    i->is_replaced = i->is_dated = true;
+        spans_add(&i->note.spans, SPAN_UNSEEN, step_end_ms(last), i->until_ms);
+    i->note.is_down = false;
+    i->local.is_replaced = i->local.is_dated = true;
     tracker_set_string(t, &i->to, incident_has_recovered(i) ? s->from : NULL);
     setback_clear(i);
 }
@@ -178,29 +177,29 @@ static void keep_earlier_part(struct incidents *t, struct incident *i, int64_t b
 static void keep_later_part(struct incidents *t, struct incident *i, int64_t began_ms)
 {
     const struct setback *s = &i->setback;
-    const struct spans all = i->spans;
+    const struct spans all = i->note.spans;
     keep_side(t, i, began_ms, true);
-    i->spans = (struct spans){0};
+    i->note.spans = (struct spans){0};
     for (const struct span *p = all.all; p < all.all + all.count; p++)
         if (p->until_ms >= (p->kind == SPAN_DOUBT ? s->at_ms : began_ms))
-            spans_add(&i->spans, p->kind,
+            spans_add(&i->note.spans, p->kind,
                       p->kind == SPAN_DOWN || s->was_down ? MAX(p->from_ms, began_ms) : p->from_ms,
                       p->until_ms);
-    i->phase = PHASE_UNEXPLAINED;
+    i->note.phase = PHASE_UNEXPLAINED;
     i->supersedes = s->outcome == OUTCOME_ONGOING ? i->id : 0;
     i->id = i->caused_by = i->steps_left_out = 0;
     i->count = 1;
-    i->has_room = true;
-    i->room_ms = s->at_ms - (i->supersedes ? i->began_ms : s->ended_ms);
+    i->note.has_room = true;
+    i->note.room_ms = s->at_ms - (i->supersedes ? i->began_ms : s->ended_ms);
     i->began_ns += (s->at_ms - i->began_ms) * NS_PER_MS;
-    i->began_ms = i->shown_ms = s->at_ms;
-    i->began_down = s->was_down || s->takes_down;
-    i->is_unnoticed &= s->takes_down;
-    i->is_repeated = i->is_failure_ignored = false;
-    i->gap_ms = s->gap_ms;
+    i->began_ms = i->local.shown_ms = s->at_ms;
+    i->note.began_down = s->was_down || s->takes_down;
+    i->note.is_unnoticed &= s->takes_down;
+    i->note.is_repeated = i->note.is_failure_ignored = false;
+    i->note.gap_ms = s->gap_ms;
     if (!s->was_down) {
         tracker_set_string(t, &i->from, s->from);
-        tracker_set_string(t, &i->promoted_from, i->promoted_from ? s->from : NULL);
+        tracker_set_string(t, &i->note.promoted_from, i->note.promoted_from ? s->from : NULL);
     }
     outcome_name_recovery(t, i);
     setback_clear(i);
@@ -216,8 +215,8 @@ void setback_split(struct incidents *t, struct incident *i, int64_t began_ms)
     if (earlier && list_append(&t->changed, earlier) < 0)
         incident_free(TAKE_PTR(earlier));
     if (tracker_require(t, earlier)) {
-        earlier->note = TAKE_PTR(i->note);
-        earlier->phase = i->phase;
+        earlier->local.note_key = TAKE_PTR(i->local.note_key);
+        earlier->note.phase = i->note.phase;
         keep_earlier_part(t, earlier, began_ms);
     }
     keep_later_part(t, i, began_ms);

@@ -85,7 +85,8 @@ static void set_departing(struct incidents *t, const struct object *n, bool is_d
 void shutdowns_take_outage(struct incidents *t, struct incident *i)
 {
     const struct object *n = tracker_object(t, i);
-    if (!n || i->is_replaced || (i->cause == CAUSE_UNKNOWN && shutdowns_is_departing(t, n->name)))
+    if (!n || i->local.is_replaced ||
+        (i->cause == CAUSE_UNKNOWN && shutdowns_is_departing(t, n->name)))
         return;
     set_departing(t, n, i->cause == CAUSE_STANDBY);
     json_auto_t *note = ledger_read(t, NOTE_SHUTDOWN, n->id);
@@ -192,9 +193,9 @@ static const char *find_departed(const struct incidents *t, const struct inciden
     const bool needs_all = i->id > 0 || outcome_is_of_clone(t, i);
     if (steps_last(i, STEPS(FAIL) | STEPS(FENCE), NULL))
         return NULL;
-    if (i->departed && i->id == 0)
-        return i->departed;
-    if (i->transaction > t->term.transaction && !t->counters[SUSPENDED_NS])
+    if (i->local.departed && i->id == 0)
+        return i->local.departed;
+    if (i->local.transaction > t->term.transaction && !t->counters[SUSPENDED_NS])
         return NULL;
     const char *departed = name_departed(t, i->is_outage ? i->name : i->from, needs_all);
     return i->is_outage && departed != i->name ? NULL : departed;
@@ -216,10 +217,10 @@ char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, st
     if (departed)
         *f = (struct cause_fact){.cause = CAUSE_STANDBY,
                                  .is_planned = true,
-                                 .has_gap = i->transaction == t->term.transaction ||
-                                            departed == i->departed,
+                                 .has_gap = i->local.transaction == t->term.transaction ||
+                                            departed == i->local.departed,
                                  .node_id = n ? n->o.id : NULL,
-                                 .key = i->key};
+                                 .key = i->note.key};
     if (!n || !kill || f->cause != CAUSE_STANDBY || f->is_own)
         return departed ? tracker_require(t, text_format("%s was shut down", departed)) : NULL;
     f->is_planned = false;

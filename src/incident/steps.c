@@ -109,18 +109,18 @@ const struct incident_step *steps_last(const struct incident *i, unsigned kinds,
 void steps_begin_earlier(struct incident *i, int64_t began_ms)
 {
     const int64_t by_ms = MAX(i->began_ms - MAX(began_ms, incident_sound_ms(i)), 0);
-    i->room_ms -= i->has_room ? by_ms : 0;
+    i->note.room_ms -= i->note.has_room ? by_ms : 0;
     i->lead_ms = MAX(i->lead_ms - by_ms, 0);
     i->began_ms -= by_ms;
     i->began_ns -= by_ms * NS_PER_MS;
-    if (i->began_down)
-        spans_add(&i->spans, SPAN_DOWN, i->began_ms, i->began_ms + by_ms);
+    if (i->note.began_down)
+        spans_add(&i->note.spans, SPAN_DOWN, i->began_ms, i->began_ms + by_ms);
 }
 
 void steps_end_earlier(struct incident *i, int64_t until_ms)
 {
     i->until_ms = MIN(i->until_ms, MAX(until_ms, i->began_ms));
-    spans_keep_within(&i->spans, INT64_MIN, i->until_ms);
+    spans_keep_within(&i->note.spans, INT64_MIN, i->until_ms);
     for (struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++) {
         s->at_ms = MIN(s->at_ms, i->until_ms);
         s->duration_ms = MIN(s->duration_ms, i->until_ms - s->at_ms);

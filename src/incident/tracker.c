@@ -53,8 +53,9 @@ static void record_incident_event(struct incidents *t, struct incident *i, enum 
 static int64_t incident_deadline(const struct incident *i)
 {
     if (incident_needs_cause(i))
-        return i->asked_ms + ANSWER_MS;
-    return i->phase == PHASE_ANNOUNCED && !incident_is_open(i) ? i->until_ms + QUIET_MS : INT64_MAX;
+        return i->local.asked_ms + ANSWER_MS;
+    return i->note.phase == PHASE_ANNOUNCED && !incident_is_open(i) ? i->until_ms + QUIET_MS
+                                                                    : INT64_MAX;
 }
 
 /* An incident has a note until its last event, and then while it awaits a node's record. */
@@ -65,16 +66,16 @@ static void store_note(struct incidents *t, struct incident *i)
     char *key = NULL;
     if (i->id == 0)
         key = tracker_require(t, text_format(NOTE_INCIDENT "of %s", i->object_id));
-    else if (i->phase != PHASE_ENDED || (awaited && i->is_outage && !i->is_replaced))
+    else if (i->note.phase != PHASE_ENDED || (awaited && i->is_outage && !i->local.is_replaced))
         key = tracker_require(t, archive_note_key(i->is_outage, i->id));
     else if (witness_ask(t, awaited))
         key = tracker_require(t, i->is_outage
                                      ? text_format(NOTE_UNTOLD "%s", awaited)
                                      : text_format(NOTE_UNTOLD "%s %s", awaited, i->object_id));
-    if (i->note && !is_same_text(key, i->note))
-        model_record_note(t->model, i->note, NULL);
-    free(i->note);
-    i->note = key;
+    if (i->local.note_key && !is_same_text(key, i->local.note_key))
+        model_record_note(t->model, i->local.note_key, NULL);
+    free(i->local.note_key);
+    i->local.note_key = key;
     if (key) {
         incident_encode_note(i, &json);
         model_record_note(t->model, key, &json);
@@ -87,14 +88,14 @@ static void update_bounds(const struct incidents *t, struct incident *i)
     const struct node *host = tracker_find_node(t, incident_host(i));
     const struct bounds_input in = {
         .blind = t->blind,
-        .blind_count = i->is_dated ? 0 : t->blind_count,
+        .blind_count = i->local.is_dated ? 0 : t->blind_count,
         .notice_ms = tracker_notice_ms(t),
-        .host_outage = host && !i->is_dated ? tracker_latest(t, host->o.id) : NULL,
+        .host_outage = host && !i->local.is_dated ? tracker_latest(t, host->o.id) : NULL,
         .needs_proof = tracker_is_mirror(t) && !i->is_outage && i->steps_left_out == 0,
         .is_of_clone = outcome_is_of_clone(t, i),
         .is_from_files = t->latest_ms != 0};
     const struct bounds b = bounds_compute(i, &in);
-    i->spans = b.spans;
+    i->note.spans = b.spans;
     i->downtime_ms = b.least_ms;
     i->max_downtime_ms = b.most_ms;
     i->has_gap = b.has_gap;
@@ -120,20 +121,21 @@ static void commit_incident(struct incidents *t, struct incident *i)
     i->has_migrated &= shows_only_migration(i);
     if (i->is_outage && witness_awaited_by(i) && !tracker_object(t, i))
         free(TAKE_PTR(i->account));
-    const bool begins = i->phase == PHASE_EXPLAINED;
-    const bool may_recur = i->is_repeated && !i->is_replaced && incident_has_recovered(i) &&
-                           t->clock.now_ms < i->until_ms + QUIET_MS;
+    const bool begins = i->note.phase == PHASE_EXPLAINED;
+    const bool may_recur = i->note.is_repeated && !i->local.is_replaced &&
+                           incident_has_recovered(i) && t->clock.now_ms < i->until_ms + QUIET_MS;
     if (begins)
         record_incident_event(t, i, CHANGE_INCIDENT_BEGAN);
-    if (i->phase == PHASE_ANNOUNCED && !incident_is_open(i) && !i->setback.is_pending && !may_recur)
+    if (i->note.phase == PHASE_ANNOUNCED && !incident_is_open(i) && !i->setback.is_pending &&
+        !may_recur)
         record_incident_event(t, i, CHANGE_INCIDENT_ENDED);
     const int64_t last_id = t->counters[i->is_outage ? LAST_OUTAGE : LAST_INCIDENT];
     /* Releases up to 1.2.0 remove the rows of open incidents too. */
     if (tracker_is_resuming(t) && last_id - i->id >= ARCHIVE_KEEPS)
-        i->is_row_outdated = true;
-    if (i->id > 0 && (begins || !incident_is_open(i) || i->is_row_outdated))
+        i->local.is_row_outdated = true;
+    if (i->id > 0 && (begins || !incident_is_open(i) || i->local.is_row_outdated))
         archive_store(t->model, i, last_id);
-    i->is_row_outdated = false;
+    i->local.is_row_outdated = false;
     store_note(t, i);
     t->deadline_ms = MIN(t->deadline_ms, incident_deadline(i));
 }
@@ -148,7 +150,7 @@ static void take_due_incidents(struct incidents *t)
         else
             tracker_touch(t, i);
         /* An engine that does not answer is not asked about the setback either. */
-        for (bool is_due = deadline_ms <= t->clock.now_ms && i->question;
+        for (bool is_due = deadline_ms <= t->clock.now_ms && i->local.question;
              is_due && incident_needs_cause(i);)
             cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
     }
@@ -157,7 +159,7 @@ static void take_due_incidents(struct incidents *t)
 static void forget_changed(struct incidents *t)
 {
     for (size_t k = 0; k < t->changed.count; k++)
-        if (((struct incident *)t->changed.items[k])->is_replaced)
+        if (((struct incident *)t->changed.items[k])->local.is_replaced)
             incident_free(t->changed.items[k]);
     list_fini(&t->changed);
     t->next_to_ask = 0;
@@ -172,16 +174,16 @@ void incidents_commit(struct incidents *t)
     witness_commit(t);
     /* An incident ends before the next one of its group begins. */
     for (size_t k = 0; k < t->changed.count; k++)
-        if (((struct incident *)t->changed.items[k])->is_replaced)
+        if (((struct incident *)t->changed.items[k])->local.is_replaced)
             commit_incident(t, t->changed.items[k]);
     for (size_t k = 0; k < t->changed.count; k++) {
         struct incident *i = t->changed.items[k];
-        if (!i->is_replaced)
+        if (!i->local.is_replaced)
             commit_incident(t, i);
-        if (i->phase == PHASE_ENDED && !i->is_replaced && !tracker_object(t, i)) {
+        if (i->note.phase == PHASE_ENDED && !i->local.is_replaced && !tracker_object(t, i)) {
             map_remove(t->latest, i->object_id);
             known_request_free(map_remove(t->requests, i->object_id));
-            i->is_replaced = true;
+            i->local.is_replaced = true;
         }
     }
     forget_changed(t);
@@ -238,9 +240,9 @@ static void begin_term(struct incidents *t)
     unprobed_inherit(t);
     LATEST_FOREACH (i, t) {
         incident_set_clock(i, &t->clock, model_time(t->model));
-        tracker_set_string(t, &i->clock, t->clock.name);
-        i->question = 0;
-        i->report = i->setback.report = 0;
+        tracker_set_string(t, &i->note.clock, t->clock.name);
+        i->local.question = 0;
+        i->local.report = i->setback.report = 0;
         tracker_touch(t, i);
         if (i->is_outage && i->id > 0 && incident_is_open(i))
             shutdowns_take_outage(t, i);
@@ -293,8 +295,8 @@ static int load_incident(struct incidents *t, const char *key, const char *json)
     _cleanup_(incident_freep) struct incident *i = NULL;
     int r = incident_decode_note(json, &i);
     if (r == 0) {
-        i->note = strdup(key);
-        r = i->note ? map_put(t->latest, i->object_id, i) : -ENOMEM;
+        i->local.note_key = strdup(key);
+        r = i->local.note_key ? map_put(t->latest, i->object_id, i) : -ENOMEM;
     }
     if (r == 0)
         i = NULL;

@@ -62,15 +62,15 @@ static int64_t find_unprobed_since(struct incidents *t, const json_t *note)
 static void add_unprobed_time(struct incidents *t, struct incident *i, const json_t *note)
 {
     const int64_t since_ms = find_unprobed_since(t, note);
-    spans_add(&i->spans, SPAN_DOUBT, since_ms, t->clock.now_ms);
-    if (i->id > 0 || i->transaction != t->transaction) {
+    spans_add(&i->note.spans, SPAN_DOUBT, since_ms, t->clock.now_ms);
+    if (i->id > 0 || i->local.transaction != t->transaction) {
         steps_add_gap(t, i, MAX(since_ms, i->began_ms), t->clock.now_ms);
         return;
     }
     /* It is treated like one that the first report after the gap shows. */
-    i->gap_ms = MAX(i->gap_ms, t->clock.now_ms - since_ms);
-    i->report = 0;
-    tracker_set_string(t, &i->departed, json_string_value(json_array_get(note, 2)));
+    i->note.gap_ms = MAX(i->note.gap_ms, t->clock.now_ms - since_ms);
+    i->local.report = 0;
+    tracker_set_string(t, &i->local.departed, json_string_value(json_array_get(note, 2)));
     steps_add_first_gap(t, i);
 }
 
@@ -83,7 +83,7 @@ static void take_probe_answer(struct incidents *t, const struct change *c)
     ledger_write(t, NOTE_UNPROBED, c->object_id, json_null());
     struct incident *i = tracker_latest(t, c->parent_id);
     const bool serves = r && r->o.state == RESOURCE_ONLINE && r->is_promoted == r->is_promotable;
-    if (incident_is_open(i) && (!serves || i->transaction == t->transaction))
+    if (incident_is_open(i) && (!serves || i->local.transaction == t->transaction))
         add_unprobed_time(t, i, note);
 }
 

@@ -53,7 +53,7 @@ bool witness_ask(struct incidents *t, const char *node)
 const char *witness_awaited_by(const struct incident *i)
 {
     return is_same_text(i->account, ACCOUNT_AWAITED) ? i->name
-           : i->downtime_ms > 0                      ? i->silent_node
+           : i->downtime_ms > 0                      ? i->note.silent_node
                                                      : NULL;
 }
 
@@ -67,11 +67,11 @@ static void take_untold(struct incidents *t, const char *node)
         if (strncmp(e->key, NOTE_UNTOLD, strlen(NOTE_UNTOLD)) == 0 &&
             incident_decode_note(e->value, &i) == -ENOMEM)
             model_fail(t->model);
-        if (!i || !is_same_text(i->is_outage ? i->name : i->silent_node, node))
+        if (!i || !is_same_text(i->is_outage ? i->name : i->note.silent_node, node))
             continue;
         const struct incident *latest = tracker_latest(t, i->object_id);
         ledger_write(t, e->key, "", json_null());
-        i->is_replaced = i->is_dated = true;
+        i->local.is_replaced = i->local.is_dated = true;
         if (i->is_outage) /* release 1.1.0 leaves this out */
             tracker_set_string(t, &i->account, ACCOUNT_AWAITED);
         if (latest && latest->id == i->id)
@@ -135,12 +135,12 @@ static void revise_silence(struct incidents *t, struct incident *i, const struct
         end++;
     const bool still_runs = end == r->facts + r->count;
     if (still_runs || (end->kind == FACT_STOPPED && end->from_ms > silent_ms + SKEW_MS)) {
-        spans_add(&i->spans, SPAN_UNSEEN, i->began_ms,
+        spans_add(&i->note.spans, SPAN_UNSEEN, i->began_ms,
                   (still_runs ? r->alive_ms : account_stopped_by_ms(end)) - wall_shift_ms(i));
         i->is_estimated = still_runs && incident_is_open(i);
     }
     if (!still_runs || !incident_is_open(i))
-        free(TAKE_PTR(i->silent_node));
+        free(TAKE_PTR(i->note.silent_node));
     tracker_touch(t, i);
 }
 
@@ -149,7 +149,7 @@ static struct seen_outage see_outage(const struct incidents *t, const struct inc
     const struct incident_step *notice = steps_last(i, STEPS(NOTICE), NULL);
     struct seen_outage o = {.timing = t->timing, .began_ms = i->began_ns / NS_PER_MS};
     o.silence_ms = notice ? MAX(step_end_ms(notice) - i->began_ms, 0) : 0;
-    o.gap_ms = o.silence_ms > 0 ? 0 : i->gap_ms;
+    o.gap_ms = o.silence_ms > 0 ? 0 : i->note.gap_ms;
     for (size_t k = i->step_count; k > 0; k--) {
         const struct incident_step *s = &i->steps[k - 1];
         o.was_fenced_first |= s->kind == STEP_FENCE && s->at_ms < i->began_ms + o.silence_ms / 2;
@@ -193,8 +193,8 @@ static void replace_record_steps(struct incidents *t, struct incident *i,
 static bool lacks_sure_cause(const struct incidents *t, const struct incident *i)
 {
     return i->cause == CAUSE_UNKNOWN ||
-           (i->cause == CAUSE_STANDBY && i->is_planned && i->gap_ms > 0) ||
-           (!i->is_replaced && blind_find_confusion(t, i, i->cause));
+           (i->cause == CAUSE_STANDBY && i->is_planned && i->note.gap_ms > 0) ||
+           (!i->local.is_replaced && blind_find_confusion(t, i, i->cause));
 }
 
 /* Takes the malloc'ed summary. */
@@ -203,7 +203,7 @@ static void replace_cause(struct incidents *t, struct incident *i, enum incident
 {
     i->cause = cause;
     i->is_planned = cause == CAUSE_STANDBY;
-    i->is_row_outdated = true;
+    i->local.is_row_outdated = true;
     tracker_set_string(t, &i->summary, tracker_require(t, summary));
     tracker_touch(t, i);
     free(summary);
@@ -216,10 +216,11 @@ static void replace_cause(struct incidents *t, struct incident *i, enum incident
 static void blame_paused_leader(struct incidents *t, const struct incident *outage)
 {
     _cleanup_free_ char *leader = blind_name_woken_node(t, outage);
-    if (!leader || is_same_text(leader, outage->name) || !outage->key)
+    if (!leader || is_same_text(leader, outage->name) || !outage->note.key)
         return;
     LATEST_FOREACH (i, t) {
-        if (i->is_outage || i->cause != CAUSE_UNKNOWN || !is_same_text(i->key, outage->key))
+        if (i->is_outage || i->cause != CAUSE_UNKNOWN ||
+            !is_same_text(i->note.key, outage->note.key))
             continue;
         replace_cause(t, i, CAUSE_NODE_LOST,
                       text_format("%s was paused, and lost track of %s", leader, outage->name));
@@ -243,8 +244,8 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     /* The outage keeps this, because the next term does not get the record again. */
     const struct node_fact *end = account_find_end(r, o);
     if (o->gap_ms > 0 && end && end->kind == FACT_STOPPED)
-        i->has_stopped_in_gap = true;
-    i->is_row_outdated = true;
+        i->note.has_stopped_in_gap = true;
+    i->local.is_row_outdated = true;
     tracker_touch(t, i);
     if (has_reason)
         return;
@@ -254,7 +255,7 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     tracker_set_string(t, &i->account, needs_reason || !a.fact ? a.name : ACCOUNT_NONE);
     /* An outage that was found after a gap had begun when its node had stopped. */
     if (a.fact && a.fact->kind == FACT_STOPPED && is_unexplained) {
-        i->began_down = false; /* it may have been back in between */
+        i->note.began_down = false; /* it may have been back in between */
         steps_begin_earlier(i, account_stopped_by_ms(a.fact) - wall_shift_ms(i));
     }
     if (a.fact && is_unexplained)
@@ -290,9 +291,9 @@ static bool take_shutdown(struct incidents *t, struct incident *i, const struct 
     const struct node_fact *end = account_find_end(r, o);
     if (!end || end->kind != FACT_SHUTDOWN || !(i->is_planned || lacks_sure_cause(t, i)))
         return false;
-    i->began_down = false; /* it may have been back in between */
+    i->note.began_down = false; /* it may have been back in between */
     steps_begin_earlier(i, end->from_ms - wall_shift_ms(i));
-    i->is_row_outdated = true;
+    i->local.is_row_outdated = true;
     tracker_touch(t, i);
     free(TAKE_PTR(i->account));
     if (!i->is_planned)
@@ -338,7 +339,7 @@ static void add_missed_outage(struct incidents *t, const struct node *n, const s
         &(struct cause_fact){.unnoticed_ms = MAX(i->began_ms - time_of_fact(t, end->from_ms), 0)});
     steps_add_first_gap(t, i);
     /* The node may have joined at any time after its boot. */
-    spans_add(&i->spans, SPAN_UNSEEN, time_of_fact(t, end->until_ms), i->until_ms);
+    spans_add(&i->note.spans, SPAN_UNSEEN, time_of_fact(t, end->until_ms), i->until_ms);
     if (!take_shutdown(t, i, r, &o))
         add_account(t, i, r, &o);
 }
@@ -361,10 +362,10 @@ static void blame_stopped_node(struct incidents *t, struct incident *i, const st
 {
     replace_cause(t, i, CAUSE_NODE_LOST,
                   text_format("%s stopped running without a shutdown", n->o.name));
-    free(TAKE_PTR(i->resource_id));
+    free(TAKE_PTR(i->note.resource_id));
     free(TAKE_PTR(i->advice));
-    free(i->key);
-    i->key = tracker_require(t, text_format("power loss before %" PRId64, i->began_ms));
+    free(i->note.key);
+    i->note.key = tracker_require(t, text_format("power loss before %" PRId64, i->began_ms));
     cause_link_by_key(t, i);
 }
 
@@ -373,16 +374,16 @@ static void blame_stopped_node(struct incidents *t, struct incident *i, const st
 static void date_by_stop(struct incidents *t, struct incident *i, const struct node_fact *stop)
 {
     const int64_t found_ms = i->began_ms;
-    const bool began_down = i->began_down;
-    i->began_down = false;
+    const bool began_down = i->note.began_down;
+    i->note.began_down = false;
     steps_begin_earlier(i, account_stopped_by_ms(stop) - wall_shift_ms(i));
-    i->began_down = began_down;
+    i->note.began_down = began_down;
     if (i->began_ms == found_ms)
         return;
-    i->gap_ms = MAX(i->gap_ms - (found_ms - i->began_ms), 1);
-    i->is_beginning_unseen = false;
-    i->is_row_outdated = true;
-    spans_add(&i->spans, SPAN_DOUBT, i->began_ms, found_ms);
+    i->note.gap_ms = MAX(i->note.gap_ms - (found_ms - i->began_ms), 1);
+    i->local.is_beginning_unseen = false;
+    i->local.is_row_outdated = true;
+    spans_add(&i->note.spans, SPAN_DOUBT, i->began_ms, found_ms);
     for (size_t k = i->step_count; k > 0; k--)
         if (i->steps[k - 1].kind == STEP_GAP && i->steps[k - 1].duration_ms == 0)
             steps_remove(i, k - 1); /* it says that the beginning is unknown */
@@ -404,11 +405,11 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
     if (i->id == 0 || i->is_outage)
         return;
     const bool needs_cause = host ? lacks_sure_cause(t, i) : i->cause == CAUSE_UNKNOWN;
-    const bool needs_date = host && i->cause == CAUSE_NODE_LOST && i->is_beginning_unseen;
+    const bool needs_date = host && i->cause == CAUSE_NODE_LOST && i->local.is_beginning_unseen;
     if (!needs_cause && !needs_date)
         return;
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
-        const struct node_fact *stop = find_stop_in_gap(t, n, i->began_ns, i->gap_ms);
+        const struct node_fact *stop = find_stop_in_gap(t, n, i->began_ns, i->note.gap_ms);
         if (!stop || (host && strcmp(host, n->o.name) != 0))
             continue;
         if (needs_cause)
@@ -464,7 +465,8 @@ static void add_timeout_facts(struct incidents *t, struct incident *i, const cha
     const struct incident_step step = {
         .kind = STEP_RECORD, .at_ms = step_end_ms(last), .node = (char *)node};
     const int64_t until_ms = step.at_ms + wall_shift_ms(i);
-    const int64_t from_ms = until_ms - MAX(MAX(last->duration_ms, i->timeout_ms), TIMEOUT_LEAD_MS);
+    const int64_t from_ms =
+        until_ms - MAX(MAX(last->duration_ms, i->local.timeout_ms), TIMEOUT_LEAD_MS);
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
         if ((f->kind == FACT_PAUSED || f->kind == FACT_PRESSURE) && f->until_ms >= from_ms &&
             f->from_ms <= until_ms + SAME_SKEW_MS)
@@ -476,7 +478,7 @@ static void add_timeout_facts(struct incidents *t, struct incident *i, const cha
 static void apply_record(struct incidents *t, struct incident *i, const char *node,
                          const struct node_record *r)
 {
-    if (is_same_text(i->silent_node, node))
+    if (is_same_text(i->note.silent_node, node))
         revise_silence(t, i, r);
     /* The node may have been added or upgraded during its outage, so that nothing is awaited. */
     if (i->is_outage && i->id > 0 && !i->is_planned && is_same_text(i->name, node) &&
