@@ -11,12 +11,12 @@
 #include "base/process_end.h"
 #include "base/text.h"
 
-#define SAMPLE_MS 1500 /* the node sees a carrier or a full disk within this time */
+#define SAMPLE_MS 1500 /* a node notices a lost carrier or a full disk within this time */
 
 /* ---- what fits ---- */
 
-/* Returns by how much two nodes can differ on when they parted. Each misses the token at its own
- * time, and samples its facts. */
+/* Returns by how much two nodes can disagree about when they lost contact. Each detects the loss of
+ * Corosync's token at a different time, and samples its facts only periodically. */
 static int64_t parting_ms(const struct seen_outage *o)
 {
     return o->timing.token_ms + SKEW_MS + INT64_C(2) * SAMPLE_MS;
@@ -37,7 +37,9 @@ static bool is_of_corosync(const struct node_fact *f)
     return strcmp(f->name, "corosync") == 0;
 }
 
-/* The order of a node's own facts holds even if its clock has jumped at the boot. */
+/* Returns whether the node had left the cluster before it stopped, because Corosync had exited or
+ * quorum was lost. Only the node's own facts are compared, because their order holds even if its
+ * clock jumped at boot. */
 static bool had_left_before(const struct node_record *r, const struct node_fact *stop,
                             const struct seen_outage *o)
 {
@@ -49,8 +51,9 @@ static bool had_left_before(const struct node_record *r, const struct node_fact 
     return false;
 }
 
-/* A node that still wrote when it was missed has stopped later, as by its fencing. One whose record
- * had ended long before may have run on without its service or its disk. */
+/* Returns whether the node's stop can be the reason for the outage. If the node was still writing
+ * its record when the others lost it, it stopped later, for example by being fenced. If the record
+ * ended long before, the node may have kept running without its service or its disk. */
 static bool does_stop_fit(const struct node_record *r, const struct node_fact *f,
                           const struct seen_outage *o)
 {
@@ -63,7 +66,8 @@ static bool does_stop_fit(const struct node_record *r, const struct node_fact *f
     if (o->silence_ms == 0)
         return account_stopped_by_ms(f) <= o->began_ms &&
                account_stopped_by_ms(f) >= account_earliest_ms(o);
-    /* A node that rejoins cuts Corosync's wait short, so that its silence may have been longer. */
+    /* A node that rejoins ends Corosync's wait early, so it may have been silent for longer than
+     * was measured. */
     const int64_t unknown_ms = MAX(o->timing.membership_ms - o->silence_ms, 0) + SKEW_MS;
     return f->from_ms < o->began_ms + o->silence_ms / 2 &&
            account_stopped_by_ms(f) >= o->began_ms - unknown_ms;
@@ -84,8 +88,8 @@ static bool was_killed(const struct node_fact *f)
     return f->value != PROCESS_END_UNKNOWN && !WIFEXITED(f->value);
 }
 
-/* Returns a fact of this kind that was there at the time of another, or seen just after it, and
- * began no earlier than `least_ms`. */
+/* Returns a fact of this kind that held when `other` began, or was noticed just afterwards, and
+ * that began no earlier than `least_ms`. Returns NULL if there is none. */
 static const struct node_fact *find_companion(const struct node_record *r, enum node_fact_kind kind,
                                               const struct node_fact *other, int64_t least_ms)
 {
@@ -96,8 +100,8 @@ static const struct node_fact *find_companion(const struct node_record *r, enum 
     return NULL;
 }
 
-/* The carrier of one link explains nothing while another link works, so it only adds to
- * FACT_CUT_OFF. */
+/* Returns the lost carrier that explains a FACT_CUT_OFF, or NULL. A lost carrier alone is no reason
+ * for an outage, because another link may still work. */
 static const struct node_fact *find_lost_carrier(const struct node_record *r,
                                                  const struct node_fact *cut,
                                                  const struct seen_outage *o)
@@ -105,8 +109,9 @@ static const struct node_fact *find_lost_carrier(const struct node_record *r,
     return find_companion(r, FACT_NO_CARRIER, cut, cut->from_ms - 2 * parting_ms(o));
 }
 
-/* In a gap a node is also cut off because the others are gone, and daemons also exit because they
- * are told to. */
+/* Returns whether the fact can be the reason for the outage. Facts within a gap need more evidence:
+ * a node is also cut off when all the others are down, and daemons also exit in a normal
+ * shutdown. */
 static bool does_fact_fit(const struct node_record *r, const struct node_fact *f,
                           const struct seen_outage *o)
 {
@@ -129,7 +134,8 @@ static bool does_fact_fit(const struct node_record *r, const struct node_fact *f
     }
 }
 
-/* Links and quorum also go with Corosync, and the node may see that first. */
+/* Returns the fact's time, adjusted so that a cause sorts before its effects. When Corosync exits,
+ * links and quorum are lost too, and the node may notice those first. */
 static int64_t rank_of_fact(const struct node_fact *f, const struct seen_outage *o)
 {
     return f->from_ms + (f->kind == FACT_CUT_OFF     ? SKEW_MS
@@ -242,7 +248,7 @@ static void choose_account(const struct node_record *r, const struct seen_outage
             ret->name = ACCOUNT_MISSING;
             return;
         }
-        /* What follows a boot is no reason for the outage. */
+        /* Facts from after the next boot cannot explain the outage. */
         if (f->kind == FACT_STOPPED && f->until_ms > o->began_ms - o->gap_ms)
             break;
         if (does_fact_fit(r, f, o) && (!first || rank_of_fact(f, o) < rank_of_fact(first, o)))
@@ -253,7 +259,8 @@ static void choose_account(const struct node_record *r, const struct seen_outage
         ret->name = word_account(r, ret->fact, o, ret->text);
 }
 
-/* Returns whether the node has lost the others at the moment at which they have lost it. */
+/* Returns whether the node lost contact with the others at the same time as they lost contact with
+ * it. */
 static bool has_seen_parting(const struct node_record *r, const struct seen_outage *o)
 {
     for (const struct node_fact *f = r->facts; f < r->facts + r->count; f++)
@@ -264,8 +271,9 @@ static bool has_seen_parting(const struct node_record *r, const struct seen_outa
     return false;
 }
 
-/* Soon after a link has come back, the others can show it as up until they lose the node. Then they
- * see no silence. */
+/* If no fact fits, a second attempt assumes the usual silence before the outage. The other nodes
+ * may have measured none: shortly after a link has come back, they can show it as up until they
+ * lose the node. */
 void account_derive(const struct node_record *r, const struct seen_outage *o, struct account *ret)
 {
     choose_account(r, o, ret);

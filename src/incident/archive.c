@@ -45,7 +45,7 @@ char *archive_encode_name(const char *name)
         buffer_append(&folded, bytes, utf8_encode(text_fold_codepoint(codepoint), bytes));
     if (buffer_append(&folded, "", 1) < 0)
         return NULL;
-    buffer_append(&json, "0", 1); /* for the comma before the name */
+    buffer_append(&json, "0", 1); /* a dummy item, after which json_put_text() writes a comma */
     json_put_text(&json, (const char *)folded.data);
     return buffer_failed(&json) ? NULL : strndup((const char *)json.data + 1, json.size - 1);
 }
@@ -82,7 +82,8 @@ static bool overlaps_filter(const struct archive_filter *f, int64_t began_ms, in
            (f->since_ms == 0 || ended_ms == 0 || ended_ms >= f->since_ms);
 }
 
-/* A search runs this 10,000 times, on text that has no NUL and may be damaged. */
+/* This is parsed by hand because a search calls it 10,000 times. The text has no NUL, and may be
+ * damaged. */
 struct archive_period archive_read_period(const char *index, size_t size)
 {
     uint64_t numbers[3] = {0};
@@ -118,8 +119,8 @@ static void store_archive_row(struct model *m, bool is_outage, enum archive_row 
     model_record_archive_row(m, key, json);
 }
 
-/* A long incident has a note whose key is this prefix and its id. It holds [the newest id at the
- * incident's end]. */
+/* A long incident has a note whose key is this prefix and the incident's id. The note holds an
+ * array with one number: the newest id at the time the incident ended. */
 static const char *long_note_prefix(bool is_outage)
 {
     return is_outage ? "long outage " : "long incident ";
@@ -180,7 +181,7 @@ static void discard_incident(struct model *m, bool is_outage, int64_t id)
         store_archive_row(m, is_outage, row, id, NULL);
 }
 
-/* Returns the id of a long incident that was over before the one after `old_id` began, or 0. */
+/* Returns the id of a long incident that ended while the newest id was at most `old_id`, or 0. */
 static int64_t find_expired_incident(struct model *m, bool is_outage, int64_t old_id)
 {
     const struct map *notes = model_notes(m);
@@ -221,7 +222,8 @@ int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id)
     return r;
 }
 
-/* The steps are the last field. Within a string their quotes would be escaped. */
+/* A plain search is enough: "steps" is the last field, and the pattern cannot occur within a
+ * string, where its quotes would be escaped. */
 void archive_cut_steps(struct buffer *json)
 {
     static const char steps[] = ",\"steps\":[";
@@ -234,7 +236,7 @@ void archive_cut_steps(struct buffer *json)
 
 /* ---- what only the model has ---- */
 
-#define FAILURES_OF_ONE_FAULT 3 /* on one node: a monitor, a demotion and a start */
+#define FAILURES_OF_ONE_FAULT 3 /* a monitor, a demotion and a start on the same node */
 
 /* Returns the resource for which a group waits: a failed one, else one that starts or stops, else
  * one that should run. */
@@ -266,7 +268,8 @@ static bool is_pacemaker_recovering(const struct model *m, const struct group *g
     return is_busy && model_cluster(m)->is_mirror;
 }
 
-/* Pacemaker gets somewhere as long as it tries other nodes. */
+/* Returns whether the resource keeps failing without progress. Only failures on its current node
+ * count under Pacemaker, because trying another node is progress. */
 static bool goes_round_in_circles(const struct model *m, const struct incident *i,
                                   const struct resource *r)
 {
@@ -279,12 +282,14 @@ static bool goes_round_in_circles(const struct model *m, const struct incident *
     for (const struct incident_step *s = i->steps; s < i->steps + i->step_count; s++)
         count += s->kind == STEP_FAIL && is_same_text(s->resource, r->o.name) &&
                  is_same_text(s->node, name_of_node(resource_node(r)));
-    /* A cause that has advice is a failure that ends the attempts on its node. */
+    /* If the cause has advice, the failure has already ended the attempts on its node. */
     return count > FAILURES_OF_ONE_FAULT && !i->advice;
 }
 
-/* The primary may be gone by the time that a command is pasted. Unlike a cleanup, "online" then
- * keeps the failure, unless the cluster has not noticed the loss yet. */
+/* Returns malloc'ed advice for a failed replica, or NULL if out of memory. It recommends "online"
+ * rather than a cleanup, because the primary may be gone by the time the user runs the command.
+ * "online" then leaves the failure in place, unless the cluster has not yet noticed that the
+ * primary is gone. */
 static char *advise_on_replica(const struct group *g)
 {
     for (size_t k = 0; k < g->resources.count; k++) {
@@ -298,8 +303,8 @@ static char *advise_on_replica(const struct group *g)
                   "sure that a primary really runs, or that this instance has all data.");
 }
 
-/* Returns the advice of the cause, or NULL once the state of the node that the group has left has
- * outdated it. A cleanup does not reach a node that is down. */
+/* Returns the advice that came with the cause, or NULL if the state of the group's former node has
+ * made it obsolete. For example, a cleanup has no effect on a node that is down. */
 static const char *find_current_advice(const struct model *m, const struct incident *i)
 {
     const struct node *left = i->from ? model_node(m, i->from) : NULL;
@@ -309,8 +314,8 @@ static const char *find_current_advice(const struct model *m, const struct incid
                                                                                    : i->advice;
 }
 
-/* Returns what a person can do about the awaited resource as a malloc'ed text, which may be empty;
- * or NULL if out of memory. */
+/* Returns a malloc'ed string, possibly empty, that says what the administrator can do about the
+ * awaited resource. Returns NULL if out of memory. */
 static char *describe_remedy(const struct model *m, const struct incident *i,
                              const struct resource *r)
 {
@@ -335,7 +340,8 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
     return strdup("");
 }
 
-/* Replaces the advice by what the group waits for now. Released clients read only that phrase. */
+/* Sets `detail` and `remedy` from the resource for which the group is waiting now. `advice` is
+ * replaced with both, because released clients read only that field. */
 static int advise_on_open(const struct model *m, struct incident *i)
 {
     const struct group *g = model_group(m, i->object_id);
@@ -359,7 +365,8 @@ static int advise_on_open(const struct model *m, struct incident *i)
     return i->advice ? 0 : -ENOMEM;
 }
 
-/* Returns a malloc'ed text, which is empty only if all failures are known to be older. */
+/* Returns a malloc'ed description of the incident's last failure, or NULL if out of memory. It is
+ * empty only if all failures are known to predate the incident. */
 static char *describe_last_failure(const struct group *g, const struct incident *i)
 {
     const struct incident_step *step = steps_last(i, STEPS(FAIL), NULL);
@@ -380,7 +387,8 @@ static int describe_open_incident(const struct model *m, struct incident *i)
     return i->query.last_failure ? advise_on_open(m, i) : -ENOMEM;
 }
 
-/* A failed fencing may be older than the outage, so it counts only if that has an attempt. */
+/* Adds the state of the node's fencing. "failed" may stem from an earlier outage, so it is shown as
+ * "pending" unless this outage has a fencing step. */
 static int describe_open_outage(const struct model *m, struct incident *i)
 {
     const struct node *n = model_node(m, i->object_id);

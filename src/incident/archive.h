@@ -31,10 +31,10 @@
 
 /* Stores the rows of an incident, unless it is too old to be kept. */
 void archive_store(struct model *m, const struct incident *i, int64_t last_id);
-/* Removes the incidents that a new one replaces. */
+/* Removes the old incidents that expire when the incident `new_id` begins. */
 void archive_make_room(struct model *m, bool is_outage, int64_t new_id);
-/* Finds the id of an incident from whose beginning on the archive is complete, or 0 if no incident
- * was removed. Returns 0 or -ENOMEM. */
+/* Finds the id of an incident such that the archive is complete from its beginning onwards. The id
+ * is 0 if no incident was removed. Returns 0 or -ENOMEM. */
 int archive_find_horizon(const struct model *m, bool is_outage, int64_t *ret_id);
 /* Returns the malloc'ed key of the note of an incident, or NULL if out of memory. */
 char *archive_note_key(bool is_outage, int64_t id);

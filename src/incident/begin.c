@@ -12,7 +12,8 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
     /* A crash after an upgrade must not count as planned too. */
     if (tracker_is_upgrade(t, i->is_planned, i->cause))
         return false;
-    /* A primary that was replaced is a replica now, whose trouble is another one. */
+    /* After a switch of the primary, the failed instance is a replica, so its next failure is a
+     * separate incident. */
     return r && incident_has_recovered(i) && i->outcome != OUTCOME_PROMOTED &&
            t->clock.now_ms < i->until_ms + QUIET_MS &&
            (r->o.state == RESOURCE_FAILED ||
@@ -21,8 +22,8 @@ static bool has_failed_again(const struct incidents *t, const struct incident *i
 
 static void continue_incident(struct incidents *t, struct incident *i)
 {
-    /* If a cause is still awaited, programs have not seen it end. Only the causes tell whether it
-     * goes on. */
+    /* While the cause is awaited, incident.ended has not been sent. Whether the new trouble belongs
+     * to this incident can be decided only once both causes are known. */
     const bool is_undecided = incident_needs_cause(i) && !i->note.is_repeated;
     if (is_undecided && !i->is_outage && !i->setback.is_pending)
         setback_mark(t, i);
@@ -52,7 +53,8 @@ static void reopen_incident(struct incident *i)
     i->outcome = OUTCOME_ONGOING;
 }
 
-/* In files, which have no requests, ClusPort's own retry of a failed group looks the same. */
+/* Replayed files contain no requests. There, ClusPort's own retry of a failed group looks like a
+ * restart by another tool, so it reopens the incident too. */
 void begin_after_restart(struct incidents *t, struct incident *i)
 {
     const bool may_be_retried = t->latest_ms && i->cause == CAUSE_RESOURCE_FAILED;
@@ -92,7 +94,7 @@ struct incident *begin_incident(struct incidents *t, const struct object *o)
     struct incident *i = tracker_latest(t, o->id);
     if (i && list_append_once(&t->changed, i) < 0)
         return tracker_require(t, NULL);
-    /* A fencing can be reported before its node is missed. */
+    /* A fencing can be reported before its node is shown as down. Both belong to one outage. */
     if (i && i->is_outage && i->local.may_reopen &&
         t->clock.now_ms < i->until_ms + tracker_notice_ms(t))
         reopen_incident(i);
@@ -129,8 +131,8 @@ void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, 
 {
     const struct node *n = model_node(t->model, id);
     const int64_t ended_ms = t->clock.now_ms - ago_ms, began_ms = ended_ms - duration_ms;
-    /* An earlier leader has recorded it if the node's state has changed since, or if it has been
-     * told too. */
+    /* An earlier leader has already recorded the outage if the node's state has changed since the
+     * outage began, or if that leader's term began after the outage ended. */
     if (!n || tracker_time_of(t, n->o.state_ns) >= began_ms ||
         tracker_time_of(t, t->counters[RESUMED_NS]) >= ended_ms ||
         incident_lasts_beyond(tracker_latest(t, id), began_ms))
@@ -150,8 +152,9 @@ void begin_downtime(const struct incidents *t, struct incident *i, int64_t sign_
     spans_add(&i->note.spans, SPAN_DOUBT, sign_ms, now_ms);
     if (!t->latest_ms)
         return;
-    /* Files have whole seconds, so the return may be later than its date says.
-     * Nothing after the end counts, so that doubt is added here. */
+    /* Replayed files are dated in whole seconds, so the group may return up to a second later than
+     * they say. Spans after an incident's end do not count, so that second is added at the
+     * beginning instead. */
     spans_add(&i->note.spans, SPAN_DOUBT, MIN(t->earliest_ms, now_ms) - REPORT_MS, now_ms);
     spans_add(&i->note.spans, SPAN_UNSEEN, now_ms, t->latest_ms);
 }

@@ -2,15 +2,18 @@
 #include "incident/archive.h"
 #include "incident/internal.h"
 
-/* Keeps the list of blind periods. Those that are gaps are also told to users, from NOTE_GAPS. */
+/* Keeps the list of blind periods, in which the leader did not follow the cluster. Those that count
+ * as gaps are also stored in NOTE_GAPS, and shown to users. */
 
-/* [SUSPENDED_NS, recorded_until_ns], while a new leader waits for a Pacemaker that is starting */
+/* This note exists while a new leader waits for Pacemaker to start. It holds [SUSPENDED_NS,
+ * recorded_until_ns]. */
 #define NOTE_START "pacemaker starts"
 #define LONG_ELECTION_MS 40000
 
 void blind_add(struct incidents *t, struct blind_period p)
 {
-    /* The incidents have what the oldest means for them. */
+    /* The oldest period can be dropped, because the incidents that it affects have copied it into
+     * their spans. */
     if (t->blind_count == ARRAY_SIZE(t->blind))
         memmove(t->blind, t->blind + 1, --t->blind_count * sizeof(p));
     t->blind[t->blind_count++] = p;
@@ -19,7 +22,8 @@ void blind_add(struct incidents *t, struct blind_period p)
             tracker_touch(t, i);
 }
 
-/* A leader may have been gone for a while when the others notice that. */
+/* Returns the earliest time at which the recording can have ended. The other nodes notice the loss
+ * of a leader only after a delay. */
 static int64_t estimate_last_record(const struct incidents *t, int64_t noticed_ns)
 {
     return MIN(MAX(t->last_change_ns, noticed_ns - tracker_notice_ms(t) * NS_PER_MS), noticed_ns);
@@ -56,7 +60,8 @@ static bool has_unseen_states(const struct incidents *t)
     return false;
 }
 
-/* One of two nodes may lead alone only when the other has been fenced. */
+/* Returns how long an election can take. If a node was away recently, this includes its fencing,
+ * because in a cluster of two the survivor may lead only after the other node has been fenced. */
 static int64_t find_longest_election_ms(const struct incidents *t, int64_t blind_ms)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
@@ -93,8 +98,9 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
         text = "the leading node had no connection to Pacemaker";
     }
     const int64_t from_ms = began_ns > 0 ? tracker_time_of(t, began_ns) : now_ms;
-    /* The engine tells afterwards what it has seen during an election. Its memory does not reach
-     * further. */
+    /* An election is not a gap, because the engine reports afterwards what it saw meanwhile. That
+     * holds only if the engine was watching for the whole time, and for no longer than an election
+     * can take. */
     const bool is_election =
         now_ms - from_ms <= MIN(seen_ms, find_longest_election_ms(t, now_ms - from_ms));
     if (has_unseen_states(t)) {
@@ -106,8 +112,9 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
     } else if (reason == BLIND_NO_MAJORITY) {
         t->term.blind_since_ms = from_ms;
         blind_add(t, (struct blind_period){BLIND_ELECTION, from_ms, now_ms, from_ms});
-        /* Programs got no events meanwhile. The incidents keep their bounds, from the engine's
-         * memory. */
+        /* A long election is shown to users as a gap, because programs received no events during
+         * it. It does not widen the bounds of incidents, because the engine remembers what
+         * happened. */
         if (now_ms - from_ms >= LONG_ELECTION_MS)
             list_gap(t, BLIND_ELECTION, began_ns, "ClusPort had no leader");
     }
@@ -115,7 +122,8 @@ void blind_resume(struct incidents *t, int64_t recorded_until_ns, int64_t seen_m
 
 void incidents_note_quiet_time(struct incidents *t, int64_t until_ns)
 {
-    /* The engine may not have noticed a failure just before. And a shorter gap would be dropped. */
+    /* The gap begins a little before `until_ns`, because the engine may have missed a failure in
+     * its last moments. The margin also keeps the gap from being so short that it is dropped. */
     t->last_change_ns = MAX(t->last_change_ns, until_ns - tracker_notice_ms(t) * NS_PER_MS);
 }
 
@@ -144,7 +152,7 @@ void incidents_await_start(struct incidents *t, int64_t recorded_until_ns)
 
 static void shorten_gap(struct incidents *t, int64_t from_ms)
 {
-    t->blind[0].from_ms = MAX(t->blind[0].from_ms, from_ms); /* it is this leader's first */
+    t->blind[0].from_ms = MAX(t->blind[0].from_ms, from_ms); /* the gap is the first period */
     LATEST_FOREACH (i, t)
         if (i->local.transaction >= t->term.transaction) {
             spans_keep_within(&i->note.spans, MIN(from_ms, i->began_ms), INT64_MAX);
@@ -159,7 +167,8 @@ void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t qui
         const struct archive_gap gap = archive_read_gap(gaps, k);
         if (gap.ended_ns != t->term.began_ns || gap.node)
             continue;
-        /* Such a gap has been dated by the last change, which can be days older. */
+        /* A gap in which no service ran is dated from the last change, which can be days before the
+         * power loss. */
         const bool is_shorter = is_same_text(gap.reason, blind_reason_name(BLIND_NO_SERVICE)) &&
                                 quiet_ns > gap.began_ns;
         if (is_shorter)
@@ -172,8 +181,8 @@ void blind_name_power_loss(struct incidents *t, const char *stopped, int64_t qui
     }
 }
 
-/* Returns false if the pause has been told, perhaps with slightly different times, or lies within a
- * gap of all nodes. */
+/* Adds the pause to the gaps that users see. Returns false if it is already listed, perhaps with
+ * slightly different times, or if it lies within a gap of the whole cluster. */
 static bool tell_pause(struct incidents *t, const char *node, int64_t began_ns, int64_t ended_ns)
 {
     const int64_t middle_ns = began_ns / 2 + ended_ns / 2;
@@ -204,15 +213,17 @@ void incidents_note_pause(struct incidents *t, const char *node, int64_t began_n
     const int64_t from_ms = tracker_time_of(t, began_ns), until_ms = tracker_time_of(t, ended_ns);
     const enum blind_reason reason =
         until_ms - from_ms < t->timing.token_ms ? BLIND_PAUSE : BLIND_LONG_PAUSE;
-    /* Another leader has recorded the time of an earlier pause. */
+    /* A pause that ended well before this term is ignored, because another leader was recording
+     * then. */
     if (!t->term.transaction || until_ms < t->term.blind_since_ms - tracker_notice_ms(t))
         return;
     tell_pause(t, node, began_ns, ended_ns);
-    /* The engine was paused too, so it has seen an outage of that time too late. */
+    /* The engine was paused too, so its times for the incidents of that period are too late, and
+     * the pause must widen their bounds. */
     LATEST_FOREACH (i, t)
         if (reason == BLIND_LONG_PAUSE && incident_lasts_beyond(i, from_ms))
             i->local.is_dated = false;
-    /* The reports that have waited follow just after it. */
+    /* The period is extended a little, to cover the reports that were queued during the pause. */
     blind_add(t, (struct blind_period){reason, from_ms, until_ms + REPORT_MS, until_ms});
 }
 
@@ -231,9 +242,9 @@ char *blind_name_woken_node(struct incidents *t, const struct incident *i)
     return NULL;
 }
 
-/* A leader that wakes up sees the other nodes leave and return, whether they have rebooted or not.
- * A real reboot can also look like a loss of quorum, or like a cleanup that finds resources
- * stopped. */
+/* A leader that wakes from a long pause sees the other nodes leave and return, whether or not they
+ * have rebooted. Conversely, a real reboot can look like a loss of quorum, or like a cleanup that
+ * finds resources stopped. These causes are therefore unreliable after such a pause. */
 const struct blind_period *blind_find_confusion(const struct incidents *t, const struct incident *i,
                                                 enum incident_cause cause)
 {

@@ -6,7 +6,8 @@
 static bool does_period_count(const struct incident *i, const struct blind_period *p,
                               int64_t notice_ms)
 {
-    /* The engine tells afterwards whether the group went down then, but not exactly when. */
+    /* For a period that is not a gap, the engine reports afterwards whether the group went down,
+     * but not exactly when. The period therefore counts only if the group was down during it. */
     if (!blind_is_gap(p->reason))
         return spans_touch(&i->note.spans, SPAN_DOWN, p->from_ms, p->until_ms) ||
                (i->note.began_down && p->from_ms <= i->began_ms && i->began_ms <= p->until_ms);
@@ -16,7 +17,8 @@ static bool does_period_count(const struct incident *i, const struct blind_perio
     return p->from_ms < i->until_ms && i->began_ms < p->until_ms + (may_show_late ? notice_ms : 0);
 }
 
-/* Returns when the first of the gaps that count began, or the incident if that is earlier. */
+/* Adds the blind periods that affect the incident to the spans of `b`. Returns when the first gap
+ * among them began, or when the incident began if that is earlier. */
 static int64_t add_blind_periods(const struct incident *i, const struct bounds_input *in,
                                  struct bounds *b)
 {
@@ -26,15 +28,16 @@ static int64_t add_blind_periods(const struct incident *i, const struct bounds_i
         const bool is_long_pause = p->reason == BLIND_LONG_PAUSE;
         if (!does_period_count(i, p, in->notice_ms))
             continue;
-        /* A node that is lost just before the leader's pause is missed only after it. The engine
-         * can date a loss that Corosync has announced by then, even if the cluster had not
-         * settled. */
+        /* If a node is lost just before the leader's pause, the loss is noticed only after the
+         * pause, so the doubt begins earlier. SETTLE_MS is left out, because the engine can date a
+         * loss as soon as Corosync has announced it. */
         const bool hides_loss =
             is_long_pause && i->id > 0 && !i->is_planned && p->from_ms < i->began_ms;
         spans_add(&b->spans, SPAN_DOUBT, p->from_ms - (hides_loss ? in->notice_ms - SETTLE_MS : 0),
                   MAX(p->until_ms, i->began_ms));
-        /* An engine that dates a beginning back into the period has proof of it, unless it was
-         * paused itself. */
+        /* The group may have been started unseen during the period, which lowers the minimum. That
+         * is ruled out if the incident showed only later and the engine backdated it into the
+         * period: the engine then has proof, unless it was paused itself. */
         if ((i->local.shown_ms < p->until_ms || is_long_pause) &&
             spans_touch(&i->note.spans, SPAN_DOWN, p->from_ms, p->until_ms))
             spans_add(&b->spans, SPAN_UNSEEN, p->from_ms, p->starts_until_ms);
@@ -55,11 +58,13 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
     if (i->local.is_beginning_unseen)
         at_ms =
             blind_since_ms < at_ms ? blind_since_ms : at_ms - MAX(i->note.gap_ms, in->notice_ms);
-    /* A gap already includes the silence before a loss of quorum. */
+    /* For a loss of quorum, the unnoticed time is not added to the gap, which already includes
+     * it. */
     at_ms =
         MIN(at_ms, (i->cause == CAUSE_QUORUM_LOST ? i->began_ms : at_ms) - i->local.unnoticed_ms);
-    /* Whatever the cause is, it may have been down since its node was lost. A superseded incident
-     * has counted that, if it was seen. */
+    /* Whatever the cause is, the group may have been down since its node was lost. If this incident
+     * supersedes another and its beginning was seen, the other one has already counted that
+     * time. */
     const bool is_counted = i->supersedes && !i->local.is_beginning_unseen;
     if (outage && outage->id > 0 && !outage->is_planned && i->note.began_down && !is_counted &&
         outage->began_ms < i->began_ms - REPORT_MS && incident_lasts_beyond(outage, i->began_ms))
@@ -69,15 +74,15 @@ static int64_t find_earliest_fall(const struct incident *i, const struct bounds_
 
 /* ---- what the steps prove ---- */
 
-/* One time in which the states have shown a group as down. */
+/* This is one period in which the states showed a group as down. */
 struct downtime {
     const struct incident *incident;
     const struct bounds_input *input;
     int64_t from_ms, until_ms;
 };
 
-/* Returns whether Pacemaker had made up a failure on the step's node before. Its executor may be
- * out of reach then, while the resource serves on. */
+/* Returns whether an earlier operation on the step's node failed only because no result arrived.
+ * The node's executor may then be unreachable while the resource keeps serving. */
 static bool follows_unanswered(const struct incident *i, const struct incident_step *s)
 {
     for (const struct incident_step *e = i->steps; e < s; e++)
@@ -86,8 +91,8 @@ static bool follows_unanswered(const struct incident *i, const struct incident_s
     return false;
 }
 
-/* Returns whether the step says anything about that time. Only its role counts for a promotable
- * clone. */
+/* Returns whether the step is evidence of the group's state during the period. For a promotable
+ * clone, promotions and demotions count, but starts and stops do not. */
 static bool is_evidence(const struct downtime *d, const struct incident_step *s)
 {
     const unsigned operations =
@@ -99,7 +104,8 @@ static bool is_evidence(const struct downtime *d, const struct incident_step *s)
            step_end_ms(s) >= d->from_ms - (step_is(s, STEPS_UP) ? 0 : REPORT_MS);
 }
 
-/* Returns the first evidence from `s` on that is about the node, or about any for NULL; or NULL. */
+/* Returns the first step from `s` onwards that is evidence about the node, or NULL if there is
+ * none. A `node` of NULL matches any node. */
 static const struct incident_step *find_evidence(const struct downtime *d,
                                                  const struct incident_step *s, const char *node)
 {
@@ -109,9 +115,10 @@ static const struct incident_step *find_evidence(const struct downtime *d,
     return NULL;
 }
 
-/* Returns whether the resource may have served until this step, if that is the first one on its
- * node. Any operation can be the first news of a clone's other instances, and of a node on which
- * only Pacemaker was lost. */
+/* Returns whether the resource may have served until this step, given that the step is the first on
+ * its node. That is true of a stop or demotion. It can be true of other operations too: for a
+ * clone's other instances, and on a node where only Pacemaker was lost, they may be the first news
+ * of the resource. */
 static bool may_end_service(const struct downtime *d, const struct incident_step *s)
 {
     const struct incident *i = d->incident;
@@ -135,8 +142,9 @@ static int64_t find_proven_beginning(const struct downtime *d)
     return from_ms;
 }
 
-/* A group that is back may have served since its last operation, because the result of a further
- * one can be lost. A clone that is back without a start has had another instance. */
+/* Returns until when the steps prove that the group was down. A group that has recovered may have
+ * been serving since its last recorded operation, because the result of a later one can be lost. A
+ * clone that has recovered without a start was served by another instance. */
 static int64_t find_proven_end(const struct downtime *d)
 {
     const struct incident *i = d->incident;
@@ -156,8 +164,9 @@ static int64_t find_proven_end(const struct downtime *d)
     return is_return_seen && !d->input->is_from_files ? d->until_ms : MIN(end_ms, d->until_ms);
 }
 
-/* Pacemaker can miss the time for which a primary was promoted, or a group had started before its
- * next stop. */
+/* Returns the downtime that the steps prove within the period. It excludes the time after a
+ * promotion, and between a start and the next stop, because the group may have served then without
+ * Pacemaker showing it. */
 static int64_t measure_proven(const struct downtime *d, const struct spans *spans)
 {
     const int64_t until_ms = find_proven_end(d);
@@ -181,7 +190,8 @@ struct bounds bounds_compute(const struct incident *i, const struct bounds_input
     const int64_t blind_since_ms = add_blind_periods(i, in, &b);
     spans_add(&b.spans, SPAN_DOUBT, find_earliest_fall(i, in, blind_since_ms), i->began_ms);
     b.most_ms = b.spans.most_ms + spans_most(&b.spans, i->until_ms);
-    /* This is no span, because an incident that supersedes this one would inherit it. */
+    /* While a failure is ignored, the whole incident counts toward the maximum. This is not stored
+     * as a span, because an incident that supersedes this one would inherit it. */
     if (i->note.is_failure_ignored)
         b.most_ms = MAX(b.most_ms, spans_most(&b.spans, i->began_ms) + i->until_ms - i->began_ms);
     b.least_ms = b.spans.least_ms;

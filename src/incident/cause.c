@@ -7,7 +7,8 @@
 
 /* Asks the engine for the causes of incidents and of their setbacks, and takes its answers. */
 
-/* Pacemaker passes on what agents say, and an agent may repeat its password. */
+/* Masks the group's secrets in the text. Pacemaker passes on the output of agents, which may
+ * contain a password. */
 static void hide_group_secrets(const struct incidents *t, const struct incident *i, char *text)
 {
     const struct group *g = i->is_outage ? NULL : model_group(t->model, i->object_id);
@@ -36,7 +37,8 @@ static struct incident_question ask_about(const struct incidents *t, const struc
         .is_failure = s ? s->resource_id != NULL : i->local.began_by_failure && i->id == 0};
 }
 
-/* An answer that comes at once can raise the next question about the same incident. */
+/* `next_to_ask` stays at the returned incident, because an immediate answer can raise another
+ * question about it. */
 bool incidents_next_question(struct incidents *t, uint64_t number, struct incident_question *ret)
 {
     for (; t->next_to_ask < t->changed.count; t->next_to_ask++) {
@@ -78,22 +80,23 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
 {
     const struct resource *r =
         i->note.resource_id ? model_resource(t->model, i->note.resource_id) : NULL;
-    /* The recovery can fail too before the engine answers, and a fencing erases the failure with
-     * the node's history. */
+    /* The first failure step is preferred to the resource's current failure. By the time the engine
+     * answers, the recovery may have failed too, or a fencing may have erased the failure along
+     * with the node's history. */
     const char *first = i->note.resource_id ? find_failure_step(i, r) : NULL;
     _cleanup_free_ char *last =
         !first && r && r->failure ? tracker_require(t, steps_describe_failure(r)) : NULL;
     if (r)
         i->note.failure_ns = r->failure_time_ns;
-    /* A failed start has the agent's reason, and may have barred its node. A later crash says
-     * less. */
+    /* A crash loop keeps the summary of a failed start, which says more than a later crash: it
+     * contains the agent's reason, and the failure may have banned the resource from its node. */
     if (last && i->note.is_repeated && describes_failed_start(i->summary, r) &&
         !describes_failed_start(last, r)) {
         i->local.lacked_memory = false;
         return;
     }
     const char *text = first ? first : last ? last : q ? q->summary : f->summary;
-    /* The agent finds only that the process is gone. */
+    /* The agent reports only that the process is gone, so the summary adds the lack of memory. */
     const char *memory =
         (first || last) && i->local.lacked_memory ? PROCESS_END_NO_MEMORY_TEXT : "";
     text = has_text(text) ? text : "the cause is unknown";
@@ -107,8 +110,8 @@ static void set_summary(struct incidents *t, struct incident *i, const struct ca
     hide_group_secrets(t, i, i->advice);
 }
 
-/* Returns whether an instance that makes the clone serve has been online since before the
- * incident. */
+/* Returns whether the clone has served throughout the incident: an instance has been online since
+ * before it began, and is promoted if the clone is promotable. */
 static bool has_served_throughout(const struct incidents *t, const struct incident *i)
 {
     const struct group *g = model_group(t->model, i->object_id);
@@ -125,8 +128,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 {
     const int64_t shown_ms = i->began_ms;
     const struct node *lost = f->cause == CAUSE_NODE_LOST ? tracker_find_node(t, f->node_id) : NULL;
-    /* The primary has then gone down for another reason, at some time while Pacemaker was busy with
-     * that loss. */
+    /* If the lost node had only a replica, the primary went down for another reason, at an unknown
+     * time while Pacemaker was handling that loss. */
     const bool is_loss_of_replica = i->note.is_unnoticed && lost && i->note.promoted_from &&
                                     !is_same_text(i->note.promoted_from, lost->o.name);
     i->note.began_down &= !is_loss_of_replica;
@@ -144,7 +147,8 @@ static void take_times(struct incidents *t, struct incident *i, const struct cau
 
 static void take_steps(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
-    /* The estimate of when a resource failed is of no use if its loss was seen. */
+    /* The engine's estimated steps are dropped if the tracker has seen when the resource lost what
+     * it relies on. */
     const bool has_seen_loss = i->note.resource_id && steps_last(i, STEPS(NOTICE), NULL);
     for (const struct step_fact *s = f->steps; s && s < f->steps + f->step_count; s++) {
         const struct incident_step step = {.kind = s->kind,
@@ -162,8 +166,9 @@ static void take_steps(struct incidents *t, struct incident *i, const struct cau
         hide_group_secrets(t, i, i->steps[k].text);
 }
 
-/* Returns whether `other`, the latest incident of the group on which i depends, is the one that has
- * caused i. Either may have begun first, because dependents stop before what they depend on. */
+/* Returns whether `other` has caused `i`, which requires that the group of `i` depends on the group
+ * of `other`. Either incident may have begun first, because dependents stop before the group that
+ * they depend on. */
 static bool has_caused(const struct incident *other, const struct incident *i)
 {
     const bool overlaps =
@@ -209,8 +214,8 @@ static void link_related(struct incidents *t, struct incident *i)
             link_to_cause(t, dependent, i);
 }
 
-/* After the leader's pause only the nodes' records can tell what has happened. Returns a malloc'ed
- * new summary, or NULL. */
+/* Marks the cause as uncertain if the incident began around a long pause of the leader. Only the
+ * nodes' own records can then show what happened. Returns a malloc'ed new summary, or NULL. */
 static char *doubt_cause(struct incidents *t, struct incident *i, struct cause_fact *f)
 {
     const struct node *n = f->has_rejoined ? tracker_find_node(t, f->node_id) : NULL;
@@ -279,7 +284,8 @@ static bool is_trouble(const struct incident *i, const struct cause_fact *f)
            f->cause == CAUSE_QUORUM_LOST || (f->cause == CAUSE_STANDBY && !f->is_planned);
 }
 
-/* Returns whether the setback can be a new incident even if the present one is unplanned. */
+/* Returns whether the setback has taken down a group that was serving, or came after the incident's
+ * end. Only such a setback can split an unplanned incident. */
 static bool is_apart_from_incident(const struct setback *s)
 {
     return s->takes_down || s->outcome != OUTCOME_ONGOING;
@@ -299,14 +305,16 @@ static bool has_outrun_loss(const struct incidents *t, const struct incident *i,
 static bool is_new_incident(const struct incidents *t, const struct incident *i,
                             const struct cause_fact *f)
 {
-    /* Whatever has taken its node away, planned work would have stopped the group first. */
+    /* Planned work stops a group before its node leaves. If the node left without such a stop, the
+     * setback is a new incident, whatever cause the engine names. */
     const char *node = name_of_node(tracker_find_node(t, i->setback.node_id));
     const bool has_lost_host = !f->is_planned && is_same_text(node, incident_host(i)) &&
                                !steps_last(i, STEPS_DOWN, node) &&
                                !shutdowns_is_departing(t, node) && !f->has_gap;
     if (i->is_planned && (is_trouble(i, f) || has_lost_host))
         return true;
-    /* Planned work excuses only what nobody could see. */
+    /* A setback of unknown cause may be a consequence of the incident. For a planned incident, this
+     * is assumed only if the engine did not see the setback begin. */
     const bool may_be_sequel = f->cause == CAUSE_UNKNOWN && (!i->is_planned || f->has_gap);
     const bool is_same_cause =
         is_same_text(f->key, i->note.key) || is_same_text(f->resource_id, i->note.resource_id) ||
@@ -326,8 +334,8 @@ static bool is_waiting_for(const struct incident *i, const struct incident *caus
     return i->caused_by == cause->supersedes;
 }
 
-/* The groups that were stopped for planned work on this one, or with it, now wait for what has gone
- * wrong. */
+/* Splits the planned incidents of the groups that were stopped for, or together with, planned work
+ * on this group. That work has gone wrong, so their further downtime is unplanned. */
 static void supersede_dependents(struct incidents *t, const struct incident *cause,
                                  const struct cause_fact *f)
 {
@@ -357,8 +365,9 @@ static void supersede(struct incidents *t, struct incident *i, const struct caus
         supersede_dependents(t, i, f);
 }
 
-/* Dates a recurrence, or a setback that is no new incident. A clone's last instance can look online
- * long after its node was lost. */
+/* Extends the maximum downtime back to the cause of a recurrence, or of a setback that does not
+ * split the incident. The states can be late: a clone's last instance can appear online long after
+ * its node was lost. */
 static void take_further_fall(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     const struct setback *s = &i->setback;
@@ -374,7 +383,7 @@ static void take_further_fall(struct incidents *t, struct incident *i, const str
 static void take_further_cause(struct incidents *t, struct incident *i, const struct cause_fact *f)
 {
     _cleanup_free_ char *failed = i->setback.resource_id ? strdup(i->setback.resource_id) : NULL;
-    /* A failure that was seen is the cause, whatever the engine knows. */
+    /* A failure that the tracker has seen takes precedence over the engine's answer. */
     const struct cause_fact failure = {
         .cause = CAUSE_RESOURCE_FAILED, .resource_id = failed, .unnoticed_ms = f->unnoticed_ms};
     if (failed && f->cause != CAUSE_RESOURCE_FAILED)
@@ -391,10 +400,10 @@ static void take_further_cause(struct incidents *t, struct incident *i, const st
         take_further_fall(t, i, f);
     setback_clear(i);
     if (f->cause == CAUSE_RESOURCE_FAILED && is_same_text(f->resource_id, i->note.resource_id))
-        set_summary(t, i, f, NULL); /* this failure may be the one that reaches a limit */
+        set_summary(t, i, f, NULL); /* this failure may have reached a failure limit */
 }
 
-/* Returns the first thing that was seen, or NULL. */
+/* Returns the first step that is neither a STEP_NOTICE nor a STEP_GAP, or NULL. */
 static const struct incident_step *find_first_step(const struct incident *i)
 {
     for (size_t k = 0; k < i->step_count; k++)
@@ -408,14 +417,15 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
     struct cause_fact completed = *fact, *f = &completed;
     _cleanup_free_ char *summary = shutdowns_complete_cause(t, i, f);
     f->summary = summary ? summary : f->summary;
-    i->local.question = 0; /* a setback that is still pending gets the next one */
+    i->local.question = 0; /* a setback that is still pending needs a new question */
     tracker_touch(t, i);
     if (i->id > 0) {
         incident_pass(i, ON_ANSWER);
         take_further_cause(t, i, f);
         return;
     }
-    /* A failure or a fencing that has begun it is a better answer than none. */
+    /* If the engine knows no cause, a failure or fencing that is the incident's first step serves
+     * as the cause. */
     const struct incident_step *first = f->cause == CAUSE_UNKNOWN ? find_first_step(i) : NULL;
     const struct resource *r = first && first->kind == STEP_FAIL && first->resource
                                    ? model_resource(t->model, first->resource)
@@ -427,7 +437,7 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
                                     .summary = is_fenced ? first->text : NULL,
                                     .has_gap = f->has_gap,
                                     .unnoticed_ms = f->unnoticed_ms};
-    /* The failure that begins an upgrade is no setback of it. */
+    /* A package upgrade begins with a failure of the unit, which must not count as a setback. */
     const bool is_upgrade = tracker_is_upgrade(t, f->is_planned, f->cause);
     if ((!f->is_planned || is_upgrade) && !is_apart_from_incident(&i->setback))
         setback_clear(i);
@@ -436,7 +446,8 @@ void cause_take(struct incidents *t, struct incident *i, const struct cause_fact
 
 void incidents_explain(struct incidents *t, uint64_t question, const struct cause_fact *fact)
 {
-    /* An engine that knows the cause at once answers for the incident that was asked last. */
+    /* An immediate answer concerns the incident that was last asked about, so that one is tried
+     * before the search. */
     struct incident *i =
         t->next_to_ask < t->changed.count ? t->changed.items[t->next_to_ask] : NULL;
     for (struct map_entry *e = map_first(t->latest); e && !(i && i->local.question == question);

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Takes the fencings that the engine reports: each is an event, and a step of the incidents that
- * waited for it. */
+/* Records the fencings that the engine reports. Each becomes an event, and a step of the incidents
+ * that waited for it. */
 
-#define NOTE_FENCINGS "fencings" /* the ids of the last ones */
+#define NOTE_FENCINGS "fencings" /* the ids of the most recent fencings */
 
 void fencing_take_earlier(struct incidents *t, struct incident *i, const char *node_id)
 {
@@ -55,13 +55,15 @@ static bool concerns_node(const struct incident *i, const struct node *n)
            (i->note.is_down && steps_last(i, STEPS_ALL, n->o.name));
 }
 
-/* A node can be back before any state has shown it as down. The fencer also repeats what is older
- * than any record. */
+/* Begins an outage for a fenced node unless it has one, because the node can be back before any
+ * state has shown it as down. Old fencings are ignored, because the fencer also reports those that
+ * predate the recording. */
 static void begin_unshown_outage(struct incidents *t, const struct node *n,
                                  const struct incident_step *fencing)
 {
     struct incident *last = tracker_latest(t, n->o.id);
-    /* Files show only after a gap that the node is down. */
+    /* Replayed files show that the node is down only after a gap, so the fencing gives the better
+     * beginning. */
     if (t->latest_ms && incident_is_open(last) && last->local.is_beginning_unseen)
         steps_begin_earlier(last, fencing->at_ms);
     if (step_end_ms(fencing) < t->term.blind_since_ms - tracker_notice_ms(t) ||
@@ -77,8 +79,9 @@ static void begin_unshown_outage(struct incidents *t, const struct node *n,
     begin_downtime(t, i, i->began_ms);
 }
 
-/* The node may have gone off at any time during the fencing in which its outage has begun. The
- * outage of a lost node is dated by its silence. */
+/* Extends the maximum downtime of an outage that began during the fencing, because the node may
+ * have lost power at any time since the fencing started. This does not apply to a lost node, whose
+ * outage begins when it fell silent. */
 static void doubt_time_of_fencing(struct incidents *t, const struct node *n,
                                   const struct incident_step *fencing)
 {
@@ -104,15 +107,17 @@ void incidents_record_fencing(struct incidents *t, const struct fencing_fact *f)
     if (!tracker_require(t, sentence))
         return;
     record_fencing_event(t, n, f, sentence);
-    /* Files that begin with a lost node only suggest its fencing. */
+    /* If replayed files begin with a node that is already down, its fencing is only inferred, and
+     * begins no outage. */
     if (f->has_succeeded && !(f->is_estimated && n->o.state == NODE_DOWN) &&
         !is_same_text(f->action, "on")) {
         begin_unshown_outage(t, n, &step);
         doubt_time_of_fencing(t, n, &step);
     }
     LATEST_FOREACH (i, t) {
-        /* The report may come after the incident's end. Its beginning is not certain until the
-         * cause is known. */
+        /* The fencing may be reported after the incident has ended. A fencing before the incident's
+         * beginning is added too while the cause is unknown, because the cause may backdate the
+         * incident. */
         if (incident_lasts_beyond(i, step.at_ms) && concerns_node(i, n) &&
             (i->id == 0 || step_end_ms(&step) >= i->began_ms))
             steps_add(t, i, step, "%s", sentence);

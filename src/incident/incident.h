@@ -17,7 +17,7 @@
  * incidents_set_time(), and ends with incidents_observe() and incidents_commit(). */
 struct incidents;
 
-/* Durations come from a clock that is never set. */
+/* Durations are measured with a monotonic clock. */
 struct incident_clock {
     int64_t now_ms;
     char name[80]; /* differs for clocks that cannot be compared */
@@ -37,8 +37,8 @@ enum step_kind {
     STEP_RECORD, /* a fact from a node's own record; it may precede the incident */
 };
 
-/* Why the leader has not followed the cluster for a time. All reasons after the first three make
- * that time a gap. */
+/* These are the reasons why the leader did not follow the cluster for a time. From BLIND_UNKNOWN
+ * onwards, that time counts as a gap. */
 enum blind_reason {
     BLIND_NONE,
     BLIND_ELECTION,
@@ -149,9 +149,9 @@ void incidents_note_outage(struct incidents *t, const char *id, int64_t ago_ms, 
                            bool has_gap);
 /* Works as incidents_resume() after a gap between two files. */
 void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const char *text);
-/* Notes that the states of this transaction and the next ones come from files, which do not date
- * them exactly: a group that they show going down has done so between these times of the tracker's
- * clock. */
+/* Notes that the states of this and the following transactions come from replayed files, whose
+ * times are imprecise. A group that goes down in them did so between these two times of the
+ * tracker's clock. */
 void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest_ms);
 /* Notes that the engine cannot see the cluster. `recorded_until_ns` has the same meaning as for
  * incidents_resume(), and is used only if that function has not been called yet. */
@@ -181,8 +181,8 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
  * `what` says which, or is NULL. */
 void incidents_note_kill(struct incidents *t, const char *node, const char *what,
                          bool lacks_memory);
-/* Makes the events and rows. A question that has had no answer for half a minute gets the cause
- * `unknown`. */
+/* Records the events and stores the rows. A question that is still unanswered after 30 seconds gets
+ * the cause `unknown`. */
 void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
 int64_t incidents_deadline(const struct incidents *t);

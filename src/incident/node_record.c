@@ -12,7 +12,7 @@
 #define CHECKSUM_SIZE 16
 #define LATEST_MS (INT64_C(1) << 42) /* in the year 2109; nanoseconds until then do not overflow */
 #define LONGEST_NEXT_MS 600000
-#define SMALLEST_STEP_MS 200 /* two readings of the clocks can differ by less */
+#define SMALLEST_STEP_MS 200 /* a smaller change of the boot time is only jitter */
 
 static const char *const fact_names[FACT_KIND_COUNT] = {
     "stopped", "no-record", "paused",    "corosync-hung", "exit",    "no-carrier",
@@ -20,7 +20,8 @@ static const char *const fact_names[FACT_KIND_COUNT] = {
 
 /* ---- facts ---- */
 
-/* The copy needs no escapes in JSON, so a full record fits into its slot. */
+/* Copies the name, and replaces each character that JSON might escape with '?', so that a full
+ * record fits into its slot. */
 static void copy_plain_name(char *ret, size_t size, const char *name)
 {
     snprintf(ret, size, "%s", name ? name : "");
@@ -234,7 +235,8 @@ int node_record_decode_file(const char *file, size_t size, struct node_record *r
     if (first < 0 && second < 0)
         return -EBADMSG;
     *ret = slots[first < 0 || (second == 0 && slots[1].serial > slots[0].serial)];
-    /* The damaged slot may have had the next write. */
+    /* The damaged slot may have held a newer write, so the node may have run for one more
+     * interval. */
     if (first < 0 || second < 0)
         ret->next_ms = MIN(2 * ret->next_ms, LONGEST_NEXT_MS);
     return 0;

@@ -2,13 +2,13 @@
 
 #include "incident/internal.h"
 
-/* Makes steps of the operations that Pacemaker has reported. Its states do not tell them: a
- * resource also becomes offline when its node is fenced, and online when a controller that has
- * crashed is back. */
+/* Turns the operations that Pacemaker has reported into steps. The operations cannot be inferred
+ * from the states: a resource also goes offline when its node is fenced, and online when a crashed
+ * controller returns. */
 
 struct seen_operation {
     struct operation_fact fact; /* its strings are no longer valid */
-    const struct node *node;    /* NULL if users do not see it */
+    const struct node *node;    /* NULL if the node is not in the model */
     const struct resource *resource;
 };
 
@@ -24,8 +24,9 @@ void incidents_add_operation(struct incidents *t, const struct operation_fact *f
     all[t->operation_count++] = (struct seen_operation){*f, model_node(t->model, f->node_id), r};
 }
 
-/* Returns how many of the operations an earlier leader has recorded. Only if its last one is not
- * among them, the clocks decide. */
+/* Returns how many of this transaction's operations an earlier leader has already recorded. The id
+ * of the last recorded operation marks the boundary. If that id is not in the list, the operations'
+ * times decide. */
 static size_t count_recorded(const struct incidents *t)
 {
     const int64_t recorded_ago_ns =
@@ -90,7 +91,8 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
                                  .has_timed_out = o->fact.has_timed_out,
                                  .resource = r->o.name,
                                  .node = (char *)name_of_node(node)};
-    /* A new operation has an older date after its node's clock was set back. */
+    /* If a node's clock was set back, a new failure is dated before the previous one. It must still
+     * count as new. */
     if (step.kind == STEP_FAIL && !o->fact.is_repeated && r->failure_time_ns < past->failure_ns)
         past->failure_ns = 0;
     if (step.kind == STEP_FAIL && past_has_new_failure(r, past))
@@ -98,24 +100,28 @@ static void add_operation_step(struct incidents *t, const struct seen_operation 
     else if (step.kind == STEP_FAIL)
         past_add_ignored_failure(t, r, past, step);
     struct incident *i = tracker_latest(t, r->group->o.id);
-    /* A monitor that hung at the time of the loss shows that the trouble may be older. */
+    /* If the failed monitor was already hanging when the loss was seen, the trouble may have begun
+     * before the loss. */
     if (step.kind == STEP_FAIL && i && i->sign.is_loss && step.duration_ms > REPORT_MS &&
         began_ms < t->clock.now_ms - i->sign.ago_ms + REPORT_MS)
         i->sign.is_loss = false;
-    /* The states do not show a restart that is over within one report. */
+    /* A restart that completes between two reports changes no state, so its operations must begin
+     * the incident. */
     if (!incident_is_open(i) && (is_way_down(step.kind) ? past->restarted_in == t->transaction
                                                         : reveals_unseen_stop(t, o, r)))
         i = begin_group_incident(t, r->group, node ? node->o.id : NULL);
     if (!incident_is_open(i) || step.kind >= ARRAY_SIZE(words) || !words[step.kind])
         return;
-    /* A primary keeps its state while it is demoted. */
+    /* The operation can be the first sign of the downtime. A primary, for example, is still shown
+     * as online while it is being demoted. */
     if (step.kind == STEP_DEMOTE || ((step.kind == STEP_STOP || reveals_unseen_stop(t, o, r)) &&
                                      i->local.transaction == t->transaction))
         i->sign.ago_ms = MAX(i->sign.ago_ms, t->clock.now_ms - began_ms);
     if (!is_way_down(step.kind))
         i->local.started_in = t->transaction;
-    /* The resource serves during most of a live migration, although its state is pending. That
-     * does not make up for a member that has stopped. */
+    /* A resource serves during most of a live migration, although its state is pending, so that
+     * time is excluded from the minimum downtime. The exception is a group in which a member has
+     * been stopped. */
     if (o->fact.is_migration && !steps_last(i, STEPS(STOP), NULL))
         spans_add(&i->note.spans, SPAN_UNSEEN, began_ms - LONGEST_AGO_MS,
                   t->clock.now_ms + REPORT_MS);

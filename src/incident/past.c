@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Remembers the recent past of each resource, and makes a step of each failure once. */
+/* Remembers the recent past of each resource, so that each failure becomes exactly one step. */
 
 bool past_is_followed(const struct resource *r)
 {
     return r && strncmp(r->resource_type->agent, "stonith:", 8) != 0;
 }
 
-/* Returns the map's value, which begins as a copy of `first`; or NULL if out of memory. */
+/* Returns the map's value for the id, and adds a copy of `first` if there is none. Returns NULL if
+ * out of memory. */
 static void *find_or_add(struct incidents *t, struct map *m, const char *id, const void *first,
                          size_t size)
 {
@@ -80,8 +81,8 @@ int64_t past_find_last_start(const struct incidents *t, const struct object *o)
     return last_ns > 0 ? tracker_time_of(t, last_ns) : NEVER_MS;
 }
 
-/* Pacemaker shows a failure again after the stop, and an older one when the node of the latest has
- * lost its history. */
+/* The time and text are compared because Pacemaker repeats failures. It shows the same one again
+ * after the stop, and an older one when the node of the latest failure has lost its history. */
 bool past_has_new_failure(const struct resource *r, const struct resource_past *past)
 {
     return r->failure && !r->degraded &&
@@ -126,7 +127,7 @@ void past_add_ignored_failure(struct incidents *t, const struct resource *r,
     if (!r->degraded || !r->failure || r->failure_time_ns <= past->failure_ns)
         return;
     if (r->is_instance && !r->is_promoted)
-        return; /* the clone serves without it */
+        return; /* the clone still serves without this instance */
     const bool has_stayed_online =
         g->o.state == GROUP_ONLINE && past->transaction != t->transaction;
     if (!has_stayed_online || incident_is_open(tracker_latest(t, g->o.id)))
@@ -139,8 +140,8 @@ void past_add_ignored_failure(struct incidents *t, const struct resource *r,
     tracker_set_string(t, &i->from, step.node);
 }
 
-/* No state has changed for them, but Pacemaker keeps the last failure with its time, in whole
- * seconds. */
+/* A group that failed and recovered within the gap shows no change of state. Pacemaker still has
+ * its last failure, dated in whole seconds. */
 void past_add_failures_in_gap(struct incidents *t)
 {
     const int64_t since_ns = model_time(t->model) - t->term.gap_ms * NS_PER_MS - NS_PER_S;

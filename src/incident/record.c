@@ -34,14 +34,14 @@ static const char *const blind_names[] = {"",
 enum record_type {
     TYPE_STRING,
     TYPE_NUMBER,
-    TYPE_ID, /* a number that is null in place of 0 */
+    TYPE_ID, /* a number; 0 is written as null */
     TYPE_TIME,
     TYPE_OFFSET, /* a time of the incident's clock */
     TYPE_FLAG,
     TYPE_NAME, /* an index into `names` */
 };
 
-/* The events that have a field. */
+/* This says which events carry a field. */
 enum record_event { IN_NO_EVENT, IN_ENDED, IN_BOTH_EVENTS };
 
 struct record_field {
@@ -208,8 +208,8 @@ void incident_free(struct incident *i)
 
 /* ---- phases ---- */
 
-/* A trigger without a successor leaves the phase as it is. The note has the two flags in place of
- * the phase. */
+/* This is the transition table. A trigger that has no successor leaves the phase unchanged. The
+ * note does not store the phase itself, but the flags `needs_cause` and `is_announced`. */
 static const struct {
     bool needs_cause, is_announced;
     enum incident_phase successors[TRIGGER_COUNT];
@@ -419,7 +419,7 @@ static int read_record_fields(const struct record_field *fields, const json_t *j
     return r;
 }
 
-/* A note of 1.0.0 has only a sum, and only one bound. */
+/* A note from release 1.0.0 has no spans and no maximum, only the total downtime. */
 static int read_spans(const json_t *spans, struct incident *i)
 {
     i->max_downtime_ms = MAX(i->max_downtime_ms, i->downtime_ms);

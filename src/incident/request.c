@@ -3,10 +3,12 @@
 
 #include "incident/internal.h"
 
-/* Remembers the last two requests for each group and node, because the engine says only that a
- * request is the cause. The next leader does not know them. */
+/* Remembers the last two requests for each group and node. The engine reports only that some
+ * request caused an incident, not who made it or why. The requests are not stored, so the next
+ * leader does not know them. */
 
-/* What a request does to its object. No incident can follow from the other kinds. */
+/* These verbs describe a request in a summary. A kind of request without a verb cannot cause an
+ * incident. */
 static const char *const request_verbs[] = {
     [COMMAND_MOVE_GROUP] = "moved",
     [COMMAND_CANCEL_MOVE] = "moved",
@@ -103,8 +105,9 @@ void incidents_backdate_request(struct incidents *t, uint64_t number, int64_t ag
         ((struct known_request *)e->value)->began_ms -= MAX(ago_ms, 0);
 }
 
-/* The group may now be offline as requested, although no state has changed. Without memory its next
- * change ends the incident. */
+/* The end of a request can end an incident without any change of state, because the group now
+ * counts as offline on request. If memory runs out here, the group's next change ends the incident
+ * instead. */
 void incidents_end_request(struct incidents *t, uint64_t number)
 {
     const struct map_entry *e = find_unanswered(t, number);
@@ -114,7 +117,8 @@ void incidents_end_request(struct incidents *t, uint64_t number)
     ((struct known_request *)e->value)->ended_ms = t->clock.now_ms;
     if (outcome_is_reached(t, i))
         list_append_once(&t->changed, i);
-    /* The embedded engine begins a request's work before it answers. */
+    /* The embedded engine begins the work before it answers a request, so an answered request
+     * cannot cause a later incident. */
     if (!tracker_is_mirror(t))
         known_request_free(map_remove(t->requests, e->key));
 }
@@ -128,10 +132,12 @@ const struct known_request *request_find_cause(const struct incidents *t, const 
     const struct known_request *q = id ? map_get(t->requests, id) : NULL;
     while (q && q->began_ms > decided_ms)
         q = q->earlier;
-    /* A request for a group is spent when it is answered and the group has reached its state. */
+    /* A request for a group no longer explains an incident once the request has been answered and
+     * the group has reached its state since. */
     if (!q || (!is_for_node && q->ended_ms < decided_ms && q->began_ms < incident_sound_ms(i)))
         return NULL;
-    /* A simulated failure is recorded at once, unless Corosync waits. */
+    /* A request explains a failure only if it asked to simulate one, and recently. Such a failure
+     * shows at once, unless Corosync is waiting for a lost node. */
     if (f->cause == CAUSE_RESOURCE_FAILED)
         return q->kind == COMMAND_FAIL_RESOURCE && q->ended_ms >= i->began_ms - tracker_notice_ms(t)
                    ? q

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* A setback is a turn for the worse within an incident: a failure or a lost node during planned
- * work, or a clone that stops serving. Only its cause tells whether it is a new incident. So the
- * tracker marks the place, asks the engine, and splits the incident there afterwards. */
+/* A setback is new trouble within an incident: a failure or a lost node during planned work, or a
+ * clone that stops serving. Whether it is a separate incident depends on its cause. The tracker
+ * therefore marks its time, asks the engine for the cause, and then splits the incident at the mark
+ * if necessary. */
 
 void setback_clear(struct incident *i)
 {
@@ -24,7 +25,8 @@ void setback_mark(struct incidents *t, struct incident *i)
         s->outcome = i->outcome;
         s->ended_ms = i->until_ms;
     }
-    /* The mark moves on, so what comes before it no longer ends with a recovery. */
+    /* If the group is down at the new mark, the part before the mark does not end with a
+     * recovery. */
     if (i->note.is_down)
         s->outcome = OUTCOME_ONGOING;
     s->at_ms = MAX(t->clock.now_ms, i->until_ms);
@@ -36,14 +38,16 @@ void setback_mark(struct incidents *t, struct incident *i)
     tracker_touch(t, i);
 }
 
-/* While a group is down unplanned, further trouble is a step. */
+/* Returns whether further trouble needs a setback. In an incident that is known to be unplanned, it
+ * is just another step. */
 static bool may_be_planned(const struct incident *i)
 {
     return i->id == 0 || i->is_planned || i->setback.is_pending;
 }
 
-/* Pacemaker shows the monitor that has found an unmanaged resource stopped as a failure only when
- * it manages the resource again. */
+/* Returns whether the failure is only the late report of the manual stop that began the incident.
+ * When a monitor finds an unmanaged resource stopped, Pacemaker shows the failure only once it
+ * manages the resource again. */
 static bool is_echo_of_manual_stop(const struct incidents *t, const struct incident *i,
                                    const struct resource *r)
 {
@@ -64,8 +68,8 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
 {
     if (!may_be_planned(i) || i->setback.resource_id || i->setback.node_id)
         return;
-    /* The node may have been shut down, and then an outage that has begun before still needs its
-     * mark. */
+    /* A setback that has already taken the group down keeps its mark. The node may turn out to have
+     * been shut down cleanly, and the incident may then still have to be split at that mark. */
     if (!i->setback.takes_down)
         setback_mark(t, i);
     i->local.question = i->id > 0 ? 0 : i->local.question;
@@ -73,9 +77,10 @@ void setback_note_node(struct incidents *t, struct incident *i, const struct obj
     tracker_touch(t, i);
 }
 
-/* A primary that has failed is the cause, whichever node is lost before the engine answers. With
- * the loss of its own node the failure may be made up. But a new leader sees the failure together
- * with all that has followed it. */
+/* Makes a failure of the primary the cause of the setback, even if a node is lost before the engine
+ * answers. If the primary's own node is down, the failure is ignored, because Pacemaker may only
+ * have assumed it. That exception does not apply to a new leader's first report, where the node may
+ * have gone down after the failure. */
 static void note_failed_primary(struct incidents *t, struct incident *i, const struct group *g)
 {
     const struct node *host = tracker_find_node(t, i->setback.from);
@@ -113,7 +118,8 @@ void setback_review(struct incidents *t, struct incident *i)
     }
     if (!takes_down)
         return;
-    /* It has served since its last start at least, whatever else has been noted since the sign. */
+    /* The downtime cannot begin before the group was last known to serve, even if the first sign of
+     * trouble is older. */
     const struct incident_step *start = steps_last(i, STEPS_UP, NULL);
     const int64_t served_ms = has_begun || i->setback.is_pending ? i->until_ms
                               : start ? MIN(step_end_ms(start), i->until_ms)
@@ -140,8 +146,8 @@ static struct incident *copy_incident(const struct incident *i)
     return copy;
 }
 
-/* Keeps the steps on one side of a setback whose cause has begun at that time. The request is
- * earlier, whenever it was made. */
+/* Keeps only the steps after the setback if `is_later`, and otherwise only those before it.
+ * `began_ms` is when the setback's cause began. A request always belongs to the earlier part. */
 static void keep_side(const struct incidents *t, struct incident *i, int64_t began_ms,
                       bool is_later)
 {
@@ -163,7 +169,8 @@ static void keep_earlier_part(struct incidents *t, struct incident *i, int64_t b
     keep_side(t, i, began_ms, false);
     i->outcome = s->outcome == OUTCOME_ONGOING ? OUTCOME_SUPERSEDED : s->outcome;
     steps_end_earlier(i, s->outcome == OUTCOME_ONGOING ? began_ms : s->ended_ms);
-    /* The loss of a node may have held up the result of a further start. */
+    /* The group may have been serving since its last start, because the loss of a node can delay
+     * the report of a further start. */
     const struct incident_step *last = steps_last(i, STEPS_ALL, NULL);
     if (!s->resource_id && last && last->kind == STEP_START &&
         step_end_ms(last) < i->until_ms - REPORT_MS)

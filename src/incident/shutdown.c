@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MIT */
 #include "incident/internal.h"
 
-/* Remembers shutdowns, because the leader often changes during one, and an engine that starts after
- * the boot has seen nothing.
+/* Stores the shutdowns of nodes in notes. The leader often changes during a shutdown, and an engine
+ * that starts after the next boot knows nothing of it.
  *
  * When the kernel kills a process of pacemaker.service for lack of memory, systemd stops that unit,
- * and Pacemaker shows an ordinary shutdown. So one that directly follows a kill on its node is
- * unplanned. */
+ * and Pacemaker shows an ordinary shutdown. A shutdown that directly follows a kill on the same
+ * node therefore counts as unplanned. */
 
 #define NOTE_DEPARTURES "departures" /* names of the nodes that shut down, until they are back */
 #define NOTE_SHUTDOWN "shutdown "    /* + id: [its beginning], until an outage is unplanned */
@@ -29,8 +29,8 @@ void incidents_note_kill(struct incidents *t, const char *node, const char *what
 {
     const struct node *n = tracker_find_node(t, node);
     struct known_node *k = n && n->o.state != NODE_DOWN ? tracker_node(t, n->o.id) : NULL;
-    /* A shutdown kills processes too. But systemd can be faster than a large process takes to
-     * exit. */
+    /* A kill during a shutdown is normal, and is ignored. A kill for lack of memory still counts,
+     * because systemd can begin the shutdown before a large process has finished exiting. */
     if (!k || (k->is_stopping && !lacks_memory))
         return;
     if (what || t->clock.now_ms >= k->killed_ms + AFTER_KILL_MS)
@@ -134,8 +134,10 @@ static bool has_open_question(const struct incidents *t)
     return false;
 }
 
-/* The next leader would repeat the open questions. A node can look up for a moment at the end of
- * its shutdown. */
+/* Forgets the departures and kills of the nodes that are back. They are kept while a question is
+ * open, because the next leader would ask it again and need them. A kill is also kept until its
+ * node may really have left, because a node can briefly appear to be up at the end of its
+ * shutdown. */
 void shutdowns_commit(struct incidents *t)
 {
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
@@ -159,7 +161,8 @@ void shutdowns_forget(struct incidents *t, const struct change *deletion)
 
 /* ---- what they explain ---- */
 
-/* Pacemaker stops all resources on the remaining nodes then, and nobody records it. */
+/* Returns whether a majority of the nodes has shut down. Pacemaker then stops all resources on the
+ * remaining nodes, and there is no leader to record that. */
 static bool have_most_departed(const struct incidents *t)
 {
     return 2 * json_array_size(t->departures) > map_count(model_objects(t->model, OBJECT_NODE));
@@ -186,8 +189,9 @@ const char *shutdowns_explain_stop(struct incidents *t, const struct resource *r
                : name_departed(t, name_of_node(r->node), r->is_instance);
 }
 
-/* Returns whose shutdown explains an incident at the edge of the record, or NULL. A clone has
- * instances on other nodes too. */
+/* Returns the name of the node, or MAJORITY, whose shutdown explains an incident that began just
+ * before or during a gap. Returns NULL if there is none. The shutdown of one node does not explain
+ * the incident of a clone, which also runs on other nodes. */
 static const char *find_departed(const struct incidents *t, const struct incident *i)
 {
     const bool needs_all = i->id > 0 || outcome_is_of_clone(t, i);
@@ -204,7 +208,8 @@ static const char *find_departed(const struct incidents *t, const struct inciden
 char *shutdowns_complete_cause(struct incidents *t, const struct incident *i, struct cause_fact *f)
 {
     const bool is_unseen = f->cause == CAUSE_UNKNOWN && (f->has_gap || i->has_gap);
-    /* Only files go on without quorum. */
+    /* Only a replay of files sees this case, because a live cluster without quorum has no
+     * leader. */
     const bool is_left_alone =
         t->latest_ms && f->cause == CAUSE_QUORUM_LOST && have_most_departed(t);
     const char *departed = is_unseen ? find_departed(t, i) : is_left_alone ? MAJORITY : NULL;

@@ -51,7 +51,8 @@ void spans_keep_within(struct spans *s, int64_t from_ms, int64_t until_ms)
     }
 }
 
-/* A crash loop has any number of spans, so the oldest become sums. */
+/* Frees a slot by converting the oldest spans to sums, because a crash loop can produce any number
+ * of spans. */
 static void settle_oldest_span(struct spans *s)
 {
     int64_t until_ms = INT64_MAX;

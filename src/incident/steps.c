@@ -7,8 +7,8 @@
 #define LONGEST_STRING 4000 /* in bytes; the longest reason of a request fits */
 #define LONGEST_STEP 400
 
-/* Returns the length of the longest beginning of s that has whole characters and at most `max`
- * bytes. */
+/* Returns the length of the longest prefix of `s` that has at most `max` bytes and splits no UTF-8
+ * character. */
 static size_t length_within(const char *s, size_t max)
 {
     size_t length = strnlen(s, max);
@@ -45,7 +45,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
     va_end(args);
     text[length_within(text, LONGEST_STEP)] = '\0';
 
-    /* The first steps tell how it began, and the last ones how it ended. */
+    /* A full list drops a step from the middle, because the first steps show how the incident
+     * began, and the last ones how it ended. */
     if (i->step_count == INCIDENT_MAX_STEPS) {
         steps_remove(i, INCIDENT_MAX_STEPS / 2);
         i->steps_left_out++;
@@ -55,8 +56,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
         return;
     i->steps = steps;
     i->has_gap |= step.kind == STEP_GAP;
-    /* The engine reports these kinds later, but they have led to the other steps of the same
-     * time. */
+    /* These kinds are reported late, but have caused the other steps with the same time, so they
+     * are sorted before them. */
     const bool goes_first = step.kind == STEP_REQUEST || step.kind == STEP_NOTICE;
     size_t at = i->step_count++;
     for (; at > 0 && steps[at - 1].at_ms + goes_first > step.at_ms; at--)
@@ -70,7 +71,8 @@ void steps_add(struct incidents *t, struct incident *i, struct incident_step ste
     tracker_touch(t, i);
 }
 
-/* The engine may have missed a beginning for reasons of its own. */
+/* Adds a gap step with the reason of the blind period that it overlaps. If there is none, the
+ * engine has missed the beginning for some other reason, and the step gets BLIND_UNKNOWN. */
 static void add_gap_step(struct incidents *t, struct incident *i, int64_t from_ms, int64_t until_ms,
                          const char *text)
 {
@@ -127,7 +129,7 @@ void steps_end_earlier(struct incident *i, int64_t until_ms)
     }
 }
 
-/* Moves a step that now begins later behind those that begin before it. */
+/* Moves a step to its sorted position after its beginning has been postponed. */
 static void restore_step_order(struct incident *i, struct incident_step *s)
 {
     const struct incident_step moved = *s;
@@ -145,7 +147,8 @@ void steps_trim(struct incident *i)
         const int64_t rest_ms = step_end_ms(s) - i->began_ms;
         s->at_ms = i->began_ms;
         s->duration_ms = MAX(rest_ms, 0);
-        /* A new leader hears of earlier fencings and starts too. */
+        /* Fencings and starts that ended before the incident do not belong to it. A new leader
+         * receives such old ones too. */
         if ((rest_ms < 0 && s->kind == STEP_FENCE) ||
             (rest_ms < -REPORT_MS && step_is(s, STEPS_UP)))
             steps_remove(i, k - 1);

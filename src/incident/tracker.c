@@ -58,7 +58,8 @@ static int64_t incident_deadline(const struct incident *i)
                                                                     : INT64_MAX;
 }
 
-/* An incident has a note until its last event, and then while it awaits a node's record. */
+/* Stores the incident's note, or removes it. The note is kept until incident.ended has been sent,
+ * and after that for as long as the incident awaits a node's record. */
 static void store_note(struct incidents *t, struct incident *i)
 {
     _cleanup_(buffer_fini) struct buffer json = {0};
@@ -82,7 +83,8 @@ static void store_note(struct incidents *t, struct incident *i)
     }
 }
 
-/* The next leader does not know these blind periods, so the incident keeps them as spans. */
+/* Computes the minimum and maximum downtime. The blind periods that affect the incident are copied
+ * into its spans, because the next leader does not know them. */
 static void update_bounds(const struct incidents *t, struct incident *i)
 {
     const struct node *host = tracker_find_node(t, incident_host(i));
@@ -101,8 +103,8 @@ static void update_bounds(const struct incidents *t, struct incident *i)
     i->has_gap = b.has_gap;
 }
 
-/* Returns whether the group has moved, the record of that is complete, and nothing in it speaks of
- * an interruption. The cause, which adds steps, can arrive after the end. */
+/* Returns whether the group has moved, and its steps are complete and show no interruption. Each
+ * commit checks this again, because the cause can arrive after the end and add steps. */
 static bool shows_only_migration(const struct incident *i)
 {
     for (const struct incident_step *s = i->steps; s && s < i->steps + i->step_count; s++)
@@ -113,7 +115,8 @@ static bool shows_only_migration(const struct incident *i)
            i->cause != CAUSE_RESOURCE_FAILED;
 }
 
-/* While an incident is open its row is outdated, and queries read the note. */
+/* Updates the incident, sends the events that are due, and stores it. The rows of an open incident
+ * are not rewritten at every change, because queries read its note instead. */
 static void commit_incident(struct incidents *t, struct incident *i)
 {
     outcome_update(t, i);
@@ -130,7 +133,8 @@ static void commit_incident(struct incidents *t, struct incident *i)
         !may_recur)
         record_incident_event(t, i, CHANGE_INCIDENT_ENDED);
     const int64_t last_id = t->counters[i->is_outage ? LAST_OUTAGE : LAST_INCIDENT];
-    /* Releases up to 1.2.0 remove the rows of open incidents too. */
+    /* A leader of release 1.2.0 or older may have removed the rows of an old incident although it
+     * is still open, so a new term writes them again. */
     if (tracker_is_resuming(t) && last_id - i->id >= ARCHIVE_KEEPS)
         i->local.is_row_outdated = true;
     if (i->id > 0 && (begins || !incident_is_open(i) || i->local.is_row_outdated))
@@ -149,7 +153,8 @@ static void take_due_incidents(struct incidents *t)
             t->deadline_ms = MIN(t->deadline_ms, deadline_ms);
         else
             tracker_touch(t, i);
-        /* An engine that does not answer is not asked about the setback either. */
+        /* After the timeout, a pending setback also gets the cause "unknown", instead of a second
+         * question to an engine that does not answer. */
         for (bool is_due = deadline_ms <= t->clock.now_ms && i->local.question;
              is_due && incident_needs_cause(i);)
             cause_take(t, i, &(struct cause_fact){.cause = CAUSE_UNKNOWN});
@@ -172,7 +177,8 @@ void incidents_commit(struct incidents *t)
     if (t->clock.now_ms >= t->deadline_ms)
         take_due_incidents(t);
     witness_commit(t);
-    /* An incident ends before the next one of its group begins. */
+    /* Replaced incidents are committed first, so that an incident ends before the next one of its
+     * group begins. */
     for (size_t k = 0; k < t->changed.count; k++)
         if (((struct incident *)t->changed.items[k])->local.is_replaced)
             commit_incident(t, t->changed.items[k]);
@@ -214,7 +220,8 @@ void incidents_set_blur(struct incidents *t, int64_t earliest_ms, int64_t latest
     t->latest_ms = latest_ms;
 }
 
-/* Another tool may no longer want a group online, which changes no state. */
+/* Each report also checks whether an open incident has ended. Another tool can end one without any
+ * change of state, by requesting that a group which is down stays offline. */
 void incidents_set_report(struct incidents *t, int64_t number)
 {
     t->report = tracker_is_resuming(t) ? 0 : number;
@@ -249,7 +256,8 @@ static void begin_term(struct incidents *t)
     }
 }
 
-/* Brings the incidents across the blind period before this term. */
+/* Updates the open incidents after the blind period before this term, and asks the nodes for their
+ * records. */
 static void resume_incidents(struct incidents *t)
 {
     LATEST_FOREACH (i, t) {
@@ -259,13 +267,14 @@ static void resume_incidents(struct incidents *t)
         if (!incident_is_open(i))
             continue;
         outcome_update(t, i);
-        if (o && !incident_is_open(i)) /* an older release has seen it come back */
+        if (o && !incident_is_open(i)) /* it ended under an older release */
             steps_end_earlier(i, MAX(tracker_time_of(t, o->state_ns), seen_ms));
         if (t->term.gap_ms > 0)
             steps_add_gap(t, i, MAX(t->term.blind_since_ms, seen_ms), i->until_ms);
     }
     MODEL_FOREACH (struct node, n, t, OBJECT_NODE) {
-        /* It may have shut down when it was about to lead. */
+        /* The node may have shut down just as it was about to lead, so that no leader recorded its
+         * outage. */
         if (n->o.state == NODE_DOWN && shutdowns_is_departing(t, n->o.name))
             begin_incident(t, &n->o);
         if (t->term.blind_since_ms < t->clock.now_ms)
@@ -289,7 +298,8 @@ void incidents_resume_after_gap(struct incidents *t, int64_t began_ns, const cha
     resume_incidents(t);
 }
 
-/* A note that this release cannot read stays as it is. */
+/* Loads an incident from its note. A note that this release cannot read is skipped, and stays in
+ * the model. Returns 0 or -ENOMEM. */
 static int load_incident(struct incidents *t, const char *key, const char *json)
 {
     _cleanup_(incident_freep) struct incident *i = NULL;

@@ -2,10 +2,11 @@
 #include "incident/archive.h"
 #include "incident/internal.h"
 
-/* A resource can stay unprobed long after a term has begun, and under several leaders. For it the
- * blind period before that term lasts until its node answers. */
+/* A resource can stay unprobed long after a term has begun, even across several leaders. For such a
+ * resource, the blind period before the term lasts until its node reports the probe result. */
 
-/* + id: [the beginning of that period, its end, whose shutdown it began with or ""] */
+/* The key ends with the resource's id. The note holds [the beginning of the blind period, its end,
+ * the result of shutdowns_explain_stop() or ""]. */
 #define NOTE_UNPROBED "unprobed "
 
 bool unprobed_is_awaited(struct incidents *t, const char *id)
@@ -25,7 +26,7 @@ void unprobed_inherit(struct incidents *t)
         const struct resource *r = model_resource(t->model, id);
         if (r && r->is_unprobed)
             t->term.has_unprobed = true;
-        else /* an older release has seen the answer */
+        else /* the probe result arrived under an older release */
             ledger_write(t, NOTE_UNPROBED, id, json_null());
     }
 }
@@ -45,7 +46,8 @@ static void note_unprobed_resources(struct incidents *t)
     }
 }
 
-/* The nodes' records may have shown meanwhile that the gap began later, with a loss of power. */
+/* Returns when the resource's blind period began. This is later than the note says if the nodes'
+ * records have since dated the gap to a power loss. */
 static int64_t find_unprobed_since(struct incidents *t, const json_t *note)
 {
     json_auto_t *gaps = ledger_read(t, NOTE_GAPS, "");
@@ -67,7 +69,8 @@ static void add_unprobed_time(struct incidents *t, struct incident *i, const jso
         steps_add_gap(t, i, MAX(since_ms, i->began_ms), t->clock.now_ms);
         return;
     }
-    /* It is treated like one that the first report after the gap shows. */
+    /* An incident that the probe result has just begun is treated as if the first report after the
+     * gap had shown it. */
     i->note.gap_ms = MAX(i->note.gap_ms, t->clock.now_ms - since_ms);
     i->local.report = 0;
     tracker_set_string(t, &i->local.departed, json_string_value(json_array_get(note, 2)));

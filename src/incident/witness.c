@@ -7,23 +7,25 @@
 #include "incident/archive.h"
 #include "incident/internal.h"
 
-/* Asks nodes for their own records, and adds those to outages, to timeouts, and to what was found
- * after a gap. A node that has sent its record once has a note, which it watches:
+/* Asks nodes for their own records, and uses them to explain outages, timeouts, and incidents that
+ * were found after a gap. Once a node has sent a record, it has a note in the model, which it
+ * watches:
  *
- *   "witness NAME"  {"run": the last one that has sent it, "skew_ms": how far its clock was behind,
- *                   "wanted": true to ask for it}
+ *   "witness NAME"  {"run": the run of its service that last sent a record,
+ *                   "skew_ms": how far its clock was behind,
+ *                   "wanted": true if the leader asks for the record}
  *
- * An incident that is over waits for the record in a note. The records are not replicated, so the
- * next leader asks again.
+ * An incident that has ended but still awaits a record is kept in one of the following notes.
+ * Records are not replicated, so the next leader asks for them again.
  *
  *   "untold NAME"           the node's outage before its latest one
  *   "untold NAME GROUP_ID"  the group's last incident that the loss of this node has caused */
 
 #define NOTE_WITNESS "witness "
 #define SAME_SKEW_MS 500
-#define TIMEOUT_LEAD_MS 2000 /* the step of a timeout may have only its end, and that roughly */
+#define TIMEOUT_LEAD_MS 2000 /* minimum duration assumed for a timeout, whose step may lack one */
 
-/* Returns what to add to a time of the incident to get that of a record. */
+/* Returns the offset that converts the incident's times to the wall clock, which records use. */
 static int64_t wall_shift_ms(const struct incident *i)
 {
     return i->began_ns / NS_PER_MS - i->began_ms;
@@ -89,8 +91,9 @@ void witness_forget(struct incidents *t, const char *node)
     take_untold(t, node);
 }
 
-/* A record that has waited on its way looks like one from a slow clock. So a skew counts only when
- * it is measured again. */
+/* Stores the node's clock skew, and returns whether it is confirmed. A record that was delayed in
+ * transit looks like one from a slow clock, so a skew counts only if a second record shows it
+ * too. */
 static bool confirm_skew(struct incidents *t, const char *node, const json_t *before, int64_t run,
                          int64_t skew_ms)
 {
@@ -110,7 +113,8 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
     int64_t skew_ms = model_time(t->model) / NS_PER_MS - record->alive_ms;
     skew_ms = llabs(skew_ms) < SKEW_MS ? 0 : skew_ms;
     json_auto_t *before = n ? ledger_read(t, NOTE_WITNESS, n->o.name) : NULL;
-    /* Before the term has begun, the node goes on offering it. */
+    /* A record that arrives before the term has begun can be dropped, because the node keeps
+     * sending it. */
     if (!k || !t->term.transaction ||
         (tracker_is_mirror(t) && !confirm_skew(t, n->o.name, before, record->run, skew_ms)))
         return;
@@ -122,11 +126,14 @@ void incidents_take_record(struct incidents *t, const char *node, const struct n
 
 /* ---- lost nodes ---- */
 
-/* A node that was only cut off may have served until it was fenced. */
+/* Corrects the assumption that the group was down from the moment its node fell silent. If the
+ * record shows that the node was only cut off, the group may have served until the node was
+ * fenced. */
 static void revise_silence(struct incidents *t, struct incident *i, const struct node_record *r)
 {
     const int64_t silent_ms = i->began_ns / NS_PER_MS;
-    /* After a quick reboot only the upper bound may reach back to the stop. */
+    /* After a quick reboot, the node's stop may precede `began_ns`, so the search covers the whole
+     * maximum downtime. */
     const int64_t earliest_ms = MIN(incident_end_ns(i) / NS_PER_MS - i->max_downtime_ms, silent_ms);
     const struct node_fact *end = r->facts;
     while (end < r->facts + r->count &&
@@ -153,15 +160,17 @@ static struct seen_outage see_outage(const struct incidents *t, const struct inc
     for (size_t k = i->step_count; k > 0; k--) {
         const struct incident_step *s = &i->steps[k - 1];
         o.was_fenced_first |= s->kind == STEP_FENCE && s->at_ms < i->began_ms + o.silence_ms / 2;
-        /* The gap ends at its step, even if the cause has moved the beginning. */
+        /* The gap step marks the end of the gap. The incident's beginning does not, because the
+         * cause may have backdated it. */
         if (s->kind == STEP_GAP && o.gap_ms > 0)
             o.began_ms = s->at_ms + wall_shift_ms(i);
     }
     return o;
 }
 
-/* Makes steps of the facts that held from just before the outage until the node's next boot. An old
- * one shows its age. */
+/* Replaces the outage's record steps with the facts that held between just before the outage and
+ * the node's next boot. A fact that began before the outage keeps its time, so that its step shows
+ * how old it is. */
 static void replace_record_steps(struct incidents *t, struct incident *i,
                                  const struct node_record *r, const struct seen_outage *o)
 {
@@ -189,7 +198,8 @@ static void replace_record_steps(struct incidents *t, struct incident *i,
     }
 }
 
-/* Nobody has seen whether a shutdown that reaches into a gap was completed. */
+/* Returns whether a node's record may overrule the incident's cause. This includes a planned
+ * shutdown that extends into a gap, because no leader saw whether it completed. */
 static bool lacks_sure_cause(const struct incidents *t, const struct incident *i)
 {
     return i->cause == CAUSE_UNKNOWN ||
@@ -197,7 +207,7 @@ static bool lacks_sure_cause(const struct incidents *t, const struct incident *i
            (!i->local.is_replaced && blind_find_confusion(t, i, i->cause));
 }
 
-/* Takes the malloc'ed summary. */
+/* Takes ownership of the malloc'ed summary. */
 static void replace_cause(struct incidents *t, struct incident *i, enum incident_cause cause,
                           char *summary)
 {
@@ -211,8 +221,9 @@ static void replace_cause(struct incidents *t, struct incident *i, enum incident
         shutdowns_take_outage(t, i);
 }
 
-/* A leader that woke up has seen this node leave, but its record shows no fault. So it was the
- * leader that was lost, which explains the groups' incidents. */
+/* Names a paused leader as the cause of the groups' incidents that belong to this outage. The
+ * leader saw the node leave when it woke up, but the node's record shows no fault. The node that
+ * was really lost is therefore the leader. */
 static void blame_paused_leader(struct incidents *t, const struct incident *outage)
 {
     _cleanup_free_ char *leader = blind_name_woken_node(t, outage);
@@ -227,7 +238,9 @@ static void blame_paused_leader(struct incidents *t, const struct incident *outa
     }
 }
 
-/* A node that is still there can tell more after its fencing. The first reason stays. */
+/* Adds the reason and the steps that the node's record gives for its outage. A node that kept
+ * running can send more facts after it has been fenced. They update the steps, but the first reason
+ * is kept. */
 static void add_account(struct incidents *t, struct incident *i, const struct node_record *r,
                         const struct seen_outage *o)
 {
@@ -241,7 +254,7 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     account_derive(r, o, &a);
     if (!has_reason || a.fact)
         replace_record_steps(t, i, r, o);
-    /* The outage keeps this, because the next term does not get the record again. */
+    /* This is stored with the outage, because the next leader does not receive the record again. */
     const struct node_fact *end = account_find_end(r, o);
     if (o->gap_ms > 0 && end && end->kind == FACT_STOPPED)
         i->note.has_stopped_in_gap = true;
@@ -249,11 +262,11 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
     tracker_touch(t, i);
     if (has_reason)
         return;
-    /* The other causes have their reason. */
+    /* Any other cause, such as a fencing, already explains the outage. */
     const bool needs_reason =
         i->cause == CAUSE_NODE_LOST || i->cause == CAUSE_UNKNOWN || is_unexplained;
     tracker_set_string(t, &i->account, needs_reason || !a.fact ? a.name : ACCOUNT_NONE);
-    /* An outage that was found after a gap had begun when its node had stopped. */
+    /* An outage that was found after a gap is backdated to the time at which its node stopped. */
     if (a.fact && a.fact->kind == FACT_STOPPED && is_unexplained) {
         i->note.began_down = false; /* it may have been back in between */
         steps_begin_earlier(i, account_stopped_by_ms(a.fact) - wall_shift_ms(i));
@@ -268,7 +281,7 @@ static void add_account(struct incidents *t, struct incident *i, const struct no
 
 /* ---- blind periods ---- */
 
-/* Returns the node's stop without a shutdown within a gap, or NULL. */
+/* Returns the fact that shows that the node stopped without a shutdown during the gap, or NULL. */
 static const struct node_fact *find_stop_in_gap(const struct incidents *t, const struct node *n,
                                                 int64_t ended_ns, int64_t gap_ms)
 {
@@ -301,8 +314,9 @@ static bool take_shutdown(struct incidents *t, struct incident *i, const struct 
     return true;
 }
 
-/* Returns since when the node may have been away unseen. The first term after a gap can end before
- * the node's record arrives. */
+/* Returns the earliest time at which the node can have been down without a leader seeing it. This
+ * can be in a gap before the previous term, because that term may have ended before the node's
+ * record arrived. */
 static int64_t find_unseen_since(struct incidents *t, const struct node *n,
                                  const struct known_node *k)
 {
@@ -317,7 +331,8 @@ static int64_t find_unseen_since(struct incidents *t, const struct node *n,
                : own_ms;
 }
 
-/* Nobody has seen a node go down that was back before this term. */
+/* Adds an outage that only the node's record shows: the node went down while no leader was
+ * recording, and was back before this term. */
 static void add_missed_outage(struct incidents *t, const struct node *n, const struct known_node *k)
 {
     const struct node_record *r = &k->record;
@@ -344,8 +359,9 @@ static void add_missed_outage(struct incidents *t, const struct node *n, const s
         add_account(t, i, r, &o);
 }
 
-/* No state shows a pause that Corosync has tolerated, but clients have felt it. It can have begun a
- * second before its fact. A service also stalls while its node joins. */
+/* Adds the node's pauses as gaps. A pause that Corosync tolerated changes no state, but it affects
+ * clients. It may have begun a second earlier than the record says. Pauses before the node's last
+ * change of state are skipped, because the service also stalls while its node joins. */
 static void add_missed_pauses(struct incidents *t, const struct node *n,
                               const struct node_record *r)
 {
@@ -369,8 +385,8 @@ static void blame_stopped_node(struct incidents *t, struct incident *i, const st
     cause_link_by_key(t, i);
 }
 
-/* Lets an incident that was found after a gap begin when its node had stopped. The group may have
- * run elsewhere in between, so the lower bound stays. */
+/* Backdates an incident that was found after a gap to the time at which its node stopped. The
+ * minimum downtime does not grow, because the group may have run elsewhere in between. */
 static void date_by_stop(struct incidents *t, struct incident *i, const struct node_fact *stop)
 {
     const int64_t found_ms = i->began_ms;
@@ -386,11 +402,12 @@ static void date_by_stop(struct incidents *t, struct incident *i, const struct n
     spans_add(&i->note.spans, SPAN_DOUBT, i->began_ms, found_ms);
     for (size_t k = i->step_count; k > 0; k--)
         if (i->steps[k - 1].kind == STEP_GAP && i->steps[k - 1].duration_ms == 0)
-            steps_remove(i, k - 1); /* it says that the beginning is unknown */
+            steps_remove(i, k - 1); /* this step says that the beginning is unknown */
     steps_add_gap(t, i, i->began_ms, found_ms);
 }
 
-/* A clone has no host if Pacemaker has forgotten all its instances. */
+/* An incident without a host belongs to a clone whose instances Pacemaker has all forgotten. The
+ * stop of any node can explain it. */
 void witness_explain_gap_incident(struct incidents *t, struct incident *i)
 {
     const char *host = incident_host(i);
@@ -419,8 +436,9 @@ void witness_explain_gap_incident(struct incidents *t, struct incident *i)
     }
 }
 
-/* Names the gap if all nodes can have stopped at the same moment. Remote nodes have names in place
- * of numbers, and no record. */
+/* Marks the last gap as a power loss if the records allow that all nodes stopped at the same
+ * moment. Remote nodes keep no record and are skipped; they are recognized by an id that is not a
+ * number. */
 static void explain_last_gap(struct incidents *t)
 {
     int64_t after_ms = INT64_MAX, by_ms = INT64_MIN, last_sign_ms = INT64_MIN, due_ms = INT64_MAX;
@@ -448,8 +466,9 @@ static void explain_last_gap(struct incidents *t)
 
 /* ---- timeouts ---- */
 
-/* Adds the pauses and the pressure during the last timeout on the node, at the end of that step.
- * The embedded engine sends its record only with a timeout. */
+/* Adds steps for the pauses and the memory or I/O pressure that the node recorded during its last
+ * operation that timed out. They are placed at the end of that operation. The embedded engine sends
+ * a record only with a timeout, so any failure that has just ended counts as one there. */
 static void add_timeout_facts(struct incidents *t, struct incident *i, const char *node,
                               const struct node_record *r)
 {
@@ -480,7 +499,8 @@ static void apply_record(struct incidents *t, struct incident *i, const char *no
 {
     if (is_same_text(i->note.silent_node, node))
         revise_silence(t, i, r);
-    /* The node may have been added or upgraded during its outage, so that nothing is awaited. */
+    /* An open outage takes the record even if it awaits none, because the node may have been added
+     * or upgraded during the outage. */
     if (i->is_outage && i->id > 0 && !i->is_planned && is_same_text(i->name, node) &&
         (incident_is_open(i) || witness_awaited_by(i))) {
         const struct seen_outage o = see_outage(t, i);
