@@ -42,27 +42,6 @@ static struct client *client_of_call(struct rpc_call *call)
     return c;
 }
 
-/* ---- the operations ---- */
-
-#define HANDLER_QUERY(function) function
-#define HANDLER_CLIENT(function) function
-#define HANDLER_COMMAND(function) function
-#define HANDLER_OPERATE(function) function
-#define HANDLER_CONTROL(function) function
-#define HANDLER_UNSUPPORTED(function) NULL
-
-const rpc_handler_fn cmrp_handlers[CMRP_OPNUM_COUNT] = {
-#define OP(number, name, access, ...) [number] = HANDLER_##access(cmrp_serve_##name),
-#include "rpc/cmrp.def"
-#undef OP
-};
-
-const rpc_handler_fn private_handlers[PRIVATE_OPNUM_COUNT] = {
-#define OP(number, name, access, ...) [number] = HANDLER_##access(private_serve_##name),
-#include "rpc/private.def"
-#undef OP
-};
-
 /* ---- the way of a request ---- */
 
 static const size_t field_sizes[] = {
