@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/ocf_program.h"
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "catalog/stock_agents.h"
@@ -44,7 +45,7 @@ int agent_source_read(const struct agent_options *options, const json_t *definit
 
     if (!agent || strncmp(agent, "ocf:", 4) != 0)
         return 0;
-    int r = agent_find(options, agent, &path, &obstacle);
+    int r = ocf_find_program(options->ocf_path, agent + 4, &path, &obstacle);
     if (r == 0)
         r = read_agent_file(path, ret);
     if (r < 0)

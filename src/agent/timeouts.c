@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "agent/metadata.h"
-#include "agent/operation.h"
+#include "agent/ocf_program.h"
 #include "base/macro.h"
-#include "base/paths.h"
 #include "model/schema.h"
 
 const char *timeout_operation(enum timeout_kind kind)
@@ -75,8 +74,7 @@ int timeouts_ask_agent(const char *ocf_path, const char *definition, struct time
     _cleanup_(buffer_fini) struct buffer xml = {0};
     int r = definition_resolve(definition, &(struct property_table){0}, &d);
     if (r == 0 && strncmp(d.agent, "ocf:", strlen("ocf:")) == 0)
-        r = ocf_read_metadata(ocf_path ? ocf_path : DEFAULT_OCF_PATH, NULL,
-                              d.agent + strlen("ocf:"), "meta-data", &xml);
+        r = ocf_read_metadata(ocf_path, NULL, d.agent + strlen("ocf:"), "meta-data", &xml);
     if (r < 0)
         return r;
     if (buffer_append(&xml, "", 1) < 0)

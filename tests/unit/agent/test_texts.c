@@ -5,7 +5,7 @@
 
 #include "agent/environment.h"
 #include "agent/metadata.h"
-#include "agent/operation.h"
+#include "agent/ocf_program.h"
 #include "agent/output.h"
 #include "agent/start_note.h"
 #include "agent/unit_facts.h"
