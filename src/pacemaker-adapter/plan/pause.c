@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/cib/parking_ban.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
-#include "pacemaker-adapter/plan/run.h"
 
 /* Pacemaker has no state for a node that keeps its groups and takes no others. For such a closed
  * node, a constraint bans every resource except those that its pattern lists: "!^$|^web$|^disk$".
@@ -211,26 +211,6 @@ void plan_note_owner(const struct cluster_snapshot *snapshot, json_t *in)
     const struct cib_object *o = id && is_restart ? cluster_snapshot_find(snapshot, id) : NULL;
     if (o && o->resource && o->resource->owner)
         json_set_text(in, "owner", o->resource->owner->id);
-}
-
-void plan_restart_in_place(struct plan *p)
-{
-    const struct cluster_state *s = p->snapshot->state;
-    const struct cib_object *o =
-        plan_named(p, json_array_get(json_object_get(p->in, "objects"), 0));
-    plan_restart(p);
-    for (size_t i = 0; p->stage > 0 && o && o->resource && i < s->node_count; i++) {
-        if (!s->nodes[i].closed || strcmp(s->nodes[i].id, plan_text(p, "owner")) != 0)
-            continue;
-        plan_keep_on(p, &s->nodes[i], o->resource->group);
-        /* The role "Stopped" is removed only by the next write. Until then an adapter would take
-         * the group out of the list. */
-        for (const xmlNode *n = cib_resource_xml(&p->edit, o->resource->id);
-             n && !cib_is(n, "resources"); n = n->parent)
-            if (cib_option_xml(n, META, "target-role"))
-                cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "target-role",
-                                plan_special_role(n) ? plan_special_role(n) : "Started");
-    }
 }
 
 const xmlNode *pause_leftover(const struct cluster_snapshot *snapshot)

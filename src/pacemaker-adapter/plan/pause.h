@@ -14,9 +14,6 @@ void plan_keep_on(struct plan *p, const struct cib_node *node, const char *id);
 /* Adds the field "owner" to a request `restart`: the node where the resource runs before it
  * stops. */
 void plan_note_owner(const struct cluster_snapshot *snapshot, json_t *in);
-/* Works like plan_restart(). If the node in the field "owner" is closed, the resource may also
- * start there again after its stop. */
-void plan_restart_in_place(struct plan *p);
 /* Returns the constraint of a node that is no longer closed, or NULL. Older releases leave it when
  * they resume a node. */
 const xmlNode *pause_leftover(const struct cluster_snapshot *snapshot);

@@ -5,7 +5,6 @@
 
 #include "base/error.h"
 #include "pacemaker-adapter/cib/option.h"
-#include "pacemaker-adapter/plan/run.h"
 
 /* Writes the policies that decide where a group runs when no request moves it. */
 
@@ -166,10 +165,9 @@ static bool is_no_owner(struct plan *p, const char *id, const struct cib_node *n
     return found;
 }
 
-/* Writes a rule that bans all nodes but the possible owners, unless each node is one. Older
- * releases read it too. They remove it to allow a node, so each excluded node also has a constraint
- * of its own. */
-static void write_owner_rule(struct plan *p, bool allows)
+/* Older releases read the rule too. They remove it to allow a node, so each excluded node also has
+ * a constraint of its own. */
+void plan_write_owner_rule(struct plan *p, bool allows)
 {
     const struct cluster_state *s = p->snapshot->state;
     if (p->edit.code)
@@ -200,16 +198,4 @@ static void write_owner_rule(struct plan *p, bool allows)
     for (guint i = 0; i < MAX(owners->len, 1);
          i++) /* a rule needs an expression, and no node is called "-" */
         plan_add_expression(p, rule, "#uname", "ne", owners->len ? owners->pdata[i] : "-");
-}
-
-void plan_add_owner(struct plan *p)
-{
-    plan_allow(p);
-    write_owner_rule(p, true);
-}
-
-void plan_remove_owner(struct plan *p)
-{
-    plan_exclude(p);
-    write_owner_rule(p, false);
 }

@@ -19,9 +19,9 @@ void plan_set_policies(struct plan *p, xmlNode *object);
 void plan_hold(struct plan *p);
 /* Adds or removes the policy that keeps a member's failures from moving its group. */
 void plan_hold_member(struct plan *p, xmlNode *member, bool is_held);
-/* These do what plan_allow() and plan_exclude() do, and keep the resource away from nodes that are
- * added later. */
-void plan_add_owner(struct plan *p);
-void plan_remove_owner(struct plan *p);
+/* Writes a rule that bans all nodes but the possible owners, unless each node is one. `allows` says
+ * whether the request's node becomes one. The request's resource and node must exist, unless the
+ * error is set. */
+void plan_write_owner_rule(struct plan *p, bool allows);
 
 #endif

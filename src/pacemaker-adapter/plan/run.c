@@ -12,6 +12,7 @@
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/parking.h"
+#include "pacemaker-adapter/plan/pause.h"
 #include "pacemaker-adapter/plan/policy.h"
 #include "pacemaker-adapter/report/config.h"
 #include "pacemaker-adapter/report/instance.h"
@@ -449,13 +450,33 @@ bool plan_will_enable(const struct plan *p, const struct cib_resource *r)
     return true;
 }
 
-void plan_restart(struct plan *p)
+static void plan_restart(struct plan *p)
 {
     if (p->stage == 0) {
         check_blocked_dependents(p);
         plan_interim_stop(p);
     } else if (plan_keeps_interim_stop(p)) {
         switch_resources(p, "Started");
+    }
+}
+
+void plan_restart_in_place(struct plan *p)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    const struct cib_object *o =
+        plan_named(p, json_array_get(json_object_get(p->in, "objects"), 0));
+    plan_restart(p);
+    for (size_t i = 0; p->stage > 0 && o && o->resource && i < s->node_count; i++) {
+        if (!s->nodes[i].closed || strcmp(s->nodes[i].id, plan_text(p, "owner")) != 0)
+            continue;
+        plan_keep_on(p, &s->nodes[i], o->resource->group);
+        /* The role "Stopped" is removed only by the next write. Until then an adapter would take
+         * the group out of the list. */
+        for (const xmlNode *n = cib_resource_xml(&p->edit, o->resource->id);
+             n && !cib_is(n, "resources"); n = n->parent)
+            if (cib_option_xml(n, META, "target-role"))
+                cib_edit_option(&p->edit, cib_edit_existing(&p->edit, n), META, "target-role",
+                                plan_special_role(n) ? plan_special_role(n) : "Started");
     }
 }
 
@@ -549,7 +570,7 @@ static bool read_resource_and_node(struct plan *p, const struct cib_resource **r
     return true;
 }
 
-void plan_exclude(struct plan *p)
+static void plan_exclude(struct plan *p)
 {
     const struct cib_resource *r;
     const char *node;
@@ -562,7 +583,7 @@ void plan_exclude(struct plan *p)
     cib_edit_attribute(&p->edit, n, "score", "-INFINITY");
 }
 
-void plan_allow(struct plan *p)
+static void plan_allow(struct plan *p)
 {
     const struct cib_resource *r;
     const char *node;
@@ -578,6 +599,18 @@ void plan_allow(struct plan *p)
                         "a constraint of what %s belongs to keeps it away; 'pcs constraint "
                         "location' shows it",
                         obstacle_resource_name(r));
+}
+
+void plan_add_owner(struct plan *p)
+{
+    plan_allow(p);
+    plan_write_owner_rule(p, true);
+}
+
+void plan_remove_owner(struct plan *p)
+{
+    plan_exclude(p);
+    plan_write_owner_rule(p, false);
 }
 
 /* ---- failures ---- */

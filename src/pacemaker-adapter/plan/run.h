@@ -24,13 +24,17 @@ bool plan_keeps_interim_stop(struct plan *p);
 void plan_end_interim_stop(struct plan *p);
 /* Returns whether the resource will be enabled once those roles are restored. */
 bool plan_will_enable(const struct plan *p, const struct cib_resource *r);
-void plan_restart(struct plan *p);
+/* Stops the request's resources, and starts them in the next stage. If the node in the field
+ * "owner" is closed, the resource may also start there again. */
+void plan_restart_in_place(struct plan *p);
 /* Returns whether none of the request's resources runs. It sets the error if one of them cannot
  * stop. */
 bool plan_has_stopped(struct plan *p);
 void plan_prefer(struct plan *p);
-void plan_allow(struct plan *p);
-void plan_exclude(struct plan *p);
+/* These change the possible owners of a resource, and keep it away from nodes that are added
+ * later. */
+void plan_add_owner(struct plan *p);
+void plan_remove_owner(struct plan *p);
 void plan_fail(struct plan *p);
 void plan_cleanup(struct plan *p);
 
