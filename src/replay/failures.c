@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cause/timeline.h"
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/text.h"
@@ -12,19 +13,15 @@
 static void add_recorded_failure(json_t *all, const struct cib_node *n, const xmlNode *record,
                                  int64_t time)
 {
-    const char *history = cib_attribute(record->parent, "id"),
-               *words = cib_attribute(record, "exit-reason"), *group = NULL;
+    const char *history = cib_attribute(record->parent, "id"), *group = NULL;
     g_autofree char *id = g_strndup(history, strcspn(history, ":"));
     for (const struct cib_resource *r = n->in->resources;
          r < n->in->resources + n->in->resource_count; r++)
         group = strcmp(r->id, id) == 0 || strcmp(r->id, history) == 0 ? r->group : group;
-    const struct cib_resource failed = {
+    struct cib_resource failed = {
         .xml = record->parent, /* a history names its agent as the configuration does */
-        .failed_operation = cib_attribute(record, "operation"),
-        .failed_reason = words ? words : "",
-        .failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0),
-        .failed_status = (int)cib_number(cib_attribute(record, "op-status"), 0),
         .failed_node = n};
+    cib_record_read_failure(record, &failed);
     g_autofree char *text = text_of_failure(&failed);
     const bool fences =
         n->unclean && n->on_fail == ON_FAIL_FENCE && !g_strcmp0(n->failed_resource, id);

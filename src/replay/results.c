@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "replay/clocks.h"
 #include "replay/patch.h"
@@ -145,10 +146,11 @@ static void collect_fresh_records(struct search_for_results *s, const xmlNode *n
  * has made up the record. */
 static char *name_transition(const xmlNode *record)
 {
-    const char *key = cib_attribute(record, "transition-key");
-    g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
-    return g_strv_length(parts) == 4 && *parts[3] != 'x'
-               ? g_strconcat(parts[1], ":", parts[3], NULL)
+    const struct cib_transition_key key =
+        cib_record_parse_key(cib_attribute(record, "transition-key"));
+    return key.controller && *key.controller != 'x'
+               ? g_strdup_printf("%.*s:%s", key.transition_field.length, key.transition_field.text,
+                                 key.controller)
                : NULL;
 }
 

@@ -7,6 +7,7 @@
 #include <crm/common/xml.h>
 
 #include "pacemaker-adapter/cib/monitors.h"
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 
 /* The entries form segments, each of which begins with a whole CIB. So rebuilding applies few
@@ -18,14 +19,6 @@
 /* A result that seems this much later than Corosync can explain comes from a node with a wrong
  * clock. */
 #define MAX_DELAY_S 60
-
-enum {
-    STATUS_PENDING = -1,
-    STATUS_DONE = 0,
-    STATUS_CANCELLED = 1,
-    STATUS_TIMEOUT = 2,
-    STATUS_NOT_CONNECTED = 8
-};
 
 struct timeline {
     const struct cluster_timing *timing;
@@ -59,7 +52,7 @@ static bool is_probe_record(const xmlNode *record)
 static bool has_found_stopped(const xmlNode *record)
 {
     return is_probe_record(record) && cib_has(record, "rc-code", "7") &&
-           cib_number(cib_attribute(record, "op-status"), STATUS_DONE) == STATUS_DONE;
+           cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE) == CIB_STATUS_DONE;
 }
 
 /* Returns the exit code. Pacemaker takes the two for "degraded" as running and promoted. */
@@ -77,13 +70,14 @@ static bool is_record_of_success(const xmlNode *record)
 
 bool timeline_is_failure(const xmlNode *record)
 {
-    const char *key = cib_attribute(record, "transition-key");
-    g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
-    const int64_t expected = g_strv_length(parts) == 4 ? cib_number(parts[2], 0) : 0;
-    const int64_t status = cib_number(cib_attribute(record, "op-status"), STATUS_DONE);
+    const struct cib_key_field field =
+        cib_record_parse_key(cib_attribute(record, "transition-key")).expected_field;
+    g_autofree char *expected_text = g_strndup(field.text, (gsize)field.length);
+    const int64_t expected = cib_number(expected_text, 0);
+    const int64_t status = cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE);
     const int64_t result = read_plain_result(record, expected);
-    if (status != STATUS_DONE)
-        return status != STATUS_PENDING && status != STATUS_CANCELLED;
+    if (status != CIB_STATUS_DONE)
+        return status != CIB_STATUS_PENDING && status != CIB_STATUS_CANCELLED;
     /* A probe may find the resource running, stopped or promoted. */
     return result != expected &&
            !(is_probe_record(record) && (result == 0 || result == 7 || result == 8));
@@ -95,7 +89,7 @@ static const char *name_result(const xmlNode *record, bool has_failed)
     static const char *const names[] = {"start", "stop", "promote", "demote"};
     if (has_failed)
         return "fail";
-    if (cib_number(cib_attribute(record, "op-status"), STATUS_DONE) != STATUS_DONE)
+    if (cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE) != CIB_STATUS_DONE)
         return NULL;
     for (size_t i = 0; i < ARRAY_SIZE(names); i++)
         if (cib_has(record, "operation", names[i]))
@@ -157,9 +151,7 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
     static const char *const starts[] = {"start", "promote", NULL};
     const char *name = cib_attribute(record, "operation");
     const char *key = cib_attribute(record, "transition-key");
-    /* The key has the action, the transition, the expected result and the controller. */
-    g_auto(GStrv) parts = g_strsplit(key ? key : "", ":", 4);
-    const bool has_key = g_strv_length(parts) == 4;
+    const struct cib_transition_key parts = cib_record_parse_key(key);
     const bool has_failed = timeline_is_failure(record);
     const char *result = name_result(record, has_failed);
     if (!resource || !node ||
@@ -174,7 +166,10 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
         .resource = g_strndup(resource, strcspn(resource, ":")),
         .history = g_strdup(resource),
         .node = g_strdup(node),
-        .transition = has_key ? g_strconcat(parts[1], ":", parts[3], NULL) : NULL,
+        .transition = parts.controller
+                          ? g_strdup_printf("%.*s:%s", parts.transition_field.length,
+                                            parts.transition_field.text, parts.controller)
+                          : NULL,
         .interval_ms = cib_number(cib_attribute(record, "interval"), 0),
         .duration_ms =
             read_duration_ms(record, "exec-time") + read_duration_ms(record, "queue-time"),
@@ -182,13 +177,13 @@ static void note_operation(struct timeline_entry *e, const xmlNode *cib, const x
             e->time - CLAMP(cib_number(cib_attribute(record, "last-rc-change"), 0), 0, e->time),
         .result = is_new ? result : NULL,
         .id = g_str_hash(key ? key : e->version),
-        .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_PENDING,
+        .is_pending = cib_number(cib_attribute(record, "op-status"), 0) == CIB_STATUS_PENDING,
         .has_failed = has_failed,
-        .has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == STATUS_TIMEOUT,
+        .has_timed_out = cib_number(cib_attribute(record, "op-status"), 0) == CIB_STATUS_TIMEOUT,
         .is_migration = !has_failed && cib_has(record, "operation", "migrate_from"),
         .is_unanswered = has_failed && (cib_has(record, "call-id", "-1") ||
                                         cib_number(cib_attribute(record, "op-status"), 0) ==
-                                            STATUS_NOT_CONNECTED)};
+                                            CIB_STATUS_NOT_CONNECTED)};
     if (has_failed && o.interval_ms > 0) {
         date_failed_monitor(e, cib, &o);
         o.has_found_stopped = cib_has(record, "rc-code", "7");

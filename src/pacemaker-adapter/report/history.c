@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/report/internal.h"
 
@@ -8,7 +9,7 @@
 bool report_has_result(const xmlNode *history)
 {
     CIB_FOREACH (op, history, "lrm_rsc_op") {
-        if (cib_number(cib_attribute(op, "op-status"), 0) != -1)
+        if (cib_number(cib_attribute(op, "op-status"), 0) != CIB_STATUS_PENDING)
             return true;
     }
     return false;

@@ -6,6 +6,7 @@
 #include "base/exit_note.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/cib/parts.h"
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
@@ -19,7 +20,7 @@ void add_note(GString *notes, const char *note)
 /* A monitor that unexpectedly finds a promoted instance is not a failure. */
 static bool has_failure(const struct cib_resource *r)
 {
-    return r->failed_operation && (r->failed_status != 0 || r->failed_result != 8);
+    return r->failed_operation && (r->failed_status != CIB_STATUS_DONE || r->failed_result != 8);
 }
 
 /* Pacemaker records 'crm_resource --fail' in these words. */
@@ -59,9 +60,9 @@ char *text_of_failure(const struct cib_resource *r)
     const char *where = r->failed_node ? r->failed_node->name : "";
     if (failure_is_simulated(r))
         return g_strdup_printf("failure simulated on %s", where);
-    if (r->failed_status == 2)
+    if (r->failed_status == CIB_STATUS_TIMEOUT)
         return text_of_timeout(r->failed_operation, where, r->failed_reason);
-    if (r->failed_status == 0 && r->failed_result == 0)
+    if (r->failed_status == CIB_STATUS_DONE && r->failed_result == 0)
         return g_strdup_printf("%s on %s failed: it runs, but not in the expected role",
                                r->failed_operation, where);
     const char *reason = reason_of_failure(r);
@@ -73,11 +74,12 @@ char *text_of_failure(const struct cib_resource *r)
 
 static enum failure_outcome outcome_of_status(int status)
 {
-    enum { TIMEOUT = 2, NOT_SUPPORTED = 3, NOT_INSTALLED = 7 };
-    if (status == TIMEOUT)
+    if (status == CIB_STATUS_TIMEOUT)
         return FAILURE_TIMED_OUT;
     /* The later ones say that a connection, a fence device or a secret was missing. */
-    return status == NOT_SUPPORTED || status >= NOT_INSTALLED ? FAILURE_NOT_RUN : FAILURE_FAILED;
+    return status == CIB_STATUS_NOT_SUPPORTED || status >= CIB_STATUS_NOT_INSTALLED
+               ? FAILURE_NOT_RUN
+               : FAILURE_FAILED;
 }
 
 static struct failure read_failure_facts(const struct cib_resource *r)

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/report/unreported.h"
 
-#include <stdio.h>
 #include <string.h>
 
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 
-#define STATUS_PENDING (-1)
 #define RESOURCE_STEP "/lrm_resource[@id='"
 
 struct unreported_results {
@@ -52,7 +51,7 @@ static const xmlNode *find_written_records(const xmlNode *change)
 
 static bool has_record_ended(const xmlNode *record)
 {
-    return cib_number(cib_attribute(record, "op-status"), 0) != STATUS_PENDING;
+    return cib_number(cib_attribute(record, "op-status"), 0) != CIB_STATUS_PENDING;
 }
 
 static bool is_record_of_probe(const xmlNode *record)
@@ -64,9 +63,10 @@ static bool is_record_of_probe(const xmlNode *record)
 static bool is_uneventful_monitor(const xmlNode *record)
 {
     const char *key = cib_attribute(record, "transition-key");
-    int expected = 0;
-    if (key && sscanf(key, "%*9d:%*9d:%9d:", &expected) != 1)
+    const struct cib_transition_key parts = cib_record_parse_key(key);
+    if (key && !parts.has_numbers)
         return false;
+    const int expected = key ? parts.expected : 0;
     return cib_has(record, "operation", "monitor") &&
            (!has_record_ended(record) ||
             cib_number(cib_attribute(record, "rc-code"), expected) == expected);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/failures.h"
+#include "pacemaker-adapter/cib/record.h"
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "pacemaker-adapter/report/text.h"
@@ -24,13 +25,8 @@ static const xmlNode *find_failure_record(const xmlNode *history)
 /* The state has only the last failure of all nodes, which may be a later one elsewhere. */
 static char *describe_failure_record(const xmlNode *op, const struct cib_node *n)
 {
-    const char *reason = cib_attribute(op, "exit-reason");
-    const struct cib_resource failed = {
-        .failed_operation = cib_attribute(op, "operation"),
-        .failed_reason = reason ? reason : "",
-        .failed_result = (int)cib_number(cib_attribute(op, "rc-code"), 0),
-        .failed_status = (int)cib_number(cib_attribute(op, "op-status"), 0),
-        .failed_node = n};
+    struct cib_resource failed = {.failed_node = n};
+    cib_record_read_failure(op, &failed);
     /* Immediate recovery reports a real crash with the same record as a test does. */
     return failure_is_simulated(&failed) ? g_strdup("") : text_of_failure(&failed);
 }

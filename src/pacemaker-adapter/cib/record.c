@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+#include "pacemaker-adapter/cib/record.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "pacemaker-adapter/cib/state.h"
+
+struct cib_transition_key cib_record_parse_key(const char *key)
+{
+    struct cib_transition_key k = {.transition = -1, .expected = -1};
+    int used = 0;
+    if (!key)
+        return k;
+    k.has_numbers = sscanf(key, "%*9d:%9d:%9d:%n", &k.transition, &k.expected, &used) == 2;
+    k.is_well_formed = used > 0;
+    const char *first = strchr(key, ':');
+    const char *second = first ? strchr(first + 1, ':') : NULL;
+    const char *third = second ? strchr(second + 1, ':') : NULL;
+    if (third) {
+        k.transition_field = (struct cib_key_field){first + 1, (int)(second - first - 1)};
+        k.expected_field = (struct cib_key_field){second + 1, (int)(third - second - 1)};
+        k.controller = third + 1;
+    }
+    return k;
+}
+
+void cib_record_read_failure(const xmlNode *record, struct cib_resource *to)
+{
+    const char *reason = cib_attribute(record, "exit-reason");
+    to->failed_operation = cib_attribute(record, "operation");
+    to->failed_reason = reason ? reason : "";
+    to->failed_result = (int)cib_number(cib_attribute(record, "rc-code"), 0);
+    to->failed_status = (int)cib_number(cib_attribute(record, "op-status"), CIB_STATUS_DONE);
+}
