@@ -275,7 +275,7 @@ class OneState(FromTest):
         bundle = ('<bundle id="b"><podman image="i"/><network ip-range-start="192.0.2.1"/>'
                   '<primitive id="p" class="ocf" provider="heartbeat" type="Dummy"/></bundle></resources>')
         cib = self.failed("start").replace('<lrm_resource id="server"', '<lrm_resource id="b-ip-192.0.2.1"').replace("</resources>", bundle)
-        self.assertIn("b-ip-192.0.2.1 failed on node1: sesame is busy", self.done("status", "--from", write("cib.xml", cib)))
+        self.assertIn("start on node1 failed: its address: sesame is busy", self.done("status", "--from", write("cib.xml", cib)))
 
     def test_a_fencing_without_inputs(self):
         write("pcs_stonith_history_show", "reboot of node3 successful: delegate=node2, client=stonith_admin.7, origin=node1, "
