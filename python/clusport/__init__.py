@@ -26,9 +26,9 @@ from ._problems import Affected, Condition, Problem
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
-__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Failure", "Forecast", "Gap",
-           "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab", "Node", "NotFound",
-           "Obstacle", "Outage", "Position", "Problem", "Resource", "Status", "Step", "Timeout",
-           "Value", "Watch", "kinds", "watch", "watch_async"]
+__all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Failure",
+           "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab",
+           "Node", "NotFound", "Obstacle", "Outage", "Position", "Problem", "Resource", "Status",
+           "Step", "Timeout", "Value", "Watch", "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new

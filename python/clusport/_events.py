@@ -40,7 +40,7 @@ Change = Union[None, Value, dict[str, Value]]
 
 @dataclass(frozen=True)
 class Failure:
-    """What has failed; clusport-events(7) describes the fields. Those that are unknown are None."""
+    """The facts of a failure, as clusport-events(7) describes them. Unknown ones are None."""
 
     __module__ = "clusport"  # pickles hold this name
 
@@ -58,8 +58,10 @@ class Event:
 
     An event without a revision is about the reader itself. "port.lost" is the most important of them: the changes
     whose revisions are in `lost` are no longer stored. If `lost` is empty, the cluster's state was replaced, as by a restore.
-    Read the state again after either. The filter "port.*" adds "port.current" and "port.stale", which say whether the
-    events so far show the cluster's present state. The reason for "port.stale" is in `new`.
+    Read the state again after either.
+
+    The filter "port.*" adds "port.current" and "port.stale", which say whether the events so far
+    show the cluster's present state. The reason for "port.stale" is in `new`.
     """
 
     __module__ = "clusport"  # pickles hold this name
@@ -117,12 +119,21 @@ def _change(kind: str, object_type: str, state: int, value: Any, names: Mapping[
     return data if value.kind == 6 else None
 
 
+def _number_if_known(number: int) -> Optional[int]:
+    return None if number == _UNKNOWN else number
+
+
 def _failure(n: Any, names: Mapping[str, str]) -> Optional[Failure]:
-    if n.size <= _api.Notification.failure_signal.offset or not n.failure_outcome:  # an older library lacks the members
+    is_older_library = n.size <= _api.Notification.failure_signal.offset
+    if is_older_library or not n.failure_outcome:
         return None
-    result, exit_code, signal = (None if number == _UNKNOWN else number
-                                 for number in (n.failure_result, n.failure_exit_code, n.failure_signal))
-    return Failure(n.failure_outcome.decode(), n.failure_operation.decode() or None, names.get(n.failure_node), result, exit_code, signal)
+    return Failure(
+        outcome=n.failure_outcome.decode(),
+        operation=n.failure_operation.decode() or None,
+        node=names.get(n.failure_node),
+        result=_number_if_known(n.failure_result),
+        exit_code=_number_if_known(n.failure_exit_code),
+        signal=_number_if_known(n.failure_signal))
 
 
 def to_event(n: Any, names: Mapping[str, str]) -> Event:
@@ -139,7 +150,8 @@ def to_event(n: Any, names: Mapping[str, str]) -> Event:
         revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
         reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
         lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
-        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""), failure=_failure(n, names))
+        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""),
+        failure=_failure(n, names))
 
 
 def kinds() -> list[str]:

@@ -96,7 +96,7 @@ class Watch(Iterator[Event]):
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
         self._position: Optional[Position] = None
-        # A watch that resumed after a loss would call a picture current that lacks the lost changes.
+        # A watch that resumed after a loss would become current without the lost changes.
         self._starts_over_at_loss = initial and "port." in filter
         self._must_start_over = False
         _watches.add(self)
@@ -147,8 +147,9 @@ class Watch(Iterator[Event]):
     @property
     def position(self) -> Optional[Position]:
         """The position after all events that were returned. It also advances when next() times out. It is None until the
-        initial events are over, because a watch that continued there would miss the rest of them. With `initial` and
-        the filter "port.*" it is None after "port.lost" too, so that the next watch begins with a snapshot."""
+        initial events are over, because a watch that continued there would miss the rest of them.
+        With `initial` and the filter "port.*" it is None after "port.lost" too, so that the next
+        watch begins with a snapshot."""
         return self._position
 
     def _note_position(self, delivered: int = 0) -> None:

@@ -72,9 +72,10 @@ class Owner(Nodes):
         self.expect(**{second: "unknown: no-answer"})
         self.move_with_pacemaker(first)
         self.expect(**{first: HERE})
-        late = self.spawn([second], CLUSPORT, "watch", "--initial", "--filter", "group.state", "--object", "group/web", "--count", "1",
-                          "--exec", "echo $CLUSPORT_OWNER")
-        self.inside(second, "sh", "-c", "kill -CONT $(pgrep -ox clusportd)", check=False)  # it may have been ended for hanging
+        late = self.spawn([second], CLUSPORT, "watch", "--initial", "--filter", "group.state",
+                          "--object", "group/web", "--count", "1", "--exec", "echo $CLUSPORT_OWNER")
+        # The service may have been killed for hanging.
+        self.inside(second, "sh", "-c", "kill -CONT $(pgrep -ox clusportd)", check=False)
         self.make_whole()
         self.expect(**{second: ELSEWHERE})
         self.assertNotEqual(late.stdout.read(), f"{second}\n")

@@ -128,7 +128,8 @@ class Watch(Nodes):
         _, pid = self.kill("killed", outcome="recovered at once")
         self.assertRegex(self.assert_recovered("killed"), f"process {pid} is gone .*signal 9")
         self.assertNotEqual(self.watched("killed")[1], pid)
-        step, = (each for each in json.loads(self.clusport("node1", "why", "own", "--format", "json"))["incident"]["steps"] if each["kind"] == "fail")
+        incident = json.loads(self.clusport("node1", "why", "own", "--format", "json"))["incident"]
+        step, = (each for each in incident["steps"] if each["kind"] == "fail")
         self.assertEqual((step["operation"], step["outcome"], step["signal"]), ("monitor", "failed", 9))
         self.shown_with("killed", "detail", f"^(?!.*not checked).*process {pid} is gone .*signal 9")
         self.assertIn("foreign is DOWN: foreign has failed", self.clusport("node1", "top", "-1"))

@@ -8,7 +8,7 @@ Json = Dict[str, Any]
 GATHER_S = 2  # what has one cause shares a message even if it is this far apart
 STEADY_S = 4  # a state that no incident confirms counts when it has lasted this long
 STUCK = "nothing is starting it"
-MIGRATED = "migrated live"  # this marks a group that is over, and whose incidents were only live migrations
+MIGRATED = "migrated live"  # marks an ended group item whose incidents were all live migrations
 LOSS = "node:"  # with names, this marks the items of a lookout that share the page for those nodes
 
 
@@ -34,7 +34,8 @@ class Item(NamedTuple):
     records: Dict[str, int] = {}  # the number of failures in each of its incidents or outages, by id
     cause: str = ""  # that of its last unplanned record; with one it is told even if it is already over
     ending: str = ""  # "over", "offline", or "unproven" for a group that was not seen to stop; empty while it lasts
-    downtime: List[int] = []  # the bounds in ms, once it has ended; with MIGRATED the second is the time that it took
+    # The bounds in ms, once it has ended. With MIGRATED the second is the migrations' duration.
+    downtime: List[int] = []
     node: str = ""  # where a group runs again
     is_hidden: bool = False  # it is unknown whether this is still true, so it gets no message
 

@@ -28,7 +28,8 @@ function whatOf(i) {
     if (i.kind === "outage")
         return i.ended ? "node was down" : "node is down";
     const way = i.from && i.to && i.from !== i.to && `${i.from} → ${i.to}`;
-    const outcome = way && {moved: i.migrated ? `migrated live: ${way}` : way, promoted: `promoted: ${way}`}[i.outcome] || (isServing(i) ? servingGroups.get(i.group_id) : i.outcome);
+    const ways = {moved: i.migrated ? `migrated live: ${way}` : way, promoted: `promoted: ${way}`};
+    const outcome = way && ways[i.outcome] || (isServing(i) ? servingGroups.get(i.group_id) : i.outcome);
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
@@ -93,8 +94,8 @@ function waterfallElement(i) {
         const span = element("span", `span is-${look}`);
         span.style.left = `min(${100 * Math.max(0, step.offset_ms) / total}%, 100% - 4px)`;
         span.style.width = `${100 * Math.max(0, step.duration_ms + Math.min(0, step.offset_ms)) / total}%`;
-        const notes = [step.node && !step.text.includes(step.node) && `${step.migration ? "to" : "on"} ${step.node}`,
-            step.estimated && "(estimated)"];
+        const place = `${step.migration ? "to" : "on"} ${step.node}`;
+        const notes = [step.node && !step.text.includes(step.node) && place, step.estimated && "(estimated)"];
         return element("li", "step",
             timeOf(i.time.from + step.offset_ms, stepTimeText),
             element("span", step.kind === "between" ? "off" : "",
