@@ -10,9 +10,9 @@
 #include "cluster.h"
 #include "etcd.h"
 
-/* What a program pays at its start: it connects, creates a port, and reads the state, owner and
- * type of each resource. The reference is a new connection to etcd, and one ranged read of as many
- * keys. A large registry must add nothing to that. */
+/* Measures a program's start: it connects, creates a port, and reads the state, owner and type of
+ * each resource. The reference is a new connection to etcd, and one ranged read of as many keys. A
+ * large registry must add nothing to that. */
 
 #define RESOURCES_A_GROUP 10
 #define CREATORS 16

@@ -48,8 +48,8 @@ void finish_with_looping_unit(struct unit_operation *u, const struct unit_state 
 
 /* unit_look.c */
 int look_at_unit(struct unit_operation *u); /* returns -errno if nothing has happened */
-/* Lets a start that is left to others wait on without an answer of systemd, as during a
- * daemon-reexec. Returns false if it does not wait. */
+/* Continues the wait of a start that is left to others although systemd does not answer, as during
+ * a daemon-reexec. Returns false if the start does not wait. */
 bool resume_start_wait(struct unit_operation *u, const char *reason);
 
 #endif

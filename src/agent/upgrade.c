@@ -24,7 +24,7 @@
 #define QUERY_LIMIT_US 5000000
 
 struct upgrade {
-    char word[256]; /* by which a package names the unit */
+    char word[256]; /* the word by which a package names the unit */
     int64_t stopped_ns;
     uint64_t first_query; /* the queries before it have begun before the stop */
     json_t *packages;     /* names of those that were at work then; empty or NULL until known */
@@ -148,8 +148,9 @@ static bool may_file_have_word(const char *path, const char *word)
     return is_found;
 }
 
-/* Nobody sees a package stop a unit that is down already, so its files and scripts have to tell. A
- * word that means something else only prolongs the wait, at most until dpkg ends. */
+/* Returns whether the scripts or the file list of an unfinished package contain the word. They are
+ * the only evidence, because a package's stop of an inactive unit is invisible. A false match only
+ * prolongs the wait, at most until dpkg exits. */
 static bool is_named_by_unfinished_package(json_t *states, const char *word)
 {
     static const char *const kinds[] = {"prerm", "preinst", "postinst", "list"};

@@ -6,9 +6,9 @@
 #include "rpc/rpc_interface.h"
 
 /* A frozen service neither hangs up nor writes to the feed. So a port that asks for "port.current"
- * or "port.stale" holds a lease. One thread asks the service for
- * all ports of a session, and each answer renews their leases. That thread may hang with the
- * service, so the threads that wait on a port notice the end of its lease themselves.
+ * or "port.stale" holds a lease. One thread asks the service for all ports of a session, and each
+ * answer renews their leases. That thread may hang with the service, so the threads that wait on a
+ * port notice the end of its lease themselves.
  *
  * A service that was silent may lag behind its cluster, and a new connection cannot know that it
  * was. So only a sync begins a lease. */

@@ -43,9 +43,8 @@ uint32_t failover_apply(struct failover *f, const struct model_command *in);
  * of that command in *refused. */
 uint32_t failover_preview(const struct failover *f, const struct model_command *in, size_t count,
                           size_t *refused, struct buffer *out);
-/* Handles the result of an operation. exit_code is an enum agent_exit, and detail is the reason for
- * people, and `failure` is that of agent_done_fn.
- * A result that is no longer awaited changes nothing. */
+/* Handles the result of an operation. exit_code is an enum agent_exit, and `detail` and `failure`
+ * are those of agent_done_fn. A result that is no longer awaited changes nothing. */
 void failover_operation_done(struct failover *f, uint64_t operation, int exit_code,
                              const char *detail, struct failure failure);
 /* Says that a start is about to fail with a reason that names the command to set a missing

@@ -4,8 +4,8 @@
 
 #include "pacemaker-adapter/cib/state.h"
 
-/* What users see as one object has the newest failure and all operations of its hidden parts. That
- * holds for reports only: requests clean up and await what the state itself lists. */
+/* A resource with hidden parts, such as a bundle's replica, is reported with their newest failure
+ * and all their operations. Requests clean up and await only what the state itself lists. */
 
 /* Returns a copy of the resource with the failure, the operation and the condition to report. */
 struct cib_resource cib_with_parts(const struct cib_resource *r);

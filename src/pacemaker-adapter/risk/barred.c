@@ -38,7 +38,7 @@ static GArray *list_with_partners(const struct risk_view *view, const char *id)
     const xmlNode *resources = cib_first(cib_first(view->cib, "configuration"), "resources");
     GArray *needs = g_array_new(FALSE, FALSE, sizeof(struct obstacle_need));
     obstacle_add_need(s, view->cib, cib_find_primitive(resources, id), false, needs);
-    /* What a bundle implies has no <primitive>. */
+    /* The implicit resources of a bundle have no <primitive>. */
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
         if (needs->len == 0 && r->is_instance && !r->orphan && g_str_equal(r->id, id))
             g_array_append_vals(needs, &(struct obstacle_need){.resource = *r}, 1);

@@ -37,7 +37,7 @@ void node_mounts_fini(struct node_mounts *all);
 bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim *c);
 /* Returns whether the mount is of the claim's disk, which has this identity on some node. A
  * snapshot has the same UUID, so the mount must also be of the claim's device, or of the same
- * storage. If the device hangs, a snapshot may have to pass for it. */
+ * storage. If the device hangs, a snapshot of it counts too. */
 bool node_mount_is_of_disk(const struct node_mount *m, const struct disk_claim *c,
                            const char *identity);
 /* Returns the mount at the directory of a resource that is online, or NULL. */
