@@ -108,38 +108,46 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", name);
 }
 
-/* Deletes the named resources that are not in `seen`, each after its dependents. Returns the last
- * error. */
-static DWORD delete_with_dependents(struct cli *cli, json_t *names, json_t *seen)
+/* Deletes a resource of a group that was taken offline. It may be starting all the same, because
+ * Pacemaker records a start only some time after it has ordered it. Pacemaker then stops it again,
+ * and this waits for that stop. */
+static int delete_member(struct cli *cli, const struct cli_object *o)
 {
-    DWORD error = ERROR_SUCCESS;
-    for (size_t i = 0; i < json_array_size(names); i++) {
+    DWORD r;
+    while ((r = DeleteClusterResource(o->resource)) == ERROR_RESOURCE_ONLINE) {
+        const int exit_code = wait_for_state_silently(cli, o, "Offline", INFINITE);
+        if (exit_code != EXIT_DONE)
+            return exit_code;
+    }
+    return r == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, r, "cannot delete all resources");
+}
+
+/* Deletes the named resources that are not in `seen`, each after its dependents. Ends at the first
+ * error. */
+static int delete_with_dependents(struct cli *cli, const json_t *names, json_t *seen)
+{
+    int exit_code = EXIT_DONE;
+    for (size_t i = 0; i < json_array_size(names) && exit_code == EXIT_DONE; i++) {
         const char *name = json_string_value(json_array_get(names, i));
         if (json_object_get(seen, name))
             continue;
         json_object_set_new(seen, name, json_true());
         _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
-        DWORD r = o.handle ? ERROR_SUCCESS : GetLastError();
-        if (o.handle) {
-            json_t *dependents = cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_PROVIDES);
-            r = delete_with_dependents(cli, dependents, seen);
-            json_decref(dependents);
-        }
-        if (r == ERROR_SUCCESS)
-            r = DeleteClusterResource(o.resource);
-        if (r != ERROR_SUCCESS && (r != ERROR_DEPENDENT_RESOURCE_EXISTS || error == ERROR_SUCCESS))
-            error = r;
+        if (!o.handle)
+            return cli_fail(cli, GetLastError(), "cannot delete all resources");
+        json_auto_t *dependents = cli_object_related_names(&o, CLUSTER_RESOURCE_ENUM_PROVIDES);
+        exit_code = delete_with_dependents(cli, dependents, seen);
+        if (exit_code == EXIT_DONE)
+            exit_code = delete_member(cli, &o);
     }
-    return error;
+    return exit_code;
 }
 
 static int delete_resources(struct cli *cli, const struct cli_object *group)
 {
-    json_t *names = cli_object_resource_names(group), *seen = or_exit(json_object());
-    const DWORD error = delete_with_dependents(cli, names, seen);
-    json_decref(seen);
-    json_decref(names);
-    return error == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, error, "cannot delete all resources");
+    json_auto_t *names = cli_object_resource_names(group);
+    json_auto_t *seen = or_exit(json_object());
+    return delete_with_dependents(cli, names, seen);
 }
 
 /* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could

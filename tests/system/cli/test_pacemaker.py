@@ -226,6 +226,39 @@ class Pacemaker(PacemakerTest):
         self.effects["delete"] = lambda _: self.report(gone=[guid("web"), guid("page")])
         self.assertEqual(outcome("group", "delete", "web", "--recursive"), (0, "web deleted\n", ""))
 
+    def begin_deletion_beside_a_late_start(self):
+        """The start of "gate" shows only when its dependent is deleted. Returns when the command waits."""
+        def delete(request):
+            if request["object"] == guid("page"):
+                self.report(gone=[request["object"]], groups=[group("web", "Pending", wanted=False)],
+                            resources=[resource("gate", "web", "OnlinePending", wanted=False)])
+            else:
+                self.report(gone=[request["object"]])
+
+        self.effects["delete"] = delete
+        self.start(groups=[group("web", "Offline", wanted=False)],
+                   resources=[resource("gate", "web", "Offline", wanted=False),
+                              resource("page", "web", "Offline", wanted=False, depends=[guid("gate")]),
+                              resource("rest", "web", "Offline", wanted=False)])
+        deletion = self.spawn("group", "delete", "web", "--recursive")
+        self.assertRegex(deletion.stderr.readline(), "still waiting: .*'gate'")
+        return deletion
+
+    def test_a_deletion_outlasts_a_late_start(self):
+        deletion = self.begin_deletion_beside_a_late_start()
+        self.report(groups=[group("web", "Offline", wanted=False)],
+                    resources=[resource("gate", "web", "Offline", wanted=False)])
+        self.assertEqual((deletion.communicate(timeout=LIMIT)[0], deletion.returncode), ("web deleted\n", 0))
+        self.assertEqual([request["object"] for request in self.requests if request["command"] == "delete"],
+                         [guid(name) for name in ("page", "gate", "rest", "web")])
+
+    def test_a_start_overtakes_a_deletion(self):
+        deletion = self.begin_deletion_beside_a_late_start()
+        self.report(groups=[group("web", "PartialOnline")], resources=[resource("gate", "web")])
+        self.assertIn("overtaken by a later request to bring it online", deletion.communicate(timeout=LIMIT)[1])
+        self.assertEqual(deletion.returncode, 3)
+        self.assertEqual(json.loads(self.done("group", "show", "web", "--format", "json"))["resources"], ["gate", "rest"])
+
     def test_owners_and_an_export(self):
         """A resource always has a possible owner, and an export keeps an unusual value."""
         self.start(groups=[group("web", common={"Priority": "4000"})], resources=[resource("page", "web", "Offline", excluded=["2", "3"])])
