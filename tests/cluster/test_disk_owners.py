@@ -328,7 +328,6 @@ class Owners(SharedDisks):
                       "--type", "Generic Application", "CommandLine=/run/no-path")
         self.clusport("node1", "resource", "depend", "near", "path")
         self.configure("constraints", '<rsc_location id="far" rsc="gnear" node="node1" score="-INFINITY"/>')
-        self.addCleanup(self.settle)  # without the ban, Pacemaker tries node1
         self.addCleanup(self.inside, "node1", "cibadmin", "--delete", "--xml-text",
                         '<rsc_location id="far"/>')
         self.clusport("node1", "group", "online", "gnear")
