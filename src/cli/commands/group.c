@@ -108,22 +108,23 @@ static int verb_group_create(struct cli *cli, int argc, char **argv)
     return print_done(cli, "created", name);
 }
 
+enum { LIST_AGAIN = -1 }; /* the group may have gained or lost resources during a wait */
+
 /* Deletes a resource of a group that was taken offline. It may be starting all the same, because
  * Pacemaker records a start only some time after it has ordered it. Pacemaker then stops it again,
- * and this waits for that stop. */
+ * and this waits for that stop instead. Returns an exit code, or LIST_AGAIN. */
 static int delete_member(struct cli *cli, const struct cli_object *o)
 {
-    DWORD r;
-    while ((r = DeleteClusterResource(o->resource)) == ERROR_RESOURCE_ONLINE) {
+    const DWORD r = DeleteClusterResource(o->resource);
+    if (r == ERROR_RESOURCE_ONLINE) {
         const int exit_code = wait_for_state_silently(cli, o, "Offline", INFINITE);
-        if (exit_code != EXIT_DONE)
-            return exit_code;
+        return exit_code == EXIT_DONE ? LIST_AGAIN : exit_code;
     }
     return r == ERROR_SUCCESS ? EXIT_DONE : cli_fail(cli, r, "cannot delete all resources");
 }
 
 /* Deletes the named resources that are not in `seen`, each after its dependents. Ends at the first
- * error. */
+ * one that it cannot delete, with the result of delete_member(). */
 static int delete_with_dependents(struct cli *cli, const json_t *names, json_t *seen)
 {
     int exit_code = EXIT_DONE;
@@ -145,9 +146,13 @@ static int delete_with_dependents(struct cli *cli, const json_t *names, json_t *
 
 static int delete_resources(struct cli *cli, const struct cli_object *group)
 {
-    json_auto_t *names = cli_object_resource_names(group);
-    json_auto_t *seen = or_exit(json_object());
-    return delete_with_dependents(cli, names, seen);
+    int exit_code;
+    do {
+        json_auto_t *names = cli_object_resource_names(group);
+        json_auto_t *seen = or_exit(json_object());
+        exit_code = delete_with_dependents(cli, names, seen);
+    } while (exit_code == LIST_AGAIN);
+    return exit_code;
 }
 
 /* Takes the group offline and deletes its resources. Refuses clones and bundles first: it could

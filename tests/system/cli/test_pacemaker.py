@@ -236,7 +236,7 @@ class Pacemaker(PacemakerTest):
                 self.report(gone=[request["object"]])
 
         self.effects["delete"] = delete
-        self.start(groups=[group("web", "Offline", wanted=False)],
+        self.start(groups=[group("web", "Offline", wanted=False), group("keep", "Offline", wanted=False)],
                    resources=[resource("gate", "web", "Offline", wanted=False),
                               resource("page", "web", "Offline", wanted=False, depends=[guid("gate")]),
                               resource("rest", "web", "Offline", wanted=False)])
@@ -251,6 +251,13 @@ class Pacemaker(PacemakerTest):
         self.assertEqual((deletion.communicate(timeout=LIMIT)[0], deletion.returncode), ("web deleted\n", 0))
         self.assertEqual([request["object"] for request in self.requests if request["command"] == "delete"],
                          [guid(name) for name in ("page", "gate", "rest", "web")])
+
+    def test_a_deletion_spares_what_has_left_the_group(self):
+        deletion = self.begin_deletion_beside_a_late_start()
+        self.report(groups=[group("web", "Offline", wanted=False)],
+                    resources=[resource("gate", "keep", "Offline", wanted=False)])
+        self.assertEqual((deletion.communicate(timeout=LIMIT)[0], deletion.returncode), ("web deleted\n", 0))
+        self.assertEqual(json.loads(self.done("group", "show", "keep", "--format", "json"))["resources"], ["gate"])
 
     def test_a_start_overtakes_a_deletion(self):
         deletion = self.begin_deletion_beside_a_late_start()
