@@ -368,8 +368,9 @@ CLUSAPI_FUNCTION DWORD WINAPI DeleteClusterGroup(HGROUP hGroup);
 CLUSAPI_FUNCTION HGROUP WINAPI CreateClusterGroupEx(HCLUSTER hCluster, LPCWSTR lpszGroupName,
                                                     PCLUSTER_CREATE_GROUP_INFO pGroupInfo);
 /* These work like the functions without Ex, with CLUSAPI_GROUP_* flags and a property list for the
- * resources. Differs: neither has an effect, because no resource locks itself, no move waits in a
- * queue, and no agent takes instructions. */
+ * resources. *_IGNORE_RESOURCE_STATUS works like CLUSPORT_GROUP_ACCEPT_DATA_LOSS for one call, but
+ * never permits a mount that is known to be the second one. Differs: the rest has no effect,
+ * because no resource locks itself, no move waits in a queue, and no agent takes instructions. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroupEx(HGROUP hGroup, HNODE hDestinationNode,
                                                    DWORD dwOnlineFlags, PBYTE lpInBuffer,
                                                    DWORD cbInBufferSize);
@@ -516,8 +517,8 @@ CLUSAPI_FUNCTION DWORD WINAPI RemoveClusterResourceNode(HRESOURCE hResource, HNO
 CLUSAPI_FUNCTION BOOL WINAPI GetClusterResourceNetworkName(HRESOURCE hResource, LPWSTR lpBuffer,
                                                            LPDWORD nSize);
 /* These work like the functions without Ex, with CLUSAPI_RESOURCE_* flags and a property list for
- * the resource. Differs: neither has an effect, but *_DO_NOT_UPDATE_PERSISTENT_STATE gives
- * ERROR_CALL_NOT_IMPLEMENTED. */
+ * the resource. *_IGNORE_RESOURCE_STATUS works as for a group. Differs: the rest has no effect, but
+ * *_DO_NOT_UPDATE_PERSISTENT_STATE gives ERROR_CALL_NOT_IMPLEMENTED. */
 CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterResourceEx(HRESOURCE hResource, DWORD dwOnlineFlags,
                                                       PBYTE lpInBuffer, DWORD cbInBufferSize);
 CLUSAPI_FUNCTION DWORD WINAPI OfflineClusterResourceEx(HRESOURCE hResource, DWORD dwOfflineFlags,

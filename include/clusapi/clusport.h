@@ -505,6 +505,16 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
 
 /* ---- remedies ---- */
 
+/* The service refuses a request that would promote a replica with old data, or that may mount a
+ * disk twice. These codes of ClusterResourceControl(), ClusterGroupControl(), ClusterNodeControl()
+ * and ClusterControl() override that. They have no input or output. They apply to all requests and
+ * previews of the program for the handle's object, or for all objects if that is the cluster, until
+ * the handle is closed or the connection is lost. ERROR_INVALID_FUNCTION up to release 1.7. */
+#define CLUSPORT_RESOURCE_ACCEPT_DATA_LOSS 0x010ff005
+#define CLUSPORT_GROUP_ACCEPT_DATA_LOSS 0x030ff005
+#define CLUSPORT_NODE_ACCEPT_DATA_LOSS 0x040ff005
+#define CLUSPORT_CLUSTER_ACCEPT_DATA_LOSS 0x070ff005
+
 /* Clears the failures of a resource on all nodes, so that it may run there again. A failed resource
  * that should be online starts. The read-only property FailCounts has them, as strings
  * "NODE=COUNT"; COUNT is a number or INFINITY. On Pacemaker its group can then move back to a node

@@ -17,6 +17,7 @@ DWORD = c_uint32
 INFINITE = 0xFFFFFFFF
 NO_STATE = 0xFFFFFFFF
 
+ERROR_INVALID_FUNCTION = 1
 ERROR_FILE_NOT_FOUND = 2
 ERROR_INVALID_HANDLE = 6
 ERROR_INVALID_PARAMETER = 87
@@ -38,6 +39,7 @@ GET_RO_COMMON, GET_COMMON, SET_COMMON, COMMON_FORMATS = 0x1000055, 0x1000059, 0x
 GET_PRIVATE, SET_PRIVATE, PRIVATE_FORMATS = 0x1000081, 0x1400086, 0x100008D
 GROUP_CODE = 0x2000000
 TYPE_PRIVATE_FORMATS = 0x2000091
+ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005}
 
 STATUS_BEING_CHECKED = 1 << 60
 STATUS_RESTARTS = 1 << 62
@@ -115,6 +117,7 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "CloseClusterResource": (c_int, c_void_p),
     "PauseClusterNodeEx": (DWORD, c_void_p, c_int, DWORD, c_void_p),
     "ResumeClusterNode": (DWORD, c_void_p),
+    "ClusterNodeControl": (DWORD, *_control),
     "CreateClusterGroup": (c_void_p, c_void_p, c_wchar_p),
     "DeleteClusterGroup": (DWORD, c_void_p),
     "OnlineClusterGroup": (DWORD, c_void_p, c_void_p),

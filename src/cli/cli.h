@@ -23,6 +23,7 @@ struct request_options {
     const char *reason; /* NULL without --reason */
     bool is_dry_run;
     bool is_safe;
+    bool accepts_data_loss;
 };
 
 struct cli {

@@ -157,7 +157,7 @@ static int run_verb(struct cli *cli, int argc, char **argv)
         cli_note(cli, "%s; states are the last known ones", wait);
     free(wait);
     if (exit_code == 0)
-        exit_code = send_request_reason(cli);
+        exit_code = send_request_options(cli);
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);
 }
 

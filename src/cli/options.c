@@ -57,6 +57,7 @@ static int refuse_option(const struct cli *cli, const struct option *options, co
     if (cli->verb && cli->verb->effect == EFFECT_PREVIEWED) {
         suggestion_consider(&s, "--dry-run");
         suggestion_consider(&s, "--safe");
+        suggestion_consider(&s, "--accept-data-loss");
     }
     char *suggested = suggestion_text(&s);
     int exit_code = cli_usage(

@@ -64,6 +64,7 @@ int take_request_options(struct cli *cli, int *argc, char **argv)
         {.name = "--reason", .text = &cli->request.reason},
         {.name = has_preview ? "--dry-run" : NULL, .is_given = &cli->request.is_dry_run},
         {.name = "--safe", .is_given = &cli->request.is_safe},
+        {.name = "--accept-data-loss", .is_given = &cli->request.accepts_data_loss},
         {0}};
     const int exit_code =
         cli->verb->effect == EFFECT_NONE ? 0 : cli_take_known_options(cli, argc, argv, options);
@@ -84,7 +85,7 @@ int report_unfinished_request(const struct cli *cli, const char *name)
     return EXIT_TIMED_OUT;
 }
 
-int send_request_reason(struct cli *cli)
+static int send_request_reason(struct cli *cli)
 {
     if (!cli->request.reason)
         return 0;
@@ -98,6 +99,26 @@ int send_request_reason(struct cli *cli)
     else if (r != ERROR_SUCCESS)
         return cli_fail(cli, r, "cannot set the reason");
     return 0;
+}
+
+/* A service of release 1.7.0 has no override, and decides as it does without one. */
+static int send_acceptance_of_data_loss(struct cli *cli)
+{
+    const DWORD r = ClusterControl(cli->cluster, NULL, CLUSPORT_CLUSTER_ACCEPT_DATA_LOSS, NULL, 0,
+                                   NULL, 0, NULL);
+    if (r == ERROR_INVALID_FUNCTION)
+        cli_note(cli, "warning: the service is too old for --accept-data-loss");
+    else if (r != ERROR_SUCCESS)
+        return cli_fail(cli, r, "cannot accept data loss");
+    return 0;
+}
+
+int send_request_options(struct cli *cli)
+{
+    const int exit_code = send_request_reason(cli);
+    if (exit_code != 0 || !cli->request.accepts_data_loss)
+        return exit_code;
+    return send_acceptance_of_data_loss(cli);
 }
 
 /* ---- previews ---- */

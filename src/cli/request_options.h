@@ -7,16 +7,16 @@
 #include "cli/cli.h"
 #include "cli/objects/object.h"
 
-/* This file has the options that requests share: --reason, --dry-run and --safe. A verb's `effect`
- * says which it takes. */
+/* This file has the options that requests share: --reason, --dry-run, --safe and
+ * --accept-data-loss. A verb's `effect` says which it takes. */
 
 /* Returns the options that the verb takes, for its usage line, such as "[--reason TEXT]" or "". */
 const char *request_options_usage(const struct verb *verb);
 /* Moves the options of cli->verb from argv to cli->request. Returns 0 or an exit code. */
 int take_request_options(struct cli *cli, int *argc, char **argv);
-/* Sets --reason as the reason for the following requests to the open cluster. Returns 0 or an exit
- * code. */
-int send_request_reason(struct cli *cli);
+/* Applies --reason and --accept-data-loss to the following requests to the open cluster. Returns 0
+ * or an exit code. */
+int send_request_options(struct cli *cli);
 /* Prints the service's warning, if any, about what an accepted request has left undone. The request
  * must be this thread's most recent API call. */
 void print_request_warning(const struct cli *cli, DWORD result);

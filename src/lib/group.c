@@ -127,10 +127,12 @@ static DWORD bring_group_online(HGROUP hGroup, HNODE hDestinationNode, DWORD fla
         return ERROR_INVALID_HANDLE;
     bool there = true, is_offline = false;
     DWORD error = node ? is_group_owner(group, node, &there, &is_offline) : ERROR_SUCCESS;
+    const bool ignores_status = flags & CLUSAPI_GROUP_ONLINE_IGNORE_RESOURCE_STATUS;
     /* Pacemaker chooses where a new group starts, unless it has been moved, if only to its
      * owner. */
     if (error == ERROR_SUCCESS && (!there || is_offline))
-        error = move_group_to_node(hGroup, hDestinationNode, 0);
+        error = move_group_to_node(hGroup, hDestinationNode,
+                                   ignores_status ? CLUSAPI_GROUP_MOVE_IGNORE_RESOURCE_STATUS : 0);
     const bool is_moving = error == ERROR_IO_PENDING;
     if (error != ERROR_SUCCESS && !is_moving)
         return error;

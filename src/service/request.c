@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "service/request.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,6 +23,7 @@ static void service_client_close(void *data)
     if (*c->holder)
         readers_end(c->service, c->holder);
     free(c->request_reason);
+    map_destroy(c->loss_handles);
     free(c);
 }
 
@@ -369,6 +371,8 @@ static void payload_close(void *object)
     /* The ports of a disconnected client end too, so they need no report. */
     if (p->has_registrations && !rpc_association_is_disconnected(a))
         rpc_ports_handle_closed(p->client->service, p->handle_id);
+    if (p->client->loss_handles)
+        map_remove_number(p->client->loss_handles, p->handle_id);
     rpc_association_give(a, RPC_MEMORY, p->size);
     free(p);
 }
@@ -423,6 +427,30 @@ uint32_t request_close(struct request *r, struct rpc_context *c)
 {
     rpc_context_close(rpc_call_association(r->call), c);
     return ERR_SUCCESS;
+}
+
+uint32_t request_accept_data_loss(struct request *r)
+{
+    struct handle_payload *p = payload_of((void *)((uint8_t *)r->args + r->op->params[0].offset));
+    struct client *c = r->client;
+    if (!c->loss_handles)
+        c->loss_handles = map_create();
+    if (!c->loss_handles || map_put_number(c->loss_handles, p->handle_id, p) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return ERR_SUCCESS;
+}
+
+bool request_accepts_data_loss(const struct request *r, const struct model_command *command)
+{
+    const struct map *handles = r->client->loss_handles;
+    for (struct map_entry *e = handles ? map_first(handles) : NULL; e; e = map_next(handles, e)) {
+        const struct handle_payload *p = e->value;
+        if (p->type == OBJECT_CLUSTER)
+            return true;
+        if (command->object_id && strcmp(p->id, command->object_id) == 0)
+            return true;
+    }
+    return false;
 }
 
 static uint32_t open_created(struct request *r, uint32_t result)

@@ -33,6 +33,7 @@ struct client {
     char *request_reason;        /* the reason that it has given for its requests, or NULL */
     uint64_t preview_token;      /* engine_preview.token of its last preview */
     int64_t preview_ms;          /* monotonic time of that preview */
+    struct map *loss_handles;    /* payloads of its handles that accept data loss, or NULL */
     char holder[HOLDER_SIZE];    /* its name as a holder of readers, or "" if it never was one */
 };
 
@@ -62,6 +63,9 @@ struct request {
      * returns REQUEST_PENDING if it has passed another command to request_end(). */
     uint32_t (*finish)(struct request *r, uint32_t result);
     char *warning; /* text for the caller if the command succeeds, or NULL */
+    /* The call has a flag *_IGNORE_RESOURCE_STATUS. Programs also pass that by habit, so unlike
+     * request_accepts_data_loss() it never permits a mount that is known to be the second one. */
+    bool ignores_resource_status;
     /* The caller gets ERROR_IO_PENDING at this monotonic time, if its command has begun and has no
      * answer. 0 if it waits on. */
     uint64_t pending_usec;
@@ -115,6 +119,10 @@ void request_reply(struct request *r, uint32_t result);
 /* Opens a context handle of a kind RPC_CONTEXT_*. Returns a Win32 code. */
 uint32_t request_open(struct request *r, unsigned kind, const char *id, struct rpc_context *ret);
 uint32_t request_close(struct request *r, struct rpc_context *c);
+/* Lifts the guards for the object of the call's first handle, until that handle is closed. */
+uint32_t request_accept_data_loss(struct request *r);
+/* Returns whether the client has lifted the guards for the command's object, or for the cluster. */
+bool request_accepts_data_loss(const struct request *r, const struct model_command *command);
 /* Returns ERROR_ACCESS_DENIED, with the reason, if the client lacks this access. */
 uint32_t request_check_access(const struct request *r, enum access needed);
 /* Decides which of the desired access OpenXEx grants. Returns ERROR_ACCESS_DENIED if the client may

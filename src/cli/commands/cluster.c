@@ -204,6 +204,7 @@ const struct command command_cluster = {
             "--common              accept only the properties that Windows clusters have\n"
             "--reason              record a reason, which `clusport history` shows\n"
             "--dry-run             list what would start, stop and move, without doing it\n"
-            "--safe                refuse to stop, restart or move anything",
+            "--safe                refuse to stop, restart or move anything\n"
+            "--accept-data-loss    proceed even if the request may lose data",
     .verbs = verbs,
 };

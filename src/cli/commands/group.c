@@ -323,7 +323,8 @@ const struct command command_group = {
             "--reason     record a reason, which `clusport history` shows\n"
             "--dry-run    list what would start, stop and move, without changing anything\n"
             "--safe       refuse a request that would also stop something else, or a setting\n"
-            "             that would stop, restart or move anything",
+            "             that would stop, restart or move anything\n"
+            "--accept-data-loss  proceed even if the request may lose data",
     .verbs = verbs,
     .object_type = CLI_GROUP,
 };

@@ -177,6 +177,7 @@ const struct command command_node = {
             "--reason   record a reason, which `clusport history` shows\n"
             "--dry-run  list what would start, stop and move, without doing it\n"
             "--safe     refuse a drain or eviction that would leave something stopped, and\n"
-            "           any other request that would stop, restart or move anything",
+            "           any other request that would stop, restart or move anything\n"
+            "--accept-data-loss  proceed even if the request may lose data",
     .verbs = verbs,
 };

@@ -637,6 +637,7 @@ const struct command command_resource = {
             "--dry-run          list what would start, stop and move, without doing it\n"
             "--safe             refuse a request that would also stop something else, or a\n"
             "                   setting that would stop, restart or move anything\n"
+            "--accept-data-loss proceed even if the request may lose data\n"
             "\n"
             "Each action with --dry-run can stop or move resources. On Pacemaker, a changed\n"
             "parameter restarts the resource and its dependents at once.\n"

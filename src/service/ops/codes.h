@@ -113,8 +113,11 @@ enum control_function {
     CONTROL_GROUPSET_GET_PROVIDER_GROUPSETS = 0x002d79,
     CONTROL_GROUP_GET_PROVIDER_GROUPS = 0x002d7d,
     CONTROL_GROUP_GET_PROVIDER_GROUPSETS = 0x002d81,
-    OWN_CONTROL_GET_TIMEOUTS = 0x0ff001, /* CLUSPORT_RESOURCE_GET_TIMEOUTS */
+    OWN_CONTROL_GET_TIMEOUTS = 0x0ff001,     /* CLUSPORT_RESOURCE_GET_TIMEOUTS */
+    OWN_CONTROL_ACCEPT_DATA_LOSS = 0x0ff005, /* CLUSPORT_*_ACCEPT_DATA_LOSS */
 };
+/* This flag has the same value in the Ex forms of a move and of a request to come online. */
+#define IGNORE_RESOURCE_STATUS 1u
 /* CLUS_OBJECT_*: the kind of object in bits 24 to 31 of a code. The numbers differ from
  * CLUSTER_OBJECT_TYPE's. */
 enum control_object {

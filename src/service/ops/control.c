@@ -441,6 +441,11 @@ static uint32_t validate_private(struct control *c)
     return validate_properties(c, PROPERTIES_PRIVATE);
 }
 
+static uint32_t accept_data_loss(struct control *c)
+{
+    return request_accept_data_loss(c->request);
+}
+
 /* ---- the table ---- */
 
 static const struct {
@@ -520,6 +525,8 @@ static const struct {
     {CONTROL_GET_STATE_CHANGE_TIME, BIT(ON_RESOURCE) | BIT(ON_GROUP), get_state_change_time},
     {CONTROL_GROUP_GET_LAST_MOVE_TIME, BIT(ON_GROUP), ask_for_move_time, .work = move_time},
     {OWN_CONTROL_GET_TIMEOUTS, BIT(ON_RESOURCE), control_get_timeouts},
+    {OWN_CONTROL_ACCEPT_DATA_LOSS,
+     BIT(ON_RESOURCE) | BIT(ON_GROUP) | BIT(ON_NODE) | BIT(ON_CLUSTER), accept_data_loss},
     {CONTROL_VALIDATE_PATH, BIT(ON_TYPE), ask_for_path, .work = path_is_program},
     {CONTROL_VALIDATE_DIRECTORY, BIT(ON_TYPE), ask_for_path, .work = path_is_directory},
 };

@@ -57,7 +57,7 @@ static uint32_t group_command(const struct request *r, const struct rpc_context 
     return ERR_SUCCESS;
 }
 
-/* The flags of the Ex forms have no effect: no resource locks itself, and no move waits in a
+/* Most flags of the Ex forms have no effect: no resource locks itself, and no move waits in a
  * queue. */
 #define GROUP_COMMAND(op, kind)                                                                    \
     OPERATION(op)                                                                                  \
@@ -65,10 +65,15 @@ static uint32_t group_command(const struct request *r, const struct rpc_context 
         return group_command(r, &a->group, kind, command);                                         \
     }
 GROUP_COMMAND(OnlineGroup, COMMAND_ONLINE_GROUP)
-GROUP_COMMAND(OnlineGroupEx, COMMAND_ONLINE_GROUP)
 GROUP_COMMAND(OfflineGroup, COMMAND_OFFLINE_GROUP)
 GROUP_COMMAND(OfflineGroupEx, COMMAND_OFFLINE_GROUP)
 GROUP_COMMAND(MoveGroup, COMMAND_MOVE_GROUP)
+
+OPERATION(OnlineGroupEx)
+{
+    r->ignores_resource_status = a->flags & IGNORE_RESOURCE_STATUS;
+    return group_command(r, &a->group, COMMAND_ONLINE_GROUP, command);
+}
 
 /* Reads CMRP_MOVE_MAX_WAIT. Any other input is ignored, even if it is no property list. */
 static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
@@ -83,6 +88,7 @@ static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
 
 OPERATION(MoveGroupEx)
 {
+    r->ignores_resource_status = a->flags & IGNORE_RESOURCE_STATUS;
     read_longest_wait(r, &a->input);
     return group_command(r, &a->group, COMMAND_MOVE_GROUP, command);
 }
@@ -121,6 +127,7 @@ OPERATION(MoveGroupToNode)
 
 OPERATION(MoveGroupToNodeEx)
 {
+    r->ignores_resource_status = a->flags & IGNORE_RESOURCE_STATUS;
     read_longest_wait(r, &a->input);
     return move_group_command(r, &a->group, &a->node, command);
 }

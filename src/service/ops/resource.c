@@ -91,8 +91,7 @@ RESOURCE_COMMAND(OnlineResource, COMMAND_ONLINE_RESOURCE)
 RESOURCE_COMMAND(OfflineResource, COMMAND_OFFLINE_RESOURCE)
 RESOURCE_COMMAND(RestartResource, COMMAND_RESTART_RESOURCE)
 
-/* These flags are DO_NOT_UPDATE_PERSISTENT_STATE. The other flags have no effect: no resource locks
- * itself. */
+/* These flags are DO_NOT_UPDATE_PERSISTENT_STATE. */
 #define ONLINE_FOR_NOW 2u
 #define OFFLINE_FOR_NOW 4u
 
@@ -106,6 +105,7 @@ static uint32_t check_persistent(struct request *r, uint32_t flags, uint32_t for
 
 OPERATION(OnlineResourceEx)
 {
+    r->ignores_resource_status = a->flags & IGNORE_RESOURCE_STATUS;
     uint32_t code = check_persistent(r, a->flags, ONLINE_FOR_NOW);
     return code ? code : resource_command(r, &a->resource, COMMAND_ONLINE_RESOURCE, command);
 }
