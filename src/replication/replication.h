@@ -27,6 +27,9 @@ struct replication;
 
 #define REPLICATION_ID_SIZE 64 /* size of a request_id, with its NUL */
 
+/* A busy disk can take five seconds for a write. Programs are to hear of a hang within 15. */
+#define REPLICATION_STALL_S 10
+
 /* Says how the service continues after ended(). */
 enum replication_end {
     END_SERVICE,
@@ -154,6 +157,8 @@ struct replication_methods {
     /* Tells whether this node's engine may miss changes. If the leader's does for long, all nodes
      * get away(). */
     void (*set_lagging)(struct replication *r, bool lags);
+    /* Returns whether a batch has waited for a disk, of any node, for REPLICATION_STALL_S. */
+    bool (*is_stalled)(const struct replication *r);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */
     uint32_t (*leader)(const struct replication *r);
     /* Returns why the node cannot leave the cluster permanently, as a malloc'ed sentence for

@@ -341,6 +341,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .set_able = corosync_set_able,
                                                        .set_quorum = leader_set_quorum,
                                                        .set_lagging = heartbeat_set_lagging,
+                                                       .is_stalled = heartbeat_is_stalled,
                                                        .leader = corosync_leader,
                                                        .needs = corosync_needs,
                                                        .describe = corosync_describe,

@@ -19,6 +19,13 @@ enum stall heartbeat_lasting_stall(const struct corosync_replication *c)
     return h->silent_ticks >= SILENT_TICKS ? STALL_SILENCE : h->stall;
 }
 
+bool heartbeat_is_stalled(const struct replication *r)
+{
+    const struct heartbeat *h = &corosync_of(r)->heartbeat;
+    return h->is_expected && h->stalled_ticks >= REPLICATION_STALL_S &&
+           (h->stall == STALL_COMMIT || h->stall == STALL_OWN_DISK);
+}
+
 void heartbeat_send(struct corosync_replication *c)
 {
     struct heartbeat *h = &c->heartbeat;

@@ -295,6 +295,7 @@ void heartbeat_receive(struct corosync_replication *c, struct reader *in);
 bool heartbeat_allows_election(struct corosync_replication *c);
 void heartbeat_end_epoch(struct corosync_replication *c);
 void heartbeat_set_lagging(struct replication *r, bool lags);
+bool heartbeat_is_stalled(const struct replication *r);
 enum stall heartbeat_lasting_stall(const struct corosync_replication *c);
 
 /* waiting.c */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/worker.h"
@@ -25,6 +26,7 @@ struct local_replication {
     struct worker *committer;
     struct worker_job commit;
     const struct journal_batch *batch; /* batch of the running commit, or NULL */
+    int64_t began_ms;                  /* its start, by CLOCK_MONOTONIC */
     bool seeks_room;
     int result;
     enum journal_room room;
@@ -139,6 +141,7 @@ static void local_store(struct replication *r, struct journal_batch *b, bool see
     l->committing = TAKE_PTR(l->answered);
     l->answered_end = &l->answered;
     l->batch = b;
+    l->began_ms = clock_now_ms(CLOCK_MONOTONIC);
     l->seeks_room = seeks_room;
     const bool is_empty = b->row_count == 0 && b->changes.size == 0;
     l->result = is_empty ? 0 : -ECANCELED; /* until the job has run */
@@ -146,6 +149,12 @@ static void local_store(struct replication *r, struct journal_batch *b, bool see
         local_end_commit(l);
     else
         worker_submit(l->committer, &l->commit);
+}
+
+static bool local_is_stalled(const struct replication *r)
+{
+    const struct local_replication *l = local_of(r);
+    return l->batch && (clock_now_ms(CLOCK_MONOTONIC) - l->began_ms) / 1000 >= REPLICATION_STALL_S;
 }
 
 static void local_reload(struct replication *r, uint32_t error)
@@ -271,6 +280,7 @@ int replication_local_create(sd_event *loop, struct journal *j, const struct rep
                                                        .fenced = local_fenced,
                                                        .set_able = local_set_able,
                                                        .set_lagging = local_set_lagging,
+                                                       .is_stalled = local_is_stalled,
                                                        .leader = local_leader,
                                                        .needs = local_needs,
                                                        .describe = local_describe,
