@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/device_claim.h"
 #include "base/device_name.h"
 #include "disk.h"
 
@@ -18,17 +19,6 @@ dev_t block_number(const char *path)
 {
     struct stat st;
     return stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
-}
-
-static bool find_block_name(dev_t device, char ret[PATH_MAX])
-{
-    char path[PATH_MAX], link[PATH_MAX] = "";
-
-    path_format(path, "/sys/dev/block/%u:%u", major(device), minor(device));
-    if (readlink(path, link, sizeof(link) - 1) < 0)
-        return false;
-    path_format(ret, "%s", basename(link));
-    return true;
 }
 
 /* Searches /dev, for a container without sysfs or with names of its own. */
@@ -45,9 +35,10 @@ static bool search_block_node(dev_t device, char ret[PATH_MAX])
 
 bool block_find_path(dev_t device, char ret[PATH_MAX])
 {
-    char name[PATH_MAX];
+    char name[NAME_MAX + 1];
 
-    if (find_block_name(device, name) && block_number(path_format(ret, "/dev/%s", name)) == device)
+    if (device_find_kernel_name(device, name) &&
+        block_number(path_format(ret, "/dev/%s", name)) == device)
         return true;
     return search_block_node(device, ret);
 }
@@ -57,7 +48,8 @@ int block_open(dev_t device, int flags)
     char path[PATH_MAX];
 
     if (!block_find_path(device, path)) {
-        const bool is_gone = access("/sys/dev/block", F_OK) == 0 && !find_block_name(device, path);
+        const bool is_gone =
+            access("/sys/dev/block", F_OK) == 0 && !device_find_kernel_name(device, path);
         return is_gone ? -ENODEV : -ENOENT;
     }
     const int fd = open(path, O_RDONLY | O_CLOEXEC | flags);
@@ -110,13 +102,11 @@ bool block_is_write_protected(dev_t device)
 
 enum superblock block_find_superblock(dev_t device, const char *type)
 {
-    _cleanup_(globfree) glob_t found = {0};
-    char name[PATH_MAX], pattern[PATH_MAX];
+    char name[NAME_MAX + 1];
 
-    if (!find_block_name(device, name))
+    if (!device_find_kernel_name(device, name))
         return SUPERBLOCK_UNKNOWN;
-    path_format(pattern, "/sys/fs/{ext4,xfs,f2fs,btrfs/*/devices}/%s", name);
-    if (glob(pattern, GLOB_BRACE, NULL, &found) == 0)
+    if (device_has_superblock(name))
         return SUPERBLOCK_PRESENT;
     return is_word_of(type, "ext3 ext4 xfs f2fs btrfs") ? SUPERBLOCK_ABSENT : SUPERBLOCK_UNKNOWN;
 }

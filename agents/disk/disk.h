@@ -151,7 +151,8 @@ void lookup_format(const char *path, char ret[TYPE_SIZE]); /* "" if it has none 
 
 struct note {
     bool exists;
-    bool has_details; /* without them only `type` is set, from the parameters */
+    bool has_details;   /* without them only `type` is set, from the parameters */
+    int64_t mounted_ns; /* time at which the details were written */
     dev_t filesystem;
     dev_t block; /* the device that the resource owns, or 0 */
     char type[TYPE_SIZE], device[PATH_MAX], directory[PATH_MAX];
@@ -164,7 +165,8 @@ void note_record_mount(const struct disk *d, const struct mount *m);
 bool note_expects_writes(const struct disk *d);
 void note_remove(const struct disk *d);
 bool disk_names_mount(const struct disk *d, const struct mount *m);
-/* Returns the resource's mount at the directory, even a hidden one, or NULL. */
+/* Returns the resource's mount at the directory, even a hidden one, or NULL. This and the next
+ * function leave out what another resource has mounted since. */
 const struct mount *note_find_mount(const struct disk *d, const struct note *n,
                                     const struct mounts *all, const char *directory);
 /* Returns the block device that a stop has to free, or 0. `ours` is NULL if the mount is gone. */
@@ -244,6 +246,9 @@ void users_fini(struct users *all);
 void user_signal(const struct user *u, const char *names, int fallback);
 /* Returns whether the device is mounted in any namespace, or after a lazy unmount in none. */
 bool device_is_mounted(dev_t block, const char *type);
+/* Returns OCF_SUCCESS unless a program such as fsck keeps an exclusive claim on the device. That
+ * counts as a mount by hand, so no other node may try. It accepts 0. */
+int refuse_held_device(const struct disk *d, dev_t block);
 
 /* ---- containers.c: the namespaces whose processes are users even without an open file ---- */
 

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <fcntl.h>
+#include <glob.h>
 #include <stdio.h>
+#include <sys/stat.h>
 
+#include "base/clock.h"
 #include "disk.h"
 
 /* Without a note the resource is stopped, and the agent touches nothing. A start creates the note
@@ -10,11 +13,16 @@
  *
  * The details follow after the mount. They identify it without reading a disk, also when the label
  * or the device is gone. A note stays empty on a full disk, and releases up to 1.2 wrote only empty
- * ones: then the parameters identify the mount. A second note says that it was writable. */
+ * ones: then the parameters identify the mount. A second note says that it was writable.
+ *
+ * A note outlasts an unmount by hand, and another resource may then mount the disk. So what several
+ * notes describe belongs to the latest. */
+
+#define NOTE_PATH "%s/physical-disk-%s.started"
 
 char *note_path(const struct disk *d, char ret[PATH_MAX])
 {
-    return path_format(ret, "%s/physical-disk-%s.started", d->notes_directory, d->instance);
+    return path_format(ret, NOTE_PATH, d->notes_directory, d->instance);
 }
 
 static char *writable_note_path(const struct disk *d, char ret[PATH_MAX])
@@ -23,22 +31,32 @@ static char *writable_note_path(const struct disk *d, char ret[PATH_MAX])
     return path_format(ret, "%s.writable", note_path(d, path));
 }
 
-void note_read(const struct disk *d, struct note *ret)
+static void read_note_details(const char *path, struct note *n)
 {
-    char path[PATH_MAX], rest;
     unsigned long long filesystem = 0, block = 0;
+    struct stat st;
+    char rest;
 
-    *ret = (struct note){.exists = access(note_path(d, path), F_OK) == 0};
-    snprintf(ret->type, sizeof(ret->type), "%s", d->fstype);
     FILE *file = fopen(path, "re");
     if (!file)
         return;
     /* A name with a newline leaves a rest, and the note counts as empty. */
-    ret->has_details = fscanf(file, "%llu %llu %63s %4095[^\n] %4095[^\n] %c", &filesystem, &block,
-                              ret->type, ret->device, ret->directory, &rest) == 5;
-    ret->filesystem = filesystem;
-    ret->block = block;
+    n->has_details = fscanf(file, "%llu %llu %63s %4095[^\n] %4095[^\n] %c", &filesystem, &block,
+                            n->type, n->device, n->directory, &rest) == 5;
+    n->filesystem = filesystem;
+    n->block = block;
+    if (n->has_details && fstat(fileno(file), &st) == 0)
+        n->mounted_ns = st.st_mtim.tv_sec * NS_PER_S + st.st_mtim.tv_nsec;
     fclose(file);
+}
+
+void note_read(const struct disk *d, struct note *ret)
+{
+    char path[PATH_MAX];
+
+    *ret = (struct note){.exists = access(note_path(d, path), F_OK) == 0};
+    snprintf(ret->type, sizeof(ret->type), "%s", d->fstype);
+    read_note_details(path, ret);
 }
 
 static int create_empty_file(const char *path)
@@ -111,14 +129,8 @@ static bool may_have_named_mount(const struct disk *d, const struct mount *m)
     return lookup_device(d->device, path) == -ENOENT;
 }
 
-static bool is_noted_mount(const struct disk *d, const struct note *n, const struct mount *m)
+static bool do_details_describe(const struct note *n, const struct mount *m)
 {
-    if (!n->has_details) {
-        /* The path of a dead bind mount may hang, so the other test comes first. */
-        if (d->kind != DISK_BLOCK && may_have_named_mount(d, m))
-            return true;
-        return disk_names_mount(d, m) || may_have_named_mount(d, m);
-    }
     if (strcmp(m->type, n->type) != 0)
         return false;
     if (m->filesystem == n->filesystem)
@@ -127,12 +139,44 @@ static bool is_noted_mount(const struct disk *d, const struct note *n, const str
     return n->block != 0 ? mount_block_device(m) == n->block : strcmp(m->source, n->device) == 0;
 }
 
+static bool is_noted_mount(const struct disk *d, const struct note *n, const struct mount *m)
+{
+    if (n->has_details)
+        return do_details_describe(n, m);
+    /* The path of a dead bind mount may hang, so the other test comes first. */
+    if (d->kind != DISK_BLOCK && may_have_named_mount(d, m))
+        return true;
+    return disk_names_mount(d, m) || may_have_named_mount(d, m);
+}
+
+/* Returns whether a resource with a later note has this mount, or a mount of this device. */
+static bool is_taken_over(const struct disk *d, const struct note *n, const struct mounts *all,
+                          const struct mount *mount, dev_t block)
+{
+    _cleanup_(globfree) glob_t notes = {0};
+    char pattern[PATH_MAX], own[PATH_MAX];
+
+    glob(path_format(pattern, NOTE_PATH, d->notes_directory, "*"), GLOB_NOSORT, NULL, &notes);
+    for (size_t i = 0; i < notes.gl_pathc; i++) {
+        struct note other = {0};
+        if (strcmp(notes.gl_pathv[i], note_path(d, own)) != 0)
+            read_note_details(notes.gl_pathv[i], &other);
+        if (other.mounted_ns <= n->mounted_ns)
+            continue;
+        for (const struct mount *m = all->items; m != all->end; m++)
+            if (strcmp(m->target, other.directory) == 0 && do_details_describe(&other, m) &&
+                (m == mount || (block != 0 && other.block == block)))
+                return true;
+    }
+    return false;
+}
+
 const struct mount *note_find_mount(const struct disk *d, const struct note *n,
                                     const struct mounts *all, const char *directory)
 {
     for (const struct mount *m = all->items; m != all->end; m++)
         if (strcmp(m->target, directory) == 0 && is_noted_mount(d, n, m))
-            return m;
+            return is_taken_over(d, n, all, m, 0) ? NULL : m;
     return NULL;
 }
 
@@ -164,5 +208,5 @@ dev_t note_find_block_device(const struct disk *d, const struct note *n, const s
     for (const struct mount *m = all->items; m != all->end; m++)
         if (strcmp(m->target, "/") == 0 && mount_block_device(m) == block)
             return 0;
-    return block;
+    return is_taken_over(d, n, all, NULL, block) ? 0 : block;
 }

@@ -147,6 +147,9 @@ static int explain_start_failure(const struct disk *d, const char *source, const
 
     fputs(output, stderr);
     if (block != 0) {
+        const int code = refuse_held_device(d, block); /* it may have come a moment ago */
+        if (code != OCF_SUCCESS)
+            return code;
         const int r = block_read_start(block);
         if (r < 0)
             return because(OCF_ERR_GENERIC, "cannot read %s: %s", source, strerror(-r));
@@ -231,6 +234,9 @@ static int prepare_mount(const struct disk *d, const char *source, const char *d
                        strerror(-r));
     if (d->kind != DISK_BLOCK || block_number(source) == 0)
         return OCF_SUCCESS;
+    code = refuse_held_device(d, block_number(source));
+    if (code != OCF_SUCCESS)
+        return code;
     drop_cached_blocks(source);
     if (!needs_fsck(d))
         return OCF_SUCCESS;

@@ -12,6 +12,8 @@
 #include <sys/sysmacros.h>
 #include <sys/xattr.h>
 
+#include "base/clock.h"
+#include "base/device_claim.h"
 #include "disk.h"
 
 #define OPEN_SOCKET_FILE SIOCPROTOPRIVATE /* SIOCUNIXFILE, whose header conflicts with libc's */
@@ -283,22 +285,6 @@ void user_signal(const struct user *u, const char *names, int fallback)
     }
 }
 
-static bool is_device_open_in_program(dev_t block)
-{
-    _cleanup_(globfree) glob_t files = {0};
-    struct statx st;
-
-    glob("/proc/[0-9]*/fd/*", GLOB_NOSORT, NULL, &files);
-    for (size_t i = 0; i < files.gl_pathc; i++) {
-        const char *link = files.gl_pathv[i];
-        if (atoi(link + strlen("/proc/")) == getpid() || !stat_cached(AT_FDCWD, link, &st))
-            continue;
-        if (S_ISBLK(st.stx_mode) && makedev(st.stx_rdev_major, st.stx_rdev_minor) == block)
-            return true;
-    }
-    return false;
-}
-
 /* Each mount claims its device, so an exclusive open proves that there is none. */
 bool device_is_mounted(dev_t block, const char *type)
 {
@@ -309,8 +295,29 @@ bool device_is_mounted(dev_t block, const char *type)
     const enum superblock superblock = block_find_superblock(block, type);
     if (claim != -EBUSY)
         return superblock == SUPERBLOCK_PRESENT;
-    if (superblock != SUPERBLOCK_ABSENT)
+    if (superblock == SUPERBLOCK_PRESENT)
         return true;
     /* The claim is that of a program such as fsck, or of an unmount that still writes. */
-    return !is_device_open_in_program(block);
+    _cleanup_(device_openers_fini) struct device_openers all = {0};
+    const struct device_opener *program =
+        device_openers_list(&all) == 0 ? device_openers_find(&all, block) : NULL;
+    if (!program)
+        return true;
+    if (superblock == SUPERBLOCK_ABSENT)
+        return false;
+    /* Other types may be mounted beside a reader, and FUSE by a program that writes. */
+    return !program->writes || !*type || skip_prefix(type, "fuse");
+}
+
+int refuse_held_device(const struct disk *d, dev_t block)
+{
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + DEVICE_CLAIM_PATIENCE_MS;
+    char path[PATH_MAX], holder[DEVICE_HOLDER_SIZE];
+
+    if (block == 0 || !block_find_path(block, path) ||
+        device_await_release(path, deadline_ms, holder) <= 0)
+        return OCF_SUCCESS;
+    return because(d->is_clone ? OCF_ERR_GENERIC : OCF_ERR_CONFIGURED,
+                   "%s holds %s exclusively; when it has finished, bring the disk online", holder,
+                   path);
 }

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: MIT */
+#include "base/device_claim.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
+#include "base/clock.h"
+#include "base/macro.h"
+#include "base/proc.h"
+#include "base/text.h"
+
+#define PAUSE_MS 100
+
+/* ---- the kernel's claims ---- */
+
+bool device_find_kernel_name(dev_t device, char ret[NAME_MAX + 1])
+{
+    char path[64], link[PATH_MAX] = "";
+
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u", major(device), minor(device));
+    if (readlink(path, link, sizeof(link) - 1) < 0)
+        return false;
+    snprintf(ret, NAME_MAX + 1, "%.*s", NAME_MAX, basename(link));
+    return true;
+}
+
+static bool does_pattern_match(const char *pattern)
+{
+    _cleanup_(globfree) glob_t found = {0};
+    return glob(pattern, GLOB_BRACE, NULL, &found) == 0;
+}
+
+bool device_has_superblock(const char *kernel_name)
+{
+    char pattern[PATH_MAX];
+
+    snprintf(pattern, sizeof(pattern), "/sys/fs/{ext4,xfs,f2fs,btrfs/*/devices}/%s", kernel_name);
+    return does_pattern_match(pattern);
+}
+
+/* Returns the disk of a partition, or else the device itself. */
+static dev_t find_disk_of_device(dev_t device)
+{
+    char path[64];
+    unsigned high, low;
+
+    snprintf(path, sizeof(path), "/sys/dev/block/%u:%u/../dev", major(device), minor(device));
+    FILE *file = fopen(path, "re");
+    if (!file)
+        return device;
+    const bool is_read = fscanf(file, "%u:%u", &high, &low) == 2;
+    fclose(file);
+    return is_read ? makedev(high, low) : device;
+}
+
+/* Multipath, RAID and LVM appear as holders, and their daemons may have the device open too. */
+static bool is_claimed_by_kernel(dev_t device)
+{
+    const dev_t disk = find_disk_of_device(device);
+    char name[NAME_MAX + 1], holders[128];
+
+    snprintf(holders, sizeof(holders), "/sys/dev/block/{%u:%u,%u:%u}/holders/*", major(device),
+             minor(device), major(disk), minor(disk));
+    return does_pattern_match(holders) ||
+           (device_find_kernel_name(device, name) && device_has_superblock(name));
+}
+
+/* ---- the processes that have a device open ---- */
+
+static int add_openers_of_process(struct device_openers *all, pid_t pid)
+{
+    char path[32];
+    struct statx file;
+    struct stat link;
+
+    snprintf(path, sizeof(path), "/proc/%d/fd", (int)pid);
+    _cleanup_(proc_list_close) struct proc_list files = {.directory = opendir(path)};
+    for (const struct dirent *e; files.directory && (e = readdir(files.directory));) {
+        const int directory = dirfd(files.directory);
+        /* This reads only cached attributes, because the file may be on a dead server. */
+        if (statx(directory, e->d_name, AT_STATX_DONT_SYNC, STATX_TYPE, &file) < 0 ||
+            !S_ISBLK(file.stx_mode) ||
+            fstatat(directory, e->d_name, &link, AT_SYMLINK_NOFOLLOW) < 0)
+            continue;
+        struct device_opener *items = reallocarray(all->items, all->count + 1, sizeof(*items));
+        if (!items)
+            return -ENOMEM;
+        all->items = items;
+        items[all->count++] =
+            (struct device_opener){.pid = pid,
+                                   .device = makedev(file.stx_rdev_major, file.stx_rdev_minor),
+                                   .writes = link.st_mode & S_IWUSR};
+    }
+    return 0;
+}
+
+int device_openers_list(struct device_openers *ret)
+{
+    _cleanup_(proc_list_close) struct proc_list processes = {0};
+
+    int r = proc_list_open(&processes);
+    for (pid_t pid; r == 0 && (pid = proc_list_next(&processes));)
+        if (pid != getpid())
+            r = add_openers_of_process(ret, pid);
+    return r;
+}
+
+void device_openers_fini(struct device_openers *all)
+{
+    free(all->items);
+}
+
+const struct device_opener *device_openers_find(const struct device_openers *all, dev_t device)
+{
+    const dev_t disk = find_disk_of_device(device);
+    const struct device_opener *found = NULL;
+
+    for (size_t i = 0; i < all->count; i++) {
+        const struct device_opener *o = &all->items[i];
+        if ((o->device == device || o->device == disk) && (!found || o->writes >= found->writes))
+            found = o;
+    }
+    return found;
+}
+
+/* ---- an exclusive open ---- */
+
+/* Returns the process that holds the device now, 0 or -errno. */
+static pid_t find_device_holder(const char *path)
+{
+    _cleanup_(device_openers_fini) struct device_openers all = {0};
+    struct stat st;
+
+    if (stat(path, &st) < 0 || !S_ISBLK(st.st_mode) || is_claimed_by_kernel(st.st_rdev))
+        return 0;
+    _cleanup_close_ int claim = open(path, O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC);
+    if (claim >= 0 || errno != EBUSY)
+        return 0;
+    const int r = device_openers_list(&all);
+    if (r < 0)
+        return r;
+    const struct device_opener *holder = device_openers_find(&all, st.st_rdev);
+    return holder ? holder->pid : 0;
+}
+
+int device_await_release(const char *path, int64_t deadline_ms, char ret[DEVICE_HOLDER_SIZE])
+{
+    char name[PROC_NAME_SIZE];
+    pid_t holder;
+
+    while ((holder = find_device_holder(path)) > 0 && clock_now_ms(CLOCK_MONOTONIC) < deadline_ms)
+        poll(NULL, 0, PAUSE_MS);
+    if (holder <= 0)
+        return holder;
+    proc_read_name(holder, name);
+    text_make_utf8(name);
+    for (char *c = name; *c; c++) /* a process chooses its own name */
+        if ((unsigned char)*c < ' ' || *c == '\x7f')
+            *c = '?';
+    snprintf(ret, DEVICE_HOLDER_SIZE, "%s (%d)", name, (int)holder);
+    return 1;
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_DEVICE_CLAIM_H
+#define BASE_DEVICE_CLAIM_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+/* Finds out who has claimed a block device: a file system, another device, or a process with an
+ * exclusive open, as fsck and mkfs do. The agent and the service's guard both judge by this. */
+
+#define DEVICE_CLAIM_PATIENCE_MS 2000 /* udev's helpers release a device sooner */
+#define DEVICE_HOLDER_SIZE 96
+
+/* Finds the kernel's name, such as "dm-3". Returns false if sysfs does not have the device. */
+bool device_find_kernel_name(dev_t device, char ret[NAME_MAX + 1]);
+/* Returns whether sysfs shows a file system on it. Only some types appear there. */
+bool device_has_superblock(const char *kernel_name);
+
+struct device_opener {
+    pid_t pid;
+    dev_t device;
+    bool writes;
+};
+
+struct device_openers {
+    struct device_opener *items;
+    size_t count;
+};
+
+/* Lists the block devices that other processes have open. Returns 0 or -errno; the caller calls
+ * device_openers_fini() in both cases. */
+int device_openers_list(struct device_openers *ret);
+void device_openers_fini(struct device_openers *all);
+/* Returns a process that has opened the device or the disk of that partition, or NULL. The kernel
+ * does not show which open is exclusive, so a writer is preferred. */
+const struct device_opener *device_openers_find(const struct device_openers *all, dev_t device);
+
+/* Waits while a process holds the device at `path` exclusively, until `deadline_ms` of
+ * CLOCK_MONOTONIC. Returns 0 if none does then, 1 with a name such as "e2fsck (4711)", or -errno.
+ * The caller knows that no mount table has the device. */
+int device_await_release(const char *path, int64_t deadline_ms, char ret[DEVICE_HOLDER_SIZE]);
+
+#endif
