@@ -14,7 +14,6 @@ from .log import complain_once
 from .pacemaker import View, parse_view
 
 LIMIT_S = 5
-EXIT_TIMED_OUT = 124
 # Attributes of nodes are left out, because some agents change them all the time.
 WAKING_KINDS = ("incident.*,group.*,resource.*,quorum.*,cluster.common-property,node.state,node.deleted,node.fenced,node.fencing-failed,"
                 "netinterface.state,registry.value")
@@ -29,13 +28,13 @@ def find_clusport(program: str) -> Optional[str]:
     return beside if os.path.isfile(beside) else find_program("clusport")
 
 
-def read_output(command: List[str], limit_s: float = LIMIT_S, success: int = 0) -> Optional[bytes]:
+def read_output(command: List[str], limit_s: float = LIMIT_S) -> Optional[bytes]:
     """Returns None if the command fails."""
     subject = " ".join([os.path.basename(command[0]), command[1]])
     try:
         result = subprocess.run(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, timeout=limit_s)
         reason = result.stderr.decode(errors="replace").strip().split("\n")[0] or f"exit code {result.returncode}"
-        error = "" if result.returncode == success else reason
+        error = "" if result.returncode == 0 else reason
     except subprocess.TimeoutExpired:
         error = f"no answer within {limit_s} s"
     except OSError as failure:
@@ -54,14 +53,6 @@ def parse_json(text: Optional[bytes]) -> Optional[Json]:
 def read_status(clusport: str) -> Optional[Json]:
     """Without the service the command would open its database, which may be in the middle of an upgrade or a recovery."""
     return parse_json(read_output([clusport, "status", "--format", "json", "--state", os.devnull]))
-
-
-def read_incident_events(clusport: str, since: int) -> Optional[List[Json]]:
-    output = read_output([clusport, "watch", "--filter", "incident.*", "--format", "json", "--timeout", "0", "--since", str(since)],
-                         success=EXIT_TIMED_OUT)
-    if output is None:
-        return None
-    return [event for event in map(parse_json, output.splitlines()) if event and event["kind"].startswith("incident.")]
 
 
 def read_view() -> Optional[View]:

@@ -75,21 +75,14 @@ def run_silence(program: str) -> int:
 def run(program: str, options: argparse.Namespace) -> int:
     path = os.path.abspath(options.config)
     settings = read_settings(path, options.channel)
-    if not options.event:
-        check_requirements(options.channel, path, settings)
+    check_requirements(options.channel, path, settings)
     if options.test:
         return send_test(program, options.channel, path, settings)
-    # A notifier of release 1.0 that runs on after an upgrade calls this program for each event.
-    revision = (commands.parse_json(sys.stdin.buffer.read()) or {}).get("revision") if options.event else None
-    if options.event == "late" or (options.event and not revision):
-        return 0
     from .notifier import Notifier
-    notifier = Notifier(program, require_clusport(program), options.channel, path, settings, revision and revision - 1)
+    notifier = Notifier(program, require_clusport(program), options.channel, path, settings)
     for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores it
             signal.signal(number, lambda *_: notifier.stop())
-    if options.event:
-        return 0 if notifier.run_as_hook() else os.EX_TEMPFAIL
     notifier.run()
     return 0
 
@@ -111,10 +104,9 @@ def main(program: str) -> int:
     parser.add_argument("--config", default=CONFIGURATION, metavar="FILE",
                         help=f"has WEBHOOK=URL, MAIL=ADDRESS, APPRISE=URL or ALERTMANAGER=URL ({CONFIGURATION})")
     parser.add_argument("--test", action="store_true", help="sends one message, and exits")
-    parser.add_argument("--event", choices=["now", "late"], help=argparse.SUPPRESS)
     options = parser.parse_args()
     try:
         return run(program, options)
     except (BadSettings, OSError) as error:
         complain(str(error))
-        return os.EX_TEMPFAIL if options.event else 1
+        return 1

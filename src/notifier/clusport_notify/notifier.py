@@ -26,13 +26,11 @@ BUSY_S = 1
 SHORTEST_PAUSE_S = 0.2
 HEARTBEAT_S = 60
 CONDITIONS_S = 60  # the sender checks at least so often, because conditions have no event
-HOOK_S = 30
 SMALLEST_STEP_S = 1
 
 
 class Notifier:
-    def __init__(self, program: str, clusport: str, channel: str, path: str, settings: Settings,
-                 hook_position: Optional[int] = None) -> None:
+    def __init__(self, program: str, clusport: str, channel: str, path: str, settings: Settings) -> None:
         self.clusport, self.channel, self.path, self.settings = clusport, channel, path, settings
         self.proxies = select_proxies(dict(os.environ))
         self.wake = threading.Event()
@@ -43,7 +41,7 @@ class Notifier:
         has_booted = machine.seconds_since_boot() < settings.quiet_s
         self.lookout = Lookout(os.uname().nodename, has_booted)
         self.own_node = str(node_state.load("node").get("name", self.lookout.host))
-        self.sender = Sender(clusport, channel, self.outbox, hook_position)
+        self.sender = Sender(clusport, channel, self.outbox)
         self.feed = alertmanager.Feed(self.sender.library, has_booted) if channel == "alertmanager" else None
         self.kept = stored.from_json(node_state.load(f"lookout-{channel}").get("state")) or stored.Stored()
         self.lookout.told, self.outbox.letters = self.kept.told, list(self.kept.letters)
@@ -195,7 +193,7 @@ class Notifier:
     def start_attempts(self) -> None:
         recipients, now, clock = self.settings.recipients, self.now(), time.monotonic()
         proxies = {**self.proxies, **self.settings.proxies}
-        held_since = self.sender.held_since if self.is_clear and self.sender.hook_position is None else None
+        held_since = self.sender.held_since if self.is_clear else None
         failing_s = self.feed.failing_s() if self.feed else 0
         if held_since is not None and not self.courier.running and not self.is_silenced and (
                 self.outbox.should_hand_over(clock - held_since, now, clock) or min(failing_s, clock - held_since) >= HANDOVER_S):
@@ -222,7 +220,7 @@ class Notifier:
         if clock >= self.next_check() or (self.is_clear and clock >= self.pulse_at and not self.is_unchanged()):
             self.check(clock)
             self.pulse_at = time.monotonic() + PULSE_S
-        if self.is_clear and self.sender.hook_position is None:
+        if self.is_clear:
             self.events.keep_running()
         self.collect_results()
         self.start_attempts()
@@ -243,13 +241,3 @@ class Notifier:
         while not self.must_stop:
             self.step()
         self.finish()
-
-    def run_as_hook(self) -> bool:
-        """Sends what is due, and returns whether nothing is left."""
-        def is_done() -> bool:
-            return self.sender.held_since is not None and self.sender.told.is_settled() and not self.outbox.letters
-        end = time.monotonic() + HOOK_S
-        while not (is_done() or self.must_stop) and time.monotonic() < end:
-            self.step()
-        self.finish()
-        return is_done()

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: MIT
 """Speaks for the whole cluster while this node has a majority and holds the channel's reader, and keeps what was told in the
-registry. The readers are those of release 1.0, so that only one notifier of either release sends."""
+registry."""
 
 import contextlib
 import time
 from typing import Dict, List, Optional, Tuple
 
-from . import commands, history
+from . import history
 from .cursor import Cursor, count_faults, name_record
 from .decide import Entry, Told, decide
 from .item import Json
@@ -15,7 +15,7 @@ from .log import complain_once
 from .lookout import STOP_S
 from .outbox import Message, Outbox
 from .stored import Stored, decode, encode
-from .survey import Check, Survey, item_of_record
+from .survey import Check, Survey
 from .wording import Context
 
 UNCLAIMED_S = 15  # if no node can claim the reader for this long, each sends
@@ -23,11 +23,10 @@ TAKEOVER_S = 4  # the other nodes get this time to take over
 
 
 class Sender:
-    def __init__(self, clusport: str, channel: str, outbox: Outbox, hook_position: Optional[int]) -> None:
-        """With `hook_position` this process is the hook of a watch that holds the reader."""
-        self.clusport, self.channel, self.outbox, self.hook_position = clusport, channel, outbox, hook_position
+    def __init__(self, clusport: str, channel: str, outbox: Outbox) -> None:
+        self.channel, self.outbox = channel, outbox
         self.library = Library(clusport)
-        self.readers = [f"clusport-notify-{channel}-{when}" for when in ("now", "late")]
+        self.reader = f"clusport-notify-{channel}-now"
         self.held_since: Optional[float] = None
         self.failing_since: Optional[float] = None
         self.paused_until = 0.0
@@ -58,28 +57,17 @@ class Sender:
     def hand_over(self) -> None:
         if self.written and self.written.letters == self.outbox.shared():
             with contextlib.suppress(CallFailed):
-                for reader in reversed(self.readers):
-                    self.library.release(reader)
+                self.library.release(self.reader)
             self.paused_until = time.monotonic() + TAKEOVER_S
             self.resign()
 
-    def start_from_position(self, position: int, check: Check) -> None:
-        """Continues after the last event that a notifier of release 1.0 has handled, or else at the present."""
+    def start_at_present(self, position: int, check: Check) -> None:
         last, outage = history.read_last_id(self.library, "incidents"), history.read_last_id(self.library, "outages")
         unfinished = history.read_open(self.library, "incidents")
-        events = commands.read_incident_events(self.clusport, position) if position else None
-        begun = [event["new"]["id"] for event in events or [] if event["kind"] == "incident.began" and event["new"]["count"] == 1]
-        unfinished += [each for event in events or [] if event["kind"] == "incident.ended"
-                       for each in history.search(self.library, "incidents", id=event["new"]["id"])["incidents"]]
-        last = min(begun) - 1 if begun else last
         # A crash loop can continue one of the last incidents.
         followed = history.search(self.library, "incidents", newest=len(check.status["groups"]) + 1)["incidents"]
         faults = {name_record(each): count_faults(each) for each in unfinished + followed if each["id"] <= last}
         entries = {key: each for key, each in self.told.entries.items() if each.item.kind != "group"}
-        for each in unfinished if events is not None else []:
-            if each["id"] <= last and not each["planned"]:
-                item = item_of_record("group", each)
-                entries[item.key()] = Entry(item, check.now, [f"resource {name}" for name in each["failed"]])
         self.told = Told(Cursor({"incidents": last, "outages": outage}, history.read_gap_ends(self.library)[-1], faults), entries)
         self.position = position or check.status["revision"]
 
@@ -89,11 +77,11 @@ class Sender:
             self.own_data, self.written, self.saved_position = [data], decode(data), position
             self.told, letters, self.position = self.written or Stored()
             self.outbox.replace_shared([each._replace(created_at=min(each.created_at, check.now)) for each in letters])
-        if not (self.written or self.told.cursor.newest) or (position > self.position and self.hook_position is None):
-            self.start_from_position(position, check)
+        if not (self.written or self.told.cursor.newest):
+            self.start_at_present(position, check)
 
     def can_take_over(self) -> bool:
-        return self.held_since is None and time.monotonic() >= self.paused_until and self.library.claim(self.readers[0]) is not None
+        return self.held_since is None and time.monotonic() >= self.paused_until and self.library.claim(self.reader) is not None
 
     def claim(self, check: Check) -> bool:
         """Returns whether this node sends."""
@@ -101,7 +89,7 @@ class Sender:
         if clock < self.paused_until:
             return False
         try:
-            position = self.library.claim(self.readers[0]) if self.hook_position is None else self.hook_position
+            position = self.library.claim(self.reader)
             if position is None:
                 self.resign()
                 return False
@@ -163,11 +151,9 @@ class Sender:
                 self.own_data = self.own_data[-10:] + [data]  # a write that fails may still take effect
                 self.library.write(self.channel, data)
                 self.own_data, self.written = [data], stored
-            # At position 0, release 1.0 would report the whole history.
-            if self.position > self.saved_position and not (stored.letters and self.saved_position) and self.hook_position is None:
-                for reader in self.readers:
-                    if self.library.claim(reader) is not None:
-                        self.library.save(reader, self.position)
+            if self.position > self.saved_position and not (stored.letters and self.saved_position):
+                if self.library.claim(self.reader) is not None:
+                    self.library.save(self.reader, self.position)
                 self.saved_position = self.position
             complain_once("store", "")
         except CallFailed as error:

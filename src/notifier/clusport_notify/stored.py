@@ -11,14 +11,14 @@ from .item import Item, Problem
 from .outbox import Letter, Message
 
 # The fields are stored by their positions, so each change of these tuples needs a new version. A notifier that does not know the
-# version continues at the reader's position.
+# version starts at the present.
 VERSION = 2
 
 
 class Stored(NamedTuple):
     told: Told = Told()
     letters: List[Letter] = []
-    position: int = 0  # revision up to which a notifier of another release need not report events
+    position: int = 0  # a notifier of release 1.7 starts over if the reader's position is higher
 
 
 def convert_entry(problem: List[Any], topic: str, changed_at: float, told: Optional[List[str]], _: str) -> Entry:

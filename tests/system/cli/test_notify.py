@@ -75,8 +75,8 @@ class Delivery(PacemakerTest):
     def await_text(self, text):
         return until(lambda: [each for each in self.webhook.messages if text in each], lambda: f"{text}: {self.webhook.messages}")[0]
 
-    def attempt(self, *options, channel="webhook", event=None, **variables):
-        result = subprocess.run([NOTIFY, channel, "--config", self.config, *options], input=json.dumps(event), capture_output=True,
+    def attempt(self, *options, channel="webhook", **variables):
+        result = subprocess.run([NOTIFY, channel, "--config", self.config, *options], stdin=subprocess.DEVNULL, capture_output=True,
                                 text=True, timeout=LIMIT, env={**self.environment, **variables})
         self.assertNotIn(SECRET, result.stdout + result.stderr)
         return result.returncode, result.stderr
@@ -157,33 +157,6 @@ class Delivery(PacemakerTest):
         self.assertRegex(as_chat, "(?s)^```\n[^`]*<\u200b!channel> @\u200ball[^`]*\n```$")
         self.await_log("Apprise does not accept the URL that begins with unknown://")
 
-    def test_it_takes_turns_with_a_notifier_of_release_1_0(self):
-        def watch():
-            """Release 1.0 runs this watch."""
-            return self.spawn("watch", "--once-per-cluster", "clusport-notify-webhook-now", "--filter", "incident.*",
-                              "--exec", f"echo $CLUSPORT_KIND $CLUSPORT_NAME >>{seen}")
-        seen = write(f"{self.folder}/seen")
-        self.start_groups("web", "db", "last")
-        self.webhook.start()
-        old = watch()
-        self.await_port(old)
-        new = self.notify()
-        self.change(["web"], "Offline", "2")
-        until(lambda: read(seen))
-        new.send_signal(signal.SIGSTOP)
-        old.terminate()
-        old.wait(LIMIT)
-        self.change(["db"], "Offline", "2")
-        self.change(["web", "db"], "Online", "3")
-        new.send_signal(signal.SIGCONT)
-        self.assertEqual(self.told(2), ["db runs", "web runs"])
-        new.terminate()
-        new.wait(LIMIT)
-        watch()
-        self.change(["last"], "Offline", "2")
-        until(lambda: "last" in read(seen))
-        self.assertEqual(read(seen), "incident.began web\nincident.began last\n")
-
     def told(self, count):
         """Returns that many statements about groups, in short."""
         def subjects():
@@ -226,16 +199,6 @@ class Delivery(PacemakerTest):
             self.await_text(f"{name} runs")
         self.assertEqual(self.told(2), ["db runs", "web runs"])
 
-    def test_it_is_the_hook_of_a_notifier_that_outlived_its_upgrade(self):
-        self.start_groups("web")
-        self.webhook.start()
-        for state, verb in ("Offline", "is DOWN"), ("Online", "runs"):
-            self.change(["web"], state, "2")
-            for when in "now", "late", "now":
-                self.assertEqual(self.attempt("--event", when, event=self.history("--filter", "incident.*")[-1]), (0, ""))
-            self.assertIn(f"web {verb}", self.webhook.messages[-1])
-        self.assertEqual(len(self.webhook.messages), 2)
-
     def test_the_test(self):
         self.start_groups("web")
         self.webhook.start()
@@ -251,7 +214,6 @@ class Delivery(PacemakerTest):
         for line in "", f"WEBHOOK=ftp://{SECRET}", f"WEBHOOK={self.webhook.url} x", f"WEBHOOK={self.webhook.url}\nQUIET=0":
             write(self.config, line)
             self.assertEqual(self.attempt()[0], 1, line)
-        self.assertEqual(self.attempt("--event", "now")[0], 75)
 
     def test_alert_agents_learn_of_fencing(self):
         self.start_groups("web")

@@ -151,7 +151,7 @@ class ColdStarts(Cluster):
         status = {"nodes": list(self.nodes.values()), "groups": list(self.groups.values()),
                   "problems": list(self.problems.values()), "resources": []}
         with mock.patch("clusport_notify.sender.Library"):
-            sender = Sender("clusport", "webhook", mock.Mock(), None)
+            sender = Sender("clusport", "webhook", mock.Mock())
         sender.told, sender.read_history = self.told, lambda: self.history
         for after_s, expected in (9, []), (90, ["critical"]):
             check = Check(self.now + after_s, status, **self.context)
