@@ -33,7 +33,7 @@ static bool contexts_accept(struct client_contexts *contexts, const struct pdu_c
     if (contexts->is_own && context->id != CONTEXT_CMRP) {
         if (!context_offers(context, &rpc_private))
             return false;
-        contexts->private_minor = MAX(contexts->private_minor, context->minor);
+        contexts->has_private = true;
         return true;
     }
     if (!context_offers(context, &rpc_cmrp) ||
@@ -63,16 +63,13 @@ static void add_offered_context(struct pdu_bind *bind, const struct rpc_interfac
     memcpy(context->uuid, interface->uuid, sizeof(context->uuid));
 }
 
-/* The third context only tells the service which results the client expects. An older service
- * rejects it. */
 void contexts_encode_service_bind(const struct client_contexts *contexts, uint32_t call_id,
                                   uint16_t max_received, struct buffer *out)
 {
     struct pdu_bind bind = {.max_sent = PDU_MAX_FRAGMENT, .max_received = max_received};
 
     add_offered_context(&bind, &rpc_cmrp, 0);
-    add_offered_context(&bind, &rpc_private, 0);
-    add_offered_context(&bind, &rpc_private, contexts->private_minor);
+    add_offered_context(&bind, &rpc_private, contexts->has_private ? RPC_PRIVATE_MINOR : 0);
     pdu_bind_encode(out, call_id, &bind);
 }
 

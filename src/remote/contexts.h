@@ -13,10 +13,8 @@
 
 struct client_contexts {
     bool is_own; /* the client is our own library: see KERBEROS_OWN_ID */
-    bool has_cmrp;
+    bool has_cmrp, has_private;
     uint16_t cmrp_id; /* the client's number for MS-CMRP */
-    /* the highest minor version of the private interface that it has offered */
-    uint16_t private_minor;
 };
 
 bool context_offers(const struct pdu_context *context, const struct rpc_interface *interface);

@@ -184,27 +184,23 @@ void client_drop_fragment(struct client_connection *c)
 
 /* ---- binding ---- */
 
-static void offer_interface(struct pdu_bind *bind, const struct rpc_interface *interface,
-                            uint16_t minor)
+static void offer_interface(struct pdu_bind *bind, const struct rpc_interface *interface)
 {
     struct pdu_context *context = &bind->contexts[bind->count];
 
     context->id = bind->count++;
     memcpy(context->uuid, interface->uuid, sizeof(context->uuid));
     context->major = interface->major;
-    context->minor = minor;
+    context->minor = interface->minor;
 }
 
-/* Calls use the first contexts, which each service accepts. The last one tells newer services what
- * this client expects; an older one rejects it. */
 void client_encode_bind(struct client_connection *c, uint32_t group, struct buffer *out)
 {
     struct pdu_bind bind = {
         .max_sent = PDU_MAX_FRAGMENT, .max_received = PDU_MAX_FRAGMENT, .group = group};
 
     for (unsigned i = 0; i < CLIENT_INTERFACES; i++)
-        offer_interface(&bind, client_interfaces[i], 0);
-    offer_interface(&bind, &rpc_private, RPC_PRIVATE_MINOR);
+        offer_interface(&bind, client_interfaces[i]);
     pdu_bind_encode(out, ++c->last_call, &bind);
 }
 

@@ -88,10 +88,9 @@ struct rpc_interface {
 
 extern const struct rpc_interface rpc_cmrp, rpc_private;
 
-/* The minor version of our own interface says what a program expects of results, not which
- * operations there are.
- *   0  as in the first releases
- *   1  properties that are not as documented are refused, and a disk is found by its signature */
+/* A client that binds our own interface is our own client: it gets the reason behind the NDR of an
+ * answer. clusport-remote always binds it, to call SpeakFor, and uses the minor version 0 if the
+ * client for which it speaks has not. */
 #define RPC_PRIVATE_MINOR 1
 
 /* ---- server: on the service's event loop ---- */
@@ -167,8 +166,12 @@ void rpc_reply_fd(struct rpc_call *c, int fd);
 /* Returns false if all descriptors for the call's client have left the service and the kernel, on
  * all its connections. */
 bool rpc_call_may_have_unread_fds(const struct rpc_call *c);
-/* Sends a sentence for people with the reply: why the call is refused, and what to do. */
+/* Returns whether the client has bound our own interface: see RPC_PRIVATE_MINOR. */
+bool rpc_call_has_own_client(const struct rpc_call *c);
+/* Sends our own client a sentence for people with the reply: why the call is refused, and what to
+ * do. */
 void rpc_call_explain(struct rpc_call *c, const char *reason);
+const char *rpc_call_reason(const struct rpc_call *c); /* returns that sentence, or NULL */
 /* Notes that the call has changed something. If its reply turns out to be impossible, the client
  * does not get the fault for lack of memory, which would mean that nothing was done. */
 void rpc_call_changed(struct rpc_call *c);
@@ -200,8 +203,6 @@ bool rpc_association_take(struct rpc_association *a, enum rpc_limit limit, uint6
 void rpc_association_give(struct rpc_association *a, enum rpc_limit limit, uint64_t amount);
 /* Returns whether the association's last connection is gone, so that no client uses its handles. */
 bool rpc_association_is_disconnected(const struct rpc_association *a);
-/* Returns the highest minor version of our own interface that the client knows. */
-unsigned rpc_association_minor(const struct rpc_association *a);
 /* These set and get the service's own data of a client, which is closed with the association. */
 void rpc_association_set_data(struct rpc_association *a, void *data, void (*close)(void *data));
 void *rpc_association_data(struct rpc_association *a);

@@ -211,11 +211,6 @@ bool rpc_association_is_disconnected(const struct rpc_association *a)
     return a->connections == 0;
 }
 
-unsigned rpc_association_minor(const struct rpc_association *a)
-{
-    return a->minor;
-}
-
 void rpc_association_set_data(struct rpc_association *a, void *data, void (*close)(void *data))
 {
     a->data = data;

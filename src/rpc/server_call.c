@@ -173,7 +173,7 @@ static uint32_t call_encode(struct rpc_call *call, struct buffer *pdus)
     _cleanup_(buffer_fini) struct buffer stub = {0};
     int r = ndr_encode(call->op, RPC_OUT, call->args, &stub);
 
-    if (r == 0 && call->reason)
+    if (r == 0 && call->reason && rpc_call_has_own_client(call))
         r = ndr_append_reason(&stub, call->reason);
     if (r == 0 && stub.size > RPC_MAX_REPLY)
         r = -ENOMEM;
@@ -231,9 +231,19 @@ const struct principal *rpc_call_principal(const struct rpc_call *call)
     return call->association->principal;
 }
 
+bool rpc_call_has_own_client(const struct rpc_call *call)
+{
+    return call->connection && call->connection->has_own_client;
+}
+
 void rpc_call_explain(struct rpc_call *call, const char *reason)
 {
     call->reason = reason && *reason ? rpc_arena_text(&call->arena, reason) : NULL;
+}
+
+const char *rpc_call_reason(const struct rpc_call *call)
+{
+    return call->reason;
 }
 
 void rpc_call_changed(struct rpc_call *call)

@@ -203,8 +203,9 @@ static void negotiate_contexts(struct connection *c, const struct pdu_bind *bind
         } else if (!service || !add_context(c, context->id, service)) {
             ack->results[i].result = PDU_REJECTED;
             ack->results[i].reason = PDU_REASON_INTERFACE;
-        } else {
-            c->association->minor = MAX(c->association->minor, (unsigned)context->minor);
+        } else if (service->interface == &rpc_private) {
+            c->has_own_client = true;
+            c->speaks_for_own_client |= context->minor > 0;
         }
     }
 }
@@ -507,7 +508,7 @@ int rpc_call_speak_for(struct rpc_call *call, struct principal *client, uint32_t
         return r;
     }
     a->connections++;
-    a->minor = MAX(a->minor, c->association->minor);
+    c->has_own_client = c->speaks_for_own_client;
     association_leave(c->association);
     c->association = association_ref(a);
     quota_give(&c->account->of[RPC_CONNECTIONS], 1);

@@ -75,6 +75,8 @@ struct connection {
         const struct rpc_service *service;
     } contexts[PDU_MAX_CONTEXTS];
     unsigned context_count;
+    bool has_own_client;        /* see RPC_PRIVATE_MINOR */
+    bool speaks_for_own_client; /* the value of `has_own_client` after rpc_call_speak_for() */
 
     struct buffer input;      /* the current fragment, and bytes that were read ahead */
     struct pdu_header header; /* header of the first fragment in `input` */
@@ -122,7 +124,6 @@ struct rpc_association {
     struct principal *principal;
     struct account *account;
     struct handle_table *contexts;
-    unsigned minor; /* highest version of our own interface that was bound */
     void *data;
     void (*close_data)(void *data);
 };

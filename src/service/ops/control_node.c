@@ -290,8 +290,7 @@ uint32_t set_disk_by_signature(struct control *c, const struct model_command *co
 {
     const struct resource *r = container_of(c->object, struct resource, o);
     _cleanup_(property_table_fini) struct property_table asked = {0};
-    if (!text_equal(r->resource_type->o.name, "Physical Disk") ||
-        rpc_association_minor(c->request->client->association) < 1)
+    if (!text_equal(r->resource_type->o.name, "Physical Disk"))
         return ERR_SUCCESS;
     const int decoded = property_list_decode(c->input->data, c->input->size, &asked);
     if (decoded == -ENOMEM)

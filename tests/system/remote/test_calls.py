@@ -212,11 +212,12 @@ class Calls(RemoteTest):
         node, service = self.add_scripted_service()
         c = self.connect(node, most=3000, interfaces={0: CMRP, 1: with_minor(PRIVATE, 1), 2: PRIVATE})
         _, bind, speak_for = self.accept_login(service, c)
-        self.assertEqual(bind[16:], struct.pack("<HH", 65528, 3000 - 128) + bind_body({0: CMRP, 1: PRIVATE, 2: with_minor(PRIVATE, 1)})[4:])
+        self.assertEqual(bind[16:], struct.pack("<HH", 65528, 3000 - 128) + bind_body({0: CMRP, 1: with_minor(PRIVATE, 1)})[4:])
         self.assertEqual(speak_for[20:], struct.pack("<HH", 1, SPEAK_FOR) + string("alice@CLUSTER.TEST") + string("alice") + struct.pack("<I", c.group))
 
         c = self.connect(node, is_own=False, interfaces={0x1234: CMRP})
-        end, _, _ = self.accept_login(service, c)
+        end, bind, _ = self.accept_login(service, c)
+        self.assertEqual(bind[20:], bind_body({0: CMRP, 1: PRIVATE})[4:])
         end.sendall(ADMITTED)
         node.wait_for_log("user_admitted client=127.0.0.1 user=.*alice@CLUSTER.TEST")
         for flags, target in (FIRST | LAST, b""), (FIRST | LAST | HAS_OBJECT, b"o" * 16):

@@ -451,13 +451,13 @@ static void test_what_a_client_sends(_unused_ void **state)
         assert_int_equal(bind.group, i == CALLS); /* it joins the first one's association */
         assert_int_equal(bind.max_sent, PDU_MAX_FRAGMENT);
         assert_int_equal(bind.max_received, PDU_MAX_FRAGMENT);
-        assert_int_equal(bind.count, 3);
+        assert_int_equal(bind.count, 2);
         for (unsigned k = 0; k < bind.count; k++) {
             const struct rpc_interface *offered = k == 0 ? &rpc_cmrp : &rpc_private;
             assert_int_equal(bind.contexts[k].id, k);
             assert_memory_equal(bind.contexts[k].uuid, offered->uuid, 16);
             assert_int_equal(bind.contexts[k].major, offered->major);
-            assert_int_equal(bind.contexts[k].minor, k == 2 ? RPC_PRIVATE_MINOR : 0);
+            assert_int_equal(bind.contexts[k].minor, offered->minor);
         }
     }
     assert_int_equal(read_fragment(CALLS, fragment).fragment_size, 2000);

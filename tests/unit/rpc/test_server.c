@@ -181,7 +181,6 @@ static void test_sizes_and_versions(_unused_ void **state)
         assert_int_equal(heard.ack.results[0].result, cases[i].result);
         assert_int_equal(heard.ack.max_sent, cases[i].ack_sent);
         assert_int_equal(heard.ack.max_received, cases[i].ack_received);
-        assert_int_equal(rpc_association_minor(f.server->connections->association), i == 0);
     }
 }
 
@@ -199,7 +198,7 @@ static void test_a_context_can_change_its_interface(_unused_ void **state)
     struct rpc_call *call = ask_name(fd);
     assert_ptr_equal(rpc_call_op(call), &cmrp_op_GetClusterName);
     assert_string_equal(rpc_call_context(call), "not now");
-    assert_int_equal(rpc_association_minor(rpc_call_association(call)), 1);
+    assert_true(rpc_call_has_own_client(call));
     expect_reply(fd, call);
     for (uint16_t id = CONTEXT_ID + 1; id <= CONTEXT_ID + 2; id++) {
         struct buffer *b = pdu();
@@ -535,7 +534,6 @@ static void test_a_connection_is_given_to_another_client(_unused_ void **state)
         fds[i] = connect_client(0);
         const uint32_t group = heard.ack.group;
         calls[i] = ask_name(fds[i]);
-        rpc_call_association(calls[i])->minor = i == 0;
         struct rpc_call *other = ask_name(fds[i]);
         assert_int_equal(speak_for(calls[i], 1, 1, 5), -EBUSY);
         expect_reply(fds[i], other);
@@ -551,7 +549,6 @@ static void test_a_connection_is_given_to_another_client(_unused_ void **state)
         calls[i] = ask_name(fds[i]);
     assert_ptr_equal(rpc_call_association(calls[0]), rpc_call_association(calls[1]));
     assert_ptr_not_equal(rpc_call_association(calls[0]), rpc_call_association(calls[2]));
-    assert_int_equal(rpc_association_minor(rpc_call_association(calls[1])), 1);
     assert_false(rpc_call_principal(calls[0])->local);
     assert_ptr_equal(calls[0]->connection->transport->account, calls[0]->association->account);
     rpc_reply_fd(calls[0], STDOUT_FILENO);
@@ -563,6 +560,29 @@ static void test_a_connection_is_given_to_another_client(_unused_ void **state)
         settle();
         assert_int_equal(speak_for(calls[i], 1, 3, 6), -ENOTCONN);
         rpc_reply(calls[i]);
+    }
+}
+
+static void test_only_our_own_client_gets_a_reason(_unused_ void **state)
+{
+    static const struct {
+        int minor; /* of our own interface; -1 if it is not bound */
+        bool is_spoken_for, gets_reason;
+    } cases[] = {
+        {-1, false, false}, {0, false, true}, {1, false, true}, {0, true, false}, {1, true, true}};
+    for (uint32_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        _cleanup_close_ int fd = connect_client(0);
+        struct pdu_bind own = bind_of(&rpc_private, 0);
+        own.contexts[0].id++;
+        own.contexts[0].minor = (uint16_t)cases[i].minor;
+        if (cases[i].minor >= 0)
+            assert_int_equal(send_bind(fd, own, PDU_ALTER_CONTEXT), PDU_ALTER_CONTEXT_RESPONSE);
+        struct rpc_call *call = ask_name(fd);
+        if (cases[i].is_spoken_for)
+            assert_int_equal(speak_for(call, 1, 1, 5), 0);
+        rpc_call_explain(call, "why");
+        expect_reply(fd, call);
+        assert_int_equal(heard.stub.size, cases[i].gets_reason ? 12 + strlen("why") + 8 : 12);
     }
 }
 
@@ -650,6 +670,7 @@ int main(void)
         CASE(test_a_reply_that_cannot_be_made),
         cmocka_unit_test_teardown(test_descriptors_of_unread_replies_count, tear_down),
         cmocka_unit_test_teardown(test_a_connection_is_given_to_another_client, tear_down),
+        CASE(test_only_our_own_client_gets_a_reason),
         CASE(test_a_server_needs_descriptors),
         cmocka_unit_test(test_each_allocation_may_fail),
     };

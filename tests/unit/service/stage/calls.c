@@ -26,7 +26,7 @@ struct call {
 
 static struct client {
     char name[NAME_SIZE], group[NAME_SIZE];
-    unsigned minor;
+    bool is_other; /* it binds only MS-CMRP */
     bool is_remote;
     /* The anchor makes no calls. It keeps the handles when the service drops the other connection. */
     struct rpc_transport *anchor, *connection;
@@ -39,7 +39,7 @@ static struct client {
         struct rpc_context context;
     } handles[100];
     size_t handle_count;
-} clients[8] = {{.name = "admin", .minor = RPC_PRIVATE_MINOR}}, *client = clients;
+} clients[8] = {{.name = "admin"}}, *client = clients;
 
 static struct rpc_arena arena;
 static uint32_t last_id;
@@ -123,9 +123,9 @@ static struct rpc_transport *connect_client(void)
     struct pdu_bind bind = {PDU_MAX_FRAGMENT,
                             PDU_MAX_FRAGMENT,
                             client->association,
-                            2,
+                            client->is_other ? 1 : 2,
                             {{.id = 0, .major = rpc_cmrp.major},
-                             {.id = 1, .major = rpc_private.major, .minor = client->minor}}};
+                             {.id = 1, .major = rpc_private.major, .minor = rpc_private.minor}}};
     struct rpc_transport *t;
     struct pdu_bind_ack ack;
     struct pdu_header h;
@@ -185,10 +185,9 @@ void play_client(char **words)
         if (strcmp(client->name, words[0]) == 0)
             return;
     snprintf(client->name, NAME_SIZE, "%s", words[0]);
-    client->minor = RPC_PRIVATE_MINOR;
     while (*++words)
-        if (strcmp(*words, "old") == 0)
-            client->minor = 0;
+        if (strcmp(*words, "other") == 0)
+            client->is_other = true;
         else if (strcmp(*words, "remote") == 0)
             client->is_remote = true;
         else
