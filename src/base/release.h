@@ -9,6 +9,6 @@ extern const char release_commit[]; /* the commit of the build, as tools/commit 
 
 /* The oldest library that the service works with, and the oldest service that the library works
  * with: docs/PROMISES.md. */
-#define RELEASE_OLDEST "0.2.0"
+#define RELEASE_OLDEST "1.7.0"
 
 #endif

@@ -89,9 +89,10 @@ static DWORD probe_service(open_session_fn open_session, LPCWSTR name, DWORD *re
     struct session *session = NULL;
     DWORD error = connect_to_cluster(open_session, name, &session);
     session_unref(session);
-    if (error == ERROR_SUCCESS)
-        *ret = ClusterStateRunning;
-    return error;
+    if (error != ERROR_SUCCESS && error != ERROR_CLUSTER_OLD_VERSION)
+        return error;
+    *ret = ClusterStateRunning;
+    return ERROR_SUCCESS;
 }
 
 DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD pdwClusterState)
@@ -299,7 +300,7 @@ DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags
         error = api_call_with(hNode, LIB_HANDLE_NODE, hNodeDrainTarget, LIB_HANDLE_NODE,
                               &cmrp_op_PauseNodeWithDrainTarget, &a, &arena);
     }
-    /* The service answers with success, because the first release's Python accepts nothing else. */
+    /* A service of release 1.7 answers an unfinished drain with success. */
     if (error == ERROR_SUCCESS && bDrainNode && is_drain_unfinished(hNode, &arena))
         return ERROR_IO_PENDING;
     return error;

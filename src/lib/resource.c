@@ -1,6 +1,4 @@
 /* SPDX-License-Identifier: MIT */
-#include <stdio.h>
-
 #include "clusport.h"
 #include "lib/api.h"
 #include "windows/wide.h"
@@ -26,79 +24,29 @@ HRESOURCE WINAPI CreateClusterResource(HGROUP hGroup, LPCWSTR lpszResourceName,
     return api_handle(error, resource);
 }
 
-struct new_resource {
-    HGROUP group;
-    LPCWSTR name, type;
-    const void *common, *private_;
-    DWORD common_size, private_size;
-};
-
-static DWORD create_resource_at_once(const struct new_resource *n)
-{
-    _cleanup_(object_unrefp) struct api_object *group = object_acquire(n->group, LIB_HANDLE_GROUP);
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    _cleanup_(buffer_fini) struct buffer common = {0};
-    _cleanup_(buffer_fini) struct buffer private_ = {0};
-    struct private_CreateResourceWithProperties a = {0};
-    DWORD error = group ? api_text(n->name, &a.name, &arena) : ERROR_INVALID_HANDLE;
-    if (error == ERROR_SUCCESS)
-        error = api_text(n->type, &a.type_name, &arena);
-    if (error == ERROR_SUCCESS)
-        error = api_property_list(n->common, n->common_size, &common);
-    if (error == ERROR_SUCCESS)
-        error = api_property_list(n->private_, n->private_size, &private_);
-    if (error != ERROR_SUCCESS)
-        return error;
-    a.group_id = group->id;
-    a.common = (struct rpc_bytes){.data = common.data, .size = (uint32_t)common.size};
-    a.private_ = (struct rpc_bytes){.data = private_.data, .size = (uint32_t)private_.size};
-    error = object_ask(group, &private_op_CreateResourceWithProperties, &a, &arena);
-    const bool is_leader_too_old = error == ERROR_INVALID_PARAMETER && !*ClusportGetReason();
-    return is_leader_too_old ? RPC_S_PROCNUM_OUT_OF_RANGE : error;
-}
-
-/* Another program may have started the resource already. */
-static DWORD set_list_of_new_resource(HRESOURCE resource, DWORD code, const void *list, DWORD size)
-{
-    const DWORD error = size > 0 ? api_control(resource, LIB_HANDLE_RESOURCE, NULL, NULL, code,
-                                               list, size, NULL, 0, NULL)
-                                 : ERROR_SUCCESS;
-    return error == ERROR_RESOURCE_PROPERTIES_STORED ? ERROR_SUCCESS : error;
-}
-
-static DWORD create_resource_in_steps(const struct new_resource *n)
-{
-    char reason[REASON_SIZE];
-    HRESOURCE resource = CreateClusterResource(n->group, n->name, n->type, 0);
-    if (!resource)
-        return GetLastError();
-    DWORD error = set_list_of_new_resource(resource, CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES,
-                                           n->common, n->common_size);
-    if (error == ERROR_SUCCESS)
-        error = set_list_of_new_resource(resource, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES,
-                                         n->private_, n->private_size);
-    snprintf(reason, sizeof(reason), "%s", ClusportGetReason());
-    if (error != ERROR_SUCCESS)
-        DeleteClusterResource(resource);
-    CloseClusterResource(resource);
-    reason_set(reason);
-    return error;
-}
-
 DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
                                     LPCWSTR lpszResourceType, const void *lpCommon, DWORD cbCommon,
                                     const void *lpPrivate, DWORD cbPrivate)
 {
     API_CALL;
-    const struct new_resource n = {.group = hGroup,
-                                   .name = lpszResourceName,
-                                   .type = lpszResourceType,
-                                   .common = lpCommon,
-                                   .common_size = cbCommon,
-                                   .private_ = lpPrivate,
-                                   .private_size = cbPrivate};
-    const DWORD error = create_resource_at_once(&n);
-    return error == RPC_S_PROCNUM_OUT_OF_RANGE ? create_resource_in_steps(&n) : error;
+    _cleanup_(object_unrefp) struct api_object *group = object_acquire(hGroup, LIB_HANDLE_GROUP);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    _cleanup_(buffer_fini) struct buffer common = {0};
+    _cleanup_(buffer_fini) struct buffer private_ = {0};
+    struct private_CreateResourceWithProperties a = {0};
+    DWORD error = group ? api_text(lpszResourceName, &a.name, &arena) : ERROR_INVALID_HANDLE;
+    if (error == ERROR_SUCCESS)
+        error = api_text(lpszResourceType, &a.type_name, &arena);
+    if (error == ERROR_SUCCESS)
+        error = api_property_list(lpCommon, cbCommon, &common);
+    if (error == ERROR_SUCCESS)
+        error = api_property_list(lpPrivate, cbPrivate, &private_);
+    if (error != ERROR_SUCCESS)
+        return error;
+    a.group_id = group->id;
+    a.common = (struct rpc_bytes){.data = common.data, .size = (uint32_t)common.size};
+    a.private_ = (struct rpc_bytes){.data = private_.data, .size = (uint32_t)private_.size};
+    return object_ask(group, &private_op_CreateResourceWithProperties, &a, &arena);
 }
 
 DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,

@@ -6,8 +6,9 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
-#include "lib/result.h"
+#include "clusport.h"
 #include "lib/session_internal.h"
+#include "rpc/result.h"
 #include "rpc/rpc_interface.h"
 #include "windows/last_error.h"
 
@@ -103,8 +104,7 @@ void session_context_close(struct session *s, struct session_context *c)
 
 /* ---- calls ---- */
 
-/* Gives a new connection the reason for commands. A command goes on without it if the service is
- * too old for that. */
+/* Gives a new connection the reason for commands. */
 static uint32_t repeat_request_reason(struct session *s, struct rpc_client *client,
                                       uint64_t generation)
 {
@@ -117,9 +117,7 @@ static uint32_t repeat_request_reason(struct session *s, struct rpc_client *clie
     struct private_SetRequestReason a = {.reason = reason};
     if (!reason)
         return is_due ? ERR_NOT_ENOUGH_MEMORY : 0;
-    const uint32_t error =
-        rpc_client_call(client, &rpc_private, &private_op_SetRequestReason, &a, NULL);
-    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE ? 0 : error;
+    return rpc_client_call(client, &rpc_private, &private_op_SetRequestReason, &a, NULL);
 }
 
 /* Calls the operation once on this connection. *ret_sent is true as soon as the service may have
@@ -159,6 +157,15 @@ static void explain_unknown_outcome(uint32_t error, const char *reason)
                                          : "the connection broke during the call");
 }
 
+/* A service of release 1.7 sends the model's codes. */
+static uint32_t translate_old_result(const struct rpc_op *op, uint32_t code)
+{
+    const struct rpc_result result = rpc_documented_result(op, code);
+    if (result.reason && !*ClusportGetReason())
+        reason_set(result.reason);
+    return result.code;
+}
+
 uint32_t session_call(struct session *s, const struct session_call *c)
 {
     struct retry_state patience = {0};
@@ -194,7 +201,7 @@ uint32_t session_call(struct session *s, const struct session_call *c)
         if (repeatable && is_reloading(error) && !c->once && wait_before_retry(s, &patience))
             continue;
         if (error != ERR_RPC_S_SERVER_UNAVAILABLE && error != ERR_RPC_S_CALL_FAILED)
-            return result_correct(c->op, error);
+            return translate_old_result(c->op, error);
         if (client && rpc_client_broken(client))
             session_detach(s, generation);
         bool unanswered = sent && error == ERR_RPC_S_CALL_FAILED;
@@ -284,7 +291,7 @@ static uint32_t ask_for_fd(struct session *s, bool once, const struct rpc_op *op
                                                   .ret_generation = ret_generation});
 }
 
-static uint32_t map_session_feed(struct session *s, bool once, bool *is_refused, struct feed **ret,
+static uint32_t map_session_feed(struct session *s, bool once, struct feed **ret,
                                  uint64_t *ret_generation)
 {
     uint64_t generation = session_generation(s);
@@ -308,7 +315,6 @@ static uint32_t map_session_feed(struct session *s, bool once, bool *is_refused,
         if (error == 0)
             error =
                 ask_for_fd(s, once, &private_op_OpenWakeWord, &word, &wake_fd, &word_generation);
-        *is_refused = feed.result == ERR_NOT_ENOUGH_MEMORY || word.result == ERR_NOT_ENOUGH_MEMORY;
         if (error != 0)
             return error;
         if (word_generation != generation) { /* the answers come from two connections */
@@ -325,33 +331,13 @@ static uint32_t map_session_feed(struct session *s, bool once, bool *is_refused,
     return 0;
 }
 
-/* Notes a failure to get the feed. A service up to version 1.1.0 sends 16 descriptors on a
- * connection, and counts those that the process could not take. So a refusal after such failures
- * closes the connection. Returns whether it has. */
-static bool leave_used_up_connection(struct session *s, bool is_refused)
-{
-    pthread_mutex_lock(&s->lock);
-    const uint64_t generation = s->generation;
-    const bool is_used_up =
-        is_refused && s->failed_feed_generation == generation && s->feed_generation != generation;
-    if (!is_refused)
-        s->failed_feed_generation = generation;
-    pthread_mutex_unlock(&s->lock);
-    if (is_used_up)
-        session_detach(s, generation);
-    return is_used_up;
-}
-
 static uint32_t open_session_feed(struct session *s, bool once, struct feed **ret,
                                   uint64_t *ret_generation)
 {
     for (unsigned unanswered = 1;; unanswered++) {
         _cleanup_(feed_unrefp) struct feed *feed = NULL;
         uint64_t generation = 0;
-        bool is_refused = false;
-        uint32_t error = map_session_feed(s, once, &is_refused, &feed, &generation);
-        if (error != 0 && leave_used_up_connection(s, is_refused) && !once && unanswered == 1)
-            continue;
+        uint32_t error = map_session_feed(s, once, &feed, &generation);
         if (error != 0)
             return error;
         error = session_catch_up(s, generation);

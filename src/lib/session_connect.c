@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
+#include "base/release.h"
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
@@ -21,6 +22,32 @@ void attempt_result_fini(struct attempt_result *f)
     *f = (struct attempt_result){0};
 }
 
+/* Refuses a service that this library does not work with, and says what to upgrade. A service of
+ * release 1.7 names no release while it has no leader, and is accepted then. */
+static uint32_t check_service_release(struct rpc_client *client, char reason[RPC_LOGIN_REASON_SIZE])
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_GetRelease a = {0};
+    const uint32_t error =
+        rpc_client_call(client, &rpc_private, &private_op_GetRelease, &a, &arena);
+    const bool lacks_operation = error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE;
+    if (!lacks_operation && (error != 0 || a.result != 0 || !a.version || !a.oldest_library))
+        return error;
+    if (lacks_operation || strverscmp(a.version, RELEASE_OLDEST) < 0)
+        snprintf(reason, RPC_LOGIN_REASON_SIZE,
+                 "clusportd runs release %.31s, and this library needs " RELEASE_OLDEST
+                 " or later; upgrade and restart clusportd on the node first",
+                 lacks_operation ? "0.2.0 or older" : a.version);
+    else if (strverscmp(VERSION, a.oldest_library) < 0)
+        snprintf(reason, RPC_LOGIN_REASON_SIZE,
+                 "this program has libclusapi " VERSION ", and clusportd needs %.31s or later; "
+                 "upgrade the library first, and restart the program",
+                 a.oldest_library);
+    else
+        return 0;
+    return ERR_CLUSTER_OLD_VERSION;
+}
+
 static uint32_t read_history(struct attempt_result *f)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
@@ -29,7 +56,7 @@ static uint32_t read_history(struct attempt_result *f)
     if (error == 0)
         error = a.result;
     if (error != 0)
-        return error == ERR_RPC_S_CALL_FAILED ? ERR_RPC_S_SERVER_UNAVAILABLE : error;
+        return error;
     const char *name = a.history ? a.history : "";
     f->history = calloc(1, sizeof(*f->history) + strlen(name) + 1);
     if (!f->history)
@@ -54,10 +81,12 @@ static uint32_t try_address(const struct session *s, size_t index, unsigned bind
     *ret = (struct attempt_result){.index = index};
     uint32_t error = rpc_client_connect(&options, &ret->client);
     if (error == 0)
+        error = check_service_release(ret->client, login->reason);
+    if (error == 0)
         error = read_history(ret);
     if (error != 0)
         attempt_result_fini(ret);
-    return error;
+    return error == ERR_RPC_S_CALL_FAILED ? ERR_RPC_S_SERVER_UNAVAILABLE : error;
 }
 
 /* Connects to one address, and tries a socket a second time if the service is unavailable. A
@@ -73,7 +102,6 @@ static uint32_t connect_to_address(const struct session *s, size_t index, unsign
                : error;
 }
 
-/* An older service does not know this operation, and counts as having quorum. */
 uint32_t service_check_quorum(struct rpc_client *client)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
@@ -204,7 +232,7 @@ uint32_t session_find_service(struct session *s, enum node_search search, int ca
     /* A node without quorum may be unusable only for a while, like one that does not answer. */
     const bool all_answered = !r.has_failure && search != SEARCH_BETTER_NODE;
     if (!r.own.client && history_is_replaced(s, &r.other, all_answered)) {
-        struct private_FindRestore a = {0}; /* 1.1.0 lacks it; ports report the loss in any case */
+        struct private_FindRestore a = {0}; /* without it, ports still report the loss */
         if (rpc_client_call(r.other.client, &rpc_private, &private_op_FindRestore, &a, NULL) == 0)
             r.other.history->restore_revision = (uint64_t)a.revision;
         r.own = r.other;

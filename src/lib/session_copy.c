@@ -295,11 +295,6 @@ uint32_t session_catch_up(struct session *s, uint64_t generation)
         if (!c->is_followed)
             set_copied_quorum_locked(c, head.quorate);
         pthread_mutex_unlock(&c->lock);
-    } else if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) {
-        /* An older service does not tell its last revision, so the copy continues until no change
-         * is left. */
-        head.revision = INT64_MAX;
-        error = 0;
     }
     for (bool had_none = false;
          error == 0 && !had_none && !has_copied_revision(c, (uint64_t)head.revision);)

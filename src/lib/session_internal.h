@@ -64,7 +64,6 @@ struct session {
     struct majority_search majority;
     struct feed *feed;
     uint64_t feed_generation;
-    uint64_t failed_feed_generation;   /* last connection whose feed this process could not take */
     struct feed_copy *copy;            /* NULL if the service has always sent its feed */
     const struct session_watch *watch; /* not NULL while the watch thread runs */
     uint64_t watched_from;             /* the generation when the watch began */

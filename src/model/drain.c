@@ -45,6 +45,12 @@ int drain_read_properties(const struct model *m, const struct node *n, struct pr
     return r < 0 ? r : property_set_dword(ret, "NodeDrainTarget", drain_target_number(d));
 }
 
+bool drain_is_unfinished(const struct model *m, const struct node *n)
+{
+    const uint32_t status = derive_drain_progress(m, n).status;
+    return status == DRAIN_IN_PROGRESS || status == DRAIN_FAILED;
+}
+
 void model_note_drains(struct model *m)
 {
     const struct map *nodes = m->by_id[OBJECT_NODE];

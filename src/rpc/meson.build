@@ -1,7 +1,8 @@
 # The codec and the client go into a library that others load: no event loop, no libsystemd.
 rpc_lib = static_library('rpc',
   'arena.c', 'client.c', 'client_connection.c', 'client_login.c', 'client_multiplex.c', 'client_trust.c',
-  'interfaces.c', 'ndr.c', 'ndr_types.c', 'pdu.c', 'slow_job.c', 'transport.c', 'transport_tcp.c', 'transport_unix.c',
+  'interfaces.c', 'ndr.c', 'ndr_types.c', 'pdu.c', 'result.c', 'slow_job.c', 'transport.c',
+  'transport_tcp.c', 'transport_unix.c',
   include_directories: include_dir, dependencies: base_dep)
 rpc_dep = declare_dependency(link_with: rpc_lib, include_directories: include_dir,
   dependencies: base_dep)

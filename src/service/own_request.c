@@ -23,8 +23,8 @@ static void own_request_free(struct own_request *o)
 
 static int on_own_requests_due(sd_event_source *source, uint64_t usec, void *context);
 
-/* Keeps a failed request for the next attempt. ERROR_INVALID_PARAMETER is final: the leader has an
- * earlier release, which does not know the command. */
+/* Keeps a failed request for the next attempt. ERROR_INVALID_PARAMETER is final, because the
+ * leader would refuse the command again. */
 static void on_own_request_ended(struct pipeline_wait *w, uint32_t error)
 {
     struct own_request *o = container_of(w, struct own_request, flight.wait);

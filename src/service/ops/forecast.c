@@ -244,10 +244,7 @@ static int on_forecast_timeout(_unused_ sd_event_source *source, _unused_ uint64
 
 static void answer_asked_waits(struct service *s, uint32_t code, const char *reason)
 {
-    const char *doubt = !code                           ? NULL
-                        : code == ERR_INVALID_PARAMETER ? "the leader runs an older release"
-                        : reason                        ? reason
-                                                        : error_sentence(code);
+    const char *doubt = !code ? NULL : reason ? reason : error_sentence(code);
     for (struct forecast_wait *w = s->forecast_waits, *next; w; w = next) {
         next = w->next;
         if (w->is_asked)

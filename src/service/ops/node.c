@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/drain.h"
 #include "service/identity.h"
 #include "service/ops/codes.h"
 #include "service/request.h"
@@ -39,14 +40,49 @@ OPERATION(GetNodeId)
     }
 NODE_COMMAND(PauseNode, COMMAND_PAUSE_NODE)
 NODE_COMMAND(ResumeNode, COMMAND_RESUME_NODE)
-NODE_COMMAND(EvictNode, COMMAND_EVICT_NODE)
+
+/* ApiEvictNode has only one code for success. Our library needs the other for
+ * EvictClusterNodeEx(). */
+static uint32_t finish_eviction(struct request *r, uint32_t result)
+{
+    const bool lacks_cleanup = result == ERR_CLUSTER_EVICT_WITHOUT_CLEANUP;
+    return lacks_cleanup && !rpc_call_has_own_client(r->call) ? ERR_SUCCESS : result;
+}
+
+OPERATION(EvictNode)
+{
+    command->kind = COMMAND_EVICT_NODE;
+    command->object_id = payload_of(&a->node)->id;
+    r->finish = finish_eviction;
+    return ERR_SUCCESS;
+}
+
+static uint32_t finish_drain(const struct request *r, const struct rpc_context *node,
+                             uint32_t result)
+{
+    const struct node *n = result == ERR_SUCCESS ? node_of(r, node) : NULL;
+    return n && drain_is_unfinished(request_model(r), n) ? ERR_IO_PENDING : result;
+}
+
+static uint32_t finish_pause(struct request *r, uint32_t result)
+{
+    const struct cmrp_PauseNodeEx *a = r->args;
+    return a->drain ? finish_drain(r, &a->node, result) : result;
+}
 
 OPERATION(PauseNodeEx)
 {
     command->kind = COMMAND_PAUSE_NODE;
     command->object_id = payload_of(&a->node)->id;
     command->number = a->drain ? NODE_DRAIN_ALL : NODE_DRAIN_NONE;
+    r->finish = finish_pause;
     return ERR_SUCCESS;
+}
+
+static uint32_t finish_pause_with_target(struct request *r, uint32_t result)
+{
+    const struct cmrp_PauseNodeWithDrainTarget *a = r->args;
+    return finish_drain(r, &a->node, result);
 }
 
 OPERATION(PauseNodeWithDrainTarget)
@@ -60,6 +96,7 @@ OPERATION(PauseNodeWithDrainTarget)
     command->object_id = payload_of(&a->node)->id;
     command->parent_id = payload_of(&a->target)->id;
     command->number = NODE_DRAIN_ALL;
+    r->finish = finish_pause_with_target;
     return ERR_SUCCESS;
 }
 

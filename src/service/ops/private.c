@@ -70,34 +70,13 @@ PRIVATE_OPERATION(OpenWakeWord)
     return ERR_SUCCESS;
 }
 
-/* Returns whether the client's library is from before version 0.2.0, and names the program in the
- * log once. */
-static bool has_old_library(struct request *r)
-{
-    const struct principal *client = rpc_call_principal(r->call);
-    bool is_new;
-    r->client->has_asked_name = true;
-    if (!old_library_asks(&r->service->old_libraries, client, clock_now_ms(CLOCK_MONOTONIC),
-                          &is_new))
-        return false;
-    if (is_new)
-        log_warning("old_library program=%s pid=%u reason=%s advice=%s", log_quote(client->program),
-                    client->pid, log_quote("its libclusapi is from before version 0.2.0"),
-                    log_quote("restart the program; until then its events come late after each "
-                              "restart of the service"));
-    return true;
-}
-
 PRIVATE_OPERATION(Identify)
 {
     char history[2 * sizeof(uint64_t) + 1];
-    const struct model *m = request_model(r);
-    const struct cluster *cluster = m ? model_cluster(m) : NULL;
     snprintf(history, sizeof(history), "%016" PRIx64, pipeline_history(r->service->pipeline));
     /* Replies at once, also while the model is reloaded, because programs need this call to
      * connect. */
-    request_reply(r, request_set_text(r, has_old_library(r) && cluster ? cluster->o.id : history,
-                                      &a->history));
+    request_reply(r, request_set_text(r, history, &a->history));
     return REQUEST_PENDING;
 }
 
@@ -227,7 +206,8 @@ PRIVATE_OPERATION(GetRelease)
     uint32_t code = request_set_text(r, VERSION, &a->version);
     if (!code)
         code = request_set_text(r, release_commit, &a->commit);
-    return code ? code : request_set_text(r, RELEASE_OLDEST, &a->oldest_library);
+    request_reply(r, code ? code : request_set_text(r, RELEASE_OLDEST, &a->oldest_library));
+    return REQUEST_PENDING;
 }
 
 /* ---- the nodes' journals ---- */
@@ -543,10 +523,7 @@ static void on_watch_described(struct replication_call *call, uint32_t code, con
     struct watch_call *c = container_of(call, struct watch_call, call);
     struct private_DescribeWatch *a = c->request->args;
     const char *text = answer;
-    /* Nodes of earlier releases do not know the question. */
-    if (code == ERR_INVALID_FUNCTION)
-        code = request_set_text(c->request, "", &a->watched);
-    else if (!code)
+    if (!code)
         code = size > 0 && !text[size - 1] ? request_set_text(c->request, text, &a->watched)
                                            : ERR_INVALID_DATA;
     request_reply(c->request, code);

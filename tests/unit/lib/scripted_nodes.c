@@ -215,6 +215,10 @@ static void answer_call(char node, const struct rpc_op *op, void *args, struct r
     if (op == &private_op_Identify) {
         ((struct private_Identify *)args)->history =
             rpc_arena_text(arena, kind == 'w' ? "1" : (char[]){kind, '\0'});
+    } else if (op == &private_op_GetRelease) {
+        struct private_GetRelease *a = args;
+        a->version = rpc_arena_text(arena, kind == 'o' ? "1.6.0" : "1.100.0");
+        a->oldest_library = rpc_arena_text(arena, kind == 'n' ? "1.99.0" : VERSION);
     } else if (op == &private_op_IsAway) {
         ((struct private_IsAway *)args)->is_away = kind == 'w';
     } else if (op == &cmrp_op_GetClusterName) {
@@ -243,7 +247,7 @@ uint32_t rpc_client_call(struct rpc_client *c, const struct rpc_interface *i,
     (void)i;
     if (c->is_broken)
         return ERR_RPC_S_SERVER_UNAVAILABLE;
-    if (op != &private_op_Identify)
+    if (op != &private_op_GetRelease && op != &private_op_Identify)
         transcript_add(&script.steps, op->name);
     answer_call(c->node, op, args, arena);
     if (f->op != op || f->times == 0)

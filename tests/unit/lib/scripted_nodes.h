@@ -40,7 +40,8 @@ struct transcript {
 
 extern struct script {
     /* A letter for each of the addresses "a", "b" and so on. A digit is the history of a service. 'w' has history 1 and
-     * is away. '-' is down, 'q' too but gives no reason, 'd' denies access, 't' times out, and 'k' has a silent KDC. */
+     * is away. '-' is down, 'q' too but gives no reason, 'd' denies access, 't' times out, and 'k' has a silent KDC.
+     * 'o' is too old for the library, and 'n' is too new. */
     const char *nodes;
     uint64_t down_until_us;   /* all services are down until this time of the frozen clock */
     void (*on_connect)(void); /* runs during the next attempt */
@@ -62,7 +63,8 @@ extern struct script {
     bool hangs_up;
 
     atomic_int clients, waiting_threads;
-    struct transcript steps;  /* addresses that were tried, and operations other than Identify */
+    struct transcript
+        steps; /* addresses that were tried, and operations other than those of connecting */
     struct transcript pauses; /* in milliseconds */
 } script;
 

@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/error.h"
+#include "base/release.h"
 #include "clusport.h"
 #include "scripted_nodes.h"
 #include "support/count.h"
@@ -128,6 +129,34 @@ static void test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent(_un
     expect_attempts(s, attempts);
     script.lacks_descriptors = true;
     assert_int_equal(reconnect(s, "---", 0), ERR_TOO_MANY_OPEN_FILES);
+}
+
+#define UPGRADE_SERVICE(release)                                                                   \
+    "clusportd runs release " release ", and this library needs " RELEASE_OLDEST                   \
+    " or later; upgrade and restart clusportd on the node first"
+
+static void test_a_release_that_does_not_fit_gets_one_message(_unused_ void **state)
+{
+    static const struct attempt attempts[] = {
+        {"o-", "a b*2 ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("1.6.0")},
+        {"n-", "a b*2 ", ERR_CLUSTER_OLD_VERSION,
+         "this program has libclusapi " VERSION ", and clusportd needs 1.99.0 or later; upgrade "
+                                                "the library first, and restart the program"},
+        {"o1", "a b IsAway ", 0, "b"},
+        {0},
+    };
+    expect_attempts(open_session(NULL, "a:b"), attempts);
+
+    struct session *s = open_session(NULL, "a");
+    script.failure = (struct scripted_failure){&private_op_GetRelease, FAILURE_OF_CALL,
+                                               ERR_RPC_S_PROCNUM_OUT_OF_RANGE, 1};
+    expect_attempts(
+        s, (struct attempt[]){
+               {"1", "a ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("0.2.0 or older")}, {0}});
+    /* A service of release 1.7 answers so while it has no leader. */
+    script.failure = (struct scripted_failure){&private_op_GetRelease, FAILURE_OF_OPERATION,
+                                               ERR_CLUSTER_NODE_NOT_READY, 1};
+    expect_attempts(s, (struct attempt[]){{"1", "a ", 0, "a"}, {0}});
 }
 
 static void test_a_service_that_does_not_tell_its_history_is_not_used(_unused_ void **state)
@@ -437,9 +466,7 @@ static void test_a_copy_catches_up(_unused_ void **state)
 
     script.head = 17;
     script.lacks_quorum = false;
-    script.failure = (struct scripted_failure){&private_op_FeedHead, FAILURE_OF_CALL,
-                                               ERR_RPC_S_PROCNUM_OUT_OF_RANGE, 1};
-    expect_feed(1, "FeedHead FollowJournal*2 ");
+    expect_feed(1, "FeedHead FollowJournal ");
     assert_int_not_equal(feed_ticket(s->feed), ticket);
 
     script.head = script.first_kept = 19; /* the journal has lost one change */
@@ -492,22 +519,6 @@ static void test_the_feed_after_a_loss_at_each_step(_unused_ void **state)
     open_session(NULL, "a")->client->is_unresponsive = true;
     assert_int_equal(session_feed_now(script.session, &(struct feed *){NULL}, NULL), ERR_TIMEOUT);
     expect_transcript(steps, "");
-}
-
-/* An older service counts the descriptors that a program had no room for, and then refuses for ever. */
-static void test_a_used_up_connection_is_replaced(_unused_ void **state)
-{
-    const struct scripted_failure refusal = {&private_op_OpenFeed, FAILURE_OF_OPERATION,
-                                             ERR_NOT_ENOUGH_MEMORY, 1};
-    struct session *s = open_session(NULL, "a");
-    struct feed *feed = NULL;
-    script.failure = refusal;
-    assert_int_equal(session_feed(s, &feed, NULL), ERR_NOT_ENOUGH_MEMORY);
-    script.failure = (struct scripted_failure){&private_op_OpenFeed, FAILURE_OF_CALL,
-                                               ERR_TOO_MANY_OPEN_FILES, 1};
-    assert_int_equal(session_feed(s, &feed, NULL), ERR_TOO_MANY_OPEN_FILES);
-    script.failure = refusal;
-    expect_feed(2, "OpenFeed*3 a OpenFeed FeedHead ");
 }
 
 static void test_the_follower_keeps_the_connection_only_after_a_passing_error(_unused_ void **state)
@@ -709,6 +720,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_sockets_are_tried_from_the_last_good_one_on),
         TEST(test_nodes_are_tried_from_the_first_on_unless_the_kdc_was_silent),
+        TEST(test_a_release_that_does_not_fit_gets_one_message),
         TEST(test_a_service_that_does_not_tell_its_history_is_not_used),
         TEST(test_another_history_must_be_alone_for_a_time),
         TEST(test_a_call_leaves_a_node_without_quorum),
@@ -722,7 +734,6 @@ int main(void)
         TEST(test_a_pause_lasts_until_its_monotonic_time),
         TEST(test_a_copy_catches_up),
         TEST(test_the_feed_after_a_loss_at_each_step),
-        TEST(test_a_used_up_connection_is_replaced),
         TEST(test_the_follower_keeps_the_connection_only_after_a_passing_error),
         TEST(test_the_rest_of_a_transaction_is_copied_once),
         TEST(test_half_of_a_transaction_ends_with_its_connection),
