@@ -84,9 +84,18 @@ class PositionFile:
                 "%r is empty, so this is a first start; if a saved position was lost, events since then may be skipped", self._path)
         return self._saved
 
-    def save(self, position: Optional[Position]) -> None:
+    def save(self, position: Optional[Position], only_skips: bool) -> None:
+        """A position that only skips events merely shortens the next start, so a failure to save it
+        has no effect, unless the file has no position yet."""
         if position is None or position == self._saved:
             return
+        try:
+            self._write(position)
+        except (OSError, Error):
+            if not only_skips or not self._saved:
+                raise
+
+    def _write(self, position: Position) -> None:
         line = f"{position.revision:<20} {position.history:<31}\n".encode()
         if os.pwrite(self._fd, line, 0) != len(line):
             raise Error(f"cannot write the whole position to '{self._path}'")

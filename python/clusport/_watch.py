@@ -96,8 +96,10 @@ class Watch(Iterator[Event]):
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
         self._position: Optional[Position] = None
+        self._unsaved: Optional[Event] = None  # the returned event, until it counts as handled
+        self._asks_for_currency = "port." in filter
         # A watch that resumed after a loss would become current without the lost changes.
-        self._starts_over_at_loss = initial and "port." in filter
+        self._starts_over_at_loss = initial and self._asks_for_currency
         self._must_start_over = False
         _watches.add(self)
         try:
@@ -167,7 +169,8 @@ class Watch(Iterator[Event]):
             if self._file and self._must_start_over:
                 self._file.clear()
             elif self._file:
-                self._file.save(self._position)
+                self._file.save(self._position, only_skips=self._unsaved is None)
+            self._unsaved = None
 
     def close(self) -> None:
         """Ends all loops over the events, also in other threads. It may be called from anywhere, and repeatedly."""
@@ -260,6 +263,9 @@ class Watch(Iterator[Event]):
                     event = to_event(n.contents, self._names)
                     self._must_start_over |= self._starts_over_at_loss and event.kind == "port.lost"
                     self._note_position(n.contents.revision)
+                    self._unsaved = event
+                    if self._must_start_over:  # the program may leave its loop without save()
+                        self.save()
                     return event
             finally:
                 lib.ClusportFreeNotification(n)
@@ -304,8 +310,14 @@ class Watch(Iterator[Event]):
     def __enter__(self) -> Watch:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, error: object = None, *_: object) -> None:
+        # Only a new watch becomes current after a loss, so a program handles it by leaving.
+        has_left_at_loss = self._unsaved and self._unsaved.kind == "port.lost" and error is None
+        try:
+            if has_left_at_loss and self._asks_for_currency and self._pid == os.getpid():
+                self.save()
+        finally:
+            self.close()
 
     def __del__(self) -> None:
         if getattr(self, "_port", 0):
@@ -358,5 +370,5 @@ class AsyncWatch(AsyncIterator[Event]):
     async def __aenter__(self) -> AsyncWatch:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        self.close()
+    async def __aexit__(self, *error: object) -> None:
+        self._events.__exit__(*error)

@@ -3,10 +3,12 @@
 """A program resumes without a silent gap: position files, and what a restore does to revisions."""
 
 import asyncio
+import errno
 import os
 import pathlib
 import shutil
 import threading
+import unittest.mock
 
 import clusport
 from commands import DUMMY, CliTest, run
@@ -123,6 +125,30 @@ class Positions(OneMachine):
         for watch in by_python, by_command:
             self.file.write_text("1 0123456789abcdef\n")
             self.assertEqual([watch() for _ in range(3)], [["port.stale", "port.lost"], ["state", "port.current"], ["port.current"]])
+
+    def test_a_program_that_leaves_at_a_loss_recovers(self):
+        def follow(initial, fails=False):
+            with clusport.watch("cluster.*,port.*", position=self.file, initial=initial) as events:
+                for event in events:
+                    if fails and event.kind == "port.lost":
+                        raise InterruptedError
+                    if event.initial or event.kind in ("port.lost", "port.current"):
+                        return "state" if event.initial else event.kind
+        self.file.write_text("1 0123456789abcdef\n")
+        self.assertEqual([follow(True), follow(True)], ["port.lost", "state"])
+        self.file.write_text("1 0123456789abcdef\n")
+        self.assertRaises(InterruptedError, follow, False, fails=True)
+        self.assertEqual([follow(False), follow(False)], ["port.lost", "port.current"])
+
+    def test_only_the_position_of_a_handled_event_must_be_saved(self):
+        full = unittest.mock.patch("os.pwrite", side_effect=OSError(errno.ENOSPC, "full"))
+        with clusport.watch("group.added", position=self.file) as events, full:
+            self.done("registry", "create", "skipped")
+            self.assertEqual([events.next(0), events.next(0)], [None, None])
+            self.add("a")
+            self.assertEqual(events.next(LIMIT).name, "a")
+            self.assertRaises(OSError, events.next, 0)
+        self.assertEqual(self.resume(), ["a"])
 
     def test_each_wrong_start_has_its_own_message(self):
         for options, said in (({"since": -1}, "not a revision"), ({"since": 2**64}, "not a revision"), ({"since": 999}, "reached revision 999"),
