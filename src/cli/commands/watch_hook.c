@@ -26,7 +26,7 @@
 
 #define GRACE_MS 5000        /* time between SIGTERM and SIGKILL */
 #define TRIES 3              /* attempts per event with --pipe */
-#define FIRST_DELAY_MS 1000u /* delay of --retry, which doubles with each attempt */
+#define FIRST_DELAY_MS 1000u /* delay of a retry, which doubles with each attempt */
 #define LONGEST_DELAY_MS 30000u
 /* Linux starts no program with a longer variable. Its name counts too. */
 #define MAX_VARIABLE_SIZE (128u << 10)
@@ -207,21 +207,27 @@ static int report_unusable_hook(struct cli *cli, const struct hook *h)
 }
 
 /* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of
- * the time of --retry. Only the first delay is reported, so that a long outage does not fill the
- * log. */
+ * the time of --retry. The short delays after the first are not reported. */
 static void plan_next_attempt(struct cli *cli, const struct hook *h, const json_t *event,
                               struct hook_attempts *attempts)
 {
     const DWORD left_ms = deadline_left(&attempts->give_up);
     const DWORD doubled_ms = FIRST_DELAY_MS << MIN(attempts->count - 1, 16u);
     char *summary = event_summary(event), *duration = duration_text(h->retry_ms);
+    const bool is_bounded = h->retry_ms != INFINITE;
+    const bool follows_longest_delay = doubled_ms / 2 >= LONGEST_DELAY_MS;
     attempts->delay_ms = MIN(MIN(doubled_ms, LONGEST_DELAY_MS), left_ms);
     if (left_ms == 0)
         cli_fail(cli, 0, "gave up %s: '%s' still ended with exit code %d after %s", summary,
                  h->command, EX_TEMPFAIL, duration);
     else if (attempts->count == 1)
-        cli_note(cli, "'%s' ended with exit code %d at %s; retrying for up to %s", h->command,
-                 EX_TEMPFAIL, summary, duration);
+        cli_note(cli, "'%s' ended with exit code %d at %s; retrying %s%s", h->command, EX_TEMPFAIL,
+                 summary, is_bounded ? "for up to " : "until it succeeds",
+                 is_bounded ? duration : "");
+    else if (follows_longest_delay)
+        cli_note(cli,
+                 "'%s' still ends with exit code %d at %s, after %u attempts; later events wait",
+                 h->command, EX_TEMPFAIL, summary, attempts->count);
     free(duration);
     free(summary);
 }

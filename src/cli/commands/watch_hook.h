@@ -17,13 +17,14 @@ struct hook {
     const char *command;    /* command for sh; NULL if events are printed */
     bool is_pipe;           /* one process gets all events; otherwise each event starts one */
     DWORD limit_ms;         /* time limit for one event */
-    DWORD retry_ms;         /* time for which --exec repeats an event; 0 without --retry */
+    DWORD retry_ms;         /* time for which --exec repeats an event; may be INFINITE */
     int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
     struct alert alert;
 };
 
 /* The attempts to deliver one event. It is zeroed before the first. */
 struct hook_attempts {
+    ULONGLONG revision; /* revision of the event */
     unsigned count;
     struct deadline give_up;
     DWORD delay_ms; /* time until the next attempt; 0 if none follows */

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/macro.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
 #include "cli/text/utf8.h"
@@ -26,36 +27,65 @@
 #define PADDING "        " /* each release has ended its line with at least these spaces */
 #define MAX_READ 4096      /* comments may come before the position */
 
-/* Reads the port's position, and returns whether it differs from the saved one. */
+/* Reads the port's position, and returns whether it differs from the saved one. The cluster keeps
+ * only the revision of a reader. */
 static bool position_has_moved(const struct position *p, HCHANGE port, CLUSPORT_POSITION *ret)
 {
     *ret = (CLUSPORT_POSITION){.cbSize = sizeof(*ret)};
-    return ClusportGetPosition(port, ret) == ERROR_SUCCESS &&
-           (ret->ullRevision != p->at.ullRevision || strcmp(ret->szHistory, p->at.szHistory) != 0);
+    return (p->reader || p->fd >= 0) && ClusportGetPosition(port, ret) == ERROR_SUCCESS &&
+           (ret->ullRevision != p->at.ullRevision ||
+            (!p->reader && strcmp(ret->szHistory, p->at.szHistory) != 0));
 }
 
-#define CLAIM_AGAIN_MS 500
+#define CLAIM_AGAIN_MS 500u
 
-int position_claim(struct cli *cli, struct position *p, CLUSPORT_OPTIONS *port)
+static DWORD claim_named_reader(struct cli *cli, const struct position *p, ULONGLONG since,
+                                ULONGLONG *ret_done)
 {
-    WCHAR *name = wide_from_text(p->reader);
+    _cleanup_free_ WCHAR *name = wide_from_text(p->reader);
+    return ClusportClaimReader(cli->cluster, name, since, ret_done);
+}
+
+static bool is_disk_error(DWORD r)
+{
+    return r == ERROR_DISK_FULL || r == ERROR_IO_DEVICE;
+}
+
+static bool may_claim_later(DWORD r)
+{
+    return r == ERROR_SHARING_VIOLATION || r == RPC_S_SERVER_UNAVAILABLE || is_disk_error(r) ||
+           r == ERROR_CLUSTER_NODE_NOT_READY || r == RPC_S_CALL_FAILED; /* there is no leader */
+}
+
+int position_claim(struct cli *cli, struct position *p, const struct deadline *deadline,
+                   CLUSPORT_OPTIONS *port)
+{
     ULONGLONG since = port->ullSince;
     DWORD r = port->fSince ? ERROR_SUCCESS : ClusportGetRevision(cli->cluster, &since);
-    while (r == ERROR_SUCCESS) {
-        r = ClusportClaimReader(cli->cluster, name, since, &port->ullSince);
-        if (r != ERROR_SHARING_VIOLATION && r != RPC_S_SERVER_UNAVAILABLE &&
-            r != ERROR_CLUSTER_NODE_NOT_READY && r != RPC_S_CALL_FAILED) /* there is no leader */
-            break;
-        Sleep(CLAIM_AGAIN_MS);
+    bool has_explained = false;
+    p->is_lost = false;
+    while (r == ERROR_SUCCESS &&
+           may_claim_later(r = claim_named_reader(cli, p, since, &port->ullSince))) {
+        if (is_disk_error(r) && !has_explained)
+            cli_fail(cli, r, "cannot claim the name '%s' yet, and waits", p->reader);
+        has_explained |= is_disk_error(r);
+        const DWORD left = deadline_left(deadline);
+        if (left == 0)
+            return EXIT_TIMED_OUT;
+        Sleep(MIN(left, CLAIM_AGAIN_MS));
         r = ERROR_SUCCESS;
     }
-    free(name);
     port->fSince = TRUE;
-    p->is_lost = false;
     p->at = (CLUSPORT_POSITION){.ullRevision = port->ullSince};
     return r == ERROR_SUCCESS
                ? EXIT_DONE
                : cli_fail(cli, r, "cannot claim the name '%s' of --once-per-cluster", p->reader);
+}
+
+void position_release(struct cli *cli, struct position *p)
+{
+    _cleanup_free_ WCHAR *name = p->reader ? wide_from_text(p->reader) : NULL;
+    p->is_lost = name && ClusportEndReader(cli->cluster, name, FALSE) != ERROR_DISK_FULL;
 }
 
 bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision)
@@ -63,42 +93,70 @@ bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision)
     ULONGLONG done = 0;
     if (!p->reader)
         return true;
-    WCHAR *name = wide_from_text(p->reader);
-    DWORD r = ClusportClaimReader(cli->cluster, name, p->at.ullRevision, &done);
+    DWORD r = claim_named_reader(cli, p, p->at.ullRevision, &done);
     /* After a rollback the position lies ahead, and the port's report of that must be handled. */
     if (r == ERROR_INVALID_PARAMETER && ClusportGetRevision(cli->cluster, &done) == ERROR_SUCCESS)
-        r = ClusportClaimReader(cli->cluster, name, done, &done);
+        r = claim_named_reader(cli, p, done, &done);
+    /* With a full disk no other program can take over, and failures are still events. */
+    if (r == ERROR_DISK_FULL)
+        return !p->is_lost;
     p->is_lost = r != ERROR_SUCCESS;
-    free(name);
     return !p->is_lost && (revision == 0 || revision > done);
 }
 
-static int save_reader_position(struct cli *cli, struct position *p, HCHANGE port)
+static DWORD save_reader_position(struct cli *cli, struct position *p, const CLUSPORT_POSITION *now)
 {
-    CLUSPORT_POSITION now = {.cbSize = sizeof(now)};
-    if (ClusportGetPosition(port, &now) != ERROR_SUCCESS || now.ullRevision == p->at.ullRevision)
-        return EXIT_DONE;
-    WCHAR *name = wide_from_text(p->reader);
-    DWORD r = ClusportSaveReader(cli->cluster, name, now.ullRevision);
-    free(name);
-    p->at = now;
-    p->is_lost = r != ERROR_SUCCESS; /* the next claim returns the last saved revision */
-    return p->is_lost ? EXIT_ERROR : EXIT_DONE;
+    _cleanup_free_ WCHAR *name = wide_from_text(p->reader);
+    const DWORD r = ClusportSaveReader(cli->cluster, name, now->ullRevision);
+    if (r == ERROR_SUCCESS)
+        p->at = *now;
+    return r;
+}
+
+static int write_position_file(struct position *p, const CLUSPORT_POSITION *now)
+{
+    char line[LINE_SIZE + 1];
+    snprintf(line, sizeof(line), "%-20llu %-31s\n", (unsigned long long)now->ullRevision,
+             now->szHistory);
+    const ssize_t written = pwrite(p->fd, line, LINE_SIZE, 0);
+    if (written != LINE_SIZE)
+        return written < 0 ? -errno : -ENOSPC;
+    p->at = *now;
+    p->is_new = false;
+    return 0;
 }
 
 int position_save(struct cli *cli, struct position *p, HCHANGE port)
 {
-    char line[LINE_SIZE + 1];
     CLUSPORT_POSITION now;
-    if (p->reader)
-        return save_reader_position(cli, p, port);
-    if (p->fd < 0 || !position_has_moved(p, port, &now))
+    if (!position_has_moved(p, port, &now))
         return EXIT_DONE;
-    snprintf(line, sizeof(line), "%-20llu %-31s\n", (unsigned long long)now.ullRevision,
-             now.szHistory);
-    if (pwrite(p->fd, line, LINE_SIZE, 0) != LINE_SIZE)
-        return cli_fail(cli, 0, "cannot write the position: %s", strerror(errno));
-    p->at = now;
+    if (!p->reader) {
+        const int r = write_position_file(p, &now);
+        return r < 0 ? cli_fail(cli, 0, "cannot write the position: %s", strerror(-r)) : EXIT_DONE;
+    }
+    const DWORD r = save_reader_position(cli, p, &now);
+    if (r == ERROR_DISK_FULL)
+        cli_fail(cli, r, "cannot save the position yet, so a takeover would repeat this event");
+    else if (r != ERROR_SUCCESS)
+        p->is_lost = true; /* the next claim returns the last saved revision */
+    return p->is_lost ? EXIT_ERROR : EXIT_DONE;
+}
+
+int position_skip(struct cli *cli, struct position *p, HCHANGE port)
+{
+    CLUSPORT_POSITION now;
+    ULONGLONG done;
+    if (p->is_new)
+        return position_save(cli, p, port);
+    if (!position_has_moved(p, port, &now))
+        return EXIT_DONE;
+    if (!p->reader)
+        write_position_file(p, &now);
+    else if (save_reader_position(cli, p, &now) == ERROR_SHARING_VIOLATION &&
+             claim_named_reader(cli, p, p->at.ullRevision, &done) == ERROR_SUCCESS &&
+             done < now.ullRevision) /* a lost connection has ended the claim */
+        save_reader_position(cli, p, &now);
     return EXIT_DONE;
 }
 

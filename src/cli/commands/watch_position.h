@@ -7,12 +7,13 @@
 #include <clusport.h>
 
 #include "cli/cli.h"
+#include "cli/requests/deadline.h"
 
 /* A position records which events are handled. */
 struct position {
     int fd; /* the position file, or -1 */
     const char *path;
-    bool is_new;          /* the file did not exist, or was empty */
+    bool is_new;          /* the file has no position yet */
     const char *reader;   /* name under which the cluster keeps the position instead, or NULL */
     bool is_lost;         /* another program may have claimed the reader */
     CLUSPORT_POSITION at; /* position that was saved last */
@@ -22,7 +23,10 @@ struct position {
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port);
 /* Waits until this program holds the reader's name in the cluster, and sets `port` to begin where
  * the previous holder ended. Returns an exit code. */
-int position_claim(struct cli *cli, struct position *p, CLUSPORT_OPTIONS *port);
+int position_claim(struct cli *cli, struct position *p, const struct deadline *deadline,
+                   CLUSPORT_OPTIONS *port);
+/* Lets another program claim the reader, until position_owns() is called. */
+void position_release(struct cli *cli, struct position *p);
 /* Returns whether this program must handle the event. It claims the reader again, because a lost
  * connection also loses the claim. */
 bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
@@ -32,6 +36,9 @@ bool position_owns(struct cli *cli, struct position *p, ULONGLONG revision);
 int position_begin(struct cli *cli, struct position *p, HCHANGE port);
 /* Records that all events which the port has delivered are handled. Returns an exit code. */
 int position_save(struct cli *cli, struct position *p, HCHANGE port);
+/* Does the same after events that were only skipped. That merely shortens the next start, so a
+ * failure has no effect, unless the file has no position yet. Returns an exit code. */
+int position_skip(struct cli *cli, struct position *p, HCHANGE port);
 /* Empties the file, so that the next start is a first one. Returns an exit code. */
 int position_clear(struct cli *cli, struct position *p);
 

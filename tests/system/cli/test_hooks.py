@@ -3,23 +3,59 @@
 """Programs that `clusport watch` runs for events: each event, in order, also over restarts."""
 
 import calendar
+import contextlib
 import json
 import os
+import resource
 import signal
 import subprocess
 import sys
 import tempfile
 import time
 
-from commands import CommandTest, outcome, run
+from commands import CliTest, CommandTest, outcome, run
 from files import read, write, write_script
 from harness import CLUSPORT, LIMIT, main, until
+from namespaces import why_no_namespaces
 
 ALERTS = "/usr/share/pacemaker/alerts"
 
 
 def lines_of(path):
     return read(path).splitlines()
+
+
+class FullDisk(CliTest):
+    def test_a_reader_keeps_working(self):
+        if reason := why_no_namespaces("--mount"):
+            self.skipTest(reason)
+        service = self.new_service()
+        os.mkdir(service.state)
+        service.prefix = ["unshare", "--mount", "sh", "-c",
+                          'mount -t tmpfs -o size=12m,mode=700 disk "$0" && exec "$@"', service.state]
+        service.start()
+        pid_file = f"{service.folder}/pid"
+        script = write_script(f"{service.folder}/app", f"echo $$ >{pid_file}; exec sleep 999")
+        self.do("group create g",
+                f"resource create app --group g --type 'Generic Application' CommandLine={script}",
+                "group online g --wait")
+        watch = self.spawn("watch", "--once-per-cluster", "pager", "--filter", "resource.state",
+                           "--exec", "echo $CLUSPORT_NEW")
+        self.await_port(watch)
+        filler = f"/proc/{service.process.pid}/root{service.state}/filler"
+        with open(filler, "wb", buffering=0) as file, contextlib.suppress(OSError):
+            while True:
+                file.write(bytes(65536))
+        names = iter(range(10000))
+        until(lambda: run("registry", "set", "key", str(next(names)), 100000 * "x").returncode)
+        late = outcome("watch", "--once-per-cluster", "late", "--timeout", "0", "--exec", "true")
+        self.assertEqual((late[0], "yet, and waits" in late[2]), (124, True), late)
+        os.kill(int(read(pid_file)), signal.SIGKILL)
+        self.assertEqual(watch.stdout.readline(), "Failed\n")
+        until(lambda: watch.stdout.readline() == "Online\n")
+        os.unlink(filler)
+        until(lambda: run("group", "offline", "g", "--wait").returncode == 0)
+        self.assertEqual(watch.stdout.readline(), "OfflinePending\n")
 
 
 class Hooks(CommandTest):
@@ -194,9 +230,9 @@ class Hooks(CommandTest):
         watch = "watch", "--since", since, "--filter", "group.added"
         hook = f"""echo "$CLUSPORT_NAME $(wc -l)" >> {self.log}
                    case $CLUSPORT_NAME in never) exit 75;; fails) exit 1;; third*) [ $(wc -l < {self.log}) = 3 ] || exit 75;; esac"""
-        code, _, errors = outcome(*watch, "--count", "1", "--retry", "1h", "--exec", hook)
-        self.assertEqual((code, lines_of(self.log), errors.count("retrying for up to 1 h")), (0, ["third time 1"] * 3, 1), errors)
-        for retry, said in (("--retry", "300ms"), "gave up group.added never"), ((), "exit code 75 at group.added never"):
+        code, _, errors = outcome(*watch, "--count", "1", "--exec", hook)
+        self.assertEqual((code, lines_of(self.log), errors.count("retrying until it succeeds")), (0, ["third time 1"] * 3, 1), errors)
+        for retry, said in (("--retry", "300ms"), "gave up group.added never"), (("--retry", "0"), "exit code 75 at group.added never"):
             write(self.log, "\n\n")
             code, _, errors = outcome(*watch, "--count", "4", *retry, "--exec", hook)
             self.assertEqual((code, list(dict.fromkeys(lines_of(self.log)[3:]))), (0, ["never 1", "fails 1", "at once 1"]))
@@ -206,13 +242,47 @@ class Hooks(CommandTest):
 
     def test_an_event_that_waits_for_a_retry_outlasts_the_watch(self):
         for name, place in ("in a file", ("--position", self.position)), ("in the cluster", ("--once-per-cluster", "retries")):
-            watch = "watch", *place, "--since", str(self.revision()), "--filter", "group.added", "--retry", "1h", "--count", "1", "--exec"
+            watch = "watch", *place, "--since", str(self.revision()), "--filter", "group.added", "--count", "1", "--exec"
             first = self.spawn(*watch, "exit 75")
             self.make_groups([name])
             self.assertIn("retrying", first.stderr.readline())
             first.terminate()
             self.ended(first, -signal.SIGTERM)
+            self.assertIn("retrying", self.refused(124, *watch, "exit 75", "--timeout", "500ms"))
             self.assertEqual(self.done(*watch, 'echo "$CLUSPORT_NAME"'), name + "\n")
+
+    def test_another_program_gets_its_turn_at_a_retry(self):
+        watch = ("watch", "--once-per-cluster", "turns", "--since", str(self.revision()),
+                 "--filter", "group.added", "--exec")
+        first = self.spawn(*watch, "exit 75")
+        self.make_groups(["first turn", "second turn"])
+        self.assertIn("retrying", first.stderr.readline())
+        second = self.spawn(*watch, 'echo "$CLUSPORT_NAME"')
+        self.assertEqual([second.stdout.readline() for _ in range(2)],
+                         ["first turn\n", "second turn\n"])
+        self.assertIsNone(first.poll())
+        self.assertEqual(outcome(*watch, "true", "--timeout", "0"), (124, "", ""))  # a standby
+
+    def test_programs_that_take_turns_still_give_up(self):
+        watch = ("watch", "--once-per-cluster", "both fail", "--since", str(self.revision()),
+                 "--filter", "group.added", "--retry", "1500ms", "--exec",
+                 f'[ "$CLUSPORT_NAME" = next ] || exit 75; echo next >>{self.log}')
+        for _ in range(2):
+            self.spawn(*watch)
+        self.make_groups(["hopeless", "next"])
+        until(lambda: lines_of(self.log))
+
+    def test_only_the_position_of_a_handled_event_must_be_saved(self):
+        def forbid_writes():
+            signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+            resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))
+        write(self.position, str(self.revision()))
+        self.make_groups(["skipped or not"])
+        watch = "watch", "--position", self.position, "--filter"
+        options = {"preexec_fn": forbid_writes, "env": dict(os.environ, LD_PRELOAD="")}
+        self.assertEqual(outcome(*watch, "node.added", "--timeout", "1500ms", **options), (124, "", ""))
+        code, _, errors = outcome(*watch, "group.added", "--count", "1", **options)
+        self.assertEqual((code, errors.count("cannot write the position")), (1, 1), errors)
 
     def test_events_have_the_name_of_the_cluster(self):
         name = self.json("cluster", "show")["name"]

@@ -171,24 +171,25 @@ WRAP(DWORD, ClusportSaveReader, HCLUSTER cluster, LPCWSTR name, ULONGLONG revisi
 static void a_claim_waits_for_the_other_holder_and_for_a_leader(void **state)
 {
     struct position p = {.fd = -1, .reader = "r", .is_lost = true};
+    const struct deadline never = deadline_after(INFINITE);
     CLUSPORT_OPTIONS port = {0};
     reader = (struct simulated_reader){
         .saved = 40,
         .claim_errors = {ERROR_SHARING_VIOLATION, RPC_S_SERVER_UNAVAILABLE,
                          ERROR_CLUSTER_NODE_NOT_READY, RPC_S_CALL_FAILED}};
     const uint64_t began_us = frozen_clock_us();
-    assert_int_equal(position_claim(&cli, &p, &port), EXIT_DONE);
+    assert_int_equal(position_claim(&cli, &p, &never, &port), EXIT_DONE);
     assert_int_equal(frozen_clock_us() - began_us, 4 * 500000);
     assert_true(port.fSince && port.ullSince == 40 && p.at.ullRevision == 40 && !p.is_lost);
 
     reader = (struct simulated_reader){0};
-    assert_int_equal(position_claim(&cli, &p, &(CLUSPORT_OPTIONS){0}), EXIT_DONE);
+    assert_int_equal(position_claim(&cli, &p, &never, &(CLUSPORT_OPTIONS){0}), EXIT_DONE);
     assert_int_equal(p.at.ullRevision, 50); /* a new reader begins at the cluster's revision */
 
     reader = (struct simulated_reader){.claim_errors = {ERROR_ACCESS_DENIED}};
-    assert_int_equal(position_claim(&cli, &p, &port), EXIT_ERROR);
+    assert_int_equal(position_claim(&cli, &p, &never, &port), EXIT_ERROR);
     reader = (struct simulated_reader){.revision_error = ERROR_INVALID_HANDLE};
-    assert_int_equal(position_claim(&cli, &p, &(CLUSPORT_OPTIONS){0}), EXIT_ERROR);
+    assert_int_equal(position_claim(&cli, &p, &never, &(CLUSPORT_OPTIONS){0}), EXIT_ERROR);
 }
 
 static void only_the_holder_handles_events_and_only_new_ones(void **state)
@@ -217,6 +218,15 @@ static void only_a_new_position_is_saved(void **state)
     assert_true(position_save(&cli, &p, NULL) == EXIT_ERROR && p.is_lost);
 }
 
+static void a_position_that_only_skips_events_is_optional(void **state)
+{
+    struct position p = {.fd = -1, .reader = "r", .at.ullRevision = 40};
+    reader = (struct simulated_reader){.port_revision = 41, .save_error = ERROR_IO_DEVICE};
+    assert_true(position_skip(&cli, &p, NULL) == EXIT_DONE && !p.is_lost);
+    reader.save_error = ERROR_SUCCESS;
+    assert_true(position_skip(&cli, &p, NULL) == EXIT_DONE && reader.saved == 41);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -226,6 +236,7 @@ int main(void)
         cmocka_unit_test(a_claim_waits_for_the_other_holder_and_for_a_leader),
         cmocka_unit_test(only_the_holder_handles_events_and_only_new_ones),
         cmocka_unit_test(only_a_new_position_is_saved),
+        cmocka_unit_test(a_position_that_only_skips_events_is_optional),
     };
     clock_freeze_system(0, 0);
     return cmocka_run_group_tests(tests, NULL, NULL);
