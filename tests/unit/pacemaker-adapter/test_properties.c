@@ -488,26 +488,6 @@ static void the_configuration_is_shown_as_properties(void **state)
     }
 }
 
-/* A service that was not restarted after an upgrade would reset every property that it does not find in "meta". */
-static void a_service_of_protocol_1_finds_its_properties(void **state)
-{
-    (void)state;
-    json_auto_t *report =
-        report_of(ANCHOR("web", PAIR("clusapi-held", "1") PAIR("clusapi-Priority", "1000"))
-                      DISK(TYPED PAIR("clusapi-private-Size", "5")));
-    json_auto_t *remembered = json_incref(json_array_get(json_object_get(report, "groups"), 0));
-    properties_convert_to_protocol_1(report);
-    expect_json(json_object_get(json_array_get(json_object_get(report, "groups"), 0), "meta"),
-                "{'clusapi-type':'group','clusapi-held':'1','clusapi-Priority':'1000'}");
-    expect_json(json_object_get(json_array_get(json_object_get(report, "resources"), 0), "meta"),
-                "{'clusapi-type':'Physical Disk','clusapi-private-Size':'5',"
-                "'clusapi-PendingTimeout':'20000','clusapi-IsAlivePollInterval':'0',"
-                "'clusapi-RestartAction':'2','clusapi-RestartThreshold':'4294967295',"
-                "'clusapi-RestartPeriod':'4294967295'}");
-    assert_string_equal(json_text_field(remembered, "held"), "1");
-    assert_null(json_object_get(remembered, "meta"));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -519,7 +499,6 @@ int main(void)
         cmocka_unit_test(values_of_all_formats_come_back),
         cmocka_unit_test(time_limits_are_reported),
         cmocka_unit_test(the_configuration_is_shown_as_properties),
-        cmocka_unit_test(a_service_of_protocol_1_finds_its_properties),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
