@@ -341,7 +341,7 @@ static char *describe_remedy(const struct model *m, const struct incident *i,
 }
 
 /* Sets `detail` and `remedy` from the resource for which the group is waiting now. `advice` is
- * replaced with both, because released clients read only that field. */
+ * replaced with both. */
 static int advise_on_open(const struct model *m, struct incident *i)
 {
     const struct group *g = model_group(m, i->object_id);
@@ -365,26 +365,33 @@ static int advise_on_open(const struct model *m, struct incident *i)
     return i->advice ? 0 : -ENOMEM;
 }
 
-/* Returns a malloc'ed description of the incident's last failure, or NULL if out of memory. It is
- * empty only if all failures are known to predate the incident. */
-static char *describe_last_failure(const struct group *g, const struct incident *i)
+static int set_last_failure(struct incident *i, const char *resource, char *text)
+{
+    i->query.last_failure = text;
+    i->query.failed_resource = strdup(resource ? resource : "");
+    return text && i->query.failed_resource ? 0 : -ENOMEM;
+}
+
+/* Describes the incident's last failure. It is empty only if all failures are known to predate the
+ * incident. Returns 0 or -ENOMEM. */
+static int describe_last_failure(const struct group *g, struct incident *i)
 {
     const struct incident_step *step = steps_last(i, STEPS(FAIL), NULL);
     if (step && step->text)
-        return strdup(step->text);
+        return set_last_failure(i, step->resource, strdup(step->text));
     for (size_t k = 0; g && k < g->resources.count; k++) {
         const struct resource *r = g->resources.items[k];
         const int64_t failed_ns = r->failure ? r->failure_time_ns : r->o.state_ns;
         if (r->o.state == RESOURCE_FAILED && failed_ns > i->began_ns - NS_PER_S)
-            return steps_describe_failure(r);
+            return set_last_failure(i, r->o.name, steps_describe_failure(r));
     }
-    return strdup("");
+    return set_last_failure(i, NULL, strdup(""));
 }
 
 static int describe_open_incident(const struct model *m, struct incident *i)
 {
-    i->query.last_failure = describe_last_failure(model_group(m, i->object_id), i);
-    return i->query.last_failure ? advise_on_open(m, i) : -ENOMEM;
+    const int r = describe_last_failure(model_group(m, i->object_id), i);
+    return r < 0 ? r : advise_on_open(m, i);
 }
 
 /* Adds the state of the node's fencing. "failed" may stem from an earlier outage, so it is shown as

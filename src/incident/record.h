@@ -152,7 +152,7 @@ struct incident_sign {
  * derives them from the model, for a copy of the incident that it frees before it returns. */
 struct incident_query {
     char *detail, *remedy; /* the two parts of `advice` */
-    char *last_failure, *fencing;
+    char *last_failure, *failed_resource, *fencing;
 };
 
 /* The plain fields are the public record. They begin with the incident, are never cleared as a

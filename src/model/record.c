@@ -180,6 +180,15 @@ void model_record_due_fencing(struct model *m, const struct node *n, const char 
     object_touch(m, &own->o);
 }
 
+void model_record_node_stopping(struct model *m, const struct node *n, bool is_stopping)
+{
+    struct node *own = (struct node *)n;
+    if (n->is_stopping == is_stopping)
+        return;
+    own->is_stopping = is_stopping;
+    object_touch(m, &own->o);
+}
+
 void model_record_failure_facts(struct model *m, const struct resource *r, struct failure facts,
                                 const char *node_id)
 {

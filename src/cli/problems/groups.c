@@ -125,13 +125,22 @@ static const char *name_trouble_kind(const struct diagnosis *d, enum effect effe
     return effect == EFFECT_PENDING ? "planned" : problem_effect_name(effect);
 }
 
+static bool is_member_healthy(const struct view_group *g, const char *name)
+{
+    VECTOR_FOREACH (r, g->members) {
+        if (is_same_string(r->name, name))
+            return r->state == STATE_ONLINE && !r->has_crashed;
+    }
+    return false;
+}
+
 /* The failure that has begun the outage may have been mended since, and so may a later one. */
 static bool has_later_failure(const struct diagnosis *d)
 {
     return (d->is_down || d->failed) && d->incident && d->origin && d->root.type == ROOT_GROUP &&
            is_same_string(d->root.name, d->group->name) && *d->incident->last_failure &&
            !strstr(d->origin->summary, d->incident->last_failure) &&
-           !is_failure_over(d->incident->last_failure, d->group);
+           !is_member_healthy(d->group, d->incident->failed_resource);
 }
 
 static const char *name_trouble_cause(const struct cluster_view *v, const struct diagnosis *d,
@@ -216,9 +225,8 @@ static void advise_on_trouble(const struct cluster_view *v, struct problem *p,
         advise_starting_nodes(v, p, d->group);
         add_forecast_reasons(v, p, d->group, &p->why);
     } else if (i && d->origin && i->id == d->origin->id && d->root.type == ROOT_GROUP) {
-        problem_add_line(p, &p->advice,
-                         i->remedy ? i->remedy : action_in_advice(i->advice, d->group));
-        p->has_replica_advice |= d->failed && d->failed->is_instance && i->remedy && *i->remedy;
+        problem_add_line(p, &p->advice, i->remedy);
+        p->has_replica_advice |= d->failed && d->failed->is_instance && *i->remedy;
     }
 }
 

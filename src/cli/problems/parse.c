@@ -2,6 +2,7 @@
 #include <clusport.h>
 
 #include "cli/problems/view.h"
+#include "cli/session/incident.h"
 
 /* This file reads the service's JSON into the view. */
 
@@ -68,24 +69,24 @@ const char *view_keep(const struct cluster_view *v, char *text)
 
 static struct view_record parse_view_record(const json_t *row)
 {
+    const struct incident_info i = incident_info_read(row);
     return (struct view_record){
-        .id = json_number_field(row, "id"),
-        .cause_id = json_number_field(row, "cause_id"),
-        .cause = incident_cause_of_name(json_text_field(row, "cause"), CAUSE_COUNT),
-        .group = json_text_field(row, "group"),
-        .node = json_text_field(row, "node"),
-        .from = json_text_field(row, "from"),
-        .began = json_text_field(row, "began"),
-        .summary = json_text_field(row, "summary"),
-        .advice = json_text_field(row, "advice"),
-        .down_since = json_text_field(row, "down_since"),
-        .last_failure = json_text_field(row, "last_failure"),
-        .fencing = json_text_field(row, "fencing"),
-        .remedy = json_object_get(row, "remedy") ? json_text_field(row, "remedy") : NULL,
-        .is_without_failure =
-            json_object_get(row, "last_failure") && !*json_text_field(row, "last_failure"),
-        .is_planned = json_is_set(row, "planned"),
-        .has_tried_fencing = json_find(json_object_get(row, "steps"), "kind", "fence"),
+        .id = i.id,
+        .cause_id = i.cause_id,
+        .cause = incident_cause_of_name(i.cause, CAUSE_COUNT),
+        .group = i.group,
+        .node = i.node,
+        .from = i.from,
+        .began = i.began,
+        .summary = i.summary,
+        .advice = i.advice,
+        .down_since = "",
+        .last_failure = i.last_failure,
+        .failed_resource = i.failed_resource,
+        .fencing = i.fencing,
+        .remedy = i.remedy,
+        .is_without_failure = json_object_get(row, "last_failure") && !*i.last_failure,
+        .is_planned = i.planned,
     };
 }
 
@@ -99,11 +100,17 @@ const struct view_record *view_find_outage(const struct cluster_view *v, const c
     return last;
 }
 
-static void parse_view_history(struct cluster_view *v, const json_t *history)
+static void parse_view_history(struct cluster_view *v, const struct problem_facts *f)
 {
-    JSON_FOREACH (row, json_object_get(history, "incidents"))
-        VECTOR_APPEND(v->incidents, parse_view_record(row));
-    JSON_FOREACH (row, json_object_get(history, "outages")) {
+    JSON_FOREACH (row, json_object_get(f->history, "incidents")) {
+        struct view_record incident = parse_view_record(row);
+        const struct incident_info earlier =
+            incident_info_read(json_object_get(f->superseded, incident.group));
+        if (incident_was_all_downtime(&earlier))
+            incident.down_since = earlier.began;
+        VECTOR_APPEND(v->incidents, incident);
+    }
+    JSON_FOREACH (row, json_object_get(f->history, "outages")) {
         struct view_record outage = parse_view_record(row);
         JSON_FOREACH (id, json_object_get(row, "affected"))
             VECTOR_APPEND(outage.affected, json_integer_value(id));
@@ -127,9 +134,7 @@ static enum view_fencing parse_due_fencing(const struct view_node *n)
     if (!n->outage)
         return FENCING_NONE;
     const enum view_fencing due =
-        *n->outage->fencing
-            ? parse_enum_word(n->outage->fencing, fencing_words, ARRAY_SIZE(fencing_words))
-            : fencing_from_note(n);
+        parse_enum_word(n->outage->fencing, fencing_words, ARRAY_SIZE(fencing_words));
     return due == FENCING_PENDING && n->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : due;
 }
 
@@ -146,6 +151,7 @@ static void parse_view_nodes(struct cluster_view *v, const json_t *status)
             .outage = view_find_outage(v, name),
             .lacks_service = json_has_text(journal, "state", "absent") ||
                              json_has_text(journal, "state", "other history"),
+            .is_stopping = json_is_set(row, "stopping"),
             .has_diverged = json_has_text(journal, "state", "other history"),
         };
         n.fencing = parse_due_fencing(&n);
@@ -178,9 +184,7 @@ static uint64_t property_of_row(const struct problem_facts *f, const json_t *row
 static void parse_view_loss(struct view_resource *r, const json_t *crashed)
 {
     const json_t *loss = json_find(crashed, "name", r->name);
-    if (!crashed) {
-        read_loss_from_note(r);
-    } else if (loss) {
+    if (loss) {
         r->is_degraded = false;
         r->has_crashed = json_is_set(loss, "managed");
     }
@@ -294,7 +298,7 @@ static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
 {
     JSON_FOREACH (row, rows) {
         const char *kind_key = json_object_get(row, "condition") ? "condition" : "kind";
-        const struct condition c = {
+        struct condition c = {
             .kind = json_text_field(row, kind_key),
             .subject = json_text_field(row, "subject"),
             .node = json_text_field(row, "node"),
@@ -303,16 +307,18 @@ static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
             .text = json_text_field(row, "text"),
             .remedy = json_text_field(row, "remedy"),
         };
+        if (!*c.subject)
+            c.subject = c.group;
         if (!json_is_set(row, "hint"))
-            view_add_condition(v, c);
+            VECTOR_APPEND(v->conditions, c);
     }
 }
 
 /* The forecast has some of these too. */
-static void parse_view_warning(struct cluster_view *v, const json_t *row)
+static void add_view_warning(struct cluster_view *v, const char *subject, const char *text)
 {
-    struct condition c = condition_of("warning", json_text_field(row, "text"));
-    c.subject = json_text_field(row, "subject");
+    struct condition c = condition_of("warning", text);
+    c.subject = subject;
     VECTOR_FOREACH (known, v->conditions) {
         if (is_same_string(known->text, c.text))
             return;
@@ -347,7 +353,7 @@ static void add_maintenance_condition(struct cluster_view *v)
         condition_of("maintenance", "maintenance mode: Pacemaker starts, stops and checks nothing");
     bool is_safe = v->staleness == STALE_NO && !v->is_from_files;
     VECTOR_FOREACH (n, v->nodes) {
-        if (n->state == STATE_DOWN || n->state == STATE_JOINING || note_has_shutdown(n->note))
+        if (n->state == STATE_DOWN || n->state == STATE_JOINING || n->is_stopping)
             is_safe = false;
     }
     c.remedy =
@@ -385,8 +391,8 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .strings = or_exit(json_array()),
     };
     if (!*v->stale_cause)
-        view_set_away(v, json_text_field(journals, "away"));
-    parse_view_history(v, f->history);
+        v->stale_cause = json_text_field(journals, "away");
+    parse_view_history(v, f);
     parse_view_nodes(v, f->status);
     parse_view_groups(v, f);
 
@@ -397,10 +403,11 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         parse_view_conditions(v, json_object_get(f->forecast, "warnings"));
         parse_view_conditions(v, json_object_get(f->forecast, "conditions"));
     }
-    JSON_FOREACH (row, json_object_get(journals, "warnings"))
-        parse_view_warning(v, row);
-    if (!json_object_get(journals, "warnings"))
-        view_add_warning(v, json_text_field(f->status, "warning"));
+    JSON_FOREACH (row, f->warnings)
+        add_view_warning(v, json_text_field(row, "subject"), json_text_field(row, "text"));
+    /* A stopped service has stored only the whole text. */
+    if (!f->warnings && *json_text_field(f->status, "warning"))
+        add_view_warning(v, "", json_text_field(f->status, "warning"));
 }
 
 void view_fini(struct cluster_view *v)

@@ -11,7 +11,6 @@
  * same root cause. clusport-status(1) describes the result.
  *
  *   parse.c       reads the JSON into the structs of view.h
- *   sentences.c   parses the facts that a service reports only in messages
  *   roots.c       traces a group's trouble to its root
  *   problems.c    raises the problems of the cluster, its nodes and its links
  *   groups.c      raises those of the groups
@@ -28,14 +27,11 @@ struct problem_facts {
     int64_t now_ms;
     /* With --from, no advice may suggest running clusport, which would act on another cluster. */
     bool is_from_files;
+    /* maps a group's name to the incident that its open incident has superseded */
+    const json_t *superseded;
+    const json_t *warnings; /* the parts of the status's "warning" */
 };
 
 json_t *problems_derive(const struct problem_facts *facts);
-
-/* These two functions parse the messages of services up to release 1.3. The advice of an open
- * incident may begin with a resource's state; state_in_advice() returns that part malloc'ed, or
- * "". */
-char *state_in_advice(const char *advice);
-bool note_has_failed_fencing(const char *note);
 
 #endif

@@ -94,10 +94,10 @@ struct view_record {
     const char *group, *node, *from, *began, *summary, *advice;
     /* start of the superseded incident, if the group was down throughout it */
     const char *down_since;
-    const char *last_failure; /* latest failure during the incident */
-    const char *fencing;      /* for an outage, the state of the node's outstanding fencing */
-    const char *remedy;       /* NULL if the service has only `advice` */
-    bool is_planned, has_tried_fencing;
+    const char *last_failure, *failed_resource; /* latest failure during the incident */
+    const char *fencing; /* for an outage, the state of the node's outstanding fencing */
+    const char *remedy;
+    bool is_planned;
     bool is_without_failure;  /* the service reports no resource failure during the incident */
     VECTOR(int64_t) affected; /* the incidents of an outage */
 };
@@ -108,6 +108,7 @@ struct view_node {
     enum view_fencing fencing;        /* state of the node's outstanding fencing */
     const struct view_record *outage; /* or NULL */
     bool lacks_service;               /* its clusportd keeps no copy of the journal */
+    bool is_stopping;                 /* Pacemaker is shutting down there */
     bool has_diverged; /* the node lacks the service because its journal has a different history */
 };
 
@@ -181,26 +182,5 @@ const char *view_keep(const struct cluster_view *v, char *text);
 struct condition condition_of(const char *kind, const char *text);
 const struct view_record *view_find_outage(const struct cluster_view *v, const char *node);
 enum view_state view_node_state(const struct cluster_view *v, const char *node);
-
-/* ---- sentences.c ---- */
-
-enum view_fencing fencing_from_note(const struct view_node *node);
-bool note_has_shutdown(const char *note);
-/* Uses the resource's note to distinguish a crashed resource, whose process is gone, from a
- * degraded one. Both have the same status bit. */
-void read_loss_from_note(struct view_resource *r);
-/* Returns what the advice of the group's open incident says to do, which may be "". */
-const char *action_in_advice(const char *advice, const struct view_group *g);
-/* Returns whether the failure of an incident names a resource that is online again. */
-bool is_failure_over(const char *failure, const struct view_group *g);
-/* Splits `away` into v->stale_cause and v->stale_remedy. `away` has the form "CAUSE; REMEDY", and
- * says why this node cannot continue. */
-void view_set_away(struct cluster_view *v, const char *away);
-/* Adds a condition that the service has reported. If it has no subject, one is derived from its
- * text or its group. */
-void view_add_condition(struct cluster_view *v, struct condition c);
-/* Adds a condition for each clause of the status's warning, unless an existing condition already
- * contains that clause. */
-void view_add_warning(struct cluster_view *v, const char *warning);
 
 #endif

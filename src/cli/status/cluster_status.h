@@ -7,6 +7,8 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "cli/session/incident.h"
+
 /* Returns the object that `status --format json` prints. All cluster objects in it are from the
  * same revision. On failure it returns NULL and sets *ret_error. */
 json_t *cluster_status(HCLUSTER cluster, DWORD *ret_error);
@@ -18,7 +20,7 @@ json_t *stored_cluster_status(const char *state);
 json_t *read_status_properties(HCLUSTER cluster);
 /* Finds the current problem to which `record`, an open incident or outage, belongs. Returns its
  * advice, or "" if there is none. The string is malloc'ed. */
-char *read_current_advice(HCLUSTER cluster, const json_t *record);
+char *read_current_advice(HCLUSTER cluster, const struct incident_info *record);
 /* Returns whether a row of "resources" is a fence device. */
 bool status_is_fence_device(const json_t *resource);
 /* Counts the group's fence devices if `are_devices` is set, and otherwise its other resources. */

@@ -19,7 +19,6 @@ GRACE_S = 20  # a node may be blind for this long after Corosync has stopped wai
 STOPPED_S = 8  # a Pacemaker that has not answered for this long is not merely slow
 STOP_S = 60  # an orderly stop explains what happens within this time after it was last seen
 CRASHED_S = 45  # after a crash the other nodes get this time and a new membership to join, from Pacemaker's start
-SHUTTING_DOWN = "shutting down"  # this note is the only form in which the journal has that fact
 
 
 class Sight(NamedTuple):
@@ -74,7 +73,7 @@ class Sight(NamedTuple):
             return False
         # A remote node, whose id is its name, cannot go on alone.
         up = [each for each in status["nodes"] if is_up(each) and each["id"].isdigit()]
-        stopping = {each["name"] for each in up if SHUTTING_DOWN in each["detail"]}
+        stopping = {each["name"] for each in up if each.get("stopping")}
         if self.own_node in stopping:
             has_left = not journals.get("follows_crash")
         else:
@@ -145,7 +144,7 @@ class Lookout:
         """A node can shut down between two checks. While no node is up, the problems call none lost."""
         recent = [each for each in status["problems"] if each["outage"] and
                   (each["name"] in self.up or (not sight.is_clear() and sight.now - self.up_at.get(each["name"], -math.inf) < STOP_S))]
-        return (any(is_up(each) and SHUTTING_DOWN in each["detail"] for each in status["nodes"]) or
+        return (any(is_up(each) and each.get("stopping") for each in status["nodes"]) or
                 (not self.blindness and any(map(is_up, status["nodes"])) and {each["kind"] for each in recent} == {"node-down"}))
 
     def describe(self, sight: Sight, view: View, blindness: Blindness) -> Problem:

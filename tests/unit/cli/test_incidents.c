@@ -58,11 +58,11 @@ static void test_totals_count_no_second_twice(void **state)
                      "{'group_id':'2','group':'ip','downtime_ms':36000},"
                      "{'group_id':'3','group':'log','downtime_ms':0},"
                      "{'group_id':'4','group':'web','downtime_ms':12000}]");
-    assert_taken_text(describe_total_downtime(all),
+    _cleanup_incidents_ struct incident_list list = incident_list_read(all);
+    assert_taken_text(describe_total_downtime(&list),
                       "down: ip 36 s, db 35 s to 60 s, web 12 s, and 1 more group");
-    while (json_array_size(all) > 2)
-        json_array_remove(all, 2);
-    assert_taken_text(describe_total_downtime(all), "35 s to 60 s down");
+    list.count = 2;
+    assert_taken_text(describe_total_downtime(&list), "35 s to 60 s down");
     json_decref(all);
 }
 
@@ -94,10 +94,10 @@ static void test_only_a_group_that_is_down_is_said_to_be(void **state)
     json_t *health = parse_quoted("{'1':{'health':'degraded'},'2':{'health':'down'},"
                                   "'3':{'health':'whole','migrating':true}}");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        json_t *incident = parse_quoted(cases[i][0]);
-        incident_note_health(incident, health);
-        assert_taken_text(incident_length(incident, false), cases[i][1]);
-        json_decref(incident);
+        json_auto_t *row = parse_quoted(cases[i][0]);
+        struct incident_info incident = incident_info_read(row);
+        incident_note_health(&incident, health);
+        assert_taken_text(incident_length(&incident, false), cases[i][1]);
     }
     json_decref(health);
 }
@@ -130,7 +130,8 @@ static json_t *rows_with_gaps(const json_t *incidents)
         parse_quoted("[{'began': '2020-07-01T10:00:00.950Z', 'ended': '2020-07-01T10:00:01Z', "
                      "'text': 'no majority'},"
                      " {'began': '2020-07-02T10:00:00Z', 'ended': null, 'text': 'old'}]");
-    json_t *rows = incident_rows(incidents, gaps);
+    _cleanup_incidents_ struct incident_list list = incident_list_read(incidents);
+    json_t *rows = incident_rows(&list, gaps);
     json_decref(gaps);
     return rows;
 }
@@ -155,13 +156,21 @@ static void test_rows_of_one_cause_stand_together(void **state)
 
 static json_t *rows_without_gaps(const json_t *incidents)
 {
-    return incident_rows(incidents, NULL);
+    _cleanup_incidents_ struct incident_list list = incident_list_read(incidents);
+    return incident_rows(&list, NULL);
 }
 
 static json_t *folded_rows(const json_t *incidents)
 {
-    json_auto_t *folded = fold_incidents(incidents);
-    return incident_rows(folded, NULL);
+    _cleanup_incidents_ struct incident_list list = incident_list_read(incidents);
+    _cleanup_incidents_ struct incident_list folded = fold_incidents(&list);
+    return incident_rows(&folded, NULL);
+}
+
+static json_t *timeline_rows(const json_t *row)
+{
+    const struct incident_info incident = incident_info_read(row);
+    return incident_timeline(&incident);
 }
 
 #define HIT(group, cause_id, outcome, more)                                                        \
@@ -191,8 +200,9 @@ static void test_many_incidents_that_are_alike_share_a_row(void **state)
 static void test_an_estimated_downtime_is_marked(void **state)
 {
     (void)state;
-    json_auto_t *incident = parse_quoted("{'downtime_ms': 41000, 'estimated': true}");
-    char *text = incident_length(incident, false);
+    json_auto_t *row = parse_quoted("{'downtime_ms': 41000, 'estimated': true}");
+    const struct incident_info incident = incident_info_read(row);
+    char *text = incident_length(&incident, false);
     assert_string_equal(text, "down for an estimated 41 s so far");
     free(text);
 }
@@ -219,7 +229,7 @@ static void test_bounds_are_shown_if_they_differ_much(void **state)
 static void test_timeline_says_what_each_wait_was_for(void **state)
 {
     (void)state;
-    assert_rows(incident_timeline,
+    assert_rows(timeline_rows,
                 "{'began': '2020-07-01T10:00:00.5Z', 'count': 1, 'duration_ms': 20000, 'steps': ["
                 " {'offset_ms': 0, 'duration_ms': 4000, 'text': 'noticed', 'estimated': true},"
                 " {'offset_ms': 1000, 'duration_ms': 0, 'text': 'meanwhile'},"
@@ -243,7 +253,7 @@ static void test_timeline_says_what_each_wait_was_for(void **state)
 static void test_timeline_of_a_move_names_the_nodes(void **state)
 {
     (void)state;
-    assert_rows(incident_timeline,
+    assert_rows(timeline_rows,
                 "{'began': '2020-07-01T10:00:00Z', 'from': 'n1', 'steps': ["
                 " {'kind': 'stop', 'node': 'n1', 'text': 'a stopped'},"
                 " {'kind': 'start', 'node': 'n2', 'resource': 'b@n2', 'text': 'b@n2 started'}]}",

@@ -42,7 +42,9 @@ static json_t *derive_sketch(const char *sketch)
                                   json_object_get(all, "causes"),
                                   json_object_get(all, "properties"),
                                   0,
-                                  json_is_set(all, "from_files")};
+                                  json_is_set(all, "from_files"),
+                                  NULL,
+                                  json_object_get(json_object_get(all, "journals"), "warnings")};
     assert_true(parse_json_time("2026-01-01T00:01:00.000Z", &facts.now_ms));
     return problems_derive(&facts);
 }
@@ -120,45 +122,21 @@ static void test_a_second_fault_is_a_second_problem(_unused_ void **state)
                     "link:0 warning/warning; link:1 warning/warning");
 }
 
-#define UNFENCED(note, outage)                                                                     \
-    "'remedy':1,'nodes':[{'state':'Up'},{'name':'n2','state':'Down','detail':'" note               \
-    "'}],'outages':[{'node':'n2'," outage "}]"
-#define TRIED "'steps':[{'kind':'fence'}]"
+#define UNFENCED(outage)                                                                           \
+    "'remedy':1,'nodes':[{'state':'Up'},{'name':'n2','state':'Down'}],'outages':[{'node':'n2'"     \
+    "," outage "}]"
 
 static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
 {
-    expect_problems(UNFENCED("fencing failed: x", TRIED),
+    expect_problems(UNFENCED("'fencing':'failed'"),
                     "node:n2 critical/critical! fencing failed -> Repair the fencing device and "
                     "run 'stonith_admin --reboot n2'. Or "
                     "switch n2 off, and only then run 'stonith_admin --confirm n2'.");
-    expect_problems(UNFENCED("fencing failed: x", "'steps':[]"),
-                    "node:n2 warning/warning! fencing pending");
-    expect_problems(UNFENCED("not yet fenced", "'cause':'fenced'"),
+    expect_problems(UNFENCED("'fencing':'pending'"), "node:n2 warning/warning! fencing pending");
+    expect_problems(UNFENCED("'fencing':'pending','cause':'fenced'"),
                     "node:n2 warning/warning! fencing ordered");
-    expect_problems(UNFENCED("fenced by n1", TRIED), "node:n2 warning/warning!");
-    expect_field(UNFENCED("fenced by n1", "'cause':'fenced'"), "cause", "n2 was fenced");
-}
-
-static void test_a_bare_state_is_no_advice(_unused_ void **state)
-{
-    json_auto_t *incident = json_pack("{s:s, s:s}", "group", "a", "cause", "resource-failed");
-    json_auto_t *all = json_pack("{s:[O], s:O, s:[{s:s, s:s}]}", "incidents", incident, "a",
-                                 incident, "groups", "name", "a", "health", "down");
-    const char *const cases[][2] = {
-        {"a: not running", ""},
-        {"a: unmanaged", ""},
-        {"a: No file. Giving up", ""},
-        {"a: No file. Giving up. Repair it.", "Repair it."},
-        {"Repair it. Take care: it is old.", "Repair it. Take care: it is old."},
-        {"a: not running. Resume n1.", "Resume n1."}};
-    json_put(all, "resources",
-             json_pack("[{s:s, s:s}]", "group", "a", "detail", "No file. Giving up"));
-    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-        json_put(incident, "advice", json_string(cases[i][0]));
-        json_auto_t *problems =
-            problems_derive(&(struct problem_facts){.status = all, .history = all, .causes = all});
-        assert_string_equal(json_text_field(json_array_get(problems, 0), "advice"), cases[i][1]);
-    }
+    expect_problems(UNFENCED("'fencing':'none'"), "node:n2 warning/warning!");
+    expect_field(UNFENCED("'fencing':'none','cause':'fenced'"), "cause", "n2 was fenced");
 }
 
 static void test_a_stopped_device_is_named(_unused_ void **state)
@@ -199,7 +177,7 @@ static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **sta
     assert_advice_lacks(NO_QUORUM "'maintenance':true", "maintenance off");
     expect_field(NODES("Up", "Up") "'maintenance':true,'from_files':true", "advice",
                  "End the maintenance only while Pacemaker runs on all nodes that have resources.");
-    expect_field("'nodes':[{'name':'n1','state':'Up','detail':'shutting down'}],'maintenance':true",
+    expect_field("'nodes':[{'name':'n1','state':'Up','stopping':true}],'maintenance':true",
                  "advice",
                  "End the maintenance only while Pacemaker runs on all nodes that have resources.");
     expect_field(CLEANUP, "advice",
@@ -331,8 +309,6 @@ static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
     expect_problems(LEADERLESS "'timing':{'membership_ms':60000}",
                     "cluster:quorum critical/critical!");
     expect_problems("'stale':true,'journals':null", "cluster:quorum critical/critical!");
-    expect_field("'stale':true,'journals':{'away':'it waits; start n2'}", "advice", "start n2");
-    expect_field("'stale':true,'journals':{'away':'they differ (a; b); join'}", "advice", "join");
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }
 
@@ -349,31 +325,22 @@ static void test_a_forecast_is_no_cause(_unused_ void **state)
 
 #define DEGRADED "2305843009213693952"
 #define DEGRADED_PRIMARY "2882303761517117440"
-#define CRASH(name, bits, note)                                                                    \
+#define CRASH(name, bits, managed)                                                                 \
     NODES("Up", "Up")                                                                              \
     "'groups':[{'name':'a','state':'Online','health':'unknown'}],"                                 \
     "'properties':{'r':{'StatusInformation':" bits "}},"                                           \
-    "'warnings':[{'kind':'other','text':'" name " may be down already: gone'}],"                   \
+    "'crashed':[{'name':'" name "','managed':" managed "}],"                                       \
+    "'warnings':[{'kind':'other','condition':'crash','subject':'" name "','group':'a',"            \
+    "'text':'" name " may be down already: gone'}],"                                               \
     "'resources':[{'group':'a','state':'Online'},{'id':'r','name':'" name "','group':'a',"         \
-    "'state':'Online','detail':'" note "gone, and Pacemaker has not checked it yet'}]"
+    "'state':'Online','detail':'gone'}]"
 
 static void test_a_seen_crash_is_a_failure(_unused_ void **state)
 {
-    expect_field(CRASH("r", DEGRADED, ""), "summary", "a is DOWN: r has failed");
-    expect_problems(CRASH("r", DEGRADED, "unmanaged; "), "group:a warning/warning");
-    expect_problems(CRASH("r@n1", DEGRADED_PRIMARY, ""), "group:a critical/critical! a");
-    expect_problems(CRASH("r@n1", DEGRADED, ""), "group:a warning/warning! a");
-}
-
-#define CRASHED(managed) "'crashed':[{'name':'r','managed':" managed "}],"
-
-static void test_fields_prevail_over_phrases(_unused_ void **state)
-{
-    expect_problems(CRASHED("true") CRASH("r", DEGRADED, "unmanaged; "),
-                    "group:a critical/critical! a");
-    expect_problems(CRASHED("false") CRASH("r", DEGRADED, ""), "group:a warning/warning");
-    expect_field(UNFENCED("", "'fencing':'failed'"), "fencing", "failed");
-    expect_field(UNFENCED("fencing failed", "'fencing':'none'," TRIED), "fencing", "");
+    expect_field(CRASH("r", DEGRADED, "true"), "summary", "a is DOWN: r has failed");
+    expect_problems(CRASH("r", DEGRADED, "false"), "group:a warning/warning");
+    expect_problems(CRASH("r@n1", DEGRADED_PRIMARY, "true"), "group:a critical/critical! a");
+    expect_problems(CRASH("r@n1", DEGRADED, "true"), "group:a warning/warning! a");
 }
 
 #define BESIDE_FAILURE(incident) FAILED("db") CAUSE("db", "db", incident) "'groups':["
@@ -391,7 +358,8 @@ static void test_an_older_failure_is_no_cause(_unused_ void **state)
 
 #define LATER_FAILURE(state)                                                                       \
     CAUSE("db", "db",                                                                              \
-          "'cause':'resource-failed','summary':'r: start failed','last_failure':'r 2: gone'")      \
+          "'cause':'resource-failed','summary':'r: start failed','last_failure':'r 2: gone',"      \
+          "'failed_resource':'r 2'")                                                               \
     "'resources':[{'name':'r','group':'db','state':'Failed'},{'name':'r "                          \
     "2','group':'db','state':'" state "'}],"                                                       \
     "'groups':[{'name':'db','health':'degraded'}]"
@@ -482,14 +450,6 @@ static void test_unknown_is_not_well(_unused_ void **state)
     expect_problems("'warnings':[{'kind':'new'}]", "cluster:new warning/warning");
 }
 
-static void test_each_health_attribute_is_a_condition(_unused_ void **state)
-{
-    json_auto_t *problems =
-        derive_sketch("'warnings':[{'kind':'health','node':'n2','text':'#a is red; #b is red'}]");
-    const json_t *problem = json_find(problems, "kind", "node-health");
-    assert_int_equal(json_array_size(json_object_get(problem, "conditions")), 2);
-}
-
 static void test_the_heaviest_condition_is_the_cause(_unused_ void **state)
 {
     expect_field("'warnings':[" REASON("missing-file", "n2") "," REASON("sbd-device", "n2") "]",
@@ -531,7 +491,6 @@ int main(void)
         cmocka_unit_test(test_a_lost_node_has_the_state_of_its_fencing),
         cmocka_unit_test(test_fields_go_before_sentences),
         cmocka_unit_test(test_a_failed_replica_gets_its_advice_once),
-        cmocka_unit_test(test_a_bare_state_is_no_advice),
         cmocka_unit_test(test_a_stopped_device_is_named),
         cmocka_unit_test(test_maintenance_ends_no_outage),
         cmocka_unit_test(test_a_lone_node_without_pacemaker_is_a_warning),
@@ -548,14 +507,12 @@ int main(void)
         cmocka_unit_test(test_a_forecast_is_no_cause),
         cmocka_unit_test(test_a_seen_crash_is_a_failure),
         cmocka_unit_test(test_an_overlooked_failure_is_urgent_once),
-        cmocka_unit_test(test_fields_prevail_over_phrases),
         cmocka_unit_test(test_an_older_failure_is_no_cause),
         cmocka_unit_test(test_a_later_failure_that_is_over_is_no_cause),
         cmocka_unit_test(test_a_failed_fence_device_gets_its_cleanup),
         cmocka_unit_test(test_a_barred_node_is_told_once),
         cmocka_unit_test(test_a_missing_node_comes_first),
         cmocka_unit_test(test_unknown_is_not_well),
-        cmocka_unit_test(test_each_health_attribute_is_a_condition),
         cmocka_unit_test(test_the_heaviest_condition_is_the_cause),
         cmocka_unit_test(test_a_bound_group_waits_for_its_node),
     };

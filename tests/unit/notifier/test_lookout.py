@@ -37,7 +37,7 @@ class Node(unittest.TestCase):
 
     def wait(self, seconds, is_stale=False, is_stopping=False, answers=True, follows_crash=False, health="whole", overdue=None, problems=(), **more):
         status = {"cluster": "prod", "stale": is_stale, "quorate": not is_stale, "forecast": {}, "resources": [], "problems": problems,
-                  "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "detail": "shutting down" * is_stopping}],
+                  "groups": [{"name": "db", "health": health}], "nodes": [{"name": "node1", "state": "Up", "stopping": is_stopping}],
                   "journals": {"follows_crash": follows_crash}, "timing": {"membership_ms": 66000},
                   **({} if overdue is None else {"corosync_wait": {"overdue": overdue}})}
         status.update(self.fields)
@@ -259,7 +259,7 @@ class StoppedNode(Node):
         states = {"node1": other, "node2": own, "remote": "Up"}
         members = [{"name": "node1", "state": "absent"}, {"name": "node2", "state": journal}]
         self.fields = {
-            "nodes": [{"name": name, "state": "Down" if state == "Down" else "Up", "detail": state,
+            "nodes": [{"name": name, "state": "Down" if state == "Down" else "Up", "stopping": state == "shutting down",
                        "id": name.removeprefix("node")} for name, state in states.items()],
             "journals": {"nodes": members, **journals},
             "problems": [{"name": "node2", "kind": kind, "outage": 1}] * (own == "Down")}
