@@ -162,6 +162,15 @@ class SomethingMayRun(AgentTest):
         self.assertNotEqual(blind.run("stop"), OK)
 
 
+class Application(AgentTest):
+    def test_stop_leaves_no_file(self) -> None:
+        """Nothing else removes them when Pacemaker's resource is deleted or renamed."""
+        resource = Resource("generic-application", command_line="sleep infinity")
+        for action in "start", "monitor", "stop":
+            self.expect(resource, action, OK)
+        self.assertEqual(os.listdir("/run/resource-agents"), [])
+
+
 class LongErrors(AgentTest):
     """Pacemaker keeps 128 bytes of the last reason."""
 
