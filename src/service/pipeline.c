@@ -46,6 +46,7 @@ int pipeline_start_engine(struct pipeline *p)
     if (r < 0)
         return r;
     p->options.engine.model = p->model;
+    p->is_checked = false;
     return p->engine->methods->start(p->engine, &p->options.engine);
 }
 

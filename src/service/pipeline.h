@@ -110,6 +110,13 @@ const char *pipeline_no_leader_reason(const struct pipeline *p);
 /* Returns false without quorum, and while Corosync waits: then the model has only the last known
  * states. */
 bool pipeline_knows_states(const struct pipeline *p);
+/* Returns why the feed may lack changes, as a reason of "port.stale", or NULL. A lack of quorum is
+ * not among them, because the feed shows it. */
+const char *pipeline_feed_obstacle(struct pipeline *p);
+/* Returns whether a snapshot would have the present states, as far as this node knows. */
+bool pipeline_has_present_states(const struct pipeline *p);
+/* Returns whether the service of a cluster was frozen, and has made no sync since. */
+bool pipeline_was_frozen(struct pipeline *p);
 /* Returns until when this node knew the states, in nanoseconds since 1970, or 0 if it never did. It
  * applies while pipeline_knows_states() is false. */
 int64_t pipeline_knew_states_until(const struct pipeline *p);

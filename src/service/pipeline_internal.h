@@ -36,6 +36,9 @@ enum phase { PHASE_RUNNING, PHASE_FOLLOWING, PHASE_FAILED, PHASE_REFUSING, PHASE
  * The leader itself has the present state in each of them. */
 enum knowledge { KNOWS_LAST_STATE, ASKS_LEADER, KNOWS_PRESENT_STATE };
 
+/* A service that was frozen does not know what it has missed, until a later sync is answered. */
+enum wakefulness { STAYED_AWAKE, WAS_FROZEN, SYNCS_AFTER_FREEZE };
+
 struct pipeline {
     struct pipeline_options options;
     struct journal *journal; /* replication.h says when it belongs to the replication */
@@ -77,10 +80,13 @@ struct pipeline {
     const char *no_leader_reason; /* a sentence for the user, or NULL if there is a leader */
     char *no_leader_text;         /* its memory; NULL also if the sentence could not be copied */
     enum knowledge knowledge;
+    enum wakefulness wakefulness;
+    int64_t last_event_ms; /* of the loop, by CLOCK_BOOTTIME */
     bool shows_wait;       /* see pipeline_corosync_wait() */
     int64_t knew_until_ns; /* time of the last loss of quorum; 0 if the states were never known */
     struct pipeline_wait check; /* the wait for the leader's answer, while ASKS_LEADER */
     bool is_compared; /* RUNNING: the engine has brought the model up to date with the cluster */
+    bool is_checked;  /* the engine has checked all online resources since its start */
     struct buffer early_syncs;          /* numbers of the requests that wait for is_compared */
     struct pipeline_wait *syncing;      /* the waits for `sync` */
     struct pipeline_wait *next_syncing; /* the waits for the next sync */

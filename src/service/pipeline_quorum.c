@@ -10,7 +10,25 @@
 /* This file knows whether the node has quorum and the present state of the cluster. Without them
  * its programs see only the last known states, and are told so. */
 
+#define FROZEN_MS 2000 /* in a cluster the loop has a heartbeat every second */
+
 /* ---- syncs: requests without a command ---- */
+
+static void notice_freeze(struct pipeline *p)
+{
+    if (!p->options.is_replicated)
+        return;
+    const int64_t now_ms = clock_now_ms(CLOCK_BOOTTIME);
+    if (now_ms - p->last_event_ms >= FROZEN_MS)
+        p->wakefulness = WAS_FROZEN;
+    p->last_event_ms = now_ms;
+}
+
+bool pipeline_was_frozen(struct pipeline *p)
+{
+    notice_freeze(p);
+    return p->wakefulness != STAYED_AWAKE;
+}
 
 static void answer_waits(struct pipeline_wait *w, uint32_t code)
 {
@@ -25,6 +43,8 @@ static void on_sync_ended(struct replication_request *q, uint32_t code, const ch
 {
     struct pipeline *p = container_of(q, struct pipeline, sync);
     (void)reason;
+    if (!code && p->wakefulness == SYNCS_AFTER_FREEZE)
+        p->wakefulness = STAYED_AWAKE;
     answer_waits(TAKE_PTR(p->syncing), code);
 }
 
@@ -33,8 +53,11 @@ static void on_sync_ended(struct replication_request *q, uint32_t code, const ch
  * it. So there is one at a time, for all waits. */
 void pipeline_send_sync(struct pipeline *p)
 {
+    notice_freeze(p);
     if (p->syncing || !p->next_syncing)
         return;
+    if (p->wakefulness == WAS_FROZEN)
+        p->wakefulness = SYNCS_AFTER_FREEZE;
     p->syncing = TAKE_PTR(p->next_syncing);
     p->sync = (struct replication_request){.answered = on_sync_ended, .failed = on_sync_ended};
     const uint32_t code = p->replication->methods->request(p->replication, NULL, &p->sync);
@@ -232,4 +255,41 @@ void pipeline_no_leader(void *context, const char *reason)
         reason && !p->no_leader_text ? "the cluster has no leader" : p->no_leader_text;
     pipeline_show_quorum(p);
     pipeline_report_ready(p); /* even without a model, so that users can ask for the reason */
+}
+
+/* ---- changes that cannot be published ---- */
+
+static const char *find_journal_obstacle(const struct pipeline *p)
+{
+    if (pipeline_storage_state(p) == STORAGE_FAILS)
+        return "journal-failed";
+    return p->replication->methods->is_stalled(p->replication) ? "journal-stalled" : NULL;
+}
+
+static bool has_unchecked_resource(const struct model *m)
+{
+    const struct map *resources = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        const struct resource *r = e->value;
+        if (r->o.state == RESOURCE_ONLINE && !r->verified)
+            return true;
+    }
+    return false;
+}
+
+const char *pipeline_feed_obstacle(struct pipeline *p)
+{
+    const char *obstacle = find_journal_obstacle(p);
+    if (obstacle)
+        return obstacle;
+    const struct corosync_wait *wait = pipeline_corosync_wait(p);
+    if (wait && (clock_now_ms(CLOCK_MONOTONIC) - wait->since_ms) / 1000 >= REPLICATION_STALL_S)
+        return "corosync-waits";
+    p->is_checked = p->is_checked || !has_unchecked_resource(p->model);
+    return p->is_checked ? NULL : "checking";
+}
+
+bool pipeline_has_present_states(const struct pipeline *p)
+{
+    return pipeline_knows_states(p) && !find_journal_obstacle(p);
 }

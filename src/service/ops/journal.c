@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "rpc/pdu.h"
 #include "service/journal_reader.h"
 #include "service/request.h"
 
@@ -114,10 +115,38 @@ PRIVATE_OPERATION(FindRevision)
 
 /* ---- clients that follow the history ---- */
 
+static void reply_with_feed_state(struct pipeline_wait *w, uint32_t sync_error)
+{
+    struct request *r = container_of(w, struct request, flight.wait);
+    struct pipeline *p = r->service->pipeline;
+    struct private_FeedState *a = r->args;
+    a->revision = (int64_t)feed_head_revision(pipeline_feed(p));
+    a->knows_states = !sync_error && pipeline_has_present_states(p);
+    request_reply(r, request_set_text(r, pipeline_feed_obstacle(p), &a->obstacle));
+}
+
+PRIVATE_OPERATION(FeedState)
+{
+    struct pipeline *p = r->service->pipeline;
+    r->flight.wait.done = reply_with_feed_state;
+    if (pipeline_has_present_states(p) && pipeline_was_frozen(p))
+        pipeline_sync(p, &r->flight.wait);
+    else
+        reply_with_feed_state(&r->flight.wait, ERR_SUCCESS);
+    return REQUEST_PENDING;
+}
+
 /* Replies at once, also without quorum and while the model is reloaded. */
 PRIVATE_OPERATION(FeedHead)
 {
     const struct feed *feed = pipeline_feed(r->service->pipeline);
+    /* A library that has mapped the feed asks only if it is of 1.7.0. It takes any reply to mean
+     * that its ports are current. */
+    if (r->client->wake && !pipeline_has_present_states(r->service->pipeline) &&
+        pipeline_feed_obstacle(r->service->pipeline)) {
+        rpc_fault(r->call, NCA_UNSPECIFIED);
+        return REQUEST_PENDING;
+    }
     a->revision = (int64_t)feed_head_revision(feed);
     a->quorate = feed_has_quorum(feed);
     request_reply(r, ERR_SUCCESS);

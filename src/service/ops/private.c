@@ -222,6 +222,10 @@ static void on_client_synced(struct pipeline_wait *w, uint32_t error)
 
 PRIVATE_OPERATION(Sync)
 {
+    if (pipeline_storage_state(r->service->pipeline) == STORAGE_FAILS) {
+        request_explain(r, "the journal cannot be written; 'clusport status' says what to do");
+        return ERR_CLUSTER_NODE_NOT_READY;
+    }
     r->flight.wait.done = on_client_synced;
     pipeline_sync(r->service->pipeline, &r->flight.wait);
     return REQUEST_PENDING;

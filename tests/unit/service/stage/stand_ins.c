@@ -476,6 +476,11 @@ static uint32_t on_peers_restore(struct replication *r, struct journal *restored
     return set.recover_code;
 }
 
+static bool on_peers_is_stalled(_unused_ const struct replication *r)
+{
+    return false;
+}
+
 static bool on_peers_leave(struct replication *r)
 {
     (void)r;
@@ -506,6 +511,7 @@ int replication_local_create(sd_event *loop, struct journal *j, const struct rep
                                                        .reply = on_peers_reply,
                                                        .fenced = on_peers_fenced,
                                                        .set_able = on_peers_set_able,
+                                                       .is_stalled = on_peers_is_stalled,
                                                        .leader = on_peers_leader,
                                                        .needs = on_peers_needs,
                                                        .describe = on_peers_describe,
