@@ -14,9 +14,7 @@
  *   registrations.
  * - There is no silent gap: a matching change is delivered, or lies in a range of revisions that is
  *   reported as lost. A range is lost when a reader falls behind the changes that the service keeps
- *   on disk. A version 1 port can show that only as CLUSTER_CHANGE_CLUSTER_RECONNECT, and a version
- *   2 port as CLUSTER_CHANGE_CLUSTER_LOST_NOTIFICATIONS_V2, and only to registrations with that
- *   flag. The functions here always show it, with its extent.
+ *   on disk. The functions here report its extent; see GetClusterNotify for the others.
  * - A notification reports only changes that are on disk.
  * - A port survives a restart of the service, and continues at its position. If the program is on
  *   another machine, or CLUSPORT_SOCKET names the sockets of several nodes, the port continues on
@@ -28,11 +26,11 @@
  * On request a port also says whether it has delivered the cluster's present state, so that one
  * thread can keep an exact cache from a snapshot and the events after it (examples/owner.c):
  * - "port.current" comes when nothing is unread, the service has answered within 3 seconds, and the
- *   node has quorum. From then on the program's picture is complete whenever a call finds nothing.
+ *   node has quorum and can publish its changes. From then on the program's picture is complete
+ *   whenever a call finds nothing.
  * - "port.stale" ends that, and comes ahead of all unread events. Its NewValue is the reason, as a
- *   text: "disconnected" from the service; "no-answer" from it; "no-quorum" on its node; "behind",
- *   while the port waits for changes that exist already; or "lost". A second reason gives no second
- *   event, and later releases may add reasons.
+ *   text such as "no-quorum" or "journal-failed"; clusport-events(7) lists them. A second reason
+ *   gives no second event, and later releases may add reasons.
  * - After "port.lost" only a new port becomes current. It needs a snapshot to repair a cache.
  * The two alternate, either may be the first, and the last one read is true. An outage that ends
  * before the program reads the port gives neither. docs/PROMISES.md has their limits.
@@ -90,6 +88,10 @@ typedef struct CLUSPORT_FILTER {
     DWORD_PTR dwKey; /* key that each notification returns */
 } CLUSPORT_FILTER;
 
+/* With this value of fSnapshot a port does not wait for the present states, and may deliver the
+ * last known ones. It suits a display that marks them. */
+#define CLUSPORT_SNAPSHOT_LAST_KNOWN 2
+
 typedef struct CLUSPORT_OPTIONS {
     DWORD cbSize;
     /* With fSince the port begins with the change after revision ullSince. The revision comes from
@@ -99,8 +101,10 @@ typedef struct CLUSPORT_OPTIONS {
     BOOL fSince;
     ULONGLONG ullSince;
     /* The port first delivers every existing object, as notifications with fInitial, and then every
-     * later change. Each filter gets the objects of all types for which it has a kind. Their states
-     * can be the last known ones, as on a node without quorum: wait for "port.current". */
+     * later change. Each filter gets the objects of all types for which it has a kind. While the
+     * node has only the last known states, as without quorum, the port delivers nothing, and
+     * ClusportGetPosition() returns ERROR_IO_PENDING. But a port that asks for "port.stale" gets
+     * its snapshot at once, and must not act on it before "port.current". */
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or
      * "" stands for the current one. If the cluster has a different history by now, the port first
@@ -109,7 +113,7 @@ typedef struct CLUSPORT_OPTIONS {
      * the named history was rolled back, and is behind ullSince.
      * The empty journal of a node under repair is no other history. Any port keeps its position
      * there, and its changes come when the node has joined the cluster. A port that has begun there
-     * without a position, or with a snapshot, then reports "port.lost". */
+     * without a position, or with last known states, then reports "port.lost". */
     const char *pszHistory;
 } CLUSPORT_OPTIONS;
 
@@ -242,7 +246,7 @@ typedef struct CLUSPORT_POSITION {
 
 /* Returns the position of a port of any version, so that another port can continue there, using
  * fSince, ullSince and pszHistory of CLUSPORT_OPTIONS. Call it when the delivered notifications are
- * handled. ERROR_IO_PENDING: the port is still delivering a snapshot, or the report of a new
+ * handled. ERROR_IO_PENDING: the port has yet to deliver a snapshot, or the report of a new
  * history; the position is known after a later call for a notification. ERROR_INVALID_HANDLE,
  * ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITION *pPosition);
@@ -547,7 +551,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG l
  * call. Later reads are at least that new, whichever node made the changes. A program that stays on
  * one node does not need it after its own changes.
  *   pullRevision  out: revision of the node's last change at that time; may be NULL
- * ERROR_INVALID_HANDLE, or the service's error. */
+ * ERROR_INVALID_HANDLE, ERROR_CLUSTER_NODE_NOT_READY (the journal cannot be written), or the
+ * service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportSync(HCLUSTER hCluster, ULONGLONG *pullRevision);
 
 /* Reports whether the program's node has quorum: it belongs to a majority of the cluster, and may

@@ -32,7 +32,8 @@ static void remember_cluster_name(json_t *by_id, const CLUSPORT_NOTIFICATION *n)
 /* Returns the names of the present objects by their ids, and sets the revision of that state. */
 static json_t *read_present_names(HCLUSTER cluster, ULONGLONG *revision)
 {
-    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    CLUSPORT_OPTIONS options = {.cbSize = sizeof(options),
+                                .fSnapshot = CLUSPORT_SNAPSHOT_LAST_KNOWN};
     CLUSPORT_FILTER filter = {.cbSize = sizeof(filter),
                               .pszKinds = "cluster.*,node.*,group.*,resource.*"};
     CLUSPORT_NOTIFICATION *n;
