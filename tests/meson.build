@@ -4,6 +4,7 @@ tests_include = include_directories('.')
 cmocka_dep = declare_dependency(dependencies: dependency('cmocka'), include_directories: tests_include,
   compile_args: ['-O0', '-DCMOCKA_DISABLE_DEPRECATION_WARNINGS']) # cmocka 1 lacks the replacements
 python_path = environment({'PYTHONPATH': meson.current_source_dir() / 'support' + ':' + meson.project_source_root() / 'python'})
+python_path.set('TZ', 'UTC') # The service's sentences have local times.
 meson.add_devenv(python_path)
 
 foreach part : ['support', 'unit', 'system', 'support/history', 'cluster', 'compat', 'install', 'long/model-checking', 'fuzz']

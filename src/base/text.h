@@ -26,7 +26,7 @@ text_hash(const char *s); /* hashes only the beginning of s; consistent with tex
 uint32_t text_fold_codepoint(uint32_t c);
 char *text_format(const char *format, ...) _printf_(1, 2); /* returns malloc'ed text, or NULL */
 
-/* Writes a time in nanoseconds since 1970 as "2026-01-31 12:30:05 UTC". */
+/* Writes nanoseconds since 1970 as "2026-01-31 12:30:05 UTC" or "2026-01-31 13:30:05 +0100". */
 void text_time(int64_t ns, char ret[32]);
 
 /* Decodes one code point. Returns the number of bytes used, or 0 at a malformed sequence. */

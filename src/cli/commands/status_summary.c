@@ -54,8 +54,8 @@ char *status_counts(const json_t *status)
 
 char *describe_problem(const json_t *problem)
 {
-    _cleanup_free_ char *summary = with_local_times(json_text_field(problem, "summary"));
-    return join_two(json_text_field(problem, "severity"), ": ", summary);
+    return join_two(json_text_field(problem, "severity"), ": ",
+                    json_text_field(problem, "summary"));
 }
 
 char *describe_silence(const json_t *status)
@@ -72,8 +72,8 @@ char *describe_silence(const json_t *status)
 
 static void print_problem_lines(const char *label, const char *text)
 {
-    _cleanup_free_ char *local = with_local_times(text);
-    for (char *rest = local, *line; (line = strsep(&rest, "\n")) && *line;)
+    _cleanup_free_ char *copy = or_exit(strdup(text));
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n")) && *line;)
         print_sentence(line, printf("  %s", label), 4);
 }
 
@@ -96,8 +96,8 @@ static void print_further_conditions(const json_t *problem)
 /* Advice is never wrapped, because people paste it. */
 static void print_problem_advice(const char *text)
 {
-    _cleanup_free_ char *local = with_local_times(text);
-    for (char *rest = local, *line; (line = strsep(&rest, "\n")) && *line;) {
+    _cleanup_free_ char *copy = or_exit(strdup(text));
+    for (char *rest = copy, *line; (line = strsep(&rest, "\n")) && *line;) {
         _cleanup_free_ char *safe = escape_controls(line, "");
         printf("  to do: %s\n", safe);
     }
@@ -142,8 +142,7 @@ static void print_problem(const json_t *problem)
     print_problem_lines("", json_text_field(problem, "why"));
     print_further_conditions(problem);
     JSON_FOREACH (each, json_object_get(problem, "affects")) {
-        _cleanup_free_ char *once = describe_affected_once(each, json_text_field(problem, "cause"));
-        _cleanup_free_ char *text = with_local_times(once);
+        _cleanup_free_ char *text = describe_affected_once(each, json_text_field(problem, "cause"));
         if (!json_has_text(each, "type", "group") && count++ < MAX_EFFECTS)
             print_sentence(text, printf("  "), 4);
     }

@@ -414,9 +414,7 @@ char *event_values(const CLUSPORT_NOTIFICATION *n, const json_t *names, bool sho
     json_decref(new_json);
     if (!*n->pszDetail)
         return text;
-    char *detail = text_from_wide(n->pszDetail), *local = with_local_times(detail),
-         *whole = join_two(text, ": ", local);
-    free(local);
+    char *detail = text_from_wide(n->pszDetail), *whole = join_two(text, ": ", detail);
     free(detail);
     free(text);
     return whole;

@@ -61,7 +61,7 @@ char *fetch_corosync_wait(HCLUSTER cluster)
 {
     json_auto_t *status = fetch_journal_status(cluster);
     const json_t *wait = json_object_get(status, "corosync_wait");
-    return wait ? with_local_times(json_text_field(wait, "text")) : NULL;
+    return wait ? or_exit(strdup(json_text_field(wait, "text"))) : NULL;
 }
 
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error)

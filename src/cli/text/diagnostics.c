@@ -71,10 +71,9 @@ static void print_complaint(const struct cli *cli, const char *key, const char *
         json_decref(object);
         return;
     }
-    char *local = with_local_times(text), *safe = escape_controls(local, "");
+    char *safe = escape_controls(text, "");
     put_complaint_line(formatted_text("clusport: %s%s%s\n", command, *command ? ": " : "", safe));
     free(safe);
-    free(local);
     if (hint)
         put_complaint_line(formatted_text("%s\n", hint));
 }

@@ -93,12 +93,7 @@ static char *field_text(const json_t *object, const char *key)
     const json_t *digits = digits_field(object, key), *value = json_object_get(object, key);
     if (json_is_string(digits))
         return cell_text(digits);
-    const bool is_note = strcmp(key, "detail") == 0 || strcmp(key, "ResourceSpecificStatus") == 0;
-    if (!is_note || !json_is_string(value))
-        return cell_text(value);
-    char *local = with_local_times(json_string_value(value)), *safe = escape_controls(local, "");
-    free(local);
-    return safe;
+    return cell_text(value);
 }
 
 int character_width(wchar_t c)

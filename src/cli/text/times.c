@@ -324,26 +324,3 @@ char *local_time_text(time_t at)
     strftime(text, sizeof(text), is_today ? "%H:%M:%S" : "%Y-%m-%d %H:%M:%S", &fields);
     return or_exit(strdup(text));
 }
-
-char *with_local_times(const char *text)
-{
-    char *whole = or_exit(strdup(""));
-    for (const char *at = text; *at;) {
-        struct tm fields = {0};
-        const char *end =
-            *at >= '0' && *at <= '9' ? strptime(at, "%Y-%m-%d %H:%M:%S UTC", &fields) : NULL;
-        if (!end) {
-            at++;
-            continue;
-        }
-        char *local = local_time_text(timegm(&fields));
-        char *longer = formatted_text("%s%.*s%s", whole, (int)(at - text), text, local);
-        free(local);
-        free(whole);
-        whole = longer;
-        text = at = end;
-    }
-    char *all = join_two(whole, "", text);
-    free(whole);
-    return all;
-}

@@ -25,9 +25,6 @@ const char *parse_period(const char *since, const char *until, time_t now, struc
 
 /* Returns the local time of day, after the date if that is not today. The text is malloc'ed. */
 char *local_time_text(time_t at);
-/* Returns a malloc'ed copy in which the service's timestamps, such as "2026-12-24 18:00:00 UTC",
- * are converted to local time. */
-char *with_local_times(const char *text);
 
 /* Reads a time of the library's JSON, such as "2026-12-24T18:00:05.123Z", as milliseconds
  * since 1970. */

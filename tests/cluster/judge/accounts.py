@@ -67,7 +67,8 @@ def accounts_fit(case):
         fitting = fitting_accounts(case, outage)
         if outage["account"] not in fitting:
             yield f"outage {outage['id']} has the account {outage['account']}; possible are: {', '.join(sorted(fitting)) or 'none'}"
-        between = [datetime.datetime.fromisoformat(f"{each}+00:00").timestamp() for each in re.findall(r"(\S+ \S+) UTC", outage["summary"])]
+        between = [datetime.datetime.strptime(each.replace("UTC", "+0000"), "%Y-%m-%d %H:%M:%S %z").timestamp()
+                   for each in re.findall(r"\S+ \S+ (?:UTC|[+-]\d{4})", outage["summary"])]
         if between and not touches(tuple(between), times_of_stops(case.truth, outage["host"])):
             yield f"outage {outage['id']} has the wrong time, {case.show(between)}: {outage['summary']}"
     for incident in case.incidents:

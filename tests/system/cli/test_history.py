@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: MIT
 """What happened: `clusport history` and `clusport why`, --reason, and the events of incidents and fencing."""
 
+import os
 import re
 import time
 
@@ -29,6 +30,15 @@ class OneMachine(CommandTest):
         self.assertNotIn("\x1b", text)
         for subject in "REQUEST", "request-app", str(incident["id"]):
             self.assertEqual(self.json("why", subject)["incident"], incident)
+
+    def test_quoted_time_is_unchanged(self):
+        words, app = "certificate expired 2026-12-01 10:00:00 UTC", self.group + "-app"
+        self.done("resource", "create", app, "--group", self.group, "--type", "Generic Application",
+                  f"CommandLine=sh -c 'echo {words} >&2; exit 3'")
+        self.done("resource", "set", app, "RestartAction=0")
+        run("resource", "online", app, "--wait")
+        for command in ["status"], ["resource", "show", app], ["why", self.group]:
+            self.assertIn(words, run(*command, env=dict(os.environ, TZ="JST-9")).stdout, command)
 
     def test_times(self):
         began = self.stop_with_reason("")["began"]

@@ -268,12 +268,17 @@ static void test_only_letters_of_ascii_are_folded(void **state)
         assert_int_equal(text_fold_codepoint(c), c >= 'a' && c <= 'z' ? c - 32 : c);
 }
 
-static void test_a_time_is_shown_in_utc(void **state)
+static void test_a_time_names_its_zone(void **state)
 {
     char text[32];
 
     (void)state;
     setenv("TZ", "AAA-5", 1);
+    tzset();
+    text_time(1700000000999999999, text);
+    assert_string_equal(text, "2023-11-15 03:13:20 +0500");
+    setenv("TZ", "BBB0", 1);
+    tzset();
     text_time(1700000000999999999, text);
     assert_string_equal(text, "2023-11-14 22:13:20 UTC");
 }
@@ -325,7 +330,7 @@ int main(void)
         cmocka_unit_test(test_a_sequence_must_end_within_the_size),
         cmocka_unit_test(test_malformed_bytes_are_compared_and_counted),
         cmocka_unit_test(test_only_letters_of_ascii_are_folded),
-        cmocka_unit_test(test_a_time_is_shown_in_utc),
+        cmocka_unit_test(test_a_time_names_its_zone),
         cmocka_unit_test(test_only_the_start_of_a_reason_says_how_a_program_ended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

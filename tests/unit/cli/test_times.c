@@ -121,13 +121,8 @@ static void test_until_moves_only_if_the_period_would_be_empty(void **state)
 
 static void test_local_times(void **state)
 {
-    char *text = with_local_times(
-        "failed at 2026-01-02 18:00:05 UTC; next: 2026-07-01 00:00:00 UTC, 2026-01-02");
+    char *text = local_time_text(time(NULL));
     (void)state;
-    assert_string_equal(text,
-                        "failed at 2026-01-02 19:00:05; next: 2026-07-01 02:00:00, 2026-01-02");
-    free(text);
-    text = local_time_text(time(NULL));
     assert_int_equal(strlen(text), strlen("18:00:00"));
     free(text);
     for (int days = 364; days <= 366; days++) { /* one of them has today's number in the year */

@@ -655,12 +655,13 @@ static void test_objects_for_people(void **state)
     (void)state;
     const struct capture c = capture_begin(STDOUT_FILENO);
     const int exit_code = print_object(&(struct cli){.color = true}, object);
-    assert_text(capture_end(c),
-                "a: yes\nb: no\nc\\u000a: -\nd: , -5, {\"k\":\"\\u007f\"}\n"
-                "state: \033[32mUp\033[0m\nname: Up\ndetail: \\u00092026-01-02 19:00:05\n"
-                "other: 2026-01-02 18:00:05 UTC\ncommon:\n  RestartDelay: 1 ms\n"
-                "  ResourceSpecificStatus: 2026-01-02 19:00:05\nproperties:\n  RestartDelay: 1\n"
-                "_digits: 2\n");
+    assert_text(
+        capture_end(c),
+        "a: yes\nb: no\nc\\u000a: -\nd: , -5, {\"k\":\"\\u007f\"}\n"
+        "state: \033[32mUp\033[0m\nname: Up\ndetail: \\u00092026-01-02 18:00:05 UTC\n"
+        "other: 2026-01-02 18:00:05 UTC\ncommon:\n  RestartDelay: 1 ms\n"
+        "  ResourceSpecificStatus: 2026-01-02 18:00:05 UTC\nproperties:\n  RestartDelay: 1\n"
+        "_digits: 2\n");
     assert_int_equal(exit_code, EXIT_DONE);
 }
 
@@ -698,7 +699,7 @@ static void test_messages(void **state)
                 "{\"error\":\"a\",\"command\":\"node\"}\n"
                 "{\"error\":\"b: error 54321\",\"command\":\"node\",\"code\":54321}\n"
                 "{\"error\":\"c\",\"command\":\"node\",\"hint\":\"Try 'clusport node --help'.\"}\n"
-                "clusport: since 2026-01-02 19:00:05\\u000a\nclusport: node: a\n"
+                "clusport: since 2026-01-02 18:00:05 UTC\\u000a\nclusport: node: a\n"
                 "clusport: node: b: error 54321\nclusport: node: c\nTry 'clusport node --help'.\n");
     assert_text(error_text(ERROR_GROUP_NOT_FOUND), "There is no such group. (error 5013)");
     assert_text(text_from_wide(L"a\xd800"), "?");

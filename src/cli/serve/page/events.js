@@ -15,7 +15,7 @@ function eventElement(e, isOneMachine) {
         timeOf(Date.parse(e.time), momentText),
         element("span", "", nameOf(e), " ", weak(object)),
         element("span", "", ...what),
-        weak(withLocalTimes(e.detail || originOf(e.actor, isOneMachine))));
+        weak(e.detail || originOf(e.actor, isOneMachine)));
 }
 
 function showEvents({status, record}) {

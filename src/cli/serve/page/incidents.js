@@ -13,7 +13,7 @@ const symbolOf = i => i.planned ? "◇" : "▼";
 const maxDowntimeOf = i => Math.max(i.max_downtime_ms ?? 0, i.downtime_ms);
 const downtimeOf = i => downtimeText(i.downtime_ms, maxDowntimeOf(i)) + (i.has_gap ? "?" : "");
 const lengthOf = i => i.migrated ? `took ${durationText(i.duration_ms)}` : `${downtimeOf(i)} down`;
-const whyOf = i => (i.planned ? "planned: " : "") + withLocalTimes(i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
+const whyOf = i => (i.planned ? "planned: " : "") + (i.summary ?? "") + (i.reason ? ` (“${i.reason}”)` : "");
 
 let servingGroups = new Map(); // by id, the word for a group that serves during an incident
 const isServing = i => !i.ended && servingGroups.has(i.group_id);
@@ -99,7 +99,7 @@ function waterfallElement(i) {
         return element("li", "step",
             timeOf(i.time.from + step.offset_ms, stepTimeText),
             element("span", step.kind === "between" ? "off" : "",
-                element("bdi", "", withLocalTimes(step.text)), " ", weak(notes.filter(Boolean).join(" "))),
+                element("bdi", "", step.text), " ", weak(notes.filter(Boolean).join(" "))),
             element("span", "weak took", step.duration_ms > 0 && durationText(step.duration_ms)),
             element("span", "track", span));
     }));
@@ -130,7 +130,7 @@ function incidentBody({incident: i, related, successor, earlier, later}) {
         lackOfAccount(i) && element("p", "weak name", lackOfAccount(i)),
         factsElement(i),
         i.has_gap && element("p", "busy", "A part of this time has no record, so the downtime is uncertain."),
-        i.advice && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "Now: "), withLocalTimes(i.advice)),
+        i.advice && element("p", "card warning", element("b", "", i.ended ? "Advice at that time: " : "Now: "), i.advice),
         i.caused_by && element("p", "", "It followed from ", link({incident: i.caused_by}, "", `incident ${i.caused_by}`), "."),
         i.supersedes && element("p", "", "It superseded ", link({incident: i.supersedes}, "", `incident ${i.supersedes}`), "."),
         i.outcome === "superseded" && element("p", "busy", "The group did not recover. It got worse, in ",

@@ -12,13 +12,13 @@ function sinceText(time) {
 
 function problemElement(p) {
     const [look, symbol, word] = SEVERITIES[p.severity];
-    const lines = (label, text) => withLocalTimes(text).split("\n").map((line, index) =>
+    const lines = (label, text) => text.split("\n").map((line, index) =>
         line && element("p", "", index === 0 && element("b", "", label), line));
     const affected = p.affects.filter(each => each.type !== "resource" || each.effect === "failed").map(each => each.name);
     const record = p.outage ? {kind: "outage", id: p.outage} : p.incidents.length > 0 && {kind: "incident", id: p.incidents[0]};
     return element("li", `card problem ${p.severity}`,
         element("div", "row", element("span", `state ${look}`, `${symbol} ${word}`), weak(p.since)),
-        element("h3", "", withLocalTimes(p.summary)),
+        element("h3", "", p.summary),
         ...lines("Why: ", p.why), ...lines("At the next failure: ", p.forecast ?? ""),
         ...lines("What to do: ", p.advice),
         affected.length > 0 && element("p", "", element("b", "", "Affects: "), shortListText([...new Set(affected)], 12)),

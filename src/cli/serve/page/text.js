@@ -14,12 +14,6 @@ const fullTimeText = formatOf({year: "numeric", ...DATE, ...CLOCK, second: "2-di
 
 const timeText = ms => new Date(ms).toDateString() === new Date().toDateString() ? secondText(ms) : momentText(ms);
 
-/* The service writes UTC; this page shows the browser's local time. */
-const withLocalTimes = text => text.replace(/(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d) UTC/g, (all, day, time) => {
-    const ms = Date.parse(`${day}T${time}Z`);
-    return Number.isNaN(ms) ? all : timeText(ms);
-});
-
 /* Gives the same text as duration_text() of the command line. */
 function durationText(ms) {
     const tenths = Math.round(ms / 100), seconds = Math.max(0, Math.round(ms / SECOND));

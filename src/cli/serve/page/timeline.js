@@ -82,7 +82,7 @@ function laneElement({object: o, bar, resources, isStale}) {
         barElement(bar),
         resources?.length > 0 &&
             element("ul", "chips", ...resources.map(r => r.hiddenCount ? moreElement(r) : chipElement(r, isStale))),
-        ...noted.map(each => element("p", "weak", each !== o && `${each.name}: `, withLocalTimes(each.detail))));
+        ...noted.map(each => element("p", "weak", each !== o && `${each.name}: `, each.detail)));
 }
 
 /* Returns the objects with those first that need attention. */
