@@ -6,8 +6,8 @@
 #include "rpc/rpc.h"
 
 /* This DWORD in the property list of MoveGroupEx and MoveGroupToNodeEx asks for ERROR_IO_PENDING
- * after so many milliseconds, if the move has begun. Without it, and up to release 1.4.0, the
- * service answers when the group has arrived. */
+ * after so many milliseconds, if the move has begun. Without it the service waits for almost a
+ * minute. */
 #define CMRP_MOVE_MAX_WAIT "ClusportMaxWait"
 
 /* The argument structs and operations of both interfaces, made from the .def files. Each operation

@@ -42,7 +42,8 @@ OPERATION(GetGroupId)
     return g ? request_set_text(r, g->o.id, &a->id) : ERR_GROUP_NOT_AVAILABLE;
 }
 
-#define PREVIEW_VALID_MS 5000 /* rules with dates can change the outcome of a move */
+#define DEFAULT_MOVE_WAIT_MS 59000 /* as long as our library waits by default */
+#define PREVIEW_VALID_MS 5000      /* rules with dates can change the outcome of a move */
 
 static uint32_t group_command(const struct request *r, const struct rpc_context *group,
                               enum command_kind kind, struct model_command *command)
@@ -67,7 +68,6 @@ static uint32_t group_command(const struct request *r, const struct rpc_context 
 GROUP_COMMAND(OnlineGroup, COMMAND_ONLINE_GROUP)
 GROUP_COMMAND(OfflineGroup, COMMAND_OFFLINE_GROUP)
 GROUP_COMMAND(OfflineGroupEx, COMMAND_OFFLINE_GROUP)
-GROUP_COMMAND(MoveGroup, COMMAND_MOVE_GROUP)
 
 OPERATION(OnlineGroupEx)
 {
@@ -75,15 +75,23 @@ OPERATION(OnlineGroupEx)
     return group_command(r, &a->group, COMMAND_ONLINE_GROUP, command);
 }
 
-/* Reads CMRP_MOVE_MAX_WAIT. Any other input is ignored, even if it is no property list. */
+/* Sets the time at which a move is answered with ERROR_IO_PENDING. `input` may be NULL. Anything
+ * but CMRP_MOVE_MAX_WAIT is ignored there, even if it is no property list. */
 static void read_longest_wait(struct request *r, const struct rpc_bytes *input)
 {
     _cleanup_(property_table_fini) struct property_table table = {0};
-    if (r->pending_usec || property_list_decode(input->data, input->size, &table) < 0)
-        return;
-    const struct property *wait = property_find(&table, CMRP_MOVE_MAX_WAIT);
-    if (wait && wait->format == PROPERTY_DWORD)
-        r->pending_usec = ((uint64_t)clock_now_ms(CLOCK_MONOTONIC) + wait->number) * 1000;
+    const bool has_list = input && property_list_decode(input->data, input->size, &table) >= 0;
+    const struct property *wait = has_list ? property_find(&table, CMRP_MOVE_MAX_WAIT) : NULL;
+    const uint64_t wait_ms =
+        wait && wait->format == PROPERTY_DWORD ? wait->number : DEFAULT_MOVE_WAIT_MS;
+    if (!r->pending_usec)
+        r->pending_usec = ((uint64_t)clock_now_ms(CLOCK_MONOTONIC) + wait_ms) * 1000;
+}
+
+OPERATION(MoveGroup)
+{
+    read_longest_wait(r, NULL);
+    return group_command(r, &a->group, COMMAND_MOVE_GROUP, command);
 }
 
 OPERATION(MoveGroupEx)
@@ -122,6 +130,7 @@ static uint32_t move_group_command(const struct request *r, const struct rpc_con
 
 OPERATION(MoveGroupToNode)
 {
+    read_longest_wait(r, NULL);
     return move_group_command(r, &a->group, &a->node, command);
 }
 
