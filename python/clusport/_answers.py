@@ -97,7 +97,7 @@ class Outage:
     steps_left_out: int
     steps: tuple[Step, ...]
     max_downtime_ms: Optional[int] = None  #: None if release 1.0 recorded the outage
-    affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused; None with a service of release 1.0
+    affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused
     account: Optional[str] = None  #: what the node's own record says: "awaited", "stopped", "cut-off", ...; None if none is expected
 
 
@@ -168,7 +168,7 @@ class Forecast:
     single_machine: bool
     groups: tuple[GroupForecast, ...]
     warnings: tuple[Obstacle, ...]
-    health: tuple[GroupHealth, ...] = ()  #: all groups; empty with a service of release 1.0
+    health: tuple[GroupHealth, ...] = ()  #: all groups
 
     @property
     def ok(self) -> bool:

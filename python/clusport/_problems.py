@@ -91,7 +91,4 @@ def read_problems(options: Sequence[str]) -> tuple[Problem, ...]:
         raise Error(what, 0, reason) from None
     if not result.stdout:
         raise Error(what, 0, result.stderr.decode(errors="replace").strip())
-    status = json.loads(result.stdout)
-    if "problems" not in status:
-        raise Error(what, 0, "the program clusport is older than release 1.2")
-    return tuple(map(_problem, status["problems"]))
+    return tuple(map(_problem, json.loads(result.stdout)["problems"]))

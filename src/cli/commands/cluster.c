@@ -176,7 +176,7 @@ static int verb_cluster_maintenance(struct cli *cli, int argc, char **argv)
     return r == ERROR_SUCCESS
                ? print_done_as(cli, on ? "in maintenance" : "maintained no more", "the cluster",
                                on ? "is in maintenance" : "is no longer in maintenance")
-               : cli_fail_new_call(cli, r, "cannot change the maintenance mode");
+               : cli_fail(cli, r, "cannot change the maintenance mode");
 }
 
 static const struct verb verbs[] = {

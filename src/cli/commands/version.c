@@ -10,17 +10,12 @@
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 
-/* Adds the service's version, and its commit and oldest library unless it is too old to tell
- * them. */
 static void add_service(const struct cli *cli, json_t *versions)
 {
-    CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info)};
     CLUSPORT_RELEASE service = {.cbSize = sizeof(service)};
-    if (ClusportGetServiceInfo(cli->cluster, &info) != ERROR_SUCCESS)
-        return;
-    json_object_set_new(versions, "service", json_string(info.szVersion));
     if (ClusportGetRelease(cli->cluster, &service) != ERROR_SUCCESS)
         return;
+    json_object_set_new(versions, "service", json_string(service.szVersion));
     json_object_set_new(versions, "service_commit", json_string(service.szCommit));
     json_object_set_new(versions, "oldest_library", json_string(service.szOldest));
 }
@@ -35,11 +30,12 @@ static int verb_version(struct cli *cli, int argc, char **argv)
         or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "clusport", VERSION, "clusport_commit",
                           release_commit, "library", library.szVersion, "library_commit",
                           library.szCommit, "oldest_service", library.szOldest));
-    /* It is normal that no local service runs, but not that a cluster which was asked for is
-     * missing. */
-    const int opened = cli->name ? cli_open(cli) : EXIT_DONE;
+    /* It is normal that no local service runs, but not that it is too old, or that a cluster which was asked for is missing. */
     if (!cli->name)
         cli->cluster = OpenCluster(NULL);
+    const bool must_open =
+        cli->name || (!cli->cluster && GetLastError() == ERROR_CLUSTER_OLD_VERSION);
+    const int opened = must_open ? cli_open(cli) : EXIT_DONE;
     if (cli->cluster)
         add_service(cli, versions);
     const int printed = print_object(cli, versions);

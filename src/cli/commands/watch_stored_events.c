@@ -29,7 +29,7 @@ int find_revision_before(struct cli *cli, time_t since, ULONGLONG *ret)
     ULONGLONG head = 0, before_loss = 0;
     bool is_after_loss = false, is_found = false;
     HCHANGE port = NULL;
-    /* With an older service this fails, and all changes are read. */
+    /* If this fails, all changes are read. */
     if (since > 0 && since < INT64_MAX / NS_PER_S)
         ClusportFindRevision(cli->cluster, (LONGLONG)since * NS_PER_S, &options.ullSince);
     DWORD r = ClusportGetRevision(cli->cluster, &head);

@@ -46,7 +46,7 @@ static json_t *describe_watched(HRESOURCE resource)
     if (GetClusterResourceState(resource, NULL, NULL, NULL, NULL) != ClusterResourceOnline)
         return or_exit(json_string(""));
     if (ClusportDescribeWatch(resource, text, &size) != ERROR_SUCCESS)
-        return or_exit(json_null()); /* its node does not answer, or has an earlier release */
+        return or_exit(json_null()); /* its node does not answer */
     return or_exit(json_string(*text ? text : "nothing, it is only checked at its intervals"));
 }
 

@@ -231,10 +231,5 @@ char *ask_what_is_missing(struct cli *cli, const char *type, const struct proper
     WCHAR *name = wide_from_text(type);
     const DWORD r = ClusportCheckResource(cli->cluster, name, given->list, given->list_size);
     free(name);
-    if (r == ERROR_SUCCESS)
-        return NULL;
-    if (r == ERROR_INVALID_STATE)
-        return or_exit(strdup(ClusportGetReason()));
-    /* An older service has no answer, and would let Pacemaker probe the incomplete resource. */
-    return find_required_property(cli, type, given->items, given->count);
+    return r == ERROR_INVALID_STATE ? or_exit(strdup(ClusportGetReason())) : NULL;
 }

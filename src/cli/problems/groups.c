@@ -347,7 +347,7 @@ static void add_unknown_health(struct problem_list *list, const struct diagnosis
     const struct cluster_view *v = list->view;
     if (d->group->health != HEALTH_UNKNOWN || d->root.type != ROOT_UNKNOWN)
         return;
-    if (!v->has_health || v->staleness != STALE_NO)
+    if (v->staleness != STALE_NO)
         return;
     if (is_forecast_a_problem(v) || has_crash_condition(v, d->group))
         return;

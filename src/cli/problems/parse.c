@@ -383,7 +383,6 @@ void view_parse(struct cluster_view *v, const struct problem_facts *f)
         .is_forecast_outdated = json_has_text(forecast, "state", "outdated"),
         .forecast_state = json_text_field(forecast, "state"),
         .forecast_note = json_text_field(forecast, "detail"),
-        .has_health = json_object_get(f->forecast, "health"),
         .has_properties = json_object_size(f->properties) > 0,
         .is_in_maintenance = json_is_set(f->status, "maintenance"),
         .is_from_files = f->is_from_files,

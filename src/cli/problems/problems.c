@@ -133,9 +133,7 @@ static struct problem *raise_lost_node(struct problem_list *list, const struct v
 
 static void add_outage_to_problem(struct problem *p, const struct view_record *outage)
 {
-    /* Release 1.1.0 says "was fenced" before that has happened. */
-    if (p->fencing == FENCING_NONE || outage->cause != CAUSE_FENCED)
-        problem_add_line(p, &p->why, outage->summary);
+    problem_add_line(p, &p->why, outage->summary);
     problem_add_line(p, &p->advice, outage->advice);
     problem_note_time(p, outage->began);
     p->outage = outage;
@@ -197,19 +195,13 @@ static void examine_node(struct problem_list *list, const struct view_node *n)
 
 /* ---- links ---- */
 
-/* Corosync notices the loss of an only link itself. While a node is down, a leader of release 1.4.0
- * or older shows no link for that node, nor for the only one left. */
+/* Corosync notices the loss of an only link itself. */
 static bool is_link_lost_with_node(const struct cluster_view *v, const char *node)
 {
-    size_t count = 0, working = 0;
-    VECTOR_FOREACH (i, v->interfaces) {
-        if (!is_same_string(i->node, node))
-            continue;
-        count++;
-        if (i->state == STATE_UP)
-            working++;
-    }
-    return count == 1 || (*v->down_node && working == 0);
+    size_t count = 0;
+    VECTOR_FOREACH (i, v->interfaces)
+        count += is_same_string(i->node, node);
+    return count == 1;
 }
 
 static void examine_interface(struct problem_list *list, const struct view_interface *i)

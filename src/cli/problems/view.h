@@ -163,7 +163,6 @@ struct cluster_view {
 
     bool has_forecast, is_forecast_current, is_forecast_outdated;
     const char *forecast_state, *forecast_note;
-    bool has_health;     /* a service of release 1.0 reports none */
     bool has_properties; /* properties were read; otherwise every `is_wanted` is false */
     bool is_in_maintenance, is_from_files, is_single_machine;
     bool is_busy;          /* a group is starting or stopping */

@@ -24,7 +24,7 @@ json_t *fetch_incidents(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const
                         DWORD *ret_error);
 /* Returns the incident without its steps. The result is also NULL if it is no longer kept. */
 json_t *fetch_incident_by_id(HCLUSTER cluster, json_int_t id, DWORD *ret_error);
-/* Returns the state of the nodes' journals, or JSON null if the service is too old to tell. */
+/* Returns the state of the nodes' journals, or JSON null if the service does not tell. */
 json_t *fetch_journal_status(HCLUSTER cluster);
 /* Returns a malloc'ed message while Corosync is waiting for a silent node, and otherwise NULL. */
 char *fetch_corosync_wait(HCLUSTER cluster);

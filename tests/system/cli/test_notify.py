@@ -5,7 +5,6 @@
 import email
 import email.policy
 import glob
-import json
 import os
 import re
 import signal

@@ -87,7 +87,7 @@ static void test_a_failover_keeps_its_key(_unused_ void **state)
                     "node:n2 critical/critical! db");
     expect_problems(LOST CAUSE("db", "db", "'cause':'unknown'") "'groups':[" PENDING("db") "]",
                     "node:n2 critical/critical! db");
-    expect_problems(LOST LINKS("Unreachable", "Unreachable") "," AT_RISK(
+    expect_problems(LOST LINKS("Unavailable", "Unavailable") "," AT_RISK(
                         REASON("quorum", "") "," REASON("down", "n2")),
                     "node:n2 warning/warning! db");
     expect_problems(LOST "'resources':[{'name':'pg@n2','group':'db','owner':'n1'}],'groups':[{'"
@@ -188,9 +188,9 @@ static void test_advice_omits_what_would_fence_or_be_refused(_unused_ void **sta
 static void test_a_lone_node_without_pacemaker_is_a_warning(_unused_ void **state)
 {
 #define LONE "'nodes':[{'name':'n1','state':'Down'}],'outages':[{'node':'n1'}]"
-    expect_problems(
-        LONE ",'groups':[{'name':'a'}],'resources':[{'group':'a','owner':'n1','state':'Online'}]",
-        "node:n1 warning/warning");
+    expect_problems(LONE ",'groups':[{'name':'a','health':'whole'}],"
+                         "'resources':[{'group':'a','owner':'n1','state':'Online'}]",
+                    "node:n1 warning/warning");
     expect_problems(LONE, "node:n1 info/warning");
 }
 
@@ -446,7 +446,6 @@ static void test_an_overlooked_failure_is_urgent_once(_unused_ void **state)
 static void test_unknown_is_not_well(_unused_ void **state)
 {
     expect_problems("'health':[]," UNKNOWN, "cluster:health-unknown info/warning");
-    expect_problems(UNKNOWN, ""); /* release 1.0 never knows it */
     expect_problems("'warnings':[{'kind':'new'}]", "cluster:new warning/warning");
 }
 
