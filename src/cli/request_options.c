@@ -128,6 +128,15 @@ static bool is_action_unasked(const json_t *action)
     return json_is_true(json_object_get(action, "unasked"));
 }
 
+/* The service refuses to promote old data, and note_replication() names it. Only --safe still has
+ * to judge that, for the requests that the service lets through. */
+static bool is_side_effect(const struct request_options *given, const json_t *action)
+{
+    if (!*json_text_field(action, "old_data"))
+        return is_action_unasked(action);
+    return is_action_unasked(action) && given->is_safe && !given->accepts_data_loss;
+}
+
 static char *describe_unasked_action(const json_t *action)
 {
     const char *resource = json_text_field(action, "resource");
@@ -142,13 +151,13 @@ static char *describe_unasked_action(const json_t *action)
 
 /* Returns a malloc'ed "stop 'app' of group 'web', demote 'db'", or "" if the request does only what
  * it was asked to. */
-static char *describe_unasked_actions(const json_t *actions)
+static char *describe_unasked_actions(const struct request_options *given, const json_t *actions)
 {
     char *all = or_exit(strdup(""));
     const json_t *action;
     size_t i, count = 0;
     json_array_foreach (actions, i, action) {
-        if (!is_action_unasked(action) || ++count > MAX_NAMED)
+        if (!is_side_effect(given, action) || ++count > MAX_NAMED)
             continue;
         char *one = describe_unasked_action(action);
         append_piece(&all, ", ", one);
@@ -220,7 +229,7 @@ static void note_replication(struct cli *cli, const json_t *actions)
                    *unchecked = json_text_field(action, "unchecked");
         fflush(stdout);
         if (*old)
-            cli_note(cli, "'%s' may lack the latest writes: %s", name, old);
+            cli_note(cli, "warning: '%s' may lack the latest writes: %s", name, old);
         else if (*unchecked && (cli->request.is_safe || cli->request.is_dry_run))
             cli_note(cli, "replication is not checked for '%s': %s", name, unchecked);
     }
@@ -247,7 +256,7 @@ static int judge_preview(struct cli *cli, json_t *preview)
         cli->has_changed = true;
     int exit_code = given->is_dry_run ? print_preview(cli, preview) : REQUEST_GOES_ON;
     note_replication(cli, actions);
-    char *unasked = describe_unasked_actions(actions);
+    char *unasked = describe_unasked_actions(given, actions);
     if (*unasked && given->is_safe)
         exit_code = cli_fail(cli, ERROR_SUCCESS,
                              "--safe refuses the request, which would also %s; nothing was changed",

@@ -35,6 +35,7 @@ struct engine_preview {
     void (*done)(struct engine_preview *p, uint32_t code, const char *text);
     uint64_t token; /* the engine may set it for a move, whose command then needs no second check */
     size_t refused; /* index of the command for which preview() has returned an error */
+    bool seeks_old_data; /* the actions may be left out if no replica is behind its primary */
 };
 
 struct engine_timeouts {

@@ -5,6 +5,7 @@
 
 #include "change/property_list.h"
 #include "lib/api.h"
+#include "windows/last_error.h"
 #include "windows/wide.h"
 
 /* The cluster, its nodes and network interfaces. */
@@ -301,9 +302,12 @@ DWORD WINAPI PauseClusterNodeEx(HNODE hNode, BOOL bDrainNode, DWORD dwPauseFlags
                               &cmrp_op_PauseNodeWithDrainTarget, &a, &arena);
     }
     /* A service of release 1.7 answers an unfinished drain with success. */
-    if (error == ERROR_SUCCESS && bDrainNode && is_drain_unfinished(hNode, &arena))
-        return ERROR_IO_PENDING;
-    return error;
+    if (error != ERROR_SUCCESS || !bDrainNode)
+        return error;
+    const char *warning = arena.reason;
+    const bool is_unfinished = is_drain_unfinished(hNode, &arena);
+    reason_set(warning ? warning : "");
+    return is_unfinished ? ERROR_IO_PENDING : ERROR_SUCCESS;
 }
 
 DWORD WINAPI ResumeClusterNodeEx(HNODE hNode, CLUSTER_NODE_RESUME_FAILBACK_TYPE eResumeFailbackType,

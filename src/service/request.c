@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "service/ops/codes.h"
 #include "service/ops/disk_guard.h"
+#include "service/ops/replica_guard.h"
 #include "service/setting_warnings.h"
 
 #define PENDING_ACCURACY_USEC 10000u
@@ -89,6 +90,22 @@ void request_explain(struct request *r, const char *format, ...)
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     rpc_call_explain(r->call, text);
+}
+
+uint32_t request_add_warning(struct request *r, const char *warning)
+{
+    _cleanup_free_ char *all =
+        r->warning ? text_format("%s; %s", r->warning, warning) : strdup(warning);
+    return all ? request_set_text(r, all, &r->warning) : ERR_NOT_ENOUGH_MEMORY;
+}
+
+bool request_copy_command(const struct request *r, const struct model_command *in,
+                          struct model_command *ret)
+{
+    *ret = *in;
+    ret->object_id = request_text(r, in->object_id);
+    ret->parent_id = request_text(r, in->parent_id);
+    return (ret->object_id || !in->object_id) && (ret->parent_id || !in->parent_id);
 }
 
 static void refuse_call(struct rpc_call *call, void *args, uint32_t code)
@@ -223,11 +240,13 @@ void request_answer(struct request *r, uint32_t result)
         pipeline_when_durable(r->service->pipeline, &r->flight.wait);
 }
 
-/* Adds the service's warning to that of the engine, if the command has succeeded. */
+/* Adds the service's warning to that of the engine, if the command has succeeded or begun. */
 static void add_warning_to_reply(struct request *r)
 {
     const char *first = r->flight.reason;
-    if (!r->warning || (r->flight.result && r->flight.result != ERR_RESOURCE_PROPERTIES_STORED))
+    const uint32_t result = r->flight.result;
+    if (!r->warning ||
+        (result && result != ERR_RESOURCE_PROPERTIES_STORED && result != ERR_IO_PENDING))
         return;
     _cleanup_free_ char *both = first && *first ? text_format("%s; %s", first, r->warning) : NULL;
     rpc_call_explain(r->call, both ? both : r->warning);
@@ -282,8 +301,7 @@ static int on_pending_due(_unused_ sd_event_source *source, _unused_ uint64_t us
     return 0;
 }
 
-static void request_submit(struct request *r, struct model_command *command, _unused_ size_t count,
-                           _unused_ void *context)
+static void request_submit(struct request *r, struct model_command *command)
 {
     const struct principal *client = rpc_call_principal(r->call);
     command->actor.program = client->program;
@@ -303,19 +321,25 @@ static void request_submit(struct request *r, struct model_command *command, _un
     request_answer(r, code);
 }
 
+static void on_disks_guarded(struct request *r, struct model_command *command,
+                             _unused_ size_t count, _unused_ void *context)
+{
+    replica_guard_check(r, command, request_submit);
+}
+
 void request_end(struct request *r, struct model_command *command, uint32_t code)
 {
     if (!code)
         code = setting_warnings_prepare(r, command);
     if (!code && command->kind != COMMAND_NONE)
-        code = disk_guard_check(r, command, 1, request_submit, NULL);
+        code = disk_guard_check(r, command, 1, on_disks_guarded, NULL);
     if (code == REQUEST_PENDING)
         return;
     if (code || command->kind == COMMAND_NONE) {
         request_answer(r, code);
         return;
     }
-    request_submit(r, command, 1, NULL);
+    replica_guard_check(r, command, request_submit);
 }
 
 /* Without the leader's answer, the last known state decides. */

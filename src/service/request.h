@@ -113,6 +113,12 @@ void request_answer(struct request *r, uint32_t result);
 /* Adds a sentence to the reply that says why the call is refused and what to do.
  * ClusportGetReason() returns it. */
 void request_explain(struct request *r, const char *format, ...) _printf_(2, 3);
+/* Adds a clause to r->warning. Returns a Win32 code. */
+uint32_t request_add_warning(struct request *r, const char *warning);
+/* Copies a command with its ids, which may point into the model or into a handle. Returns false if
+ * out of memory. */
+bool request_copy_command(const struct request *r, const struct model_command *in,
+                          struct model_command *ret);
 /* Replies at once. */
 void request_reply(struct request *r, uint32_t result);
 

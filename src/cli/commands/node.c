@@ -68,6 +68,7 @@ static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE targe
     if (waits && !before)
         return EXIT_ERROR;
     const DWORD r = PauseClusterNodeEx(node, TRUE, 0, target);
+    print_request_warning(cli, r);
     int exit_code = EXIT_FALSE;
     if (r == ERROR_TIMEOUT && waits)
         exit_code = report_unfinished_request(cli, name);
@@ -145,6 +146,7 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
     if (verdict != REQUEST_GOES_ON)
         return verdict;
     const DWORD r = EvictClusterNodeEx(o.node, INFINITE, NULL);
+    print_request_warning(cli, r);
     if (r == ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP)
         cli_fail(cli, r, "'%s' has left, but was not cleaned up", o.name);
     else if (r != ERROR_SUCCESS)

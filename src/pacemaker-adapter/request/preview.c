@@ -11,6 +11,7 @@
 #include "pacemaker-adapter/preview/rehearsal.h"
 #include "pacemaker-adapter/preview/unprobed.h"
 #include "pacemaker-adapter/risk/agents.h"
+#include "pacemaker-adapter/risk/standby.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 #define MAX_RUNNING_PREVIEWS 2 /* each has a copy of the CIB and a process */
@@ -350,6 +351,16 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
 
 /* ---- from the other parts ---- */
 
+/* Most requests must wait for neither the scheduler nor other previews, if only the service's guard
+ * asks about them. */
+static bool seeks_old_data_in_vain(const struct preview_runner *runner, const json_t *in)
+{
+    if (!json_is_true(json_object_get(in, "seeks_old_data")))
+        return false;
+    cib_connection_update(runner->connection);
+    return runner->snapshot->tree && !standby_is_any_old(runner->snapshot->state);
+}
+
 void preview_runner_handle(struct preview_runner *runner, const json_t *in)
 {
     const int64_t number = json_integer_value(json_object_get(in, "request"));
@@ -357,6 +368,11 @@ void preview_runner_handle(struct preview_runner *runner, const json_t *in)
     json_t *then = json_object_get(in, "then");
     if (!json_is_object(of)) {
         report_preview(runner, number, ERR_INVALID_PARAMETER, "the preview names no request", NULL,
+                       0);
+        return;
+    }
+    if (seeks_old_data_in_vain(runner, in)) {
+        report_preview(runner, number, ERR_SUCCESS, NULL, json_must(json_pack("{s:[]}", "actions")),
                        0);
         return;
     }

@@ -296,3 +296,14 @@ struct standby standby_judge(const struct cluster_state *s, const char *primitiv
         return not_reported;
     }
 }
+
+bool standby_is_any_old(const struct cluster_state *s)
+{
+    for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
+        const char *primitive = r->role == CIB_PROMOTED ? cib_attribute(r->xml, "id") : NULL;
+        for (const struct cib_node *n = s->nodes; primitive && n < s->nodes + s->node_count; n++)
+            if (n->online && !n->internal && standby_is_old(standby_judge(s, primitive, n->name)))
+                return true;
+    }
+    return false;
+}

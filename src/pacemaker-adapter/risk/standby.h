@@ -29,6 +29,9 @@ static inline bool standby_is_old(struct standby s)
     return s.data == STANDBY_BEHIND || s.data == STANDBY_UNUSABLE;
 }
 
+/* Returns whether a primary runs, and its promotion on some other node would lose data. */
+bool standby_is_any_old(const struct cluster_state *s);
+
 /* Returns the promoted instance of a <primitive>, or NULL. */
 const struct cib_resource *standby_find_primary(const struct cluster_state *s,
                                                 const char *primitive);

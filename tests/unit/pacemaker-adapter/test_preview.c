@@ -184,6 +184,21 @@ static void no_request_asks_for_old_data(void **state)
         "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
 }
 
+static void guard_waits_for_the_scheduler_only_beside_old_data(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, REPLICAS("linbit", "drbd"), "");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node1 --name master-db --update 9999");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 9999");
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+    assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 0);
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+    assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 3);
+}
+
 static void users_see_their_names_and_no_anchor(void **state)
 {
     struct cluster *c = *state;
@@ -289,6 +304,7 @@ int main(void)
         CLUSTER_TEST(a_drain_needs_a_majority_of_the_replicas),
         CLUSTER_TEST(a_drain_does_not_count_on_a_remote_node_that_is_down),
         CLUSTER_TEST(no_request_asks_for_old_data),
+        CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
         CLUSTER_TEST(a_setting_is_not_blamed_for_a_pending_restart),

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: MIT */
+#include "service/ops/replica_guard.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/json_read.h"
+#include "model/json_text.h"
+#include "model/starts.h"
+
+struct replica_guard {
+    struct request *request;
+    struct model_command command;
+    struct engine_preview preview;
+    replica_guard_passed *passed;
+};
+
+/* Returns whether it is the command's purpose to take resources off a node. */
+static bool is_relocation(const struct model_command *in)
+{
+    if (in->kind == COMMAND_PAUSE_NODE)
+        return in->number == NODE_DRAIN_ALL;
+    return in->kind == COMMAND_MOVE_GROUP || in->kind == COMMAND_EVICT_NODE;
+}
+
+/* Requests to stop something and reports of failures are left out, because they may be urgent. */
+static bool may_move_primary(const struct model_command *in)
+{
+    switch (in->kind) {
+    case COMMAND_ONLINE_GROUP:
+    case COMMAND_ONLINE_RESOURCE:
+    case COMMAND_RESTART_RESOURCE:
+    case COMMAND_CLEAN_UP_RESOURCE:
+    case COMMAND_ADD_POSSIBLE_OWNER:
+    case COMMAND_REMOVE_POSSIBLE_OWNER:
+    case COMMAND_CHANGE_RESOURCE_GROUP:
+        return true;
+    case COMMAND_SET_LIST:
+    case COMMAND_SET_COMMON_PROPERTIES:
+        return in->object_type == OBJECT_GROUP;
+    default:
+        return is_relocation(in) || command_lifts_hold(in);
+    }
+}
+
+static bool has_promoted_resource(const struct model *m)
+{
+    const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    for (struct map_entry *e = map_first(all); e; e = map_next(all, e))
+        if (((const struct resource *)e->value)->is_promoted)
+            return true;
+    return false;
+}
+
+/* A replica that is stopped or has failed can catch up only after a repair, and its agent may then
+ * prevent the promotion. So only a relocation is refused because of such a replica. */
+static bool is_refused_promotion(const struct replica_guard *g, const json_t *action)
+{
+    if (strcmp(json_text_field(action, "action"), "promote") != 0 ||
+        !*json_text_field(action, "old_data") || !json_is_true(json_object_get(action, "unasked")))
+        return false;
+    const struct resource *replica =
+        model_resource(request_model(g->request), json_text_field(action, "resource"));
+    return is_relocation(&g->command) || (replica && replica->o.state == RESOURCE_ONLINE);
+}
+
+static uint32_t judge_previewed_promotions(const struct replica_guard *g, const char *preview)
+{
+    json_auto_t *parsed = NULL;
+    const json_t *action;
+    size_t i;
+    if (json_text_parse(preview, strlen(preview), NULL, &parsed) == -ENOMEM)
+        return ERR_NOT_ENOUGH_MEMORY;
+    json_array_foreach (json_object_get(parsed, "actions"), i, action) {
+        if (!is_refused_promotion(g, action))
+            continue;
+        request_explain(g->request,
+                        "'%s' would be promoted with old data (%s); wait until it has caught up, "
+                        "or repeat the request with --accept-data-loss",
+                        json_text_field(action, "resource"), json_text_field(action, "old_data"));
+        return ERR_CLUSTER_RESOURCE_LOCKED_STATUS;
+    }
+    return ERR_SUCCESS;
+}
+
+static void end_replica_guard(struct replica_guard *g, uint32_t code)
+{
+    if (!g->request->service->rpc)
+        code = ERR_CLUSTER_NODE_SHUTTING_DOWN;
+    if (code)
+        request_reply(g->request, code);
+    else
+        g->passed(g->request, &g->command);
+}
+
+static int on_unjudged_request_due(_unused_ sd_event_source *source, void *context)
+{
+    end_replica_guard(context, ERR_SUCCESS);
+    return 0;
+}
+
+/* The engine also ends previews while it changes its role or loses its adapter, and cannot take a
+ * command until it has returned. The leader repeats any error that is the request's own. */
+static uint32_t pass_unjudged_request(struct replica_guard *g, uint32_t error)
+{
+    struct request *r = g->request;
+    const bool is_unpredictable =
+        error == ERR_CAN_NOT_COMPLETE || error == ERR_CLUSTER_NODE_NOT_READY;
+    if (is_unpredictable &&
+        request_add_warning(r, "cannot predict whether this promotes a replica with old data"))
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (sd_event_add_defer(r->service->loop, NULL, on_unjudged_request_due, g) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return REQUEST_PENDING;
+}
+
+static void on_promotions_previewed(struct engine_preview *preview, uint32_t code, const char *text)
+{
+    struct replica_guard *g = container_of(preview, struct replica_guard, preview);
+    if (code == ERR_SUCCESS)
+        code = judge_previewed_promotions(g, text);
+    else if (code != ERR_CLUSTER_NODE_SHUTTING_DOWN && code != ERR_NOT_ENOUGH_MEMORY)
+        code = pass_unjudged_request(g, code);
+    if (code != REQUEST_PENDING)
+        end_replica_guard(g, code);
+}
+
+void replica_guard_check(struct request *r, struct model_command *command,
+                         replica_guard_passed *passed)
+{
+    const bool is_overridden = r->ignores_resource_status || request_accepts_data_loss(r, command);
+    if (is_overridden || !may_move_primary(command) || !has_promoted_resource(request_model(r))) {
+        passed(r, command);
+        return;
+    }
+    struct replica_guard *g = request_alloc(r, sizeof(*g));
+    if (!g || !request_copy_command(r, command, &g->command)) {
+        request_reply(r, ERR_NOT_ENOUGH_MEMORY);
+        return;
+    }
+    g->request = r;
+    g->passed = passed;
+    g->preview = (struct engine_preview){.done = on_promotions_previewed, .seeks_old_data = true};
+    pipeline_preview(r->service->pipeline, &g->command, 1, &g->preview);
+}

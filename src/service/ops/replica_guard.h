@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef SERVICE_OPS_REPLICA_GUARD_H
+#define SERVICE_OPS_REPLICA_GUARD_H
+
+#include "service/request.h"
+
+/* Refuses requests whose preview replaces a running primary by a replica with old data. A request
+ * without a preview proceeds. Pacemaker's own failovers and shutdowns never come here. */
+
+typedef void replica_guard_passed(struct request *r, struct model_command *command);
+
+/* Either answers the request or calls passed(), now or after the preview. The command's data must
+ * be in the call's arena. */
+void replica_guard_check(struct request *r, struct model_command *command,
+                         replica_guard_passed *passed);
+
+#endif

@@ -1,0 +1,103 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""The service refuses to promote old data, whichever client asks, unless that accepts the loss."""
+
+from ctypes import CDLL, c_void_p
+
+import clusport
+from commands import outcome
+from harness import BUILD, main, until
+from scripted_adapter import PacemakerTest, group, resource
+
+ERROR_CLUSTER_RESOURCE_LOCKED_STATUS = 5960
+IGNORE_RESOURCE_STATUS, QUEUE_ENABLED = 1, 4
+PROMOTION = {"action": "promote", "resource": "db2", "group": "pair", "from": None, "to": "node2",
+             "unasked": True, "old_data": "it lags"}
+REFUSAL = ("'db2' would be promoted with old data (it lags); wait until it has caught up, or "
+           "repeat the request with --accept-data-loss")
+RELOCATIONS = "node drain node1", "node evict node1", "group move web", "group move web node2"
+REPAIRS = "resource cleanup app", "group online idle", "cluster maintenance off"
+
+
+class OldData(PacemakerTest):
+    def setUp(self) -> None:
+        super().setUp()
+        self.start(groups=[group("web"), group("pair"), group("idle", "Offline", wanted=False)],
+                   resources=[resource("app", "web"),
+                              resource("off", "idle", "Offline", wanted=False),
+                              resource("db1", "pair", promotable=True, promoted=True),
+                              resource("db2", "pair", node="2", promotable=True)])
+        self.actions = [PROMOTION]
+        self.cluster = self.enterContext(clusport.Cluster())
+
+    def expect(self, is_sent: bool, *lines: str) -> str:
+        """Checks whether each command reaches Pacemaker. Returns the errors of the last one."""
+        for line in lines:
+            self.requests.clear()
+            code, _, errors = outcome(*line.split())
+            self.assertEqual((code, bool(self.requests), REFUSAL in errors),
+                             (int(not is_sent), is_sent, not is_sent), f"{line}: {errors}")
+            self.assertNotIn("--safe", errors)
+        return errors
+
+    def test_commands(self) -> None:
+        lines = *RELOCATIONS, *REPAIRS, "group owners web node2", "resource owners off node2"
+        self.expect(False, *lines)
+        errors = self.expect(True, *(line + " --accept-data-loss" for line in lines))
+        self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
+        self.expect(True, "node drain node1 --safe --accept-data-loss")
+        self.assertIn("OLD DATA", self.do("node drain node1 --dry-run"))
+
+    def test_stops_and_failures_are_not_held_up(self) -> None:
+        self.expect(True, "group offline web", "resource fail db1", "node pause node1")
+
+    def test_only_a_promotion_that_the_request_causes_counts(self) -> None:
+        for difference in {"unasked": False}, {"action": "start"}:
+            self.actions = [{**PROMOTION, **difference}]
+            self.expect(True, *RELOCATIONS)
+
+    def test_failed_replica_can_be_repaired(self) -> None:
+        self.report(resources=[resource("db2", "pair", "Failed", "2", promotable=True)])
+        until(lambda: self.cluster.resources["db2"].state == "Failed")
+        self.expect(True, *REPAIRS, "resource cleanup db2")
+        self.expect(False, *RELOCATIONS)
+
+    def test_request_without_preview_proceeds(self) -> None:
+        self.actions = None
+        for line in RELOCATIONS:
+            self.assertIn("cannot predict whether this promotes", self.expect(True, line))
+        with self.assertLogs("clusport") as logs:
+            self.cluster.nodes["node1"].pause(drain=True)
+        self.assertIn("cannot predict whether this promotes", logs.output[0])
+
+    def test_cluster_without_primary_needs_no_preview(self) -> None:
+        self.report(resources=[resource("db1", "pair", "Failed", promotable=True)])
+        until(lambda: self.cluster.resources["db1"].state == "Failed")
+        self.cluster.groups["web"].move()
+        self.assertEqual((self.previews, len(self.requests)), ([], 1))
+
+    def test_acceptance_is_for_one_object_and_program_until_it_ends(self) -> None:
+        node, web = self.cluster.nodes["node1"], self.cluster.groups["web"]
+        with web.accept_data_loss():
+            web.move()
+            self.assertEqual((self.previews, len(self.requests)), ([], 1))
+            self.assertRaisesRegex(clusport.Error, "old data", node.pause, drain=True)
+            self.expect(False, "group move web")
+        self.assertRaisesRegex(clusport.Error, "old data", web.move)
+        with node.accept_data_loss():
+            node.pause(drain=True)
+        self.assertEqual([each["command"] for each in self.requests], ["pause"])
+
+    def test_flag_of_windows(self) -> None:
+        api = CDLL(f"{BUILD}/src/lib/libclusapi.so")
+        with self.cluster.groups["web"]._opened() as web, \
+                self.cluster.nodes["node2"]._opened() as node:
+            for call, target in ((api.MoveClusterGroupEx, None), (api.MoveClusterGroupEx, node),
+                                 (api.OnlineClusterGroupEx, node)):
+                codes = [call(c_void_p(web), c_void_p(target), flags, None, 0)
+                         for flags in (0, QUEUE_ENABLED, IGNORE_RESOURCE_STATUS)]
+                self.assertEqual(codes, [ERROR_CLUSTER_RESOURCE_LOCKED_STATUS] * 2 + [0])
+
+
+if __name__ == "__main__":
+    main()
