@@ -340,6 +340,14 @@ static bool admits_client(void *context, const struct principal *client,
                           char ret_refusal[RPC_REFUSAL_SIZE])
 {
     const struct service *s = context;
+    /* The machine may have joined a cluster since the start. */
+    const char *refusal = forgotten_engine_refusal(s->options, pipeline_model(s->pipeline));
+    if (refusal) {
+        log_error("ended error=%s", log_quote(refusal));
+        snprintf(ret_refusal, RPC_REFUSAL_SIZE, "%s", refusal);
+        sd_event_exit(s->loop, EXIT_FAILURE);
+        return false;
+    }
     if (access_of(&s->access, client) != ACCESS_NONE || access_may_speak_for(&s->access, client))
         return true;
     access_explain(&s->access, client, ACCESS_READ, ret_refusal);
@@ -465,9 +473,13 @@ static int service_open(struct service *s)
         return r;
     agent_setup_directory(s->options);
     r = open_pipeline(s);
-    if (r == 0)
-        agent_setup_limiter(s->options, s->loop);
-    return r;
+    if (r < 0)
+        return r;
+    const char *refusal = forgotten_engine_refusal(s->options, pipeline_model(s->pipeline));
+    if (refusal)
+        return report_start_error(refusal, -EINVAL);
+    agent_setup_limiter(s->options, s->loop);
+    return 0;
 }
 
 #define PATIENCE_S 3 /* time to wait for a thread whose directory service or disk does not answer */

@@ -10,3 +10,6 @@ test('service-machine', files('test_machine.py'), args: meson.project_build_root
 test('service-sandbox', files('test_sandbox.py'), args: meson.project_build_root(), suite: 'plain')
 test('service-sick_disks', files('test_sick_disks.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 240)
+# The history checker takes all services at one socket for the same cluster.
+test('service-forgotten_engine', files('test_forgotten_engine.py'), args: meson.project_build_root(),
+  depends: [clusport, clusportd, lone_group], env: ['CLUSPORT_UNCHECKED=1'], suite: 'plain', timeout: 120)
