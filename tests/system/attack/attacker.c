@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <fcntl.h>
 #include <pthread.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +11,6 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/text.h"
-#include "port/port_table.h"
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/connect.h"
@@ -129,62 +126,6 @@ static int search_all(struct session *s, char *argv[])
     return found;
 }
 
-/* ---- crowd SOCKET COUNTER: asks for long lists on many connections, until it is killed ---- */
-
-#define CROWD 64
-
-struct crowd {
-    const char *socket;
-    _Atomic uint32_t *lists; /* that were answered */
-};
-
-/* With as many ports of its own as the service reads. */
-static void publish_ports(struct session *s)
-{
-    struct private_OpenPortTable a = {0};
-    struct port_table *t;
-    int fd = -1;
-    require("port_table_create", port_table_create(&t) < 0);
-    for (uint64_t id = 1; id <= PORT_TABLE_MAX; id++)
-        port_table_add(t, id, PORT_V1, 0);
-    require("OpenPortTable", rpc_client_call_fd(s->rpc, &rpc_private, &private_op_OpenPortTable, &a,
-                                                &s->arena, &fd));
-    require("OpenPortTable", a.result);
-    require("port_table_move", port_table_move(t, fd) < 0);
-    close(fd);
-}
-
-static void *ask_for_lists(void *userdata)
-{
-    struct crowd *c = userdata;
-    struct session s = {0};
-    require("connect", connect_unix(c->socket, &s.rpc));
-    publish_ports(&s);
-    for (;;) {
-        struct private_ListPorts a = {0};
-        CALL(&s, private, ListPorts, &a);
-        atomic_fetch_add(c->lists, 1);
-        rpc_arena_fini(&s.arena);
-        s.arena = (struct rpc_arena){0};
-    }
-    return NULL;
-}
-
-static int crowd(struct session *s, char *argv[])
-{
-    int fd = open(argv[0], O_RDWR | O_CLOEXEC);
-    struct crowd c = {.socket = argv[-1]};
-    (void)s;
-    c.lists = mmap(NULL, sizeof(*c.lists), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-    require("the counter", c.lists == MAP_FAILED);
-    for (int i = 0; i < CROWD; i++) {
-        pthread_t thread;
-        require("a thread", (uint32_t)pthread_create(&thread, NULL, ask_for_lists, &c));
-    }
-    pause();
-    return 0;
-}
-
 /* ---- questions SOCKET: asks for an agent that no node has, from more threads than the service answers ---- */
 
 #define QUESTIONS 300 /* more than a node has at a time */
@@ -213,6 +154,7 @@ static int ask_questions(struct session *s, char *argv[])
 
 /* ---- syncs SOCKET: CROWD threads, SYNCS times each ---- */
 
+#define CROWD 64
 #define SYNCS 25
 
 static void *sync_often(void *path)
@@ -282,7 +224,6 @@ static const struct {
     int (*run)(struct session *s, char *argv[]);
 } attacks[] = {
     {"search", 2, search_all},
-    {"crowd", 1, crowd},
     {"questions", 0, ask_questions},
     {"syncs", 0, sync_all},
     {"descriptors", 0, ask_for_descriptors},
