@@ -97,7 +97,8 @@ enum feed_result {
  * before the cursor's revision and has a kind in `kinds` (bit k of the array is kind k; NULL is all
  * kinds). `max` is about the size in bytes, but one record always fits. Every change of these kinds
  * from the cursor's revision on is in a chunk, or the result is FEED_OVERRUN. The writer cannot
- * change a copied chunk. */
+ * change a copied chunk. A chunk of a private feed ends with a transaction, whatever its size, so
+ * that its reader never waits for the network within one. */
 enum feed_result feed_read(const struct feed *f, struct feed_cursor *c, const uint64_t *kinds,
                            size_t max, struct buffer *chunk);
 

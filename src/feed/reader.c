@@ -275,8 +275,8 @@ static enum feed_result read_ring_slot(const struct feed *f, struct feed_cursor 
     return r;
 }
 
-enum feed_result feed_read(const struct feed *f, struct feed_cursor *c, const uint64_t *kinds,
-                           size_t max, struct buffer *chunk)
+static enum feed_result read_ring_chunk(const struct feed *f, struct feed_cursor *c,
+                                        const uint64_t *kinds, size_t max, struct buffer *chunk)
 {
     uint64_t head = atomic_load_explicit(&f->page->head, memory_order_acquire);
     enum feed_result r = FEED_EMPTY;
@@ -295,5 +295,45 @@ enum feed_result feed_read(const struct feed *f, struct feed_cursor *c, const ui
     }
     if (r != FEED_RECORD)
         buffer_clear(chunk);
+    return r;
+}
+
+static bool chunk_ends_transaction(const struct buffer *chunk)
+{
+    size_t last = 0;
+    while (last + change_size(chunk->data + last) < chunk->size)
+        last += change_size(chunk->data + last);
+    return change_peek_last(chunk->data + last);
+}
+
+/* Appends the rest of the transaction in which the chunk ends, one record at a time. */
+static enum feed_result append_rest_of_transaction(const struct feed *f, struct feed_cursor *c,
+                                                   struct buffer *chunk)
+{
+    _cleanup_(buffer_fini) struct buffer more = {0};
+
+    for (const struct buffer *end = chunk; !chunk_ends_transaction(end); end = &more) {
+        const enum feed_result r = read_ring_chunk(f, c, NULL, 0, &more);
+        if (r != FEED_RECORD)
+            return r == FEED_EMPTY ? FEED_RECORD : r;
+        if (buffer_append(chunk, more.data, more.size) < 0)
+            return FEED_NO_MEMORY;
+    }
+    return FEED_RECORD;
+}
+
+enum feed_result feed_read(const struct feed *f, struct feed_cursor *c, const uint64_t *kinds,
+                           size_t max, struct buffer *chunk)
+{
+    const struct feed_cursor before = *c;
+    enum feed_result r = read_ring_chunk(f, c, kinds, max, chunk);
+
+    if (r != FEED_RECORD || !feed_is_private(f))
+        return r;
+    r = append_rest_of_transaction(f, c, chunk);
+    if (r != FEED_RECORD) {
+        *c = before;
+        buffer_clear(chunk);
+    }
     return r;
 }

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
+#include "change/change.h"
 #include "lib/session_internal.h"
 #include "rpc/rpc_interface.h"
 
@@ -35,6 +36,55 @@ static uint32_t read_journal_chunk(struct session *s, struct session_read *r)
         r->records = answer;
         answer = (struct buffer){0};
     }
+    return 0;
+}
+
+/* Returns the size of the records up to the last one that ends a transaction, or 0. *ret_next is
+ * the revision after all records, or 0 if they are malformed. */
+static size_t measure_whole_transactions(const struct buffer *records, uint64_t *ret_next)
+{
+    size_t whole = 0;
+    for (size_t at = 0, size; at < records->size; at += size) {
+        const uint8_t *record = records->data + at;
+        size = records->size - at >= CHANGE_ALIGNMENT ? change_size(record) : 0;
+        if (size == 0 || size > records->size - at) {
+            *ret_next = 0;
+            break;
+        }
+        *ret_next = change_peek_revision(record) + 1;
+        if (change_peek_last(record))
+            whole = at + size;
+    }
+    return whole;
+}
+
+/* Reads chunks until a transaction ends, and drops the beginning of the next one. So a port with a
+ * copy of the feed never waits for the network within a transaction, unless the journal lacks its
+ * rest. */
+static uint32_t read_whole_transactions(struct session *s, struct session_read *r)
+{
+    _cleanup_(buffer_fini) struct buffer all = {0};
+    struct session_read part = {.from = r->from, .history = r->history, .max_bytes = r->max_bytes};
+    for (size_t whole = 0; whole == 0;) {
+        const uint32_t error = read_journal_chunk(s, &part);
+        if (error != 0)
+            return error;
+        _cleanup_(buffer_fini) struct buffer records = part.records;
+        part.records = (struct buffer){0};
+        if (all.size == 0)
+            r->first = part.first;
+        else if (part.first > part.from)
+            break;
+        uint64_t next = 0;
+        whole = measure_whole_transactions(&records, &next);
+        if (records.size > 0 && buffer_append(&all, records.data, whole ? whole : records.size) < 0)
+            return ERR_NOT_ENOUGH_MEMORY;
+        if (next <= part.from)
+            break;
+        part.from = next;
+    }
+    r->records = all;
+    all = (struct buffer){0};
     return 0;
 }
 
@@ -92,7 +142,9 @@ static void *reader_thread(void *argument)
     while ((r = next_read_locked(s))) {
         bool ending = s->ending;
         pthread_mutex_unlock(&s->lock);
-        uint32_t error = ending ? ERR_RPC_S_SERVER_UNAVAILABLE : read_journal_chunk(s, r);
+        uint32_t error = ending                   ? ERR_RPC_S_SERVER_UNAVAILABLE
+                         : session_copies_feed(s) ? read_whole_transactions(s, r)
+                                                  : read_journal_chunk(s, r);
         r->error = error;
         if (error != ERR_TIMEOUT)
             r->done(r); /* r belongs to its owner again */
