@@ -90,10 +90,8 @@ static json_t *digits_field(const json_t *object, const char *key)
 /* Returns a field as a malloc'ed text for people. */
 static char *field_text(const json_t *object, const char *key)
 {
-    const json_t *digits = digits_field(object, key), *value = json_object_get(object, key);
-    if (json_is_string(digits))
-        return cell_text(digits);
-    return cell_text(value);
+    const json_t *digits = digits_field(object, key);
+    return cell_text(json_is_string(digits) ? digits : json_object_get(object, key));
 }
 
 int character_width(wchar_t c)

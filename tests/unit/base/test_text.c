@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <time.h>
+
 #include "base/exit_note.h"
 #include "base/macro.h"
 #include "base/text.h"

@@ -521,7 +521,7 @@ static void test_events_as_json(void **state)
         "'parent':'g1','node':'n1','group':'web','owner':'node1','type':'t','old':'Online',"
         "'new':'Failed','detail':'at 2026-01-02 18:00:05 UTC',"
         "'actor':{'node':'here','reason':'engine','program':'p','pid':11,'uid':12}}");
-    assert_text(event_values(&n, names, true), "Online → Failed: at 2026-01-02 19:00:05");
+    assert_text(event_values(&n, names, true), "Online → Failed: at 2026-01-02 18:00:05 UTC");
 
     n = event_of("netinterface", "netinterface.state");
     n.ullRevision = 8, n.fInitial = n.fLast = TRUE, n.dwFlag = CLUSTER_CHANGE_NETINTERFACE_STATE;
