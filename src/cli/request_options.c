@@ -94,9 +94,7 @@ static int send_request_reason(struct cli *cli)
     free(reason);
     if (r == ERROR_INVALID_PARAMETER)
         return cli_usage(cli, "--reason takes at most 1,000 characters");
-    if (r == RPC_S_PROCNUM_OUT_OF_RANGE)
-        cli_note(cli, "warning: the service is too old to keep --reason");
-    else if (r != ERROR_SUCCESS)
+    if (r != ERROR_SUCCESS)
         return cli_fail(cli, r, "cannot set the reason");
     return 0;
 }
@@ -240,9 +238,6 @@ static int report_missing_preview(struct cli *cli, DWORD error, const char *refu
     if (!cli->request.is_dry_run && !cli->request.is_safe)
         return REQUEST_GOES_ON;
     const char *outcome = cli->request.is_dry_run ? "" : "; nothing was changed";
-    if (error == RPC_S_PROCNUM_OUT_OF_RANGE)
-        return cli_fail(cli, ERROR_SUCCESS,
-                        "the service is too old to predict what a request would do%s", outcome);
     if (error == ERROR_CAN_NOT_COMPLETE)
         return cli_fail(cli, error, "cannot predict what the request would do%s", outcome);
     return cli_fail(cli, error, "%s", refusal);
@@ -290,8 +285,7 @@ int preview_change(struct cli *cli, HANDLE object, CLUSPORT_CHANGE change)
 {
     DWORD error = ERROR_SUCCESS;
     json_auto_t *preview = fetch_change_preview(object, change, &error);
-    /* After a real change the caller compares the object, which also works with an older
-     * service. */
+    /* After a real change the caller compares the object. */
     if (cli->request.is_dry_run && !json_is_true(json_object_get(preview, "unchanged")))
         cli->has_changed = true;
     if (json_object_get(preview, "actions"))

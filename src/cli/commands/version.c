@@ -30,7 +30,8 @@ static int verb_version(struct cli *cli, int argc, char **argv)
         or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "clusport", VERSION, "clusport_commit",
                           release_commit, "library", library.szVersion, "library_commit",
                           library.szCommit, "oldest_service", library.szOldest));
-    /* It is normal that no local service runs, but not that it is too old, or that a cluster which was asked for is missing. */
+    /* It is normal that no local service runs, but not that it is too old, or that a cluster
+     * which was asked for is missing. */
     if (!cli->name)
         cli->cluster = OpenCluster(NULL);
     const bool must_open =

@@ -151,7 +151,7 @@ static void convert_to_boolean(json_t *facts, const char *key)
 
 bool event_has_failure(const CLUSPORT_NOTIFICATION *n)
 {
-    return n->cbSize > offsetof(CLUSPORT_NOTIFICATION, dwFailureSignal) && *n->pszFailureOutcome;
+    return *n->pszFailureOutcome;
 }
 
 static void set_known_number(json_t *object, const char *key, DWORD number)

@@ -115,24 +115,6 @@ const json_t *find_open_gap(const json_t *gaps)
     return json_is_null(json_object_get(last, "ended")) ? last : NULL;
 }
 
-/* A service of release 1.0 does not report the gap in which it is. A later one does so for the
- * present time. */
-static void add_unreported_gap(HCLUSTER cluster, json_t *gaps)
-{
-    BOOL has_quorum;
-    char *answer = NULL;
-    DWORD error;
-    if (find_open_gap(gaps) || ClusportGetQuorum(cluster, &has_quorum) != ERROR_SUCCESS ||
-        has_quorum)
-        return;
-    error = ask_for_incidents(
-        cluster, (CLUSPORT_INCIDENT_FILTER){.llSince = INT64_MAX, .dwNewest = 1}, NULL, &answer);
-    json_auto_t *present = parse_answer(error, answer, &error);
-    if (!find_open_gap(json_object_get(present, "gaps")))
-        json_array_append_new(gaps, json_pack("{s:n, s:n, s:s}", "began", "ended", "text",
-                                              "this node has no quorum"));
-}
-
 /* The incidents stay text: parsed, 10,000 of them would take ten times the memory, and several
  * times as long as the search. */
 DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, const char *name,
@@ -149,7 +131,6 @@ DWORD fetch_history_text(HCLUSTER cluster, CLUSPORT_INCIDENT_FILTER filter, cons
     if (r == ERROR_SUCCESS && (!gaps || (outages && !same_gaps)))
         r = ERROR_INVALID_DATA;
     if (r == ERROR_SUCCESS) {
-        add_unreported_gap(cluster, gaps);
         char *gap_text = or_exit(json_dumps(gaps, JSON_COMPACT));
         *ret = formatted_text("%s%s%s,\"gaps\":%s}", incidents, outages ? ",\"outages\":" : "",
                               outages ? outages + strlen("{\"incidents\":") : "", gap_text);

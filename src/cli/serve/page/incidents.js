@@ -33,7 +33,7 @@ function whatOf(i) {
     return outcome + (i.count > 1 ? ` (${i.count}×)` : "");
 }
 
-const isHitBy = (outage, i) => outage.affected?.includes(i.id) ?? false; // a service of release 1.0 does not tell
+const isHitBy = (outage, i) => outage.affected.includes(i.id);
 
 /* ---- the list ---- */
 
