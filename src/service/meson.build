@@ -3,7 +3,7 @@ service_sources = files('access.c', 'account_groups.c', 'agent_setup.c', 'backup
   'node/disk_identify.c', 'node/disk_probe.c', 'ops/control_disk.c', 'ops/disk_claims.c',
   'ops/disk_guard.c', 'ops/disk_paths.c', 'ops/survey_cache.c', 'ops/survey_disks.c', 'conditions.c',
   'container_warning.c',
-  'explain.c', 'explain_limit.c', 'forgotten_engine.c', 'node/find_files.c', 'node/hardware.c', 'identity.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'node/node_work.c', 'old_library.c',
+  'explain.c', 'explain_limit.c', 'forgotten_engine.c', 'node/find_files.c', 'node/hardware.c', 'identity.c', 'journal_reader.c', 'ops/key_view.c', 'listen.c', 'load.c', 'node/node_work.c',
   'ops/cluster.c', 'ops/control.c', 'ops/enum_ex.c', 'ops/forecast.c', 'ops/group.c', 'ops/group_set.c', 'ops/incident.c',
   'ops/incident_effects.c', 'ops/journal.c', 'ops/network.c', 'ops/node.c',
   'ops/notify.c', 'ops/preview.c', 'ops/private.c', 'ops/reader.c', 'ops/registry.c', 'ops/remote.c', 'ops/resource.c', 'ops/resource_type.c',

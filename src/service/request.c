@@ -8,6 +8,7 @@
 
 #include "base/macro.h"
 #include "base/text.h"
+#include "rpc/result.h"
 #include "service/ops/codes.h"
 #include "service/ops/disk_guard.h"
 #include "service/ops/replica_guard.h"
@@ -78,7 +79,10 @@ static void clear_results(struct request *r)
 
 void request_reply(struct request *r, uint32_t result)
 {
-    rpc_op_set_status(r->op, r->args, result);
+    const struct rpc_result documented = rpc_documented_result(r->op, result);
+    if (documented.reason && !rpc_call_reason(r->call))
+        rpc_call_explain(r->call, documented.reason);
+    rpc_op_set_status(r->op, r->args, documented.code);
     rpc_reply(r->call);
 }
 
@@ -150,10 +154,6 @@ static struct request *request_begin(struct rpc_call *call, void *args)
         explain_access(call, c, needed);
         refuse_call(call, args, ERR_ACCESS_DENIED);
         return NULL;
-    }
-    if (c->has_asked_name && op != &private_op_Identify) {
-        c->has_asked_name = false;
-        old_library_accepts(&c->service->old_libraries, rpc_call_principal(call));
     }
     r->service = c->service;
     r->client = c;

@@ -25,7 +25,6 @@ struct client {
     struct service *service;
     struct rpc_association *association;
     enum access access;
-    bool has_asked_name;         /* the client's last call was Identify */
     bool awaits_reader;          /* its last claim was for a reader that another program had */
     unsigned sent_feed_count;    /* feeds and wake words that the client may not have read */
     int ports_fd;                /* the client's page of port counters, or -1 */

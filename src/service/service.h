@@ -7,7 +7,6 @@
 #include "rpc/rpc_interface.h"
 #include "service/access.h"
 #include "service/listen.h"
-#include "service/old_library.h"
 #include "service/options.h"
 #include "service/pipeline.h"
 #include "service/shutdown.h"
@@ -53,7 +52,6 @@ struct service {
     bool is_restoring;         /* a backup is being prepared or put in place: backup.c */
     bool has_restored_journal; /* at the end a restored journal replaces the current one */
     struct shutdown *shutdown; /* NULL until SIGTERM */
-    struct old_libraries old_libraries;
 };
 
 /* These answer the calls that wait for new changes on the feed. */

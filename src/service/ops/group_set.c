@@ -4,8 +4,7 @@
 #include "service/ops/control.h"
 
 /* Sets of groups, and the order in which groups start. MS-CMRP has these operations with context
- * handles. The library uses those of the private interface, which take ids, and which services of
- * earlier releases have too. */
+ * handles. The library uses those of the private interface, which take ids. */
 
 static const char *id_of_context(const struct rpc_context *c)
 {
@@ -97,18 +96,11 @@ PRIVATE_OPERATION(JoinGroupSet)
     return set_command_ids(command, COMMAND_JOIN_GROUP_SET, a->group_id, a->set_id);
 }
 
-/* The model's code for a group that is in a set already is older than these operations. */
-static uint32_t finish_joining(_unused_ struct request *r, uint32_t result)
-{
-    return result == ERR_OBJECT_IN_LIST ? ERR_ALREADY_EXISTS : result;
-}
-
 static uint32_t join_group_set(struct request *r, const struct rpc_context *group,
                                const struct rpc_context *set, struct model_command *command)
 {
     if (!group_of(r, group))
         return ERR_GROUP_NOT_AVAILABLE;
-    r->finish = finish_joining;
     return set_command_ids(command, COMMAND_JOIN_GROUP_SET, id_of_context(group),
                            set ? id_of_context(set) : "");
 }
@@ -138,6 +130,7 @@ static uint32_t join_after_leaving(struct request *r, uint32_t result)
     struct model_command command = {0};
     if (result != ERR_SUCCESS && result != ERR_GROUPSET_NOT_FOUND)
         return result;
+    r->finish = NULL;
     request_end(r, &command, join_group_set(r, &a->group, &a->set, &command));
     return REQUEST_PENDING;
 }

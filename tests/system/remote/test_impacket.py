@@ -30,6 +30,7 @@ except ImportError:
 realm.enter()
 CMRP = uuidtup_to_bin(("b97db8b2-4c63-11cf-bff6-08002be23f2f", "3.0"))
 GROUP_ADDED, KEY = 0x4000, 77
+ERROR_ALREADY_EXISTS = 183
 ACCEPTOR_SEAL, INITIATOR_SEAL = 22, 24  # the usages of keys in RFC 4121
 make_token, finish_login = kerberosv5.getKerberosType1, kerberosv5.getKerberosType3
 
@@ -92,6 +93,7 @@ OPENED = ("status", DWORD), ("rpc_status", DWORD), ("handle", Handle)
 OPERATIONS = {
     "OpenCluster": (0, (), (("status", DWORD), ("handle", Handle))),
     "CreateGroup": (42, (("name", WSTR),), OPENED),
+    "SetGroupName": (46, (("group", Handle), ("name", WSTR)), STATUS),
     "CreateNotify": (55, (), OPENED),
     "AddNotifyCluster": (57, (("port", Handle), ("cluster", Handle), ("filter", DWORD), ("key", DWORD)), STATUS),
     "GetNotify": (65, (("port", Handle),), (("key", DWORD), ("filter", DWORD), ("sequence", DWORD), ("name", LPWSTR), *STATUS)),
@@ -155,6 +157,13 @@ class Impacket(unittest.TestCase):
             return select.select([waiter.get_rpc_transport().get_socket()], [], [], 0)[0]
         until(unblock, "the end of the call")  # the other connection may be faster
         self.assertNotEqual(results()["result"], 0)
+
+    def test_an_answer_ends_with_the_documented_code(self):
+        connection, _ = self.connect(Adapted)
+        call(connection, "CreateGroup", name="taken\0")
+        group = call(connection, "CreateGroup", name="other\0")["handle"]
+        begin(connection, "SetGroupName", group=group, name="taken\0")
+        self.assertEqual(connection.recv(), struct.pack("<II", 0, ERROR_ALREADY_EXISTS))
 
     def test_unsigned_headers_are_refused(self):
         with self.assertRaises(rpcrt.DCERPCException):

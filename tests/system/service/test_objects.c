@@ -30,12 +30,11 @@ static void what_is_not_there_has_its_own_error(void **state)
     }
 }
 
-/* Released libraries expect this code. src/lib/result.c corrects it. */
-static void a_name_that_is_taken_has_the_old_code(void **state)
+static void a_name_that_is_taken_has_the_documented_code(void **state)
 {
     assert_int_equal(RESULT_OF(*state, SetGroupName, .group = create_group(*state, "Store"),
                                .name = "Cluster Group"),
-                     ERR_OBJECT_ALREADY_EXISTS);
+                     ERR_ALREADY_EXISTS);
 }
 
 static void preferred_owners_are_ids_of_nodes(void **state)
@@ -197,7 +196,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cluster_tells_its_names),
         cmocka_unit_test(what_is_not_there_has_its_own_error),
-        cmocka_unit_test(a_name_that_is_taken_has_the_old_code),
+        cmocka_unit_test(a_name_that_is_taken_has_the_documented_code),
         cmocka_unit_test(preferred_owners_are_ids_of_nodes),
         cmocka_unit_test(type_must_be_known_or_installed),
         cmocka_unit_test(enumeration_knows_its_bits),

@@ -23,7 +23,6 @@ foreach name, it : {
   'account_groups': {'files': ['account_groups.c'], 'wraps': ['getpwnam_r', 'getgrouplist'], 'needs': no_memory_dep},
   'devices': {'files': ['node/disk.c', 'node/disk_probe.c', 'node/disk_signature.c',
     'node/hardware.c', 'node/timed_read.c'], 'needs': [blkid_dep, change_dep, no_memory_dep]},
-  'old_library': {'files': ['old_library.c']},
   'shutdown': {'files': ['shutdown.c'], 'wraps': ['sd_bus_open_system', 'sd_notify'], 'needs': frozen_clock_dep},
 }
   wraps = []
