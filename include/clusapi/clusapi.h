@@ -100,6 +100,7 @@ CLUSAPI_FUNCTION DWORD WINAPI GetNodeClusterState(LPCWSTR lpszNodeName, LPDWORD 
  *
  * Returns NULL on failure, and ClusportGetReason() of clusport.h says why.
  * RPC_S_SERVER_UNAVAILABLE: the name is unknown, or the service or a KDC does not answer.
+ * ERROR_CLUSTER_OLD_VERSION: the service is too old for this library, or the reverse.
  * ERROR_ACCESS_DENIED: this user may not use the cluster or has no ticket for it; or the local
  * service runs as neither root nor the program's user, and is not trusted (a rootless container
  * needs CLUSPORT_SOCKET: see clusapi(7)). Differs: a local handle also survives a restart of the
@@ -351,9 +352,8 @@ CLUSAPI_FUNCTION DWORD WINAPI OnlineClusterGroup(HGROUP hGroup, HNODE hDestinati
  * The call waits until the group has arrived. Just before its time limit (see Blocking above) it
  * returns ERROR_IO_PENDING if the cluster has accepted the move, which then continues and can still
  * fail. Wait for CLUSTER_CHANGE_GROUP_STATE, and check the node too: the group stays Online on the
- * old one until a busy Pacemaker begins. A move that is not accepted by then gives ERROR_TIMEOUT,
- * as does any slow move with a service of release 1.4.0 or older. On Pacemaker this can also stop,
- * restart or move what constraints tie to the group. */
+ * old one until a busy Pacemaker begins. A move that is not accepted by then gives ERROR_TIMEOUT.
+ * On Pacemaker this can also stop, restart or move what constraints tie to the group. */
 CLUSAPI_FUNCTION DWORD WINAPI MoveClusterGroup(HGROUP hGroup, HNODE hDestinationNode);
 /* Takes all resources of a group offline, dependents first, and failed and pending ones too.
  * ERROR_IO_PENDING. 3.1.4.2.51.

@@ -76,8 +76,7 @@ typedef struct CLUSPORT_FILTER {
     DWORD cbSize;
     /* The filter matches these kinds, separated by commas: "resource.state", "group.*", "*". NULL
      * matches all. Only "port.current", "port.stale" and "port.*", which is both, ask for those two
-     * events; "*" does not. Each comes once, with the key of the first filter that asks for it.
-     * They exist since 1.7, and an older library refuses their names. */
+     * events; "*" does not. Each comes once, with the key of the first filter that asks for it. */
     const char *pszKinds;
     /* The filter matches only changes of this object, or of all objects if it is NULL. It is a
      * handle of any kind that clusapi.h opens, and may be closed after the call. A key includes all
@@ -212,11 +211,10 @@ typedef struct CLUSPORT_NOTIFICATION {
      * and revisions are used again. */
     const char *pszHistory;
     /* These say what has failed, in a state event of a resource that is Failed now, and in its
-     * initial event. They exist since 1.7: with an older library cbSize ends before them. The
-     * outcome is "failed", "timed-out", "not-run" (the agent could not be run) or "simulated". It
-     * is "" for other events, for those that an older release has recorded, and if the state has
-     * another cause than an operation, such as running on two nodes. Each other fact can be unknown
-     * too, and is then "" or (DWORD)-1. clusport-events(7) has the details. */
+     * initial event. The outcome is "failed", "timed-out", "not-run" (the agent could not be run)
+     * or "simulated". It is "" for other events, for those that an older release has recorded, and
+     * if the state has another cause than an operation, such as running on two nodes. Each other
+     * fact can be unknown too, and is then "" or (DWORD)-1. clusport-events(7) has the details. */
     const char *pszFailureOutcome;
     const char *pszFailureOperation; /* "start", "stop", "monitor", "promote", ... */
     const WCHAR *pszFailureNodeId;   /* id of the node where it ran */
@@ -255,12 +253,12 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITI
 
 /* This code of ClusterResourceControl() returns the time limits that apply, as three DWORDs of
  * milliseconds: for start, stop and monitor. The last is 0 if there is no monitor. The error is
- * ERROR_CAN_NOT_COMPLETE if they are unknown, and ERROR_INVALID_FUNCTION up to release 1.3. */
+ * ERROR_CAN_NOT_COMPLETE if they are unknown. */
 #define CLUSPORT_RESOURCE_GET_TIMEOUTS 0x010ff001
 
 /* Windows does not have these bits of a resource's read-only common property StatusInformation. */
 /* The resource is online, and a private property has changed since it started. This bit is never
- * set on a Pacemaker cluster, which applies such a change automatically. It exists since 1.0. */
+ * set on a Pacemaker cluster, which applies such a change automatically. */
 #define CLUSPORT_STATUS_NEEDS_RESTART (1ull << 58)
 /* The resource is a promoted instance of a promotable clone. */
 #define CLUSPORT_STATUS_PROMOTED (1ull << 59)
@@ -301,9 +299,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeType(HCLUSTER hCluster, LPCWSTR lp
  *   lpCommon, lpPrivate  property lists as for CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES and
  *                        _SET_PRIVATE_PROPERTIES, or NULL
  *   cbCommon, cbPrivate  their sizes in bytes, or 0
- * If the service or the cluster's leader has release 1.1.0 or older, the function creates the
- * resource first, and deletes it again if a list is refused. ERROR_INVALID_HANDLE,
- * ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE,
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_NAME, ERROR_FILENAME_EXCED_RANGE,
  * ERROR_OBJECT_ALREADY_EXISTS, ERROR_GROUP_NOT_FOUND, ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, or an
  * error of the two control codes. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpszResourceName,
@@ -317,9 +313,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportCreateResource(HGROUP hGroup, LPCWSTR lpsz
  * the agent, for up to 16 seconds. The caller needs full access.
  *   lpPrivate, cbPrivate  as for ClusportCreateResource
  * ERROR_INVALID_STATE (it would be incomplete, and ClusportGetReason() says what it needs),
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_DATA, ERROR_ACCESS_DENIED,
- * ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND (also if only other nodes have the agent), or
- * RPC_S_PROCNUM_OUT_OF_RANGE from a service of release 1.2.0 or older. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER, ERROR_INVALID_DATA, ERROR_ACCESS_DENIED, or
+ * ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND (also if only other nodes have the agent). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCheckResource(HCLUSTER hCluster, LPCWSTR lpszResourceType,
                                                     const void *lpPrivate, DWORD cbPrivate);
 
@@ -330,8 +325,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 
 /* ---- forecasts and previews ----
  *
- * The functions for forecasts, previews, incidents and remedies exist since 1.0. An older service
- * returns RPC_S_PROCNUM_OUT_OF_RANGE. Their answers are JSON in UTF-8, which the caller frees with
+ * The answers for forecasts, previews and incidents are JSON in UTF-8, which the caller frees with
  * LocalFree(). Later releases may add fields and kinds. Times are RFC 3339 strings in UTC. */
 
 /* Returns, for each running group, where it would run after the loss of its node. Pacemaker's
@@ -348,30 +342,28 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
  * the groups on other nodes that would stop. A group is "at_risk" if it would run nowhere, unless
  * its private property SingleNode is 1. "warnings" have the form of reasons, and put no group at
  * risk. "node", "time" and "remedy" of a reason may be null. On a "single_machine" no group has
- * another node, and the event group.at-risk does not occur. With Pacemaker and a leader newer than
- * 1.0, a group also has an "outcome": "moves", "continues" (other instances remain), "stays-down",
- * "unknown" (an agent decides after the loss, and "would_run_on" is only a candidate) or "down" (it
- * should run and does not, or has no promoted instance; "node" is ""). After 1.1 there is also
- * "old-data": a standby that is behind would be promoted. Then "would_run_on" is null, and the
- * group is at risk even with SingleNode. A reason of the kind "replication-unchecked" is only a
- * note. "stopped_by_design" has the ids of groups whose stopped resources are all kept stopped by a
- * ticket, a time rule, a disabled dependency or maintenance. "health" has the "name", "id" and
- * "health" of every group as it is now: "whole", "degraded", "down", "offline" or "unknown", which
- * clusport-status(1) describes. A service of release 1.0 does not report it. A group with
- * SingleNode whose node is drained is stopped by design, and its entry names that node in
- * "waits_for_node".
+ * another node, and the event group.at-risk does not occur. With Pacemaker a group also has an
+ * "outcome": "moves", "continues" (other instances remain), "stays-down", "unknown" (an agent
+ * decides after the loss, and "would_run_on" is only a candidate) or "down" (it should run and does
+ * not, or has no promoted instance; "node" is ""). There is also "old-data": a standby that is
+ * behind would be promoted. Then "would_run_on" is null, and the group is at risk even with
+ * SingleNode. A reason of the kind "replication-unchecked" is only a note. "stopped_by_design" has
+ * the ids of groups whose stopped resources are all kept stopped by a ticket, a time rule, a
+ * disabled dependency or maintenance. "health" has the "name", "id" and "health" of every group as
+ * it is now: "whole", "degraded", "down", "offline" or "unknown", which clusport-status(1)
+ * describes. A group with SingleNode whose node is drained is stopped by design, and its entry
+ * names that node in "waits_for_node".
  * "actual_state" is there if the group is Pending only for a request, or only partly Failed.
  * "migrating" is there, and true, if the group serves while a resource migrates live.
  *   dwMilliseconds  the longest wait for an answer that covers all changes up to the call; 0
  *                   returns the stored answer. Otherwise the nodes get 3 more seconds to check
  *                   files, SBD devices and clocks, which may add warnings of the kinds
  *                   "missing-file", "files-unchecked", "sbd-device", "sbd-unchecked" and "clock".
- *                   After 1.2 they check disks too: "disk-owners", "mounted-twice" and
- *                   "disks-unchecked". The answer then also has "notes", in the form of reasons.
- *                   With 0 their last findings are in "conditions", if there are any. Every 20
- *                   seconds one such call asks the nodes again, and waits up to 0.3 seconds.
- *                   After 1.4 a node that failures have barred is a note of the kind "barred",
- *                   and with 0 one of the "conditions"
+ *                   They check disks too: "disk-owners", "mounted-twice" and "disks-unchecked". The
+ *                   answer then also has "notes", in the form of reasons. With 0 their last
+ *                   findings are in "conditions", if there are any. Every 20 seconds one such call
+ *                   asks the nodes again, and waits up to 0.3 seconds. A node that failures have
+ *                   barred is a note of the kind "barred", and with 0 one of the "conditions"
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszForecast is NULL), ERROR_NOT_ENOUGH_MEMORY, or
  * the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
@@ -398,9 +390,9 @@ typedef enum CLUSPORT_REQUEST {
  * An unasked stop with the name of a "disk" means that the resource would lose its files on that
  * disk of another group.
  * A promotion has the text "unchecked" if that is unknown.
- * With Pacemaker, a service newer than 1.1 may add "cleanups": [{"resource": "app", "node":
- * "node2"}], the failures that the request would clear, and a "warning" about those that it would
- * keep because a replica may have old data.
+ * With Pacemaker the answer may have "cleanups": [{"resource": "app", "node": "node2"}], the
+ * failures that the request would clear, and a "warning" about those that it would keep because a
+ * replica may have old data.
  *   hObject    the group, resource or node
  *   dwRequest  CLUSPORT_REQUEST
  *   hNode      the destination of the groups, or NULL
@@ -442,10 +434,9 @@ typedef struct CLUSPORT_CHANGE {
  * not ask for an interruption, so each stop, restart, move and demotion that they would cause is
  * "unasked". There are two exceptions: a failure asks for restarts and moves within the resource's
  * group, and an eviction counts as a drain.
- * A service newer than 1.4 adds "unchanged": true if the object already has these properties, or
- * this dependency expression.
- * The errors are those of ClusportPreviewRequest, and RPC_S_PROCNUM_OUT_OF_RANGE from a service of
- * release 1.2.0 or older. */
+ * The answer has "unchanged": true if the object already has these properties, or this dependency
+ * expression.
+ * The errors are those of ClusportPreviewRequest. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportPreviewChange(HANDLE hObject, const CLUSPORT_CHANGE *pChange,
                                                     LPSTR *ppszPreview);
 
@@ -490,8 +481,7 @@ typedef struct CLUSPORT_INCIDENT_FILTER {
  * beginning.
  * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place
  * of "group" and "group_id", and the ids of outages are a series of their own. Its "affected" has
- * the ids of the incidents that it caused. A service of release 1.0 gives neither that field nor
- * the gap that has not ended.
+ * the ids of the incidents that it caused.
  *   pFilter  NULL returns all incidents, with their steps
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (ppszIncidents is NULL, cbSize is wrong, or a flag
  * is unknown), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
@@ -542,8 +532,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRevision(HCLUSTER hCluster, ULONGLONG *
  * clock was set back or changes are damaged.
  *   llTime        nanoseconds since 1970
  *   pullRevision  out: the revision; 0 if no stored change is known to be older
- * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. The
- * function exists since 1.0; an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (pullRevision is NULL), or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportFindRevision(HCLUSTER hCluster, LONGLONG llTime,
                                                    ULONGLONG *pullRevision);
 
@@ -624,7 +613,7 @@ typedef struct CLUSPORT_SERVICE_INFO {
     WCHAR szNodeName[64];
     ULONGLONG ullFirstRevision; /* revision of the oldest stored change, or 0 */
     ULONGLONG ullLastRevision;
-    char szHistory[32]; /* the history in which revisions count; since 0.2.0 */
+    char szHistory[32]; /* the history in which revisions count */
 } CLUSPORT_SERVICE_INFO;
 
 /* Describes the service behind the handle. Strings are truncated to fit. A service whose state was
@@ -634,8 +623,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetServiceInfo(HCLUSTER hCluster,
 
 /* Returns the address and port of the node that the handle is connected to by TCP, as
  * "10.0.0.2:12588" or "[2001:db8::2]:12588". Without a connection the string is that of the last
- * connection. It is "" if the handle uses a socket of this machine. The function never waits, and
- * exists since release f1a4014b.
+ * connection. It is "" if the handle uses a socket of this machine. The function never waits.
  *   lpszAddress  UTF-8 with a NUL; may be NULL
  *   lpcbAddress  in: the buffer's size in bytes; out: the needed size, with the NUL; NULL if there
  *                is no buffer
@@ -652,8 +640,7 @@ typedef struct CLUSPORT_RELEASE {
 } CLUSPORT_RELEASE;
 
 /* Returns the release of the service behind the handle, or of the library itself if hCluster is
- * NULL. A commit ends with "-changed" if files differed from it. The function exists since release
- * f1a4014b; an older service returns RPC_S_PROCNUM_OUT_OF_RANGE. */
+ * NULL. A commit ends with "-changed" if files differed from it. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetRelease(HCLUSTER hCluster, CLUSPORT_RELEASE *pRelease);
 
 /* Returns what the service watches for a running resource, in order to detect its failure
@@ -679,9 +666,9 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportDescribeWatch(HRESOURCE hResource, LPSTR l
  * although Corosync has not reported a loss of quorum. "warning" says why the objects may not be
  * those of Pacemaker. "follows_crash" is true if this node has no majority, and its previous boot
  * ended without a shutdown. All three are missing otherwise.
- * After 1.2, "conditions" has what is wrong with this node's service, in the form of a forecast's
- * warnings, and "supervised" is false while the journal cannot be written. Both may be missing.
- * After 1.3, "away_cause" and "away_remedy" are the two parts of an "away" that is not empty.
+ * "conditions" has what is wrong with this node's service, in the form of a forecast's warnings,
+ * and "supervised" is false while the journal cannot be written. Both may be missing.
+ * "away_cause" and "away_remedy" are the two parts of an "away" that is not empty.
  * "warnings", if present, has a "subject" and a "text" for "warning" and each one of the cluster.
  * "corosync_wait" is present while Corosync waits for a silent node, so that the states are the
  * last known ones. It has the times "since" and "until" (at most), "node" (null if unknown),
@@ -699,7 +686,7 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportGetJournalStatus(HCLUSTER hCluster, LPSTR 
 #define CLUSPORT_RECOVER_DO 1u /* without this flag the call only says what would be lost */
 /* this node sets its own journal aside and takes the cluster's history */
 #define CLUSPORT_RECOVER_JOIN 2u
-/* After 1.3: this node's journal replaces the one that it conflicts with. This excludes JOIN. */
+/* This node's journal replaces the one that it conflicts with. This excludes JOIN. */
 #define CLUSPORT_RECOVER_KEEP 8u
 
 /* Lets this node continue without the nodes that it waits for, when an administrator knows that
