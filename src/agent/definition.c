@@ -46,6 +46,7 @@ void parameters_hide(const struct parameters *p, char *text)
             secret_hide(text, p->items[i].value);
         else
             secret_hide_inner(text, p->items[i].value);
+    secret_mask_message(text);
 }
 
 /* Returns whether the name is allowed. It becomes part of an environment variable's name, and a

@@ -118,7 +118,7 @@ static int on_agent_exit(sd_event_source *source, int fd, uint32_t events, void 
     p->pid = 0;
     bool has_output = output_read(runner_scratch(o->runner), o->resource_id, o->name, &output) == 0;
     char *text = has_output ? (char *)output.data : "";
-    if (has_output)
+    if (has_output && !o->metadata) /* metadata has secret="1" */
         parameters_hide(&o->parameters, text);
     describe_exit(p, &info, text, detail);
     if (p->is_dead_start)

@@ -221,4 +221,7 @@ void resource_type_redefine(struct resource_type *t, struct resource_type *from)
 #undef MODEL_COMMAND
 #undef ENGINE_COMMAND
 
+/* Returns whether the property is a string, or a list of them. */
+bool has_property_strings(const struct property *p);
+
 #endif

@@ -150,6 +150,9 @@ uint32_t model_check_documented(const struct model *m, const struct object *o,
                                 char **ret_reason)
 {
     _cleanup_(property_table_fini) struct property_table asked = {0};
+    const uint32_t code = model_check_unmasked(m, o, scope, list, size, ret_reason);
+    if (code)
+        return code;
     const int r = property_list_decode(list, size, &asked);
     if (r < 0) /* the command itself refuses a malformed list */
         return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;

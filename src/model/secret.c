@@ -7,7 +7,6 @@
 
 /* Shorter parts of a secret occur in many texts by chance. */
 #define MIN_PART 4
-#define HIDDEN "***"
 /* Pacemaker and the adapter cut an agent's message, but to no less than this length. */
 #define MIN_CUT_LENGTH 100
 
@@ -27,7 +26,7 @@ static bool is_string_property(const struct property *p)
            p->format == PROPERTY_EXPANDED_SZ;
 }
 
-static bool has_property_strings(const struct property *p)
+bool has_property_strings(const struct property *p)
 {
     return is_string_property(p) || p->format == PROPERTY_MULTI_SZ;
 }
@@ -46,19 +45,22 @@ static bool blank_property(struct property *p)
 
 static void replace_by_marks(char *at, size_t size)
 {
-    size_t shown = MIN(size, strlen(HIDDEN));
+    size_t shown = MIN(size, strlen(SECRET_MASK));
     for (size_t i = 0; i < shown; i++)
-        at[i] = HIDDEN[i];
+        at[i] = SECRET_MASK[i];
     memmove(at + shown, at + size, strlen(at + size) + 1);
 }
 
-bool secret_mask_value(char *value)
+typedef const char *(*secret_finder)(const char *text, size_t from, size_t *ret_size);
+
+/* Masks all that the finder finds. Returns whether there was anything. */
+static bool mask_found_secrets(char *value, secret_finder find)
 {
     size_t from = 0, used = 0, size;
-    for (const char *found; (found = secret_find_in_value(value, from, &size));) {
-        const size_t kept = (size_t)(found - value) - from, marks = MIN(size, strlen(HIDDEN));
+    for (const char *found; (found = find(value, from, &size));) {
+        const size_t kept = (size_t)(found - value) - from, marks = MIN(size, strlen(SECRET_MASK));
         memmove(value + used, value + from, kept);
-        memset(value + used + kept, HIDDEN[0], marks);
+        memset(value + used + kept, SECRET_MASK[0], marks);
         used += kept + marks;
         from += kept + size;
     }
@@ -67,8 +69,14 @@ bool secret_mask_value(char *value)
     return from > 0;
 }
 
-/* Returns whether one of the property's strings had a password in it. */
-static bool mask_property_strings(struct property *p)
+bool secret_mask_value(char *value)
+{
+    const bool has_url_secret = mask_found_secrets(value, secret_find_in_url);
+    return mask_found_secrets(value, secret_find_in_value) || has_url_secret;
+}
+
+/* Returns whether `mask` has found a password in one of the property's strings. */
+static bool mask_property_strings(struct property *p, bool (*mask)(char *text))
 {
     char *data = p->data;
     size_t used = 0;
@@ -78,7 +86,7 @@ static bool mask_property_strings(struct property *p)
     for (size_t at = 0; at < p->size;) {
         char *string = data + at;
         at += strlen(string) + 1;
-        had_password |= secret_mask_value(string);
+        had_password |= mask(string);
         const size_t size = strlen(string) + 1;
         memmove(data + used, string, size);
         used += size;
@@ -96,7 +104,7 @@ void model_blank_secrets(const struct object *o, struct property_table *t)
         if (model_is_secret(o, t->items[i].name))
             blank_property(&t->items[i]);
         else
-            mask_property_strings(&t->items[i]);
+            mask_property_strings(&t->items[i], secret_mask_value);
 }
 
 /* ---- secrets in messages ---- */
@@ -113,7 +121,7 @@ static bool may_be_cut_at(const char *text, size_t offset)
 static void hide_long_secret(char *text, const char *part, size_t size)
 {
     for (char *at = text; (at = memmem(at, strlen(at), part, size));
-         at += MIN(size, strlen(HIDDEN)))
+         at += MIN(size, strlen(SECRET_MASK)))
         replace_by_marks(at, size);
     /* The text may have been cut within the secret. */
     for (char *at = text; (at = memmem(at, strlen(at), part, MIN_PART)); at++) {
@@ -135,7 +143,7 @@ static void hide_short_secret(char *text, const char *secret, size_t size)
         const bool is_assigned = before == '=' && !isalnum((unsigned char)after);
         if (is_quoted || is_assigned) {
             /* There is no room for more marks than letters. */
-            memset(at, HIDDEN[0], size);
+            memset(at, SECRET_MASK[0], size);
             at += size - 1;
         }
     }
@@ -163,6 +171,47 @@ void secret_hide_inner(char *text, const char *value)
         hide_with_parts(text, found, size, SECRET_SEPARATORS);
         from = (size_t)(found - value) + size;
     }
+    from = 0;
+    for (const char *found; (found = secret_find_in_url(value, from, &size));) {
+        /* The user of a URL is often a common word, such as "root". */
+        const char *colon = memchr(found, ':', size), *password = colon ? colon + 1 : found;
+        hide_with_parts(text, password, (size_t)(found + size - password), "@");
+        from = (size_t)(found - value) + size;
+    }
+}
+
+static const char *find_url_at_cut(const char *text, size_t from, size_t *ret_size)
+{
+    for (const char *found; (found = secret_find_in_cut_url(text, from, ret_size));) {
+        from = (size_t)(found - text) + *ret_size;
+        if (from >= MIN_CUT_LENGTH && may_be_cut_at(text, from))
+            return found;
+    }
+    return NULL;
+}
+
+/* In a message a password ends with its word, or if it is quoted with its line at the latest. Our
+ * own messages ask for "password=VALUE". */
+static const char *find_assigned_password(const char *text, size_t from, size_t *ret_size)
+{
+    for (const char *found; (found = secret_find_in_value(text, from, ret_size));) {
+        *ret_size = MIN(*ret_size, strcspn(found, strchr("'\"{", *found) ? "\r\n" : " \t\r\n"));
+        const size_t stars = strspn(found, "*");
+        const bool is_masked = stars > 0 && strchr(" \t\r\n,;.&)'\"", found[stars]);
+        if (*ret_size > 0 && !is_masked && strncmp(found, "VALUE", strlen("VALUE")) != 0)
+            return found;
+        from = (size_t)(found - text);
+    }
+    return NULL;
+}
+
+bool secret_mask_message(char *text)
+{
+    const secret_finder finders[] = {secret_find_in_url, find_url_at_cut, find_assigned_password};
+    bool has_secret = false;
+    for (size_t i = 0; text && i < ARRAY_SIZE(finders); i++)
+        has_secret |= mask_found_secrets(text, finders[i]);
+    return has_secret;
 }
 
 /* Agents print a value of several lines line by line, and the value of NAME=VALUE alone. */
@@ -186,6 +235,7 @@ void hide_secrets(const struct object *o, char *text)
             else
                 secret_hide_inner(text, data + at);
     }
+    secret_mask_message(text);
 }
 
 /* ---- changes that were stored before their values were secret ---- */
@@ -210,8 +260,11 @@ static int blank_value(const struct change *c, const struct resource_type *t,
         if (name_is_secret(values.items[i].name) ||
             (t && property_find(&t->secret, values.items[i].name)))
             has_secrets |= blank_property(&values.items[i]);
-        else if (c->kind == CHANGE_RESOURCE_PRIVATE_PROPERTY)
-            has_secrets |= mask_property_strings(&values.items[i]);
+        else
+            has_secrets |=
+                mask_property_strings(&values.items[i], c->kind == CHANGE_RESOURCE_PRIVATE_PROPERTY
+                                                            ? secret_mask_value
+                                                            : secret_mask_message);
     if (!has_secrets)
         return 1;
     r = property_list_encode(&values, list);
@@ -249,11 +302,13 @@ static int append_hidden(const struct model *m, const void *record, size_t size,
                                                      : NULL;
     const int before = blank_value(&c, t, &c.old_value, &old_list);
     const int after = blank_value(&c, t, &c.new_value, &new_list);
-    if (r && c.detail_size > 0) {
+    if (c.detail_size > 0)
         detail = strndup(c.detail, c.detail_size);
+    if (r)
         hide_secrets(&r->o, detail);
-    }
-    if (before == -ENOMEM || after == -ENOMEM || (r && c.detail_size > 0 && !detail))
+    else
+        secret_mask_message(detail);
+    if (before == -ENOMEM || after == -ENOMEM || (c.detail_size > 0 && !detail))
         return -ENOMEM;
     const bool detail_changes = detail && strncmp(detail, c.detail, c.detail_size) != 0;
     if (before == 1 && after == 1 && !detail_changes)

@@ -24,6 +24,7 @@ static char *reword_exit_reason(const xmlNode *record, const GPtrArray *secrets)
     g_autofree char *reason = g_strdup(cib_attribute(record, "exit-reason"));
     for (guint i = 0; i < secrets->len; i++)
         secret_hide(reason, secrets->pdata[i]);
+    secret_mask_message(reason);
     return g_utf8_make_valid(reason, -1);
 }
 

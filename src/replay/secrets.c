@@ -103,6 +103,13 @@ static void add_inner_passwords(struct secrets *s, const char *value)
         add_secret_string(s, g_strstrip(g_strdelimit(password, SECRET_SEPARATORS, ' ')));
         from = (size_t)(found - value) + size;
     }
+    from = 0;
+    for (const char *found; (found = secret_find_in_url(value, from, &size));) {
+        g_autofree char *userinfo = g_strndup(found, size);
+        const char *colon = strchr(userinfo, ':');
+        add_secret_string(s, colon ? colon + 1 : userinfo);
+        from = (size_t)(found - value) + size;
+    }
 }
 
 void secrets_learn(struct secrets *s, const xmlNode *element)

@@ -44,6 +44,7 @@ char *mask_log_line(const char *text, const GPtrArray *secrets)
     g_autofree char *copy = g_strdup(text);
     for (guint i = 0; i < secrets->len; i++)
         secret_hide(copy, secrets->pdata[i]);
+    secret_mask_message(copy);
     char *masked = g_utf8_make_valid(g_strchomp(g_strdelimit(copy, "\t", ' ')), -1);
     for (size_t i = 0; i < G_N_ELEMENTS(assignment_patterns); i++)
         masked = mask_assignments(masked, assignment_patterns[i]);

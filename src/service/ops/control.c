@@ -610,7 +610,9 @@ uint32_t control_prepare_creation(struct request *r, const struct model_command 
     struct creation first;
     /* The leader refuses an unknown group or type, or makes a type of an agent, which demands
      * nothing of its values. */
-    if (creation_read(request_model(r), command, &first))
+    struct resource_type future = {.o.type = OBJECT_RESOURCE_TYPE};
+    const bool has_type = creation_read(request_model(r), command, &first) == ERR_SUCCESS;
+    if (!has_type && creation_read_with_type(request_model(r), command, &future, &first))
         return ERR_SUCCESS;
     struct rpc_bytes list = {.data = (void *)first.common.data,
                              .size = (uint32_t)first.common.size};
@@ -619,12 +621,12 @@ uint32_t control_prepare_creation(struct request *r, const struct model_command 
                         .object = &first.draft.o,
                         .code = (uint32_t)ON_RESOURCE << 24 | CONTROL_SET_PRIVATE_PROPERTIES,
                         .input = &list};
-    uint32_t code = check_documented(&c, PROPERTIES_COMMON);
+    uint32_t code = has_type ? check_documented(&c, PROPERTIES_COMMON) : ERR_SUCCESS;
     list = (struct rpc_bytes){.data = (void *)first.private_.data,
                               .size = (uint32_t)first.private_.size};
     if (!code)
         code = check_documented(&c, PROPERTIES_PRIVATE);
-    return code ? code : set_disk_by_signature(&c, command);
+    return code || !has_type ? code : set_disk_by_signature(&c, command);
 }
 
 /* ---- the operations ---- */

@@ -159,6 +159,39 @@ static int append_stored_row(const struct model *m, const uint8_t *row, size_t s
                : json_text_append(incident, out);
 }
 
+/* Returns 0 or -ENOMEM. */
+static int mask_incident_strings(json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (mask_incident_strings(json_array_get(value, i)) < 0)
+            return -ENOMEM;
+    for (void *at = json_object_iter(value); at; at = json_object_iter_next(value, at))
+        if (mask_incident_strings(json_object_iter_value(at)) < 0)
+            return -ENOMEM;
+    if (!json_is_string(value))
+        return 0;
+    _cleanup_free_ char *text = strdup(json_string_value(value));
+    return !text || (secret_mask_message(text) && json_string_set(value, text) < 0) ? -ENOMEM : 0;
+}
+
+/* Masks passwords in the incident that `out` has from the offset on, because an older release may
+ * have stored it. Returns 0 or -ENOMEM. */
+static int mask_last_incident(struct buffer *out, size_t offset)
+{
+    json_auto_t *incident = NULL;
+    if (buffer_failed(out))
+        return -ENOMEM;
+    const char *row = (const char *)out->data + offset;
+    const size_t size = out->size - offset;
+    if (size == 0 || (!memchr(row, '=', size) && !memmem(row, size, "://", strlen("://"))))
+        return 0;
+    const int r = json_text_parse(row, size, NULL, &incident);
+    if (r < 0)
+        return r == -ENOMEM ? r : 0;
+    out->size = offset;
+    return mask_incident_strings(incident) < 0 ? -ENOMEM : json_text_append(incident, out);
+}
+
 /* Appends a line for each row that was read, with the present state of open incidents in place of
  * theirs. */
 static int append_matches(const struct incident_search *s, struct buffer *out)
@@ -169,6 +202,7 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
         const struct incident_match *m = &s->matches[i];
         if (m->is_open && !*clock.name)
             recorder_read_clock(s->request->service->options->state_dir, &clock);
+        const size_t offset = out->size;
         buffer_clear(&open);
         int result = m->is_open ? encode_open_match(s, m->id, &clock, &open) : -ENOENT;
         if (!(s->args->flags & WITH_STEPS))
@@ -182,6 +216,8 @@ static int append_matches(const struct incident_search *s, struct buffer *out)
                                        m->end - begin, out);
         else
             continue; /* the row is damaged */
+        if (result == 0)
+            result = mask_last_incident(out, offset);
         if (result < 0)
             return result;
         if (s->args->flags & OF_NODES)
@@ -281,6 +317,7 @@ PRIVATE_OPERATION(SetRequestReason)
     char *reason = *a->reason ? strdup(a->reason) : NULL;
     if (*a->reason && !reason)
         return ERR_NOT_ENOUGH_MEMORY;
+    secret_mask_message(reason); /* readers get it */
     free(r->client->request_reason);
     r->client->request_reason = reason;
     request_reply(r, ERR_SUCCESS);

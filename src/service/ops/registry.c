@@ -135,7 +135,15 @@ static uint32_t key_properties_command(struct request *r, const struct key_prope
     struct rpc_bytes copy = {0};
     if (property_list_encode(values, &list) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    uint32_t code = request_set_bytes(r, list.data, list.size, &copy);
+    _cleanup_free_ char *reason = NULL;
+    uint32_t code = model_check_unmasked(request_model(r), k->object,
+                                         k->is_private ? PROPERTIES_PRIVATE : PROPERTIES_COMMON,
+                                         list.data, list.size, &reason);
+    if (reason)
+        request_explain(r, "%s", reason);
+    if (code)
+        return code;
+    code = request_set_bytes(r, list.data, list.size, &copy);
     command->kind = k->is_private ? COMMAND_SET_PRIVATE_PROPERTIES : COMMAND_SET_COMMON_PROPERTIES;
     command->object_type = k->object->type;
     command->object_id = k->object->id;

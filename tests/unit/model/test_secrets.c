@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/macro.h"
+#include "base/secret_value.h"
 #include "model/model.h"
 #include "support/test.h"
 
@@ -62,6 +63,10 @@ static void test_passwords_inside_values(void **state)
         {"run --db-password=a,sesame  -v", "run --db-password=***  -v"},
         {"env 'TOKEN=a sesame' run", "env 'TOKEN=***' run"},
         {"https://a/?token=sesame&b=c", "https://a/?token=***&b=c"},
+        {"run postgres://a:sesame@b/c -v", "run postgres://***@b/c -v"},
+        {"redis://:sesame@b http://c:80/@d", "redis://***@b http://c:80/@d"},
+        {"a://b@c:sesame@d a://b:1,c@d", "a://***@d a://***@d"},
+        {"a://b:sesame@c a://0123456789abcdefghij@c", "a://***@c a://***@c"},
         {"password=\"sesame\\", "password=***"},
         {"secret=sesame,secretfile=/a,credentials=/b", "secret=***,secretfile=/a,credentials=/b"},
         {"=,password=,passive=1,pass=sesame", "=,password=,passive=1,pass=***"},
@@ -75,6 +80,50 @@ static void test_passwords_inside_values(void **state)
         for (int again = 0; again < 2; again++) { /* stored changes are masked when read */
             assert_true(secret_mask_value(value));
             assert_string_equal(value, cases[i].shown);
+        }
+    }
+}
+
+static void test_urls_without_a_secret(void **state)
+{
+    static const char *const values[] = {"ssh://git@host/a",
+                                         "git+ssh://git@host:team/a.git@v1",
+                                         "docker://a:b@sha256:0",
+                                         "postgres://application_readonly_user@db",
+                                         "sqlserver://db:1433;user=a@b",
+                                         "http://a:${PORT}/send?to=b@c",
+                                         "udp://@239.0.0.1:1234",
+                                         "http://[::1]:80/@a",
+                                         "s,://[^@]*@,://***@,"};
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(values); i++)
+        if (secret_is_in_value(values[i]))
+            fail_msg("%s", values[i]);
+}
+
+static void test_passwords_that_are_not_configured(void **state)
+{
+    static const struct {
+        int indent;
+        const char *text, *shown;
+    } cases[] = {
+        {0, "(a://b:c/d#e@f); g", "(a://***@f); g"},
+        {0, "-o user=a,password=sesame failed\nb,c", "-o user=a,password=*** failed\nb,c"},
+        {0, "password='open sesame' b pass='cdef\nd'", "password=*** b pass=***\nd'"},
+        {0, "needs password=VALUE (a pass=***); b", "needs password=VALUE (a pass=***); b"},
+        {0, "no tcp://db:postgres", "no tcp://db:postgres"},
+        {110, "a://b:sesa", "a://***"},
+        {110, "a://b:sesa (exit code 1)", "a://*** (exit code 1)"},
+        {110, "a://b:80", "a://b:80"},
+        {110, "docker://nginx:latest", "docker://nginx:latest"},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        char text[256];
+        snprintf(text, sizeof(text), "%*s%s", cases[i].indent, "", cases[i].text);
+        for (int again = 0; again < 2; again++) { /* stored texts are masked when read */
+            secret_mask_message(text);
+            assert_string_equal(text + cases[i].indent, cases[i].shown);
         }
     }
 }
@@ -139,6 +188,8 @@ int main(void)
         cmocka_unit_test(test_only_the_secret_is_hidden),
         cmocka_unit_test(test_a_secret_that_pacemaker_has_cut),
         cmocka_unit_test(test_passwords_inside_values),
+        cmocka_unit_test(test_urls_without_a_secret),
+        cmocka_unit_test(test_passwords_that_are_not_configured),
         cmocka_unit_test(test_passwords_inside_a_list),
         cmocka_unit_test(test_which_properties_are_secret),
         cmocka_unit_test(test_each_word_for_a_secret),
