@@ -34,6 +34,23 @@ static void lines_complete(struct lines *l)
     l->size = 0;
 }
 
+/* Completes a line that is too long. Its last word goes to the next part, because the service
+ * cannot recognize half a password. */
+static void lines_complete_part(struct lines *l)
+{
+    char word[LINE_SIZE / 2];
+    size_t size = 0;
+
+    while (size < sizeof(word) && !strchr(" \"", l->line[l->size - size - 1]))
+        size++;
+    size = size < sizeof(word) ? size : 0;
+    l->size -= size;
+    memcpy(word, l->line + l->size, size);
+    lines_complete(l);
+    memcpy(l->line, word, size);
+    l->size = size;
+}
+
 /* Returns the number of bytes read, or 0. */
 static int lines_read_part(struct lines *l)
 {
@@ -44,8 +61,10 @@ static int lines_read_part(struct lines *l)
         l->fd = -1;
     for (ssize_t i = 0; i < n; i++) {
         const bool begins_character = (data[i] & 0xc0) != 0x80;
-        if (data[i] == '\n' || l->size >= LINE_SIZE - (begins_character ? MAX_CHARACTER : 1))
+        if (data[i] == '\n')
             lines_complete(l);
+        else if (l->size >= LINE_SIZE - (begins_character ? MAX_CHARACTER : 1))
+            lines_complete_part(l);
         if (data[i] != '\n')
             l->line[l->size++] = (char)(data[i] < ' ' ? ' ' : data[i]);
     }

@@ -26,6 +26,18 @@ class ExitCodes(unittest.TestCase):
                                     stderr=subprocess.PIPE, text=True, check=False, timeout=30)
         return result.returncode, result.stderr
 
+    def test_a_shortened_reason_has_no_part_of_a_password(self):
+        url = "postgres://shop:Tr0ub4dor-Tr0ub4dor@db/orders"
+        for before, after in (8, 40), (12, 40), (40, 18), (40, 22):
+            line = f"{'a ' * before}{url}{' b' * after} refused"
+            prepare = f"printf '#!/bin/sh\\necho {line}\\nexit 1\\n' >script; chmod +x script"
+            for agent, parameters in (("generic-script", {"script": "{folder}/script"}),
+                                      ("generic-application", {"command_line": "{folder}/script",
+                                                               "check_command": "false"})):
+                reason = self.start(agent, prepare, **parameters)[1].split("ocf-exit-reason:")[-1]
+                self.assertRegex(reason, r"^exit code 1: a a .*\.\.\..* b refused$")
+                self.assertNotRegex(reason.replace(url, ""), "Tr0|4dor")
+
     def test_other_machines_may_have_it(self):
         for code, said, agent, parameters in (
                 (INSTALLED, "no network interface none0", "ip-address", {"ip": "127.1.2.3", "nic": "none0"}),
