@@ -25,7 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} no longer reports cluster metrics"
-          description: "The machine is down, or `clusport serve` is not running there."
+          description: "The machine is down, or `clusport serve` is not running there, or refuses Prometheus: see its log."
       - alert: ClusterWithoutQuorum
         # While Corosync waits for a silent node, the problem is not critical until that is overdue.
         expr: max without (key, kind, severity, lasting, urgent) (clusport_problem{kind=~"quorum|corosync", severity="critical"})

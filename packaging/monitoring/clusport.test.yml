@@ -279,7 +279,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: "a no longer reports cluster metrics"
-              description: "The machine is down, or `clusport serve` is not running there."
+              description: "The machine is down, or `clusport serve` is not running there, or refuses Prometheus: see its log."
       - {eval_time: 7m, alertname: ClusterMetricsMissing, exp_alerts: []}
   - name: a lost node, and one that reboots
     interval: 1m

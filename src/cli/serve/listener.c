@@ -11,8 +11,11 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/macro.h"
 #include "cli/serve/connections.h"
+#include "cli/serve/local_user.h"
 #include "cli/serve/rebinding.h"
+#include "cli/serve/response.h"
 #include "cli/serve/tls.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
@@ -114,6 +117,12 @@ static enum MHD_Result on_http_request(void *argument, struct MHD_Connection *co
     const struct http_listener *l = argument;
     connections_note_request(
         MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context);
+    if (l->transport != TRANSPORT_UNIX && !l->is_beyond_loopback && !l->has_login) {
+        _cleanup_free_ char *why = NULL;
+        const unsigned status = local_user_check(socket_of_connection(connection), &why);
+        if (status != 0)
+            return send_http_error(connection, status, why);
+    }
     return routes_answer(connection, l->transport, method, url, version);
 }
 

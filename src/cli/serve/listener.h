@@ -11,6 +11,7 @@
 struct http_listener {
     const char *where; /* the value of --listen */
     enum transport transport;
+    bool has_login; /* clients need a password or a certificate */
     bool is_beyond_loopback;
     char *url;
     struct MHD_Daemon *daemon;

@@ -14,6 +14,7 @@
 #include "cli/options.h"
 #include "cli/serve/connections.h"
 #include "cli/serve/listener.h"
+#include "cli/serve/local_user.h"
 #include "cli/serve/metrics.h"
 #include "cli/serve/passwords.h"
 #include "cli/serve/shared_names.h"
@@ -31,7 +32,7 @@
 #define MAX_LISTENERS 8
 
 struct serve_arguments {
-    struct value_list places;
+    struct value_list places, allowed;
     struct tls_files tls;
     const char *passwords;
 };
@@ -39,6 +40,7 @@ struct serve_arguments {
 static int parse_serve_options(struct cli *cli, int argc, char **argv, struct serve_arguments *a)
 {
     const struct option options[] = {{.name = "--listen", .list = &a->places},
+                                     {.name = "--allow", .list = &a->allowed},
                                      {.name = "--tls-cert", .text = &a->tls.certificate},
                                      {.name = "--tls-key", .text = &a->tls.key},
                                      {.name = "--client-ca", .text = &a->tls.client_authority},
@@ -55,6 +57,8 @@ static int parse_serve_options(struct cli *cli, int argc, char **argv, struct se
         return cli_usage(cli, "--tls-cert and --tls-key must be given together");
     if (a->tls.client_authority && !a->tls.certificate)
         return cli_usage(cli, "--client-ca needs --tls-cert and --tls-key");
+    if (a->allowed.count > 0 && (a->passwords || a->tls.client_authority))
+        return cli_usage(cli, "--allow has no effect with --passwords or --client-ca");
     if (a->places.count == 0)
         a->places.items[a->places.count++] = DEFAULT_LISTEN;
     return 0;
@@ -102,12 +106,14 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
     if (end < 0 || !passwords_watch() || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
+    local_user_allow(&a->allowed);
     streams_configure(limits.readers, end, cli->host || cli->name);
 
     struct http_listener listeners[MAX_LISTENERS] = {0};
     bool is_listening = true;
     for (int i = 0; i < a->places.count && is_listening; i++) {
         listeners[i].where = a->places.items[i];
+        listeners[i].has_login = a->passwords || a->tls.client_authority;
         is_listening = listener_start(cli, &listeners[i], a->tls.certificate, limits.connections);
     }
     if (is_listening) {
@@ -141,14 +147,15 @@ const struct command command_serve = {
     .name = "serve",
     .arguments = "[--listen ADDRESS:PORT | --listen PATH]...\n"
                  "                      [--tls-cert FILE --tls-key FILE] [--client-ca FILE]\n"
-                 "                      [--passwords FILE]",
+                 "                      [--passwords FILE] [--allow USER]...",
     .summary = "serve a web page, an HTTP API and Prometheus metrics",
-    .help = "ANYONE WHO CAN CONNECT CAN READ THE CLUSTER'S STATE AND EVENTS, unless\n"
-            "--passwords or --client-ca is given. The server therefore listens on loopback\n"
-            "by default. It cannot change the cluster.\n"
+    .help = "On loopback it answers root, its own user, and the groups clusport-read and\n"
+            "clusport-admin. ON OTHER ADDRESSES ANYONE WHO CAN CONNECT CAN READ THE CLUSTER,\n"
+            "unless --passwords or --client-ca is given. It cannot change the cluster.\n"
             "\n"
             "--listen     where to listen (default: " DEFAULT_LISTEN "); may be repeated. PATH\n"
             "             is a socket for programs of the same user or group\n"
+            "--allow      on loopback, also answer this USER, UID or @GROUP, or `all`\n"
             "--tls-cert   the server's certificate and its chain, as PEM\n"
             "--tls-key    the key of that certificate\n"
             "--client-ca  require a client certificate signed by a CA in this file\n"
