@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
+#include <unistd.h>
 
 #include <clusapi.h>
 #include <jansson.h>
@@ -33,9 +37,9 @@ struct script {
     struct cli *cli;
     FILE *commands;       /* in memory, because the head of the script depends on them */
     bool has_line_feed;   /* a word uses $nl */
-    json_t *secrets;      /* descriptions of the secrets among the values */
     json_t *alike_groups; /* names that look like others, and so need --force */
     json_t *alike_resources;
+    struct export_secrets secrets;
 };
 
 /* Writes a line feed as $nl, because an editor may change the line ends of the file. */
@@ -64,6 +68,17 @@ static void end_command(struct script *s, const json_t *words)
     json_array_foreach (words, i, word)
         put_script_word(s, " ", json_string_value(word));
     fputs(" #\n", s->commands);
+}
+
+/* Writes the masked values as comments, after the commands of their object. */
+static void put_masked_values(struct script *s)
+{
+    for (size_t i = 0; i < json_array_size(s->secrets.masked); i++) {
+        _cleanup_free_ char *safe =
+            escape_controls(json_string_value(json_array_get(s->secrets.masked, i)), "");
+        fprintf(s->commands, "# Also set this, with its password: %s\n", safe);
+    }
+    json_array_clear(s->secrets.masked);
 }
 
 /* Writes the start of a command, with "--" before names that look like options. */
@@ -116,7 +131,7 @@ static bool put_resource(struct script *s, const char *group, const json_t *r)
     if (!o.handle)
         return false;
     char *type = read_real_type(o.resource);
-    json_t *values = export_private_values(s->cli, &o, type, s->secrets);
+    json_t *values = export_private_values(s->cli, &o, type, &s->secrets);
     const bool has_dash = *name == '-' || *group == '-' || has_word_like_option(values);
     fputs("clusport resource create --or-update", s->commands);
     if (!has_dash)
@@ -129,11 +144,12 @@ static bool put_resource(struct script *s, const char *group, const json_t *r)
         put_script_word(s, " -- ", name);
     end_command(s, values);
     json_decref(values);
-    values = export_common_values(s->cli, &o, type);
+    values = export_common_values(s->cli, &o, type, &s->secrets);
     if (json_array_size(values) > 0) {
         begin_command(s, "resource set --common", name, "");
         end_command(s, values);
     }
+    put_masked_values(s);
     free(type);
     json_decref(values);
     return true;
@@ -170,6 +186,16 @@ static bool put_resources(struct script *s, const char *group, const json_t *nam
     return has_all;
 }
 
+static bool may_change_group(struct cli *cli, const char *name)
+{
+    DWORD granted = 0;
+    _cleanup_free_ WCHAR *wide = wide_from_text(name);
+    HGROUP group = OpenClusterGroupEx(cli->cluster, wide, MAXIMUM_ALLOWED, &granted);
+    if (group)
+        CloseClusterGroup(group);
+    return granted & GENERIC_ALL;
+}
+
 /* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates
  * the group only if it has resources or settings. */
 static int export_group(struct script *s, const char *name, bool is_implied)
@@ -186,7 +212,9 @@ static int export_group(struct script *s, const char *name, bool is_implied)
     }
     json_t *properties = ask_properties(o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
     export_report_settings(s->cli, name, properties);
-    json_t *names = cli_object_resource_names(&o), *common = export_common_values(s->cli, &o, NULL);
+    s->secrets.is_reader = !may_change_group(s->cli, name);
+    json_t *names = cli_object_resource_names(&o);
+    json_t *common = export_common_values(s->cli, &o, NULL, &s->secrets);
     if (strcmp(property_text(properties, SINGLE_NODE), "1") == 0)
         json_array_append_new(common, json_string(SINGLE_NODE "=1"));
     json_decref(properties);
@@ -202,6 +230,7 @@ static int export_group(struct script *s, const char *name, bool is_implied)
         begin_command(s, "group set", name, "");
         end_command(s, common);
     }
+    put_masked_values(s);
     const bool has_all = put_resources(s, name, names);
     json_decref(common);
     json_decref(names);
@@ -265,10 +294,10 @@ static int export_groups(struct script *s, const json_t *names, bool are_all)
 static void print_script_head(const struct script *s)
 {
     puts("# Written by clusport export. To create or update these groups: sh FILE");
-    if (json_array_size(s->secrets) > 0) {
-        char *names = join_texts(s->secrets, ", "), *safe = escape_controls(names, "");
+    if (json_array_size(s->secrets.contained) > 0) {
+        char *names = join_texts(s->secrets.contained, ", "), *safe = escape_controls(names, "");
         printf("# WARNING: this file contains secrets: %s\n", safe);
-        char *some = join_some(s->secrets, FEW_NAMES);
+        char *some = join_some(s->secrets.contained, FEW_NAMES);
         cli_note(s->cli,
                  "warning: the script contains secrets: %s; remove them before you share "
                  "or commit it",
@@ -281,6 +310,32 @@ static void print_script_head(const struct script *s)
          "set -e #");
     if (s->has_line_feed)
         puts("nl=$(printf '\\n.'); nl=${nl%.} # a line feed");
+}
+
+/* Returns whether the shell's files have this group. With sudo the shell is the calling user's. */
+static bool is_usual_group(gid_t group)
+{
+    const char *caller = getenv("SUDO_GID");
+    return group == getegid() || (caller && strtoul(caller, NULL, 10) == group);
+}
+
+/* The shell has created the file with the user's umask. Access that somebody has chosen stays: a
+ * mode that shuts other users out, and another group than the user's own. A failure only causes a
+ * warning, because the shell has emptied the file already. */
+static void make_output_private(const struct cli *cli)
+{
+    struct stat st;
+    if (fstat(STDOUT_FILENO, &st) < 0 || !S_ISREG(st.st_mode) || !(st.st_mode & S_IROTH))
+        return;
+    /* With an ACL the group's bits limit all its entries. */
+    const bool has_acl = fgetxattr(STDOUT_FILENO, "system.posix_acl_access", NULL, 0) > 0;
+    const bool keeps_group = has_acl || !is_usual_group(st.st_gid);
+    const mode_t mode = st.st_mode & (keeps_group ? S_IRWXU | S_IRWXG : S_IRWXU);
+    if (fchmod(STDOUT_FILENO, mode) == 0)
+        cli_note(cli, "the file now has the mode %04o, because the script has secrets", mode);
+    else
+        cli_note(cli, "warning: all users can read the file, and its mode cannot be changed: %s",
+                 strerror(errno));
 }
 
 static void note_omitted_sets(struct cli *cli)
@@ -318,20 +373,24 @@ static int verb_export(struct cli *cli, int argc, char **argv)
     }
     char *commands = NULL;
     size_t size = 0;
-    struct script s = {.cli = cli,
-                       .commands = or_exit(open_memstream(&commands, &size)),
-                       .secrets = or_exit(json_array()),
-                       .alike_groups = names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
-                       .alike_resources = names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
+    struct script s = {
+        .cli = cli,
+        .commands = or_exit(open_memstream(&commands, &size)),
+        .secrets = {.contained = or_exit(json_array()), .masked = or_exit(json_array())},
+        .alike_groups = names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
+        .alike_resources = names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
     exit_code = export_groups(&s, names, argc == 1);
     if (argc == 1)
         note_omitted_sets(cli);
     if (ferror(s.commands) || fclose(s.commands) != 0)
         or_exit(NULL);
+    if (json_array_size(s.secrets.contained) > 0)
+        make_output_private(cli);
     print_script_head(&s);
     fputs(or_exit(commands), stdout);
     free(commands);
-    json_decref(s.secrets);
+    json_decref(s.secrets.contained);
+    json_decref(s.secrets.masked);
     json_decref(s.alike_groups);
     json_decref(s.alike_resources);
     json_decref(names);

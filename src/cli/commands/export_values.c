@@ -63,6 +63,34 @@ static bool check_settable(struct cli *cli, const char *owner, const json_t *for
     return !is_binary;
 }
 
+/* Returns whether the test accepts a string, or an item of a list. */
+static bool has_string_with(const json_t *value, bool (*test)(const char *text))
+{
+    for (size_t i = 0; i < json_array_size(value); i++)
+        if (has_string_with(json_array_get(value, i), test))
+            return true;
+    return json_is_string(value) && test(json_string_value(value));
+}
+
+/* Appends the assignment to `pairs`, unless the value has a mask in place of its password. */
+static void append_unless_masked(struct cli *cli, const struct cli_object *o, json_t *pairs,
+                                 const char *name, const json_t *value, bool is_secret,
+                                 struct export_secrets *secrets)
+{
+    const bool has_password = has_string_with(value, secret_is_in_value);
+    const bool is_masked =
+        secrets->is_reader ? has_password : !is_secret && has_string_with(value, secret_is_masked);
+    if (is_secret && secrets->is_reader && is_empty_value(value)) /* a number is shown as 0 */
+        return;
+    if (is_masked)
+        cli_note(cli, "left out of '%s': %s, which has stars in place of a password", o->name,
+                 name);
+    append_assignment(is_masked ? secrets->masked : pairs, name, value);
+    if (is_secret || (has_password && !secrets->is_reader))
+        json_array_append_new(secrets->contained,
+                              or_exit(json_sprintf("%s of '%s'", name, o->name)));
+}
+
 /* ---- common properties ---- */
 
 /* Returns the defaults of src/model/schema.c that are neither 0 nor empty. The API has no call that
@@ -87,7 +115,8 @@ static json_t *common_defaults(struct cli *cli, const char *type)
     return defaults;
 }
 
-json_t *export_common_values(struct cli *cli, const struct cli_object *o, const char *type)
+json_t *export_common_values(struct cli *cli, const struct cli_object *o, const char *type,
+                             struct export_secrets *secrets)
 {
     json_t *values = ask_properties(o->handle, type ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES
                                                     : CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
@@ -104,7 +133,7 @@ json_t *export_common_values(struct cli *cli, const struct cli_object *o, const 
         const json_t *usual = json_object_get(defaults, name);
         if (!(usual ? json_equal(value, usual) : is_empty_value(value)) &&
             check_settable(cli, o->name, formats, name))
-            append_assignment(pairs, name, value);
+            append_unless_masked(cli, o, pairs, name, value, false, secrets);
     }
     json_decref(defaults);
     json_decref(formats);
@@ -160,16 +189,8 @@ static bool is_secret_property(const json_t *definition, const char *name)
     return is_secret;
 }
 
-static bool has_inner_password(const json_t *value)
-{
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (has_inner_password(json_array_get(value, i)))
-            return true;
-    return json_is_string(value) && secret_find_in_value(json_string_value(value), 0, &(size_t){0});
-}
-
 json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
-                              json_t *secrets)
+                              struct export_secrets *secrets)
 {
     json_t *values = ask_properties(o->handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
     json_t *formats = ask_formats(o->handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS);
@@ -184,9 +205,8 @@ json_t *export_private_values(struct cli *cli, const struct cli_object *o, const
         if (is_pacemaker_property(name) || is_private_default(entry, value) ||
             !check_settable(cli, o->name, formats, name))
             continue;
-        append_assignment(pairs, name, value);
-        if (is_secret_property(definition, name) || has_inner_password(value))
-            json_array_append_new(secrets, or_exit(json_sprintf("%s of '%s'", name, o->name)));
+        append_unless_masked(cli, o, pairs, name, value, is_secret_property(definition, name),
+                             secrets);
     }
     json_decref(definition);
     json_decref(declared);
