@@ -1,0 +1,194 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""What the commands show to other users of the machine, with their default settings."""
+
+import fcntl
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import tempfile
+from typing import Any
+
+from commands import CliTest, run_shell
+from gateway import Gateway
+from harness import CLUSPORT, LIMIT, main, need, skip, until
+from namespaces import enter_namespaces
+from webhook import NOTIFY, Webhook, notify_environment
+
+ADMIN, READER, OTHER, NO_ACCOUNT, NOBODY = 61001, 61002, 61003, 61004, 65534
+ACCOUNTS = {"root": 0, "adam": ADMIN, "rita": READER, "sam": OTHER, "nobody": NOBODY}
+GROUPS = "clusport-admin:x:61010:adam\nclusport-read:x:61011:rita\nmonitoring:x:61012:sam\n"
+LISTEN = "--listen", "127.0.0.1:0"
+
+
+class OtherUsers(CliTest):
+    def setUp(self) -> None:
+        self.addCleanup(os.umask, os.umask(0o022))
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="clusport-test-"))
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.folder.chmod(0o755)
+        accounts = "".join(f"{name}:*:{uid}:{uid}::/:/bin/sh\n" for name, uid in ACCOUNTS.items())
+        for name, text in ("passwd", accounts), ("group", GROUPS):
+            (self.folder / name).write_text(text)
+            self.mount(self.folder / name, f"/etc/{name}")
+        self.service = self.new_service()
+        os.chmod(self.service.folder, 0o755)
+        self.service.options = ["--admin-group", "clusport-admin", "--read-group", "clusport-read"]
+        self.service.start()
+        self.do("group create web")
+
+    def mount(self, source: pathlib.Path, target: str) -> None:
+        subprocess.run(["mount", "--bind", source, target], check=True)
+        self.addCleanup(subprocess.run, ["umount", "--lazy", target], check=True)
+
+
+class Serve(OtherUsers):
+    def connect(self, uid: int, port: int, host: str = "127.0.0.1") -> socket.socket:
+        os.seteuid(uid)
+        try:
+            return self.enterContext(socket.create_connection((host, port), LIMIT))
+        finally:
+            os.seteuid(0)
+
+    def send(self, uid: int, port: int, path: str = "/status", **where: str) -> socket.socket:
+        connection = self.connect(uid, port, **where)
+        connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        return connection
+
+    @staticmethod
+    def answer(connection: socket.socket) -> tuple[int, str]:
+        with connection.makefile() as file:
+            return int(file.readline().split()[1]), file.read()
+
+    def statuses(self, port: int, *users: int) -> list[int]:
+        return [self.answer(self.send(uid, port))[0] for uid in users]
+
+    def serve(self, *options: str) -> Any:
+        return Gateway(self, *LISTEN, *options, stderr=subprocess.PIPE)
+
+    def test_only_users_of_the_service_are_answered(self) -> None:
+        gateway = self.serve()
+        self.assertEqual(self.statuses(gateway.port, 0, ADMIN, READER, OTHER, NO_ACCOUNT, NOBODY),
+                         [200, 200, 200, 403, 403, 403])
+        for path in "/", "/metrics", "/api/v1/status", "/api/v1/events?initial=1&follow=0":
+            status, text = self.answer(self.send(OTHER, gateway.port, path))
+            self.assertEqual(status, 403, path)
+            self.assertIn("usermod -aG clusport-read sam", text)
+        for groups, status in (GROUPS.replace("rita", "rita,sam"), 200), (GROUPS, 403):
+            (self.folder / "group").write_text(groups)
+            self.assertEqual(self.statuses(gateway.port, OTHER), [status])
+        self.assertEqual(gateway.end(), 0)
+        log = gateway.process.stderr.read()
+        self.assertRegex(log, r"\A.* sam .*usermod -aG clusport-read sam.*\n"
+                              rf".* --allow {NO_ACCOUNT}\n.* --allow nobody\n\Z")
+        self.assertEqual(log.count("usermod"), 1)
+
+    def test_ipv6_and_mapped_addresses(self) -> None:
+        try:
+            socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        except OSError:
+            self.skipTest("this machine has no IPv6")
+        for listen, host in ("[::1]:0", "::1"), ("127.0.0.1:0", "::ffff:127.0.0.1"):
+            port = Gateway(self, "--listen", listen, stderr=subprocess.DEVNULL).port
+            self.assertEqual([self.answer(self.send(uid, port, host=host))[0]
+                              for uid in (READER, OTHER)], [200, 403])
+
+    def test_allow(self) -> None:
+        for name, statuses in (("sam", [200, 403]), ("@monitoring", [200, 403]),
+                               (str(NO_ACCOUNT), [403, 200]), ("all", [200, 200])):
+            port = self.serve("--allow", name).port
+            self.assertEqual(self.statuses(port, OTHER, NO_ACCOUNT), statuses, name)
+        self.assertIn("no effect", self.refused(2, "serve", "--allow", "sam", "--passwords", "x"))
+
+    def test_a_client_that_has_stopped_sending_keeps_its_user(self) -> None:
+        port = self.serve().port
+        for uid, status in (READER, 200), (OTHER, 403):
+            connection = self.send(uid, port)
+            connection.shutdown(socket.SHUT_WR)
+            self.assertEqual(self.answer(connection)[0], status)
+
+    def test_a_slow_directory_stalls_no_other_user(self) -> None:
+        port = self.serve("--allow", "rita").port
+        self.addCleanup(signal.signal, signal.SIGIO, signal.signal(signal.SIGIO, signal.SIG_IGN))
+        with open(self.folder / "group") as groups:
+            fcntl.fcntl(groups, fcntl.F_SETLEASE, fcntl.F_WRLCK)  # others wait in open()
+            first = self.send(OTHER, port)
+            until(lambda: fcntl.fcntl(groups, fcntl.F_GETLEASE) != fcntl.F_WRLCK)
+            second = self.send(OTHER, port)
+            self.assertEqual(self.statuses(port, 0, READER, NO_ACCOUNT), [200, 200, 403])
+            self.assertEqual(self.answer(second)[0], 503)
+        self.assertEqual(self.answer(first)[0], 403)
+
+
+class Files(OtherUsers):
+    def export(self, path: pathlib.Path, *prefix: str) -> int:
+        """Returns the file's mode afterwards."""
+        with open(path, "w") as file:
+            subprocess.run([*prefix, CLUSPORT, "export", "web"], stdout=file, check=True,
+                           stderr=subprocess.DEVNULL)
+        return path.stat().st_mode & 0o777
+
+    def create(self, *values: str) -> None:
+        self.done("resource", "create", "--or-update", "app", "--group", "web", "--type",
+                  "Generic Application", *values)
+
+    def test_an_export_with_secrets_is_private(self) -> None:
+        for number, (value, mode) in enumerate((("CommandLine=git clone ssh://git@host/a", 0o644),
+                                                ("CommandLine=run redis://:Tr0ub4dor@db", 0o600),
+                                                ("Description=password=Tr0ub4dor", 0o600),
+                                                ("Environment=KEY=Tr0ub4dor", 0o600))):
+            self.create(*{"CommandLine": "CommandLine=true", value.split("=")[0]: value}.values())
+            self.assertEqual(self.export(self.folder / f"{number}.sh"), mode, value)
+            self.do("resource delete app")
+
+    def test_an_export_keeps_the_access_that_was_chosen(self) -> None:
+        self.create("CommandLine=true", "Environment=KEY=Tr0ub4dor")
+        path = self.folder / "web.sh"
+        path.touch()
+        for group, before, after, prefix in ((0, 0o640, 0o640, ()), (OTHER, 0o664, 0o660, ()),
+                                             (OTHER, 0o644, 0o600, ("env", f"SUDO_GID={OTHER}"))):
+            os.chown(path, 0, group)
+            path.chmod(before)
+            self.assertEqual(self.export(path, *prefix), after)
+
+    def test_the_export_of_a_reader_keeps_the_passwords(self) -> None:
+        self.create("CommandLine=shop --password=ab", "Environment=KEY=Tr0ub4dor",
+                    "StopSignal=INT", "Description=see https://a:Tr0ub4dor@wiki")
+        self.do("group set web Description=password=Tr0ub4dor")
+        before, path = self.done("export", "web"), self.folder / "web.sh"
+        # The capability only lets the reader run a build in a private home.
+        reader = ("setpriv", f"--reuid={READER}", f"--regid={READER}", "--init-groups",
+                  "--inh-caps=+dac_override", "--ambient-caps=+dac_override")
+        self.assertEqual(self.export(path, *reader), 0o644)
+        self.assertRegex(path.read_text(), r"\n# .*CommandLine=shop --password=\*\*\n")
+        self.do("resource set app StopSignal=HUP")
+        self.assertEqual((run_shell(path).returncode, self.done("export", "web")), (0, before))
+        self.do("group delete web --recursive")
+        self.assertEqual(run_shell(path).returncode, 0)
+        self.assertNotIn("*", self.done("export", "web"))
+
+    def test_the_files_of_the_notifier_are_private(self) -> None:
+        webhook, settings = Webhook(self), self.folder / "notify"
+        webhook.start()
+        settings.write_text(f"WEBHOOK={webhook.url}\n")
+        settings.chmod(0o600)
+        older = pathlib.Path(f"{self.service.socket}.lookout-webhook")
+        older.write_text("{}")
+        self.spawn_program(NOTIFY, "webhook", "--config", settings, stderr=None,
+                           env=notify_environment(os.environ))
+        until(lambda: older.stat().st_mode & 0o777 == 0o600)
+        self.service.stop()  # the silence is then only in the node's file
+        subprocess.run([NOTIFY, "silence", "1h"], env=notify_environment(os.environ), check=True,
+                       capture_output=True)
+        self.assertEqual(os.stat(f"{self.service.socket}.silence").st_mode & 0o777, 0o600)
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0:
+        skip("this test needs root, to act as other users")
+    need("setpriv")
+    enter_namespaces("--mount", "--propagation", "private")
+    main()
