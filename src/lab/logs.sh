@@ -40,20 +40,27 @@ save_answers() {
     wait
 }
 
-# Copies the files of a lab that has ended. The copies belong to the user.
+give_to_sudo_user() { # path
+    [ "$EUID" -ne 0 ] || [ -z "${SUDO_UID-}" ] || chown -hR -- "$SUDO_UID" "$1"
+}
+
+# Copies the files of a lab that has ended. Only the user can read the copies.
 keep_logs() { # words that let a command read Pacemaker's files...
     local node part kept
     [ -L "$lab/kept" ] || return 0
     kept=$(readlink "$lab/kept")
     for node in $nodes; do
         [ -d "$lab/$node" ] || continue
-        mkdir -p "$kept/$node" && touch "$kept/$node/.clusport-lab" || return
+        # The CIB and the scheduler's inputs have the passwords.
+        install -d -m 700 "$kept/$node" && touch "$kept/$node/.clusport-lab" || return
         for part in "$lab/$node"/{log,answers/*,lib/pacemaker/pengine,etc/corosync/*.conf}; do
             "$@" test -e "$part" || continue
             "$@" cp -r --no-preserve=mode --preserve=timestamps "$part" "$kept/$node" || return
         done
+        give_to_sudo_user "$kept/$node"
     done
-    grep -hs '' "$lab/status" "$lab/log" >"$kept/clusport-lab.txt"
+    grep -hs '' "$lab/status" "$lab/log" | (umask 077 && cat >"$kept/clusport-lab.txt")
+    give_to_sudo_user "$kept/clusport-lab.txt"
     echo "The lab's logs are in $kept" >&2
     [ "$engine" = embedded ] || printf 'Try: clusport why --logs --from %q\n' "$kept" >&2
 }

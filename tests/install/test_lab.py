@@ -156,6 +156,8 @@ class Embedded(LabTest):
     def test_own_agent_and_kept_logs(self):
         self.run_script(OWN_AGENT + "exit 3", self.create_agent(), "--keep-logs", "kept", code=3)
         self.assertIn("ocf:acme:worker", self.as_user("cat", "kept/node1/status.txt"))
+        self.assertEqual(self.as_user("find", "kept", "-mindepth", "1", "-maxdepth", "1",
+                                      "-perm", "/077"), "")
         self.run_script("clusport-lab kill node1", "--keep-logs", "kept")
         self.assertEqual(self.as_user("ls", "kept/node1"), "log\n")
         self.assertIn("node1 is off\n  killed by", self.as_user("cat", "kept/clusport-lab.txt"))
