@@ -64,6 +64,11 @@ static void mention_other_spelling(struct missing_values *m, const struct parame
     }
 }
 
+static bool is_own_ocf_agent(const char *agent)
+{
+    return strncmp(agent, "ocf:clusport:", strlen("ocf:clusport:")) == 0;
+}
+
 static int find_missing_for_agent(const struct agent_options *options, const json_t *definition,
                                   const struct definition *resolved, struct missing_values *m)
 {
@@ -78,6 +83,9 @@ static int find_missing_for_agent(const struct agent_options *options, const jso
         if (!must_be_given(parameter) || (value && *value))
             continue;
         const json_t *property = definition_find_property(definition, "parameter", name);
+        /* Our agents start without a value for which a type has a default. */
+        if (*json_text_field(property, "default") && is_own_ocf_agent(resolved->agent))
+            continue;
         add_missing_value(m, property ? property : parameter);
         mention_other_spelling(m, &resolved->parameters, name);
         if (text_equal(stock_agent_find(resolved->agent + strlen("ocf:"))->start_needs, name))
@@ -90,7 +98,7 @@ static int find_missing_for_agent(const struct agent_options *options, const jso
 static bool is_type_decisive(const char *agent, enum completeness_rules rules)
 {
     return rules == COMPLETE_FOR_EMBEDDED || strcmp(agent, "systemd:") == 0 ||
-           strncmp(agent, "ocf:clusport:", strlen("ocf:clusport:")) == 0;
+           is_own_ocf_agent(agent);
 }
 
 int completeness_examine(const struct agent_options *options, const struct agent_question *q,

@@ -5,6 +5,10 @@
 
 #include <errno.h>
 
+#include "base/json_read.h"
+
+#define OWN_AGENTS "ocf:clusport:" /* their parameters have the defaults of our types */
+
 static void json_release(json_t **j)
 {
     json_decref(*j);
@@ -215,6 +219,48 @@ void resource_type_redefine(struct resource_type *t, struct resource_type *from)
     from->secret = old.secret;
 }
 
+static bool has_no_value(const struct property *p)
+{
+    return !p || (p->number == 0 && p->size <= (p->format == PROPERTY_SZ));
+}
+
+/* Stores the value in each resource of the type that lacks it, or has an empty string. */
+static void store_where_missing(struct model *m, const struct resource_type *t,
+                                const struct property *value)
+{
+    const struct map *resources = m->by_id[OBJECT_RESOURCE];
+    for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
+        struct resource *r = e->value;
+        const struct property *own = property_find(&r->o.private_, value->name);
+        if (r->resource_type != t || (own && (own->format != PROPERTY_SZ || own->size > 1)))
+            continue;
+        check_result(m, property_set(&r->o.private_, value));
+        object_touch(m, &r->o);
+    }
+}
+
+/* Stores a default in the resources that rely on it, if the next definition requires the property
+ * instead. Otherwise they would no longer start. The agent as a type counts too. */
+static void keep_dropped_defaults(struct model *m, const struct resource_type *t,
+                                  const struct resource_type *next)
+{
+    _cleanup_(json_release) json_t *definition = NULL;
+    check_result(m, json_text_parse(next->definition, strlen(next->definition), NULL, &definition));
+    const json_t *declared = json_object_get(definition, "properties");
+    for (size_t i = 0; i < json_array_size(declared); i++) {
+        const char *name = json_text_field(json_array_get(declared, i), "name");
+        const struct property *now = property_find(&next->required, name);
+        const struct property *usual = property_find(&t->schema, name);
+        if (!now || !has_no_value(now) || has_no_value(usual) || usual->format != now->format)
+            continue;
+        store_where_missing(m, t, usual);
+        struct property parameter = *usual;
+        parameter.name = (char *)json_text_field(json_array_get(declared, i), "parameter");
+        if (*parameter.name && strncmp(t->agent, OWN_AGENTS, strlen(OWN_AGENTS)) == 0)
+            store_where_missing(m, object_find(m, OBJECT_RESOURCE_TYPE, t->agent), &parameter);
+    }
+}
+
 uint32_t handle_define_type(struct model *m, const struct model_command *in)
 {
     struct resource_type *t = check_memory(m, calloc(1, sizeof(*t)));
@@ -228,6 +274,7 @@ uint32_t handle_define_type(struct model *m, const struct model_command *in)
     if (code != ERR_SUCCESS || known) {
         if (known && strcmp(known->definition, t->definition) != 0) {
             m->has_new_secrets |= has_new_secrets(known, t);
+            keep_dropped_defaults(m, known, t);
             resource_type_redefine(known, t);
             object_touch(m, &known->o);
             emit(m, CHANGE_RESOURCE_TYPE_DLL_UPGRADED, &known->o, value_none(), value_none(),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include <clusport.h>
 #include <jansson.h>
@@ -222,7 +223,8 @@ static int send_new_resource(struct cli *cli, HGROUP group, const char *name, co
 }
 
 /* Returns 0, or an exit code if the new resource could not start. */
-static int require_complete_resource(struct cli *cli, const char *type, const struct setting *s)
+static int require_complete_resource(struct cli *cli, const char *type, const struct setting *s,
+                                     bool may_exist)
 {
     struct property_arguments own = {.items = s->given.items, .count = s->given.private_count};
     const int exit_code = encode_first_properties(cli, type, &own);
@@ -230,6 +232,12 @@ static int require_complete_resource(struct cli *cli, const char *type, const st
     property_arguments_finish(cli, &own, exit_code);
     if (!missing)
         return exit_code;
+    /* Stored scripts must run to their end. Older ones have no Clients where that was "*". */
+    if (may_exist && strcasecmp(type, "File Share") == 0 && strstr(missing, "needs Clients=") &&
+        !strstr(missing, " and FileSystemId=")) {
+        cli_note(cli, "warning: the share cannot start yet: %s", missing);
+        return exit_code;
+    }
     return cli_usage(cli, "%s; `clusport type show %s` says more", missing, shell_name(type, ""));
 }
 
@@ -339,7 +347,7 @@ static int verb_resource_create(struct cli *cli, int argc, char **argv)
     exit_code = check_setting(cli, &s, type, NULL);
     if (exit_code != 0)
         return exit_code;
-    exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s);
+    exit_code = s.unchecked ? 0 : require_complete_resource(cli, type, &s, may_exist);
     if (exit_code != 0)
         return exit_code;
     cli->has_changed = true;

@@ -122,6 +122,15 @@ static void want_parameters(struct wanted_properties *w, const struct resource_t
     }
 }
 
+/* Shows "*" for a share that Pacemaker may start without clients: it admits every machine. */
+static void want_clients_of_share(struct wanted_properties *w, const struct resource_type *t,
+                                  const json_t *reported)
+{
+    if (text_equal(t->o.name, "File Share") && !property_find(&w->values, "Clients") &&
+        !json_is_true(json_object_get(reported, "parked")))
+        keep_memory_error(w, property_set_text(&w->values, "Clients", "*"));
+}
+
 /* Returns whether this is the interval of the resource's type. Then the resource shows none of its
  * own. */
 static bool is_usual_interval(const struct object *o, const char *property, const char *value)
@@ -208,8 +217,10 @@ void properties_show(struct model *m, const struct object *o, const json_t *repo
     static const struct property_table no_schema = {0};
     const struct resource_type *t =
         o->type == OBJECT_RESOURCE ? ((const struct resource *)o)->resource_type : NULL;
-    if (t)
+    if (t) {
         want_parameters(&private_, t, reported);
+        want_clients_of_share(&private_, t, reported);
+    }
     want_private(&private_, t ? &t->schema : &no_schema, reported);
     want_settings(&private_, reported);
     want_defaults(&private_, &o->private_, NULL, is_ours ? SETTING : "");

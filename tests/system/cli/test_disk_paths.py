@@ -28,7 +28,7 @@ class SingleMachine(CliTest):
         self.do("resource create app --group db --type 'Generic Application' CommandLine=true "
                 "CurrentDirectory=/srv/db",
                 "resource create share --group web --type 'File Share' FileSystemId=1 "
-                "Path=/srv/db/log/old",
+                "Clients=192.0.2.1 Path=/srv/db/log/old",
                 f"resource create beside --group db {DUMMY} fake=/srv/db2")
         notes = self.json("check", "--strict")["notes"]
         self.assertEqual([note["text"] for note in notes], [
