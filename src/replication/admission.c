@@ -17,18 +17,14 @@ static bool has_own_vote(const struct candidate *c)
     return is_voter_in(&c->hello.voters, c->node, c->hello.journal);
 }
 
-static bool runs_release_1_3(const struct candidate *c)
-{
-    return c->hello.type == MESSAGE_HELLO && !c->hello.keeps_leader;
-}
-
 void admission_make_hello(const struct replica *r, struct message *state)
 {
     state->type = MESSAGE_HELLO;
     state->keeps_leader = true;
+    state->release = r->host.release;
     state->has_served = r->has_served;
     state->has_yielded = r->admission.rival != 0;
-    /* A node of release 1.3.0 would displace a young cluster that admits it has never met it. */
+    /* A HELLO does not tell which voters have never been present. */
     for (size_t i = 0; i < state->voters.count; i++)
         if (state->voters.items[i].journal == 0)
             state->voters.items[i].journal = UINT64_MAX;
@@ -36,14 +32,12 @@ void admission_make_hello(const struct replica *r, struct message *state)
 
 /* ---- whether two journals agree ---- */
 
-/* Nothing is committed without an only voter. So one that lacks applied entries was rolled back.
- * Release 1.3.0 concludes the same of that voter's followers, and then sends no verdict. */
+/* Nothing is committed without an only voter. So one that lacks applied entries was rolled back. */
 static bool has_continued_its_past(const struct candidate *a, const struct candidate *b)
 {
     const struct message *x = &a->hello, *y = &b->hello;
-    if (!has_own_vote(a) && !runs_release_1_3(a) && !runs_release_1_3(b))
-        return false;
-    return x->voters.count == 1 && x->followed > y->followed && x->number < y->summary.applied;
+    return has_own_vote(a) && x->voters.count == 1 && x->followed > y->followed &&
+           x->number < y->summary.applied;
 }
 
 static enum agreement compare_candidates(const struct replica *r, const struct candidate *a,
@@ -68,7 +62,7 @@ static enum agreement compare_candidates(const struct replica *r, const struct c
 enum agreement admission_compare(const struct replica *r, uint32_t node, uint32_t other)
 {
     const struct candidate *a = candidate_of(r, node), *b = candidate_of(r, other);
-    if (!r->host.reader || node == other)
+    if (node == other)
         return JOURNALS_AGREE;
     return a && b ? compare_candidates(r, a, b) : JOURNALS_UNCOMPARED;
 }
@@ -96,11 +90,10 @@ static int send_verdict(struct replica *r, const struct candidate *own, const st
 int admission_on_hello(struct replica *r, uint32_t from, const struct message *m)
 {
     struct admission *a = &r->admission;
-    if (!r->host.reader || candidate_of(r, from))
+    if (candidate_of(r, from))
         return 0;
     struct candidate *added = &a->candidates[a->count++];
     *added = (struct candidate){.node = from, .hello = *m};
-    added->hello.has_served = m->has_served || m->type == MESSAGE_STATE; /* a STATE does not tell */
     const struct candidate *own = candidate_of(r, r->self);
     if (own != added)
         return own ? send_verdict(r, own, added) : 0;
@@ -148,7 +141,7 @@ static bool has_later_voters(const struct candidate *a, const struct candidate *
     return a->hello.history == b->hello.history && a->hello.voters.since > b->hello.voters.since;
 }
 
-/* Release 1.2.0 knows no families, but a journal keeps its number in a recovery. */
+/* A history that release 1.2.0 has recovered is of no family, but its journal kept its number. */
 static bool is_recovered_from(const struct candidate *a, const struct candidate *b)
 {
     const bool is_related = ((a->hello.history ^ b->hello.history) & HISTORY_FAMILY) == 0 ||
@@ -192,17 +185,7 @@ static bool can_elect_primary(const struct replica *r, const struct candidate *c
     return is_majority(count_supporters(r, c), c->hello.voters.count);
 }
 
-/* Release 1.3.0 takes part for these reasons even beside a running node. That node must then
- * yield, or both journals would get a leader. */
-static bool insists_on_leading(const struct replica *r, const struct candidate *a,
-                               const struct candidate *b)
-{
-    return runs_release_1_3(a) && can_elect_primary(r, a) &&
-           (is_leftover_beside(b, a) || (has_later_voters(a, b) && is_larger_journal(a, b)));
-}
-
-/* Breaks a tie in the same way for all who share a journal. Release 1.3.0 has another way, so it
- * comes first. */
+/* Breaks a tie in the same way for all who share a journal. */
 static uint32_t rank_in_tie(const struct replica *r, const struct candidate *of)
 {
     uint32_t rank = of->node;
@@ -211,7 +194,7 @@ static uint32_t rank_in_tie(const struct replica *r, const struct candidate *of)
         if (c->hello.formed && compare_candidates(r, of, c) == JOURNALS_AGREE)
             rank = MIN(rank, c->node);
     }
-    return runs_release_1_3(of) ? 0 : rank;
+    return rank;
 }
 
 /* This decides only who leads until the administrator has chosen. Each reason has a scenario in
@@ -225,7 +208,6 @@ static bool has_better_claim(const struct replica *r, const struct candidate *a,
         {replaces_history_of(r, a, b), replaces_history_of(r, b, a)},
         {for_a > for_b, for_b > for_a},
         {!a->hello.has_yielded, !b->hello.has_yielded},
-        {insists_on_leading(r, a, b), insists_on_leading(r, b, a)},
         {loses_as_leftover(b, a), loses_as_leftover(a, b)},
         {a->hello.has_served, b->hello.has_served},
         {can_elect_primary(r, a), can_elect_primary(r, b)},
@@ -259,13 +241,6 @@ static uint32_t find_rival(const struct replica *r, const struct candidate *of)
             best = c;
     }
     return best ? best->node : 0;
-}
-
-static bool admission_is_usurped(const struct replica *r)
-{
-    const struct candidate *own = candidate_of(r, r->self), *p = candidate_of(r, r->primary);
-    return own && p && p->hello.type == MESSAGE_STATE && own->hello.history != p->hello.history &&
-           election_recoveries(&p->hello) == 0 && has_claim(own) && has_better_claim(r, own, p);
 }
 
 /* ---- whether this node takes part ---- */
@@ -319,7 +294,7 @@ static bool awaits_rival(const struct replica *r, size_t supporters)
 static enum standing judge_own_journal(struct replica *r)
 {
     const struct candidate *own = candidate_of(r, r->self);
-    if (!r->host.reader || r->last_head.voters.count == 0)
+    if (r->last_head.voters.count == 0)
         return STANDING_ADMITTED;
     if (r->node_count == 1)
         return awaits_rival(r, 1) ? STANDING_KEPT_OUT : STANDING_ADMITTED;
@@ -350,14 +325,14 @@ bool admission_decide(struct replica *r)
         a->standing = judge_own_journal(r);
     if (a->standing == STANDING_ADMITTED)
         a->rival = 0;
-    return a->standing == STANDING_ADMITTED;
+    return a->standing == STANDING_ADMITTED && !releases_find_conflict(r).keeps_out;
 }
 
 void admission_on_members(struct replica *r)
 {
     r->admission.count = 0;
     r->admission.standing = STANDING_OPEN;
-    r->admission.owes_hello = r->host.reader && r->node_count > 1;
+    r->admission.owes_hello = r->node_count > 1;
 }
 
 /* ---- what the administrator is told ---- */
@@ -398,16 +373,6 @@ static bool is_own_journal_replaced_by(const struct replica *r, const struct can
     return is_recovered_from(c, &own);
 }
 
-/* Up to release 1.3.0 only one node of two continues. Returns a member with such a release,
- * or 0. */
-static uint32_t find_old_member(const struct replica *r)
-{
-    for (size_t i = 0; i < r->admission.count; i++)
-        if (!r->admission.candidates[i].hello.keeps_leader)
-            return r->admission.candidates[i].node;
-    return 0;
-}
-
 void admission_describe(const struct replica *r, struct replica_info *info)
 {
     const struct admission *a = &r->admission;
@@ -415,15 +380,13 @@ void admission_describe(const struct replica *r, struct replica_info *info)
     /* The choice stays open while the members change, as when one after the other joins. */
     if (a->standing != STANDING_ADMITTED && r->node_count > 0)
         info->rival = a->rival;
-    info->must_rejoin =
-        a->standing == STANDING_KEPT_OUT && r->node_count > 1 && peer_of(r, r->self);
+    info->must_rejoin = releases_demand_rejoin(r) || (a->standing == STANDING_KEPT_OUT &&
+                                                      r->node_count > 1 && peer_of(r, r->self));
     const struct candidate *contender = find_contender(r, info);
     const struct candidate *other = contender ? contender : candidate_of(r, r->primary);
     info->contender = contender ? contender->node : 0;
-    info->is_usurped = admission_is_usurped(r);
     info->is_replaced =
         contender && (info->is_foreign || info->rival) && is_own_journal_replaced_by(r, contender);
-    info->old_member = voters_are_steady_half(r, v) ? find_old_member(r) : 0;
     info->own = r->own;
     info->other_node = (other ? other : &a->last_met)->node;
     info->other = (other ? other : &a->last_met)->hello.summary;

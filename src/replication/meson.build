@@ -1,11 +1,13 @@
-replication_sources = files('admission.c', 'election.c', 'message.c', 'renumbering.c', 'replica.c',
-  'voters.c', 'corosync/backlog.c', 'corosync/calls.c', 'corosync/catch_up.c',
+replication_sources = files('admission.c', 'election.c', 'message.c', 'releases.c', 'renumbering.c',
+  'replica.c', 'voters.c', 'corosync/backlog.c', 'corosync/calls.c', 'corosync/catch_up.c',
   'corosync/channel.c', 'corosync/copy.c', 'corosync/corosync.c', 'corosync/disk.c', 'corosync/explain.c',
   'corosync/group.c', 'corosync/heartbeat.c', 'corosync/jobs.c', 'corosync/leader.c', 'corosync/marks.c',
   'corosync/membership.c', 'corosync/recovery.c',
   'corosync/requests.c', 'corosync/waiting.c', 'local/local.c')
 replication_needs = [zstd_dep, base_dep, worker_dep, change_dep, model_dep, journal_dep, jansson_dep, dl_dep]
-replication_lib = static_library('replication', replication_sources,
+version_parts = meson.project_version().split('.')
+replication_args = ['-DVERSION_MAJOR=' + version_parts[0], '-DVERSION_MINOR=' + version_parts[1]]
+replication_lib = static_library('replication', replication_sources, c_args: replication_args,
   include_directories: include_dir, dependencies: replication_needs)
 replication_dep = declare_dependency(link_with: replication_lib, dependencies: replication_needs)
 

@@ -6,7 +6,7 @@
 #define MAX_ENTRIES 1024 /* limit for one FOLLOW, which usually has one or two */
 #define FLAG_FORMED 1u
 #define FLAG_CAN_LEAD 2u
-#define FLAG_MISSES_JOURNAL 4u /* older versions ignore this flag */
+#define FLAG_MISSES_JOURNAL 4u
 #define FLAG_SAYS_HELLO 8u
 #define FLAG_HAS_SERVED 16u
 #define FLAG_HAS_YIELDED 32u
@@ -155,6 +155,10 @@ int message_encode(const struct message *m, struct buffer *out)
     }
     if (m->type == MESSAGE_HELLO)
         encode_summary(out, &m->summary);
+    if (m->type == MESSAGE_HELLO && m->release.own) {
+        buffer_append_u32(out, m->release.own);
+        buffer_append_u32(out, m->release.oldest);
+    }
     if (m->type == MESSAGE_FOLLOW || m->type == MESSAGE_ENTRY)
         encode_entries(out, m->entries);
     return buffer_failed(out) ? -ENOMEM : 0;
@@ -185,6 +189,10 @@ int message_decode(const void *data, size_t size, struct message *ret)
     }
     if (m.type == MESSAGE_HELLO)
         decode_summary(&r, &m.summary);
+    if (m.type == MESSAGE_HELLO && reader_left(&r) > 0) {
+        m.release.own = reader_u32(&r);
+        m.release.oldest = reader_u32(&r);
+    }
     if (m.type == MESSAGE_FOLLOW || m.type == MESSAGE_ENTRY)
         e = decode_entries(&r, m.number, &m.entries);
     if (e == 0 && (r.failed || m.type < MESSAGE_STATE || m.type >= MESSAGE_OTHER))

@@ -17,6 +17,17 @@
 #define REPLICATION_FORMAT 1
 #endif
 
+/* Nodes compare only the first two numbers of a version. */
+#define RELEASE(major, minor) ((uint32_t)(major) << 16 | (minor))
+#define RELEASE_MAJOR(release) ((release) >> 16)
+#define RELEASE_MINOR(release) ((release)&0xffff)
+
+/* Both are 0 in the messages of a node that does not name its release. */
+struct node_release {
+    uint32_t own;
+    uint32_t oldest; /* the oldest release that it works with */
+};
+
 /* A voter is a journal that counts for a majority. */
 struct voter {
     uint32_t node;
@@ -64,11 +75,10 @@ enum message_type {
     MESSAGE_FOLLOW,    /* from the primary: the epoch has begun, and how the journal continues */
     MESSAGE_ENTRY,     /* from the primary: the next entry */
     MESSAGE_ACK,       /* the sender has all entries up to `number` on disk */
-    /* Releases up to 1.2.0 ignore the next three. */
-    MESSAGE_HELLO,   /* a STATE that does not count, with a summary */
-    MESSAGE_AGREES,  /* the sender has the change with the checksum `number`, or cannot tell */
-    MESSAGE_DIFFERS, /* it has another change with that revision */
-    MESSAGE_OTHER,   /* this and higher types belong to other modules */
+    MESSAGE_HELLO,     /* a STATE that does not count, with a summary and the release */
+    MESSAGE_AGREES,    /* the sender has the change with the checksum `number`, or cannot tell */
+    MESSAGE_DIFFERS,   /* it has another change with that revision */
+    MESSAGE_OTHER,     /* this and higher types belong to other modules */
 };
 
 struct message {
@@ -83,10 +93,11 @@ struct message {
     /* STATE: the sender has met a cluster's journal whose node is absent now, or has lost its
      * own */
     bool misses_journal;
-    bool says_hello;   /* STATE: the sender sends a HELLO whenever it meets other members */
+    bool says_hello;   /* STATE: the sender runs 1.3 or later, so it sends a HELLO first */
     bool has_served;   /* HELLO: this service has followed an epoch */
     bool has_yielded;  /* HELLO: its journal was kept out of the last election */
-    bool keeps_leader; /* HELLO: the sender ranks journals as releases after 1.3.0 do */
+    bool keeps_leader; /* HELLO: the sender runs 1.4 or later */
+    struct node_release release;    /* HELLO */
     struct journal_summary summary; /* HELLO */
     struct voters voters;           /* STATE */
     struct entry *entries;          /* FOLLOW, ENTRY; the message owns them */

@@ -442,7 +442,8 @@ static void make_messages(void)
 {
     static const char *const names[] = {"", "state", "promise", "follow", "entry", "ack"};
     struct lone_node n = {0};
-    const struct replica_host host = {keep_message, keep_write, drop_entry, &n};
+    const struct replica_host host = {
+        .send = keep_message, .write = keep_write, .commit = drop_entry, .context = &n};
     struct replica_disk disk = {.journal = 7, .history = 8};
     struct replica *r = NULL;
     const uint32_t self = 1;
@@ -473,6 +474,11 @@ static void make_messages(void)
         }
     }
     CHECK(has_proposed);
+    _cleanup_(buffer_fini) struct buffer hello = {0};
+    const struct message greeting = {.type = MESSAGE_HELLO,
+                                     .release = {RELEASE(1, 8), RELEASE(1, 7)}};
+    CHECK(message_encode(&greeting, &hello) == 0);
+    save("replication", "hello", &hello);
     for (size_t i = 0; i < n.count; i++)
         buffer_fini(&n.said[i]);
     replica_destroy(r);

@@ -9,6 +9,11 @@
  * with the group's messages (channel.c), the journal (jobs.c) and the service. internal.h shows the
  * state. */
 
+/* A node works with the previous release. docs/internals/RELEASING.md says when this rises. */
+#define OLDEST_RELEASE RELEASE(1, 7)
+#define OWN_RELEASE RELEASE(VERSION_MAJOR, VERSION_MINOR)
+_Static_assert(OLDEST_RELEASE <= OWN_RELEASE, "a node must work with its own release");
+
 /* Starts the next piece of work. Runs after each event. */
 void corosync_step(struct corosync_replication *c)
 {
@@ -117,7 +122,8 @@ static void on_group_message(void *context, uint32_t node, const void *data, siz
         replica_get_info(c->replica, &after);
         if (info.epoch && !after.epoch) /* a recovered history replaces this one */
             leader_end_epoch(c);
-        if (after.contender != info.contender || after.is_foreign != info.is_foreign)
+        if (after.contender != info.contender || after.is_foreign != info.is_foreign ||
+            after.releases.older != info.releases.older)
             report_missing_leader(c); /* the log and refusals may still speak of an election */
         if (after.must_rejoin)
             channel_rejoin(c->channel);
@@ -265,6 +271,7 @@ int corosync_create_replica(struct corosync_replication *c)
                                       .write = jobs_on_write,
                                       .commit = jobs_on_commit,
                                       .reader = &corosync_reader,
+                                      .release = {.own = OWN_RELEASE, .oldest = OLDEST_RELEASE},
                                       .context = c};
     struct replica_disk disk = {0};
     int r = corosync_read_disk(c->options.journal, &disk);

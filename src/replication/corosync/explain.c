@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/json_write.h"
@@ -29,7 +30,7 @@ static bool is_voter_here(const struct replica_member *m)
 bool has_majority_here(const struct corosync_replication *c, const struct replica_info *info)
 {
     size_t here = 0;
-    if (info->misses_journal || info->rival)
+    if (info->misses_journal || info->rival || info->releases.keeps_out)
         return false;
     if (info->voter_count == 0)
         return 2 * c->membership.member_count > c->membership.configured_count;
@@ -154,7 +155,7 @@ static char *advise_beside_working_pacemaker(const struct corosync_replication *
 static bool would_fencing_help(const struct corosync_replication *c,
                                const struct replica_info *info)
 {
-    return info->awaits_fencing && !info->old_member && !c->leader.lacks_quorum;
+    return info->awaits_fencing && !c->leader.lacks_quorum;
 }
 
 static bool awaits_confirmation(const struct corosync_replication *c,
@@ -194,6 +195,22 @@ static struct absence explain_awaited_fencing(const struct corosync_replication 
                                         (const char *)command.data)};
 }
 
+static struct absence explain_older_release(const struct corosync_replication *c,
+                                            const struct release_conflict *r)
+{
+    const char *older = configured_node_name(c, r->older);
+    char found[16] = "1.3 or older";
+    if (r->found)
+        snprintf(found, sizeof(found), "%u.%u", RELEASE_MAJOR(r->found), RELEASE_MINOR(r->found));
+    return (struct absence){
+        text_format("%s runs ClusPort %s, and %s works only with %u.%u and later", older, found,
+                    configured_node_name(c, r->newer), RELEASE_MAJOR(r->needed),
+                    RELEASE_MINOR(r->needed)),
+        text_format("first upgrade ClusPort on %s and on each node that is as old, or stop "
+                    "clusportd there",
+                    older)};
+}
+
 static struct absence find_own_absence(const struct corosync_replication *c)
 {
     struct replica_info info = {0};
@@ -221,6 +238,8 @@ static struct absence find_own_absence(const struct corosync_replication *c)
         return (struct absence){
             strdup("Corosync delivers no messages, and a new membership is overdue"),
             strdup("check Corosync on this node, and the network")};
+    if (info.releases.older && !has_majority_here(c, &info))
+        return explain_older_release(c, &info.releases);
     if (has_journal_conflict(c, &info))
         return explain_other_journal(c, &info);
     const enum stall stall = heartbeat_lasting_stall(c);
@@ -262,14 +281,6 @@ static struct absence find_own_absence(const struct corosync_replication *c)
                                             "configured nodes must be present at the first start",
                                             names),
                                 advise_starting_absent_nodes(c, &info)};
-    if (info.old_member && !c->leader.lacks_quorum)
-        return (struct absence){
-            text_format("this node waits for %s, because %s runs ClusPort 1.3.0 or older, with "
-                        "which half of the nodes cannot continue",
-                        names, configured_node_name(c, info.old_member)),
-            text_format("start one of the missing nodes, and upgrade %s afterwards; for nodes that "
-                        "are permanently lost, see 'man clusport-recover'",
-                        configured_node_name(c, info.old_member))};
     if (would_fencing_help(c, &info))
         return explain_awaited_fencing(c, &info);
     if (c->leader.is_engine_able && !c->leader.lacks_quorum && may_have_majority_elsewhere(c))

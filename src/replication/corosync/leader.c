@@ -38,7 +38,8 @@ static bool is_majority_present(const struct corosync_replication *c)
     for (size_t i = 0; i < info.voter_count; i++)
         count += info.members[i].is_voter && info.members[i].is_member &&
                  !info.members[i].has_other_history;
-    return !info.is_foreign && !info.rival && count > info.voter_count / 2;
+    return !info.is_foreign && !info.rival && !info.releases.keeps_out &&
+           count > info.voter_count / 2;
 }
 
 /* With a majority the election is only slow, as on busy disks. */

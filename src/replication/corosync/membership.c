@@ -176,6 +176,13 @@ void membership_follow_batch(struct corosync_replication *c, const struct journa
         }
 }
 
+static bool has_release_conflict(const struct corosync_replication *c)
+{
+    struct replica_info info;
+    replica_get_info(c->replica, &info);
+    return info.releases.older != 0;
+}
+
 void membership_on_members(void *context, const uint32_t *nodes, size_t count,
                            const uint32_t *ended, size_t ended_count)
 {
@@ -201,9 +208,12 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
     for (size_t i = 0; i < count; i++)
         if (nodes[i] != channel_self(c->channel))
             c->host.met(c->host.context, nodes[i]);
+    const bool had_conflict = has_release_conflict(c);
     leave_group_on_error(c, replica_members(c->replica, nodes, MIN(count, (size_t)MAX_VOTERS)));
     for (size_t i = 0; i < ended_count; i++)
         leave_group_on_error(c, replica_set_peer_ended(c->replica, ended[i], true));
+    if (had_conflict || has_release_conflict(c)) /* no message brings this news */
+        report_missing_leader(c);
     corosync_step(c);
 }
 

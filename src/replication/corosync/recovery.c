@@ -75,12 +75,6 @@ struct absence explain_other_journal(const struct corosync_replication *c,
                                      const struct replica_info *info)
 {
     _cleanup_(buffer_fini) struct buffer text = {0};
-    if (info->is_usurped && info->primary)
-        return (struct absence){
-            text_format("%s has brought another history, and leads because its ClusPort is "
-                        "older",
-                        configured_node_name(c, info->primary)),
-            strdup("keep this node's journal, and stop or upgrade clusportd there")};
     const char *other =
         info->other_node ? configured_node_name(c, info->other_node) : "the other nodes";
     buffer_printf(&text, "the journals of %s (this node) and %s have diverged, and ",
@@ -191,6 +185,11 @@ uint32_t corosync_recover(struct replication *r, uint32_t flags, struct buffer *
                           ? "Corosync is not running, or the disk is busy"
                           : "the cluster has a leader; there is nothing to "
                             "recover");
+        return ERR_INVALID_STATE;
+    }
+    if (info.releases.older) { /* the other release may have a leader */
+        _cleanup_free_ char *reason = corosync_explain_no_leader(c);
+        buffer_printf(text, "%s", reason ? reason : "a node runs another release");
         return ERR_INVALID_STATE;
     }
     if (info.is_foreign) {

@@ -2,7 +2,8 @@ test('replication-calls', files('test_calls.py'), args: meson.project_build_root
   depends: [attacker, clusportd, clusport, clusapi_lib, net_group], suite: 'plain', timeout: 120)
 # A service of a later version, for the test of upgrades: it knows a newer format of entries.
 replication_next = static_library('replication-next', replication_sources,
-  c_args: '-DREPLICATION_FORMAT=2', include_directories: include_dir, dependencies: replication_needs)
+  c_args: [replication_args, '-DREPLICATION_FORMAT=2'], include_directories: include_dir,
+  dependencies: replication_needs)
 clusportd_next = executable('clusportd', objects: clusportd.extract_all_objects(recursive: false), link_with: replication_next,
   dependencies: service_needs)
 stepped_clock = shared_module('stepped-clock', 'stepped_clock.c', name_prefix: '', dependencies: dl_dep)

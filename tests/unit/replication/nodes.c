@@ -20,6 +20,7 @@ size_t configured_count;
 static sd_event *loop;
 static struct test_node *starting;
 static atomic_uint silent_id;
+static const struct test_node *hung_member;
 
 /* ---- the group ---- */
 
@@ -55,10 +56,19 @@ static void announce_members(unsigned side, uint32_t ended)
 {
     struct delivery d = {.ended = ended};
     for (size_t i = 0; i < MAX_NODES; i++)
-        if (nodes[i].group && nodes[i].side == side)
+        if ((nodes[i].group || &nodes[i] == hung_member) && nodes[i].side == side)
             d.members[d.count++] = nodes[i].id;
     for (size_t i = 0; i < d.count; i++)
-        deliver(nodes[d.members[i] - 1].group, &d);
+        if (nodes[d.members[i] - 1].group)
+            deliver(nodes[d.members[i] - 1].group, &d);
+}
+
+void nodes_set_hung_member(const struct test_node *n)
+{
+    pthread_mutex_lock(&lock);
+    hung_member = n;
+    announce_members(0, 0);
+    pthread_mutex_unlock(&lock);
 }
 
 static int join_group(struct test_node *n, const struct group_events *events, void *context,
@@ -679,6 +689,7 @@ int nodes_setup(void **state)
     failing_function = NULL;
     failing_error = -EIO;
     silent_id = 0;
+    hung_member = NULL;
     for (uint32_t i = 0; i < MAX_NODES; i++) {
         nodes[i] = (struct test_node){.id = i + 1, .disk = PTHREAD_MUTEX_INITIALIZER};
         snprintf(nodes[i].path, sizeof(nodes[i].path), "%s/%u.db", s->folder, i + 1);

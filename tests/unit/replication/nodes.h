@@ -103,6 +103,8 @@ uint64_t node_applied_revision(const struct test_node *n); /* as a reader of its
 bool node_describes(const struct test_node *n, const char *part);
 /* Makes Corosync hold all messages back, because that node is silent. With NULL it delivers them. */
 void nodes_wait_for(const struct test_node *silent);
+/* Makes a stopped node a member that says nothing by itself. With NULL it leaves. */
+void nodes_set_hung_member(const struct test_node *n);
 void node_lose_corosync(struct test_node *n);
 void node_report_ring(struct test_node *n); /* Corosync has all configured nodes */
 /* Delivers a message from one node to another only. */

@@ -5,7 +5,10 @@
 static void on_send(void *context, struct buffer *message)
 {
     struct node *n = context;
+    struct reader in = reader_over(message->data, message->size);
     assert_in_range(n->sent_count, 0, 255);
+    if (reader_u32(&in) == MESSAGE_HELLO)
+        return;
     n->sent[n->sent_count++] = *message;
     *message = (struct buffer){0};
 }
@@ -55,10 +58,28 @@ int node_teardown(void **state)
     return 0;
 }
 
+static struct journal_summary on_summarize(void *context)
+{
+    (void)context;
+    return (struct journal_summary){.applied = UINT64_MAX};
+}
+
+static struct change_mark on_last_change(const struct entry *e)
+{
+    (void)e;
+    return (struct change_mark){0};
+}
+
 void start_with_disk(struct node *n, struct replica_disk *disk)
 {
-    const struct replica_host host = {
-        .send = on_send, .write = on_write, .commit = on_commit, .context = n};
+    static const struct replica_reader reader = {.summarize = on_summarize,
+                                                 .last_change = on_last_change};
+    const struct replica_host host = {.send = on_send,
+                                      .write = on_write,
+                                      .commit = on_commit,
+                                      .reader = &reader,
+                                      .release = {RELEASE(1, 8), RELEASE(1, 7)},
+                                      .context = n};
     stop(n);
     n->published = disk->published;
     assert_int_equal(replica_create(&host, 1, disk, &n->replica), 0);
@@ -83,6 +104,8 @@ void meet(struct node *n, const uint32_t *nodes)
     while (nodes[count])
         count++;
     assert_int_equal(replica_members(n->replica, nodes, count), 0);
+    for (size_t i = 0; i < count; i++) /* these HELLOs claim nothing, so all are admitted */
+        say(n, nodes[i], (struct message){.type = MESSAGE_HELLO, .keeps_leader = true});
 }
 
 bool hear_one(struct node *n)
@@ -110,6 +133,7 @@ void finish_write(struct node *n)
 int tell(struct node *n, uint32_t from, struct message m)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
+    m.says_hello = true;
     assert_int_equal(message_encode(&m, &b), 0);
     return replica_message(n->replica, from, b.data, b.size);
 }

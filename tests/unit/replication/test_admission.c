@@ -13,7 +13,7 @@ struct arrival {
     const char *voters; /* node ids; NULL ends the list */
     uint64_t history, branch, epoch, length, age, voter_changes, keys;
     bool was_always_alone, is_copy, has_served, has_yielded;
-    bool is_release_1_3; /* only in its HELLO; tests/compat/release runs the real one */
+    uint32_t minor; /* of its release 1.MINOR, by default 8; up to 7 only its HELLO is different */
 };
 
 static struct arrival arrivals[NODE_COUNT];
@@ -29,7 +29,9 @@ static void on_arrival_send(void *context, struct buffer *data)
     struct message m;
     assert_true(sent_count < ARRAY_SIZE(sent));
     assert_int_equal(message_decode(data->data, data->size, &m), 0);
-    m.keeps_leader = m.keeps_leader && !a->is_release_1_3;
+    m.keeps_leader = m.keeps_leader && a->minor != 3;
+    if (a->minor > 0 && a->minor <= 7)
+        m.release = (struct node_release){0};
     sent[sent_count].from = (uint32_t)(a - arrivals) + 1;
     assert_int_equal(message_encode(&m, &sent[sent_count++].data), 0);
 }
@@ -62,8 +64,13 @@ static struct replica *create_arrival(uint32_t node)
     static const struct replica_reader reader = {.summarize = on_arrival_summarize,
                                                  .checksum = on_arrival_checksum};
     struct arrival *a = &arrivals[node - 1];
+    const uint32_t minor = a->minor ? a->minor : 8;
     const struct replica_host host = {
-        .send = on_arrival_send, .write = on_arrival_write, .reader = &reader, .context = a};
+        .send = on_arrival_send,
+        .write = on_arrival_write,
+        .reader = &reader,
+        .release = {RELEASE(1, minor), minor > 7 ? RELEASE(1, minor - 1) : 0},
+        .context = a};
     struct replica_disk disk = {.journal = a->is_copy ? 9 : 10 * a->history + node,
                                 .history = 1 + a->history,
                                 .promised = 1 + a->epoch,
@@ -112,7 +119,7 @@ static void assert_admitted(const char *expected, const struct arrival list[NODE
     for (size_t i = 0; i < count; i++) {
         if (peer_of(replicas[i], ids[i]))
             admitted[strlen(admitted)] = (char)('1' + i);
-        else
+        else if (!releases_find_conflict(replicas[i]).keeps_out)
             assert_choice_outlasts_members(replicas[i], ids, count);
         replica_destroy(replicas[i]);
     }
@@ -190,17 +197,24 @@ static void both_rooms_have_continued(void **state)
     ADMITS("13", east, west, east, west);
 }
 
-static void a_node_yields_where_release_1_3_does_not(void **state)
+static void a_node_stays_out_beside_release_1_3(void **state)
 {
-    const struct arrival running = {.voters = "1", .branch = 1, .has_served = true};
-    const struct arrival single = {
-        .voters = "1", .history = 1, .keys = 1, .was_always_alone = true, .has_served = true};
+    const struct arrival running = {.voters = "123", .has_served = true};
     (void)state;
-    ADMITS("1", running, {.voters = "2", .voter_changes = 2, .length = 1});
-    ADMITS("2", running, {.voters = "2", .voter_changes = 2, .length = 1, .is_release_1_3 = true});
-    ADMITS("2", single, {.voters = "2", .is_release_1_3 = true});
-    ADMITS("1", single, {.voters = "123", .is_release_1_3 = true});
-    ADMITS("2", {.voters = "1", .branch = 1}, {.voters = "2", .length = 1, .is_release_1_3 = true});
+    ADMITS("2", {.voters = "1", .history = 1}, {.voters = "2", .has_served = true, .minor = 3});
+    ADMITS("1", {.voters = "123", .minor = 3}, running, running);
+    ADMITS("123", {.voters = "123", .minor = 7}, running, running);
+}
+
+static void of_two_distant_releases_one_stays_out(void **state)
+{
+    const struct arrival running = {.voters = "123", .has_served = true};
+    (void)state;
+    ADMITS("123", running, running, {.voters = "123", .minor = 9});
+    ADMITS("23", {.voters = "123", .minor = 10}, running, running);
+    ADMITS("2", {.voters = "12"}, {.voters = "12", .minor = 10});
+    ADMITS("2", {.voters = "12"}, {.voters = "12", .minor = 10, .has_served = true});
+    ADMITS("2", {.voters = "12", .minor = 9, .has_served = true}, {.voters = "12", .minor = 7});
 }
 
 static void a_hello_hides_which_voters_were_never_present(void **state)
@@ -237,7 +251,8 @@ int main(void)
         cmocka_unit_test(a_rolled_back_node_has_run_beside_the_survivor),
         cmocka_unit_test(a_new_history_has_run_beside_the_survivor),
         cmocka_unit_test(both_rooms_have_continued),
-        cmocka_unit_test(a_node_yields_where_release_1_3_does_not),
+        cmocka_unit_test(a_node_stays_out_beside_release_1_3),
+        cmocka_unit_test(of_two_distant_releases_one_stays_out),
         cmocka_unit_test(a_hello_hides_which_voters_were_never_present),
         cmocka_unit_test(a_follower_of_the_only_voter_lags),
         cmocka_unit_test(the_only_voter_has_continued_its_past),

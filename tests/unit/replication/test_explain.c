@@ -178,8 +178,6 @@ static void test_half_awaits_fencings(void **state)
                   "off, 'stonith_admin --confirm c && stonith_admin --confirm d' tells");
     c.membership.fenced_unproven = 3;
     assert_reason("Pacemaker has fenced c, but it may still run");
-    info.old_member = 2;
-    assert_reason("this node waits for c and d, because b runs ClusPort 1.3.0 or older");
     c.leader.lacks_quorum = true;
     assert_reason("this node waits for c and d, because a majority");
 }

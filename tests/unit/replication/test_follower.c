@@ -160,6 +160,35 @@ static void test_only_the_primary_is_followed(void **state)
     assert_info("primary 0 in 0, 6 of 0, promised 4, format 1, 3 voters: 1vm@0 2v@0 3v@0 4m@0");
 }
 
+static void elect_node_2_without_node_1(void)
+{
+    for (uint32_t node = 2; node <= 3; node++)
+        say_state(&n, node, PUBLISHED + 9, 3);
+    for (uint32_t node = 2; node <= 3; node++)
+        say_promise(&n, node, NEW_EPOCH);
+    assert_int_equal(tell_follow(2, NEW_EPOCH, PUBLISHED, NULL), 0);
+}
+
+static void test_no_leader_is_followed_beside_an_old_release(void **state)
+{
+    const uint32_t members[] = {1, 2, 3};
+    const struct message old = {.type = MESSAGE_HELLO};
+    (void)state;
+    assert_int_equal(replica_members(n.replica, members, 3), 0);
+    elect_node_2_without_node_1();
+    say(&n, 3, old);
+    assert_true(info_of(&n).must_rejoin);
+
+    assert_int_equal(replica_members(n.replica, NULL, 0), 0);
+    assert_int_equal(replica_members(n.replica, members, 3), 0);
+    say(&n, 1, (struct message){.type = MESSAGE_HELLO, .keeps_leader = true});
+    elect_node_2_without_node_1();
+    assert_false(info_of(&n).must_rejoin || info_of(&n).primary || n.sent_count > 0);
+
+    say(&n, 3, (struct message){.type = MESSAGE_HELLO, .keeps_leader = true}); /* it is upgraded */
+    assert_true(info_of(&n).must_rejoin);
+}
+
 static void test_newer_formats_are_refused(void **state)
 {
     struct entry newer = entry_of(EPOCH, NULL), first = entry_of(EPOCH, &newer);
@@ -222,8 +251,13 @@ static void test_other_entry_needs_a_copy(void **state)
 static void test_state_without_memory(void **state)
 {
     (void)state;
+    const struct message hello = {.type = MESSAGE_HELLO, .keeps_leader = true};
+    _cleanup_(buffer_fini) struct buffer last = {0};
+    assert_int_equal(message_encode(&hello, &last), 0);
+    assert_int_equal(replica_members(n.replica, (uint32_t[]){1, 2}, 2), 0);
+    say(&n, 2, hello);
     fail_allocation(1);
-    assert_int_equal(replica_members(n.replica, (uint32_t[]){1, 2}, 2), -ENOMEM);
+    assert_int_equal(replica_message(n.replica, 1, last.data, last.size), -ENOMEM);
     assert_true(allocation_has_failed() && n.sent_count == 0);
     say_state(&n, 2, PUBLISHED, 3);
     hear_itself(&n);
@@ -285,10 +319,15 @@ int main(void)
 {
 #define CASE(f) cmocka_unit_test_setup_teardown(f, set_up, node_teardown)
     const struct CMUnitTest tests[] = {
-        CASE(test_state_has_the_pending_entries), CASE(test_pending_entries_are_replaced),
-        CASE(test_only_the_primary_is_followed),  CASE(test_newer_formats_are_refused),
-        CASE(test_known_entry_needs_no_copy),     CASE(test_other_entry_needs_a_copy),
-        CASE(test_state_without_memory),          cmocka_unit_test(test_limits_of_messages),
+        CASE(test_no_leader_is_followed_beside_an_old_release),
+        CASE(test_state_has_the_pending_entries),
+        CASE(test_pending_entries_are_replaced),
+        CASE(test_only_the_primary_is_followed),
+        CASE(test_newer_formats_are_refused),
+        CASE(test_known_entry_needs_no_copy),
+        CASE(test_other_entry_needs_a_copy),
+        CASE(test_state_without_memory),
+        cmocka_unit_test(test_limits_of_messages),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -113,22 +113,6 @@ static void one_absent_voter_must_end(void)
     CONTINUES();
 }
 
-static void old_member_is_named(void)
-{
-    struct replica_info info;
-    node_crash(&sim.nodes[1]);
-    sim.nodes[1].is_old = true;
-    heal();
-    replica_get_info(sim.nodes[0].replica, &info);
-    CHECK(info.old_member == 0, "a whole cluster waits for no release");
-    cut_off(C | D);
-    WAITS();
-    replica_get_info(sim.nodes[0].replica, &info);
-    CHECK(info.old_member == 2, "the old member is not named");
-    replica_get_info(sim.nodes[2].replica, &info);
-    CHECK(info.old_member == 0, "the other half has no old member");
-}
-
 static void each_half_fences_one_node(void)
 {
     cut_off(C | D);
@@ -243,7 +227,6 @@ int main(void)
         {each_half_is_lost_in_turn, 4},
         {each_half_is_lost_in_turn, 6},
         {one_absent_voter_must_end, 4},
-        {old_member_is_named, 4},
         {each_half_fences_one_node, 4},
         {nodes_stop_one_by_one, 4},
         {fenced_half_boots_and_fences_back, 2},

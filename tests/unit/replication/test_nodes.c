@@ -350,6 +350,45 @@ static void new_disks_wait_for_the_last_journal(void **state)
     assert_false(n->leads);
 }
 
+/* Node 3 hangs until the others have a leader, and then greets like an old release. */
+static void assert_nodes_stay_out_beside(const struct message *greeting)
+{
+    _cleanup_(buffer_fini) struct buffer message = {0};
+    assert_int_equal(message_encode(greeting, &message), 0);
+    nodes_start(3);
+    node_stop(&nodes[2]);
+    nodes_set_hung_member(&nodes[2]);
+    nodes_settle();
+    AWAIT(nodes[0].leads || nodes[1].leads);
+    for (size_t i = 0; i < 2; i++)
+        node_inject(&nodes[i], &nodes[2], &message);
+    nodes_pass_ms(SECOND);
+    nodes_pass_ms(SECOND);
+    const unsigned joins = nodes[0].joins + nodes[1].joins;
+    for (size_t i = 0; i < 20; i++)
+        nodes_pass_ms(SECOND);
+    assert_false(nodes[0].leads || nodes[1].leads);
+    assert_int_equal(nodes[0].joins + nodes[1].joins, joins);
+    assert_away(&nodes[0], "node3 runs ClusPort 1.3 or older, and node1 works only with");
+    assert_away(&nodes[1], "first upgrade ClusPort on node3");
+    assert_recover(&nodes[0], RECOVER_DO_IT, ERR_INVALID_STATE, "first upgrade");
+    nodes_set_hung_member(NULL);
+    node_start(&nodes[2]);
+    node_write(nodes_await_leader(), 10);
+}
+
+static void nodes_stay_out_beside_release_1_3(void **state)
+{
+    (void)state;
+    assert_nodes_stay_out_beside(&(struct message){.type = MESSAGE_HELLO, .says_hello = true});
+}
+
+static void nodes_stay_out_beside_release_1_2(void **state)
+{
+    (void)state;
+    assert_nodes_stay_out_beside(&(struct message){.type = MESSAGE_STATE, .format = 1});
+}
+
 static void a_recovered_history_replaces_the_old_one(void **state)
 {
     struct test_node *leader = nodes_start(3), *n = node_after(leader);
@@ -562,6 +601,8 @@ int main(void)
         CASE(a_node_that_cannot_work_leads_only_if_none_can),
         CASE(a_longer_journal_does_not_keep_the_lead_without_pacemaker),
         CASE(the_first_start_waits_for_a_majority),
+        CASE(nodes_stay_out_beside_release_1_3),
+        CASE(nodes_stay_out_beside_release_1_2),
         CASE(a_recovered_history_replaces_the_old_one),
         CASE(questions_reach_one_node_within_limits),
         CASE(answers_are_forgotten),
