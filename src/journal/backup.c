@@ -60,7 +60,7 @@ int journal_check_all(struct journal *j, uint64_t *ret_lost)
     if (r == 0)
         r = journal_read_tail(j, NULL, NULL);
     if (r == 0)
-        r = journal_find_sound_changes(j, true, &first);
+        r = journal_find_sound_changes(j, &first);
     if (r == 0)
         *ret_lost = first > j->span.first ? first - 1 : 0;
     return r;

@@ -69,8 +69,6 @@ struct journal_copy;
  * journal. */
 int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
                       struct journal_copy **ret);
-/* Says that the receiver can import gaps. Otherwise the copy treats them like damaged changes. */
-void journal_copy_allow_gaps(struct journal_copy *c);
 /* Appends the next part: up to max_bytes, or one change or row, if that is larger. Appends nothing
  * after the last part. At a damaged old change it starts over with a complete copy that begins
  * after it. Returns 0 or -errno. After an error the caller closes the copy. */

@@ -12,8 +12,7 @@ struct journal_copy {
     uint64_t id;
     uint32_t number; /* number of the next part */
     enum copy_part kind;
-    bool has_row; /* the current row of the statement did not fit into the last part */
-    bool allows_gaps;
+    bool has_row;      /* the current row of the statement did not fit into the last part */
     bool is_after_gap; /* the next part reports a gap before next_change */
     uint64_t after, revision;
     uint64_t first_change, next_change; /* revisions; both 0 if the journal has no change */
@@ -62,7 +61,7 @@ static int export_begin(struct journal_copy *c, uint64_t after, uint64_t revisio
 static int export_skip_damage(struct journal_copy *c)
 {
     uint64_t first = 0;
-    int r = journal_find_sound_changes(c->j, c->allows_gaps, &first);
+    int r = journal_find_sound_changes(c->j, &first);
     if (r == 0 && first <= c->first_change) /* the next attempt would fail in the same way */
         r = -EUCLEAN;
     return r < 0 ? r : export_start_over(c, 0, first);
@@ -84,11 +83,6 @@ int journal_copy_open(const char *path, uint64_t after, uint64_t revision,
     else
         *ret = c;
     return r;
-}
-
-void journal_copy_allow_gaps(struct journal_copy *c)
-{
-    c->allows_gaps = true;
 }
 
 void journal_copy_close(struct journal_copy *c)
@@ -181,7 +175,7 @@ static int copy_append_changes(struct journal_copy *c, size_t max_size, struct b
 
     buffer_fini(&p.before);
     c->next_change = p.next;
-    if (c->allows_gaps && p.found > p.next) {
+    if (p.found > p.next) {
         const int is_gap = journal_is_gap(c->j, p.next, p.found);
         if (is_gap <= 0)
             return is_gap < 0 ? is_gap : -EUCLEAN;

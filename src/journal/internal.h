@@ -166,7 +166,7 @@ int journal_define_change_scan(struct journal *j);
 int journal_scan_changes(struct journal *j, uint64_t from, struct journal_change_scan *scan);
 /* Finds the revision from which on all changes are sound. It is 0 without changes. Returns -EUCLEAN
  * if the last change is damaged. Reads all changes. */
-int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *ret_first);
+int journal_find_sound_changes(struct journal *j, uint64_t *ret_first);
 /* Runs a statement with one parameter. */
 int journal_run_with(struct journal *j, enum statement s, uint64_t number);
 /* Notes the last applied entry, within a transaction. */

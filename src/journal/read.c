@@ -153,7 +153,7 @@ uint64_t journal_damaged_change(const struct journal *j)
     return j->has_skipped_gap ? 0 : j->skipped;
 }
 
-int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *ret_first)
+int journal_find_sound_changes(struct journal *j, uint64_t *ret_first)
 {
     _cleanup_(buffer_fini) struct buffer records = {0};
     uint64_t first = j->span.first;
@@ -165,7 +165,7 @@ int journal_find_sound_changes(struct journal *j, bool allows_gaps, uint64_t *re
             return r;
         if (count == 0)
             return journal_note_damage(j, "its last change is corrupt");
-        if (j->skipped > 0 && !(allows_gaps && j->has_skipped_gap))
+        if (journal_damaged_change(j) > 0)
             first = j->skipped + 1;
         from = change_peek_revision(records.data) + count;
     }

@@ -18,12 +18,12 @@ void backlog_set_members(struct backlog *b, const uint32_t *nodes, size_t count)
     }
 }
 
-void backlog_note_delivery(struct backlog *b, uint32_t sender, bool sends_receipts, size_t size)
+void backlog_note_delivery(struct backlog *b, uint32_t sender, size_t size)
 {
     for (struct backlog_member *m = b->members; m < b->members + b->count; m++)
         if (m->node == sender)
-            *m = (struct backlog_member){.node = sender, .is_exempt = !sends_receipts};
-        else if (!m->is_exempt)
+            m->bytes = 0;
+        else
             m->bytes += size + QUEUE_OVERHEAD;
 }
 

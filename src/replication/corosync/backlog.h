@@ -18,7 +18,6 @@
 struct backlog {
     struct backlog_member {
         uint32_t node;
-        bool is_exempt; /* it sends no receipts, so its silence means nothing */
         uint64_t bytes;
     } members[GROUP_MAX_NODES];
     size_t count;
@@ -27,7 +26,7 @@ struct backlog {
 
 /* Members that stay keep their backlog. */
 void backlog_set_members(struct backlog *b, const uint32_t *nodes, size_t count);
-void backlog_note_delivery(struct backlog *b, uint32_t sender, bool sends_receipts, size_t size);
+void backlog_note_delivery(struct backlog *b, uint32_t sender, size_t size);
 /* Returns whether this node has to send a receipt, once for each. */
 bool backlog_take_receipt(struct backlog *b, uint32_t self);
 /* Returns whether `size` bytes may be sent now, after `on_way` bytes that are not delivered yet. */

@@ -10,6 +10,9 @@
 /* A node that returns asks for the entries that its journal lacks. The primary sends a copy in
  * parts (copy.c), and jobs.c imports them one after the other. */
 
+/* Without this flag a primary of 1.7.0 sends only the changes after a restore. */
+#define COPY_TAKES_GAPS 1u
+
 void catch_up_ask(struct corosync_replication *c)
 {
     if (c->catch_up.has_asked || !replica_needs_copy(c->replica))

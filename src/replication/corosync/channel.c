@@ -20,7 +20,7 @@
 /* Each part begins with a word of these flags. A member that has missed the first part skips the
  * rest, and all members drop incomplete messages when the members change. PART_RECEIPTS says that
  * the sender sends receipts (backlog.h). A receipt is an empty part that is neither first nor last,
- * so it changes no message, in release 1.0.0 either. */
+ * so it changes no message. */
 enum { PART_FIRST = 1, PART_LAST = 2, PART_BULK = 4, PART_RECEIPTS = 8 };
 
 struct outgoing {
@@ -223,7 +223,7 @@ static void on_channel_part(void *context, uint32_t node, const void *data, size
         place++;
     if (place == c->sender_count)
         return;
-    backlog_note_delivery(&c->backlog, node, word & PART_RECEIPTS, size);
+    backlog_note_delivery(&c->backlog, node, size);
     if (backlog_take_receipt(&c->backlog, c->self))
         channel_probe(c);
     if (c->events.delivered)

@@ -15,7 +15,7 @@
 #define MAX_PARTS_AHEAD 16       /* sent parts that the node has not stored yet */
 
 struct copy_wish {
-    uint32_t node, number, flags;
+    uint32_t node, number;
     uint64_t after, revision;
 };
 
@@ -77,8 +77,6 @@ static void read_copy_part(struct worker_job *job)
     c->result = c->source ? 0
                           : journal_copy_open(c->journal_path, c->source_wish.after,
                                               c->source_wish.revision, &c->source);
-    if (c->result == 0 && (c->source_wish.flags & COPY_TAKES_GAPS))
-        journal_copy_allow_gaps(c->source);
     buffer_clear(&c->raw);
     if (c->result == 0)
         c->result = journal_copy_next(c->source, PART_SIZE, &c->raw);
@@ -146,8 +144,7 @@ static void abandon_copy(struct copy *c)
         close_copy_source(c);
 }
 
-void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, uint64_t revision,
-              uint32_t flags)
+void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, uint64_t revision)
 {
     size_t i = 0;
     while (i < c->wish_count && c->wishes[i].node != node)
@@ -157,8 +154,8 @@ void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, ui
     if (i == 0)
         abandon_copy(c);
     c->wish_count = MAX(c->wish_count, i + 1);
-    c->wishes[i] = (struct copy_wish){
-        .node = node, .number = number, .after = after, .revision = revision, .flags = flags};
+    c->wishes[i] =
+        (struct copy_wish){.node = node, .number = number, .after = after, .revision = revision};
     copy_step(c);
 }
 

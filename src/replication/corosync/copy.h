@@ -17,11 +17,9 @@ int copy_create(sd_event *loop, const char *journal_path, struct channel *channe
                 struct copy **ret);
 void copy_destroy(struct copy *c); /* accepts NULL */
 
-#define COPY_TAKES_GAPS 1u /* a flag: the node can import the gaps that a restore leaves */
 /* Queues a copy for a node that has everything up to entry `after`, whose last change was
  * `revision`. If the node asks again, its copy starts over with the new number. */
-void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, uint64_t revision,
-              uint32_t flags);
+void copy_ask(struct copy *c, uint32_t node, uint32_t number, uint64_t after, uint64_t revision);
 void copy_taken(struct copy *c, uint32_t node); /* the node has stored a part */
 void copy_step(struct copy *c);                 /* the channel is drained */
 void copy_stop(struct copy *c);                 /* the members have changed */

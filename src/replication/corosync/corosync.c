@@ -70,12 +70,11 @@ static void handle_copy_wanted(struct corosync_replication *c, const struct repl
 {
     uint64_t history = reader_u64(in), after = reader_u64(in), revision = reader_u64(in);
     uint32_t number = reader_u32(in);
-    uint32_t flags = reader_left(in) >= sizeof(flags) ? reader_u32(in) : 0; /* 1.1.0 sends none */
     if (in->failed || info->primary != channel_self(c->channel) || node == info->primary)
         return;
     jobs_apply_now(c); /* a copy has only applied entries; the node asks again for the rest */
     bool is_same = history == info->history;
-    copy_ask(c->copy, node, number, is_same ? after : 0, is_same ? revision : 0, flags);
+    copy_ask(c->copy, node, number, is_same ? after : 0, is_same ? revision : 0);
 }
 
 static void on_group_message(void *context, uint32_t node, const void *data, size_t size)

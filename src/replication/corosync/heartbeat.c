@@ -5,8 +5,7 @@
  * whether it does. A node that has not heard so for a while counts the leader as missing, so its
  * states are stale and its callers get an answer. This changes neither the members nor the epoch.
  *
- * A leader of release 1.0.0 sends no heartbeat, so none is expected before the first. Ticks are
- * counted for the reason that base/silence.h gives. */
+ * Ticks are counted for the reason that base/silence.h gives. */
 
 #define SILENT_TICKS 3
 #define OFFER_TICKS 5 /* each offer causes an election, which the same node may win */
@@ -102,8 +101,6 @@ static int on_heartbeat_tick(sd_event_source *source, uint64_t usec, void *conte
 /* An election does not end a stall: the same node may lead again. */
 void heartbeat_end_epoch(struct corosync_replication *c)
 {
-    if (c->leader.leadership == LEADER_KNOWN && !c->heartbeat.is_expected)
-        c->heartbeat.stalled_ticks = 0; /* a leader of release 1.0.0 has worked until now */
     c->heartbeat.is_expected = false;
     sd_event_source_set_enabled(c->heartbeat.tick, SD_EVENT_OFF);
 }

@@ -374,23 +374,12 @@ static void a_member_that_does_not_read_stops_the_senders(void **state)
     expect_messages(g, "2:ax262144 2:bx1 2:cx1 ");
 }
 
-static void a_member_without_receipts_stops_nobody(void **state)
-{
-    struct group *g = *state;
-    g->events->message(g->context, 3, (uint8_t[]){3, 0, 0, 0}, 4); /* as release 1.0.0 sends it */
-    send_letter(g, 'a', PART, false);
-    flood_group(g, BACKLOG_FULL);
-    send_letter(g, 'b', 1, false);
-    deliver_own(g, SIZE_MAX);
-    expect_messages(g, "2:ax262144 2:bx1 ");
-}
-
 static void a_large_backlog_slows_the_senders_down(void **state)
 {
     struct backlog b = {0};
     (void)state;
     backlog_set_members(&b, (const uint32_t[]){1, 2}, 2);
-    backlog_note_delivery(&b, 1, true, BACKLOG_SLOW);
+    backlog_note_delivery(&b, 1, BACKLOG_SLOW);
     assert_true(backlog_admit(&b, 0, BACKLOG_SLOW_RATE, 0));
     assert_false(backlog_admit(&b, 0, 1, 900000));
     assert_true(backlog_admit(&b, 0, BACKLOG_SLOW_RATE, 1100000));
@@ -407,7 +396,6 @@ int main(void)
         TEST(bulk_messages_leave_as_their_parts_come_back),
         TEST(messages_wait_while_corosync_is_busy),
         TEST(a_member_that_does_not_read_stops_the_senders),
-        TEST(a_member_without_receipts_stops_nobody),
         cmocka_unit_test(a_large_backlog_slows_the_senders_down),
         TEST(incomplete_messages_are_dropped),
         TEST(a_message_that_cannot_leave_ends_the_membership),

@@ -95,9 +95,9 @@ static size_t let_parts_pile_up(void)
 
 static void nodes_get_their_copies_one_after_the_other(void **state)
 {
-    copy_ask(the.copy, 2, 5, 0, 0, 0);
-    copy_ask(the.copy, 3, 9, 0, 0, 0);
-    copy_ask(the.copy, 3, 10, 0, 0, 0); /* instead */
+    copy_ask(the.copy, 2, 5, 0, 0);
+    copy_ask(the.copy, 3, 9, 0, 0);
+    copy_ask(the.copy, 3, 10, 0, 0); /* instead */
     import_copy(*state, 2, 5);
     import_copy(*state, 3, 10);
     assert_int_equal(the.taken, the.sent);
@@ -106,17 +106,17 @@ static void nodes_get_their_copies_one_after_the_other(void **state)
 static void a_node_that_asks_again_gets_a_new_copy(void **state)
 {
     for (uint32_t number = 1; number <= 3; number++) {
-        copy_ask(the.copy, 2, number, 0, 0, 0);
+        copy_ask(the.copy, 2, number, 0, 0);
         assert_int_equal(let_parts_pile_up(), 16);
     }
-    copy_ask(the.copy, 2, 4, 0, 0, 0);
+    copy_ask(the.copy, 2, 4, 0, 0);
     import_copy(*state, 2, 4);
 }
 
 static void only_the_node_that_gets_it_makes_room(void **state)
 {
     (void)state;
-    copy_ask(the.copy, 2, 1, 0, 0, 0);
+    copy_ask(the.copy, 2, 1, 0, 0);
     const size_t first = let_parts_pile_up();
     the.stored = 0;
     for (int i = 0; i < 8; i++) {
@@ -135,13 +135,13 @@ static void only_the_node_that_gets_it_makes_room(void **state)
 
 static void a_copy_ends_with_the_members(void **state)
 {
-    copy_ask(the.copy, 2, 1, 0, 0, 0);
+    copy_ask(the.copy, 2, 1, 0, 0);
     copy_stop(the.copy); /* while it is being read */
-    copy_ask(the.copy, 3, 1, 0, 0, 0);
+    copy_ask(the.copy, 3, 1, 0, 0);
     assert_int_equal(let_parts_pile_up(), 16);
     copy_stop(the.copy);
     copy_taken(the.copy, 3); /* it was on its way */
-    copy_ask(the.copy, 4, 1, 0, 0, 0);
+    copy_ask(the.copy, 4, 1, 0, 0);
     import_copy(*state, 4, 1);
 }
 
@@ -151,9 +151,9 @@ static void a_failed_copy_gives_way(void **state)
     const struct scratch *s = *state;
     const char *away = beside(s, ".away");
     assert_int_equal(rename(s->path, away), 0);
-    copy_ask(the.copy, 2, 1, 0, 0, 0);
+    copy_ask(the.copy, 2, 1, 0, 0);
     the.is_full = true;
-    copy_ask(the.copy, 3, 1, 0, 0, 0);
+    copy_ask(the.copy, 3, 1, 0, 0);
     assert_true(sd_event_run(the.loop, PATIENCE_USEC) > 0);
     assert_int_equal(rename(away, s->path), 0);
     assert_int_equal(next_part()->node, 3);
