@@ -16,8 +16,7 @@
             &(c).name, &(c).type_name, &(c).detail                                                 \
     }
 
-/* Up to release 1.1.0 a leader would ignore the properties of a new resource. With another name it
- * refuses the command. */
+/* On the wire, the creation of a resource with properties has a name of its own. */
 static const char *encoded_command_name(enum command_kind kind, size_t data_size)
 {
     return kind == COMMAND_CREATE_RESOURCE && data_size > 0 ? "create_resource_with_properties"

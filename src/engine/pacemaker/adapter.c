@@ -40,8 +40,6 @@ struct adapter_process {
     struct buffer in, out;
     struct silence silence; /* of the running process */
     unsigned unheard_ticks; /* since the last heartbeat of any process */
-    bool has_spoken;        /* the running process has sent a line */
-    bool has_heartbeat;     /* adapters up to release 1.0.0 have none */
     bool lags;
 };
 
@@ -55,7 +53,6 @@ static void forget_adapter_process(struct adapter_process *a)
         close(a->pidfd);
     a->fd = a->pidfd = -1;
     a->pid = 0;
-    a->has_spoken = false;
     a->silence = (struct silence){0};
     buffer_clear(&a->in);
     buffer_clear(&a->out);
@@ -83,17 +80,11 @@ static void set_adapter_lag(struct adapter_process *a, bool lags)
     a->lags = lags;
 }
 
-/* Returns whether the line was a heartbeat. An adapter that has heartbeats begins with one. */
+/* Returns whether the line was a heartbeat. The adapter begins with one. */
 static bool take_adapter_heartbeat(struct adapter_process *a, const json_t *line)
 {
     static uint8_t answer[] = "{\"command\":\"heartbeat\"}\n";
-    const bool is_heartbeat = strcmp(json_text_field(line, "report"), "heartbeat") == 0;
-    if (!a->has_spoken)
-        a->has_heartbeat = is_heartbeat;
-    a->has_spoken = true;
-    if (!a->has_heartbeat)
-        set_adapter_lag(a, false);
-    if (!is_heartbeat)
+    if (strcmp(json_text_field(line, "report"), "heartbeat") != 0)
         return false;
     a->unheard_ticks = 0;
     start_adapter_tick(a);
@@ -114,8 +105,6 @@ static int on_adapter_tick(sd_event_source *source, uint64_t now, void *context)
     struct adapter_process *a = context;
     (void)now;
     (void)source;
-    if (!a->has_heartbeat)
-        return 0;
     start_adapter_tick(a);
     if (++a->unheard_ticks >= OVERDUE_TICKS)
         set_adapter_lag(a, true);
@@ -244,7 +233,7 @@ static char **extend_environment(char *variable)
 static int spawn_adapter(struct adapter_process *a)
 {
     int ends[2];
-    char variable[48]; /* asks for heartbeats; an older adapter would refuse an option */
+    char variable[48]; /* asks for heartbeats */
     snprintf(variable, sizeof(variable), "CLUSPORT_SERVICE_PID=%d", (int)getpid());
     _cleanup_free_ char **environment = extend_environment(variable);
     if (!environment)

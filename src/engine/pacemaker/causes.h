@@ -21,8 +21,7 @@ void causes_apply_state(struct incidents *t, const json_t *report);
 void causes_apply_cause(struct incidents *t, const json_t *report);
 void causes_apply_fencing(struct incidents *t, const json_t *report);
 
-/* A kill travels as the `number` and `name` of COMMAND_DESCRIBE_NODE, which releases up to 1.1.0
- * ignore. */
+/* A kill travels as the `number` and `name` of COMMAND_DESCRIBE_NODE. */
 enum told_kill { TOLD_KILL_NONE, TOLD_KILL_PLAIN, TOLD_KILL_NO_MEMORY };
 /* Tells the leader that a process of this resource or daemon was killed here. Both strings are NULL
  * if the process is unknown. */

@@ -18,8 +18,8 @@
 #include "incident/incident.h"
 
 #define MAX_OWN_LINKS 8 /* knet's limit */
-/* Release 1.0.0 ignores the record, so after some seconds the node offers it at growing
- * intervals. */
+/* A leader drops the record until its term begins, and each offer costs a commit. So after some
+ * seconds the node offers it at growing intervals. */
 #define EAGER_TICKS 8
 #define LONGEST_OFFER_TICKS 1024
 

@@ -38,9 +38,8 @@ bool survey_can_ask(const struct node *n)
 
 const char *survey_explain_silence(uint32_t code)
 {
-    return code == ERR_INVALID_FUNCTION          ? "it runs an older release"
-           : code == ERR_HOST_NODE_NOT_AVAILABLE ? "it does not run clusportd"
-                                                 : "clusportd gave no answer";
+    return code == ERR_HOST_NODE_NOT_AVAILABLE ? "it does not run clusportd"
+                                               : "clusportd gave no answer";
 }
 
 uint32_t survey_error(const struct survey *s)

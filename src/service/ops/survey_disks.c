@@ -132,8 +132,7 @@ static const char *explain_unchecked_disks(const struct survey *s, const char *n
     const char *name;
     for (size_t i = 0; i < ARRAY_SIZE(answers); i++) {
         const uint32_t code = (uint32_t)json_integer_value(answers[i]);
-        /* A warning about an older release would stop the very upgrade that ends it. */
-        if (code && code != ERR_INVALID_FUNCTION)
+        if (code)
             return survey_explain_silence(code);
     }
     json_object_foreach (identified, name, identities) {

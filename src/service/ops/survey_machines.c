@@ -103,9 +103,6 @@ static void survey_report_devices(struct survey *s)
     if (!uses_sbd)
         return;
     json_object_foreach (s->silent, node, value) {
-        /* A warning about an older release would stop the very upgrade that ends it. */
-        if (json_integer_value(value) == ERR_INVALID_FUNCTION)
-            continue;
         _cleanup_free_ char *text =
             text_format("its SBD devices were not checked: %s",
                         survey_explain_silence((uint32_t)json_integer_value(value)));
@@ -146,7 +143,6 @@ static void survey_report_clocks(struct survey *s)
 
 /* ---- the other services ---- */
 
-/* Releases up to 1.2 do not know the question. */
 static void on_conditions_listed(struct survey *s, const struct survey_answer *a)
 {
     json_auto_t *list = NULL;

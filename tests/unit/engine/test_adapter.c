@@ -333,20 +333,6 @@ static void a_hung_adapter_is_killed_but_not_a_paused_one(void **state)
     end_script(&s, "[]");
 }
 
-static void an_adapter_without_heartbeats_may_be_silent(void **state)
-{
-    struct script s;
-    start_script(*state, &s, HANG HANG);
-    const pid_t pid = await_hang(*state, &s, 1);
-    pass_seconds(60);
-    assert_false(s.lags);
-    assert_return_code(kill(pid, SIGCONT), errno);
-    assert_int_equal(await_hang(*state, &s, 2), pid);
-    assert_return_code(kill(pid, SIGKILL), errno);
-    await_count(*state, &s.end_count, 1);
-    end_script(&s, "[]");
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -356,7 +342,6 @@ int main(void)
         TEST(requests_wait_while_the_adapter_is_slow),
         TEST(restarts_slow_down_until_an_adapter_reports),
         TEST(a_hung_adapter_is_killed_but_not_a_paused_one),
-        TEST(an_adapter_without_heartbeats_may_be_silent),
         TEST(a_new_adapter_inherits_nothing),
         TEST(a_line_without_end_ends_the_adapter),
         TEST(an_adapter_that_does_not_end_is_killed),
