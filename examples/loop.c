@@ -55,6 +55,10 @@ int main(void)
         DWORD error = GetClusterNotify(port, &key, &change, name, &length, INFINITE);
         if (error == ERROR_INVALID_HANDLE) /* on_ctrl_c() has closed the port */
             break;
+        if (error == ERROR_INVALID_DATA) {
+            fwprintf(stderr, L"events were lost: new disks may be missing here\n");
+            continue;
+        }
         if (error != ERROR_SUCCESS)
             errx(1, "cannot read the port: error %u", error);
         if (key == STOP_KEY)

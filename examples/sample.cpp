@@ -57,6 +57,8 @@ static DWORD WINAPI EventThread(LPVOID)
             dwType = 0;
         } else if (dwStatus == ERROR_SUCCESS) {
             wprintf(L"%ls: %ls\n", Describe(dwType), lpszName);
+        } else if (dwStatus == ERROR_INVALID_DATA) {
+            wprintf(L"events were lost\n");
         } else if (dwStatus != WAIT_TIMEOUT) {
             break;
         }

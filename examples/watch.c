@@ -207,6 +207,10 @@ static DWORD WINAPI wait_for_events(LPVOID parameter)
             flag = 0;
             continue;
         }
+        if (error == ERROR_INVALID_DATA) {
+            fputs("events were lost\n", stderr);
+            continue;
+        }
         if (error != ERROR_SUCCESS)
             break;
         printf("%s key=%ju name=\"%ls\"\n", flag_name(flag), (uintmax_t)key, name);

@@ -254,7 +254,8 @@ def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Po
              there, and ignores `since` and `initial`. An event counts as handled when the program asks for the next
              one or calls Watch.save(), so each is delivered at least once
     since    begin with the change after this Position, or after a bare revision, which does not know its history
-    initial  begin with the current state of all objects, as events whose `initial` is true
+    initial  begin with the current state of all objects, as events whose `initial` is true. While
+             that is unknown, as without quorum, nothing comes, and `timeout` raises Timeout
     timeout  seconds without an event after which the loop ends; with None it never does
     socket   the service's socket; the default is CLUSPORT_SOCKET, or the standard socket
     cluster  the name of a cluster or node, local or remote; the default is CLUSPORT_CLUSTER

@@ -17,7 +17,7 @@ from typing import Optional, Union
 from . import _api
 from . import _cluster, _objects  # for annotations only, which typing.get_type_hints() evaluates
 from ._api import lib
-from ._errors import Error, check_code
+from ._errors import Error, Timeout, check_code
 from ._events import CLUSTER_NAME_KEY, Event, to_event
 from ._position import FilePath, Position, PositionFile, identify
 from ._values import check_string
@@ -44,8 +44,9 @@ def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]
 
 
 def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple[list[Event], dict[str, str]]:
-    """Returns the current objects, all at one revision, and the names of all groups and nodes by their ids."""
-    options = _api.Options(size=sizeof(_api.Options), snapshot=1)
+    """Returns the objects, all at one revision, and the names of all groups and nodes by their ids.
+    Without quorum their states are the last known ones."""
+    options = _api.Options(size=sizeof(_api.Options), snapshot=_api.SNAPSHOT_LAST_KNOWN)
     filters = [(b"cluster.*,node.*,group.*", None, _NAMES_KEY), (wanted, handle, 0)]
     port = create_port(cluster, filters, options, "cannot read the cluster")
     found, names = [], {}
@@ -122,7 +123,7 @@ class Watch(Iterator[Event]):
             raise Error(f"cannot watch '{filter}'", _api.ERROR_INVALID_PARAMETER, f"{revision} is not a revision")
         check_string(filter)
         check_string(history)
-        options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=initial,
+        options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=bool(initial),
                                history=history.encode())
         own = [type(o)(cluster, o.name) for o in objects]  # a port takes handles of its own cluster only
         handles = [o._open() for o in own]
@@ -301,9 +302,16 @@ class Watch(Iterator[Event]):
                 poll.poll(step * 1000)
         return None
 
+    def _check_end_of_loop(self) -> None:
+        """A loop that ended before its initial events would look like an empty cluster."""
+        if self._position is None and not self._must_start_over and not self._closed:
+            raise Timeout("cannot read the initial state", 0,
+                          "this node has only the last known states; 'clusport status' says why")
+
     def __next__(self) -> Event:
         event = self.next(self._timeout)
         if event is None:
+            self._check_end_of_loop()
             raise StopIteration
         return event
 
@@ -365,6 +373,7 @@ class AsyncWatch(AsyncIterator[Event]):
                     if events._pid == os.getpid():  # a forked child shares the loop's epoll set with its parent
                         for fd in events._awaited:
                             loop.remove_reader(fd)
+        events._check_end_of_loop()
         raise StopAsyncIteration
 
     async def __aenter__(self) -> AsyncWatch:

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MIT */
+#include <stdio.h>
+#include <string.h>
+
 #include "base/clock.h"
+#include "base/error.h"
 #include "base/macro.h"
 #include "lib/notify_port.h"
 #include "lib/session_internal.h"
@@ -11,7 +15,7 @@
  * port notice the end of its lease themselves.
  *
  * A service that was silent may lag behind its cluster, and a new connection cannot know that it
- * was. So only a sync begins a lease. */
+ * was. So only a sync begins a lease. An answer that names an obstacle ends it. */
 
 #define RENEW_MS 1000
 #define LEASE_MS 3000
@@ -33,7 +37,8 @@ void notify_lease_await(struct notify_port *p)
     const struct timespec deadline = clock_deadline(LEASE_MS * NS_PER_MS);
 
     pthread_mutex_lock(&p->lock);
-    while (p->state == NOTIFY_BOUND && p->port->wanted_currency && !has_lease(p)) {
+    while (p->state == NOTIFY_BOUND && p->port->wanted_currency && !has_lease(p) &&
+           !p->lease.feed.lacks_states) {
         struct feed *feed = p->reader.feed;
         const uint32_t ticket = feed_ticket(feed);
         if (!feed_has_quorum(feed) || feed_wait_locked(&p->waiters, &p->lock, feed, ticket,
@@ -56,6 +61,8 @@ const char *notify_stale_reason_locked(const struct notify_port *p)
         return "disconnected";
     if (p->port->quorum_lost)
         return "no-quorum";
+    if (*p->lease.feed.obstacle)
+        return p->lease.feed.obstacle;
     if (p->lease.asked_ms == 0 && p->port->told == PORT_CURRENT) /* the connection is a new one */
         return "disconnected";
     return has_lease(p) ? NULL : "no-answer";
@@ -92,31 +99,57 @@ static bool find_lease_need(const struct session *s, uint64_t generation, enum l
     return has_any;
 }
 
-/* Returns whether the service has told the last revision of its node. */
-static bool read_node_head(struct session *s, uint64_t generation, uint64_t *ret)
+static uint32_t call_on_connection(struct session *s, uint64_t generation, const struct rpc_op *op,
+                                   void *args, struct rpc_arena *arena)
 {
+    if (generation == 0)
+        return session_ask(s, op, args, arena);
     _cleanup_(session_client_unrefp) struct rpc_client *client = session_present_client(s);
-    struct private_FeedHead a = {0};
     if (!client || session_generation(s) != generation)
-        return false;
-    if (rpc_client_call(client, &rpc_private, &private_op_FeedHead, &a, NULL) != 0)
-        return false;
-    *ret = (uint64_t)a.revision;
-    return true;
+        return ERR_RPC_S_SERVER_UNAVAILABLE;
+    const uint32_t error = rpc_client_call(client, &rpc_private, op, args, arena);
+    return error ? error : rpc_op_status(op, args);
+}
+
+uint32_t notify_read_feed_state(struct session *s, uint64_t generation,
+                                struct notify_feed_state *ret)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct private_FeedState a = {0};
+    uint32_t error = call_on_connection(s, generation, &private_op_FeedState, &a, &arena);
+    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE) { /* 1.7.0 lacks it */
+        struct private_FeedHead head = {0};
+        error = call_on_connection(s, generation, &private_op_FeedHead, &head, &arena);
+        a = (struct private_FeedState){.revision = head.revision, .knows_states = head.quorate};
+    }
+    if (error != 0)
+        return error;
+    *ret =
+        (struct notify_feed_state){.head = (uint64_t)a.revision, .lacks_states = !a.knows_states};
+    snprintf(ret->obstacle, sizeof(ret->obstacle), "%s", a.obstacle ? a.obstacle : "");
+    return 0;
 }
 
 /* A copy of the feed can lag although the service answers. It must have the changes of a sync at
  * once, and those of another answer by the next one: until then they may just be on their way. */
-static void renew_lease_locked(struct notify_port *p, struct notify_lease answer, bool is_sync)
+static void renew_lease_locked(struct notify_port *p, const struct notify_lease *answer,
+                               bool is_sync)
 {
     const bool had_lease = has_lease(p);
-    if (!had_lease && !is_sync)
+    if (*answer->feed.obstacle || (!had_lease && !is_sync)) {
+        const bool is_news = strcmp(p->lease.feed.obstacle, answer->feed.obstacle) != 0 ||
+                             p->lease.feed.lacks_states != answer->feed.lacks_states;
+        if (!is_news)
+            return;
+        p->lease = (struct notify_lease){.feed = answer->feed};
+        notify_port_changed_locked(p);
         return;
-    const uint64_t due = had_lease ? p->lease.head : answer.head;
+    }
+    const uint64_t due = had_lease ? p->lease.feed.head : answer->feed.head;
     const bool lags = due >= port_reader_end(&p->reader);
     if (lags)
         p->reader.expected = due + 1;
-    p->lease = answer;
+    p->lease = *answer;
     if (!had_lease || lags)
         notify_port_changed_locked(p);
 }
@@ -129,16 +162,16 @@ bool notify_leases_renew(struct session *s)
 
     if (!find_lease_need(s, generation, &need))
         return true;
-    if (need == NEEDS_NOTHING)
+    if (need == NEEDS_NOTHING || notify_read_feed_state(s, generation, &answer.feed) != 0)
         return false;
-    const bool is_sync =
-        need == NEEDS_SYNC && notify_read_cluster_head(s, generation, &answer.head);
-    if (!is_sync && !read_node_head(s, generation, &answer.head))
-        return false;
+    /* A sync would wait for the states, and this thread with it. */
+    const bool may_sync = !answer.feed.lacks_states && !*answer.feed.obstacle;
+    const bool is_sync = need == NEEDS_SYNC && may_sync &&
+                         notify_read_cluster_head(s, generation, &answer.feed.head);
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (notify_port_wants_lease_locked(p, s) && p->generation == generation)
-            renew_lease_locked(p, answer, is_sync);
+            renew_lease_locked(p, &answer, is_sync);
         pthread_mutex_unlock(&p->lock);
     }
     return false;

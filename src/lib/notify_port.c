@@ -300,6 +300,7 @@ static uint32_t notify_port_bind_locked(struct notify_port *p, struct notify_ses
                           feed_head_revision(feed) + 1);
     if (!p->port)
         return ERR_NOT_ENOUGH_MEMORY;
+    p->port->report_lost = true;
     port_reader_init(&p->reader, feed, FEED_CHUNK, notify_port_fetch_journal);
     p->generation = generation;
     p->history = session_history_of((*session)->session, generation);
@@ -410,6 +411,8 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
 {
     struct port_reader *r = &p->reader;
 
+    if (p->snapshot_wait != SNAPSHOT_NOT_AWAITED)
+        return PORT_EMPTY;
     if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);
     /* A handle was closed, and the revision of that is not known yet. It may have come before the
@@ -440,7 +443,7 @@ bool notify_port_ready_locked(struct notify_port *p)
     return result == PORT_NOTIFICATION || (result == PORT_UNAVAILABLE && error != 0);
 }
 
-uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bool report_lost,
+uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
                                    struct port_notification *ret)
 {
     int64_t deadline_ns = 0; /* set when the thread waits for the first time */
@@ -457,10 +460,8 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds, bo
         error = ERR_INVALID_HANDLE;
         if (p->state >= NOTIFY_CLOSING)
             break;
-        if (p->port) {
-            p->port->report_lost = report_lost;
+        if (p->port)
             result = notify_port_peek_locked(p, ret, &error);
-        }
         if (result == PORT_NOTIFICATION)
             return 0;
         if (result == PORT_UNAVAILABLE && error != 0) {

@@ -186,7 +186,7 @@ static DWORD collect_batch(struct batch_port *b, struct notify_port *p)
 {
     struct port_notification n;
     while (!b->is_complete) {
-        DWORD error = notify_port_wait_and_lock(p, INFINITE, true, &n);
+        DWORD error = notify_port_wait_and_lock(p, INFINITE, &n);
         if (error != ERROR_SUCCESS)
             return error == ERROR_INVALID_HANDLE ? ERROR_NO_MORE_ITEMS : error;
         const bool is_change = n.change.kind != CHANGE_NONE,

@@ -42,7 +42,7 @@ static void notification_of_change(const struct port *p, const struct registrati
     ret->parent_id = all ? c->parent_id : change_field_text(c, info->parent);
     ret->type_name = all ? c->type_name : change_field_text(c, info->type);
     ret->lost_first = ret->lost_last = 0;
-    ret->new_history = false;
+    ret->new_history = ret->unasked = false;
 }
 
 /* Makes a notification without a change. r is NULL if it belongs to no registration. */
@@ -138,6 +138,7 @@ static bool peek_lost(struct port *p, struct port_notification *ret)
     ret->lost_first = p->lost_first;
     ret->lost_last = p->lost_last;
     ret->new_history = p->new_history;
+    ret->unasked = !recipient;
     return true;
 }
 
@@ -426,7 +427,7 @@ void port_consume(struct port *p)
         break;
     case PEEKED_LOST:
         p->next_registration = p->peeked_at + 1;
-        if (p->version == PORT_V1) /* it reports a loss as RECONNECT */
+        if (p->version == PORT_V1 && p->peeked_at < p->registration_count) /* it was a RECONNECT */
             repeat_true_event(p, SYNTHETIC_RECONNECT);
         if (!must_report_loss(p, &(size_t){0}))
             port_end_lost(p); /* port_position() needs this before the next port_peek() */

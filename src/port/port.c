@@ -314,6 +314,13 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     port_set_revision(p, next_revision);
 }
 
+void port_start_over(struct port *p, uint64_t next_revision)
+{
+    port_begin_history(p, next_revision);
+    p->lost_first = p->lost_last = 0;
+    p->new_history = p->has_gap = false;
+}
+
 bool port_position(const struct port *p, uint64_t *ret_revision)
 {
     if (p->snapshot.size > 0 || p->new_history)

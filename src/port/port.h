@@ -152,6 +152,9 @@ bool port_registration_has_close(const struct port_registration *r, enum port_ve
 /* Takes the records of a snapshot, which the port delivers first. Each goes to every registration
  * with a kind of the same type of object. */
 void port_set_snapshot(struct port *p, struct buffer *records);
+/* Moves a port that has delivered nothing yet to next_revision, in whatever history. It has lost
+ * nothing then. */
+void port_start_over(struct port *p, uint64_t next_revision);
 
 /* ---- events outside the history ---- */
 
@@ -194,8 +197,8 @@ bool port_position(const struct port *p, uint64_t *ret_revision);
  *
  * For a lost range version 1 gets CLUSTER_RECONNECT for each registration with that flag, version 2
  * gets LOST_NOTIFICATIONS for each registration with that flag, and PORT_CLUSPORT always gets one
- * notification. Version 1 cannot report it to a reader that did not ask for RECONNECT, but `lost`
- * counts the range. */
+ * notification. If no registration has the flag, a port with report_lost gets one that is
+ * `unasked`. */
 struct port_notification {
     uint64_t key;
     /* Exactly one bit; 0 if version 1 has no such event (only for PORT_CLUSPORT). */
@@ -210,6 +213,7 @@ struct port_notification {
     uint64_t lost_first, lost_last; /* the revisions of lost changes, or 0 */
     /* The port continues in a different history, and the lost changes are unknown. */
     bool new_history;
+    bool unasked; /* a loss that belongs to no registration, and so has no key */
 };
 
 enum port_result {

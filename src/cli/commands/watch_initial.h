@@ -7,14 +7,10 @@
 #include "cli/cli.h"
 #include "cli/requests/deadline.h"
 
-/* These create the port of `watch --initial`. Without quorum its snapshot has only the last known
- * states. Both return a Win32 code. */
-
-/* Waits until the node has the present states, because a hook acts on what it gets. Returns
- * WAIT_TIMEOUT at the deadline. */
-DWORD create_initial_port_when_current(struct cli *cli, const CLUSPORT_FILTER *filter,
-                                       const struct deadline *deadline, HCHANGE *ret);
-/* Warns if there is no quorum. */
-DWORD create_initial_port_or_warn(struct cli *cli, const CLUSPORT_FILTER *filter, HCHANGE *ret);
+/* Gets the first notification of a port with a snapshot, and tells the user if the port holds that
+ * back. *ret stays as it is if no object matches. Returns a Win32 code, and WAIT_TIMEOUT if the
+ * states are still unknown at the deadline. */
+DWORD begin_initial_state(struct cli *cli, HCHANGE port, const struct deadline *deadline,
+                          CLUSPORT_NOTIFICATION **ret);
 
 #endif

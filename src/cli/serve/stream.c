@@ -36,6 +36,7 @@ struct stream {
     struct value_list objects; /* malloc'ed texts */
     char history[32];
     bool is_in_snapshot;
+    bool awaits_states;          /* the port holds its snapshot back */
     bool is_catching_up;         /* the marker "caught-up" is still to be sent */
     ULONGLONG head;              /* revision after which the marker belongs */
     CLUSPORT_NOTIFICATION *held; /* comes after the marker */
@@ -134,6 +135,17 @@ static bool is_loss(const CLUSPORT_NOTIFICATION *n)
     return strcmp(n->pszKind, "port.lost") == 0;
 }
 
+/* The port of a snapshot does not tell its history, and that may have been replaced since the
+ * request. */
+static DWORD check_stream_history(HCLUSTER cluster, const char *history)
+{
+    CLUSPORT_SERVICE_INFO now = {.cbSize = sizeof(now)};
+    const DWORD error = ClusportGetServiceInfo(cluster, &now);
+    if (error != ERROR_SUCCESS)
+        return error;
+    return strcmp(now.szHistory, history) == 0 ? ERROR_SUCCESS : RPC_S_SERVER_UNAVAILABLE;
+}
+
 /* Returns whether the marker is due before this notification. `n` is NULL if the port has none
  * now. */
 static bool has_caught_up(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
@@ -141,10 +153,9 @@ static bool has_caught_up(const struct stream *s, const CLUSPORT_NOTIFICATION *n
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
     if (n && (n->fInitial || *n->pszHistory || strcmp(n->pszKind, "port.stale") == 0))
         return false;
-    if (s->is_in_snapshot || (n && strcmp(n->pszKind, "port.current") == 0))
-        return true;
     if (n)
-        return n->ullRevision > s->head;
+        return s->is_in_snapshot || strcmp(n->pszKind, "port.current") == 0 ||
+               n->ullRevision > s->head;
     return ClusportGetPosition(s->port, &position) == ERROR_SUCCESS &&
            position.ullRevision >= s->head;
 }
@@ -184,6 +195,10 @@ static char *next_stream_text(struct stream *s)
         const DWORD error = n ? ERROR_SUCCESS : ClusportGetNotification(s->port, 0, &n);
         if (error != ERROR_SUCCESS && error != WAIT_TIMEOUT)
             return NULL;
+        if (n && s->awaits_states && check_stream_history(s->cluster, s->history) != 0) {
+            s->held = n;
+            return NULL;
+        }
         if (s->is_catching_up && has_caught_up(s, n)) {
             s->is_catching_up = s->is_in_snapshot = false;
             s->has_ended = s->ends_at_marker;
@@ -191,6 +206,7 @@ static char *next_stream_text(struct stream *s)
             return format_marker(s);
         }
         const bool is_empty = !n;
+        s->awaits_states = s->is_in_snapshot && is_empty;
         char *text = n ? handle_stream_notification(s, n) : NULL;
         ClusportFreeNotification(n);
         if (text || s->has_ended)
@@ -246,7 +262,6 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
                                       .ullSince = request->since,
                                       .fSnapshot = request->is_initial,
                                       .pszHistory = request->info.szHistory};
-    CLUSPORT_SERVICE_INFO now = request->info;
     HCHANGE port;
     /* A snapshot is large, and the service makes only one at a time anyway. */
     static pthread_mutex_t snapshot_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -257,12 +272,8 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
         pthread_mutex_unlock(&snapshot_lock);
     if (error != ERROR_SUCCESS)
         return error;
-    /* The port of a snapshot does not tell its history, and that may have been replaced just
-     * now. */
     if (request->is_initial)
-        error = ClusportGetServiceInfo(cluster, &now);
-    if (error == ERROR_SUCCESS && strcmp(now.szHistory, request->info.szHistory) != 0)
-        error = RPC_S_SERVER_UNAVAILABLE;
+        error = check_stream_history(cluster, request->info.szHistory);
     if (error == ERROR_SUCCESS)
         error = ClusportGetFd(port, ret_fd);
     if (error == ERROR_SUCCESS)

@@ -86,8 +86,8 @@ static enum port_result peek_notification(struct rpc_port *p, struct port_notifi
         *ret_event = e;
         return PORT_NOTIFICATION;
     }
-    if (found == PORT_NOTIFICATION && p->port->peeked_at == p->port->registration_count)
-        ret->key = p->loss_key; /* a loss that belongs to no registration */
+    if (found == PORT_NOTIFICATION && ret->unasked)
+        ret->key = p->loss_key;
     return found;
 }
 

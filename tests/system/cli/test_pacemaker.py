@@ -527,23 +527,6 @@ class Pacemaker(PacemakerTest):
         self.send(report="quorum", quorate=True)
         self.assertEqual(waiter.wait(LIMIT), 0)
 
-    def test_a_hook_gets_no_last_known_states(self):
-        self.start(**WEB)
-        self.send(report="quorum", quorate=False)
-        until(lambda: self.json("status")["quorate"] is False)
-        watch = "watch", "--initial", "--filter", "group.state"
-        code, output, errors = outcome(*watch, "--timeout", "0")
-        self.assertEqual((code, "Online" in output, "these are the last known states" in errors), (0, True, True))
-        self.assertEqual(outcome(*watch, "--timeout", "10ms", "--exec", "echo ran")[:2], (124, ""))
-        hooks = [self.spawn(*watch, "--count", "1", *hook) for hook in (
-            ("--exec", "echo $CLUSPORT_OWNER >&2"), ("--pipe", "read -r line; echo \"$line\" | jq -r .owner >&2; echo"))]
-        for hook in hooks:
-            self.assertIn("no quorum; waiting for it", hook.stderr.readline())
-        self.report_web("Online", "2")
-        self.send(report="quorum", quorate=True)
-        for hook in hooks:
-            self.assertEqual((hook.stderr.read(), hook.wait(LIMIT)), ("node2\n", 0))
-
     def test_leader_that_is_cut_off_keeps_the_last_states(self):
         self.start(**WEB)
         since = str(self.json("status")["revision"])

@@ -102,13 +102,13 @@ static void test_lost_with_its_extent(void **state)
     assert_true(lost > 0);
 }
 
-/* Version 1 is notified by RECONNECT, version 2 by LOST_NOTIFICATIONS, where they asked for them; the
- * list of ports counts for all. */
+/* Version 1 is notified by RECONNECT, version 2 by LOST_NOTIFICATIONS, where they asked for them, and
+ * otherwise by an error. The list of ports counts for all. */
 static void test_lost_to_the_versions(void **state)
 {
     HCHANGE asks = watch(FLAGS | CLUSTER_CHANGE_CLUSTER_RECONNECT, 1);
     HCHANGE does_not = watch(FLAGS, 2);
-    HCHANGE v2 = watch_v2(ALL(REGISTRY));
+    HCHANGE v2 = watch_v2(ALL(REGISTRY)), plain_v2 = watch_v2(ALL(REGISTRY));
     NOTIFY_FILTER_AND_TYPE filter = {ALL(CLUSTER)};
     CLUSPORT_PORT *ports = NULL;
     DWORD count = 0;
@@ -117,11 +117,14 @@ static void test_lost_to_the_versions(void **state)
     change_values(CHANGES);
     expect_event(asks, CLUSTER_CHANGE_CLUSTER_RECONNECT, 1, L"testcluster");
     expect_event(asks, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
+    assert_int_equal(take_event(does_not, EVENT_WAIT_MS), ERROR_INVALID_DATA);
     expect_event(does_not, CLUSTER_CHANGE_REGISTRY_VALUE, 2, L"Key");
+    assert_int_equal(get_v2(plain_v2, &(struct event_v2){0}, EVENT_WAIT_MS), ERROR_INVALID_DATA);
+    has_nothing(expect_v2(plain_v2, REGISTRY, REGISTRY_VALUE, L"v", NULL, L"Key", NULL));
     has_nothing(expect_v2(v2, CLUSTER, CLUSTER_LOST_NOTIFICATIONS, NULL, NULL, NULL, NULL));
     has_nothing(expect_v2(v2, REGISTRY, REGISTRY_VALUE, L"v", NULL, L"Key", NULL));
     assert_ok(ClusportListPorts(cluster, &ports, &count));
-    assert_int_equal(count, service_is_remote() ? 0 : 3);
+    assert_int_equal(count, service_is_remote() ? 0 : 4);
     for (DWORD i = 0; i < count; i++)
         assert_true(ports[i].ullLost > 0 && ports[i].ullLost < CHANGES);
     ClusportFreePorts(ports);
@@ -193,14 +196,21 @@ static void test_told_is_not_lost(void **state)
     assert_true(CloseClusterNotifyPort(own));
 }
 
-/* A call of version 1 gives what registrations ask for, also after one of ours that gives more. */
-static void test_lost_is_not_given_unasked(void **state)
+/* The thread of the descriptor finds the loss first, and must leave it for the program. */
+static void test_each_loss_is_reported_unasked(void **state)
 {
     HCHANGE port = watch(FLAGS, 1);
+    int fd;
 
     change_values(LAP);
-    expect_kind(port, "port.lost", NULL);
+    assert_ok(ClusportGetFd(port, &fd));
+    assert_true(is_readable(fd, EVENT_WAIT_MS));
+    assert_int_equal(take_event(port, 0), ERROR_INVALID_DATA);
     change_values(LAP);
+    DWORD error;
+    while ((error = take_event(port, EVENT_WAIT_MS)) == ERROR_SUCCESS)
+        ; /* the port has fetched these before */
+    assert_int_equal(error, ERROR_INVALID_DATA);
     expect_event(port, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"Key");
 }
 
@@ -295,7 +305,7 @@ int main(void)
         OWN_CLUSTER_TEST(test_shown_is_kept, small_journal),
         OWN_CLUSTER_TEST(test_shown_by_the_journal_is_kept, medium_journal),
         OWN_CLUSTER_TEST(test_told_is_not_lost, small_journal),
-        OWN_CLUSTER_TEST(test_lost_is_not_given_unasked, small_journal),
+        OWN_CLUSTER_TEST(test_each_loss_is_reported_unasked, small_journal),
         OWN_CLUSTER_TEST(test_lost_to_the_versions, small_journal),
         OWN_CLUSTER_TEST(test_lost_batches, small_journal),
         OWN_CLUSTER_TEST(test_a_failed_read_of_the_journal_is_reported_and_repeated, small_memory),

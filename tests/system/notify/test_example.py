@@ -52,6 +52,11 @@ def start_disk_example(test, stderr=None):
     return program
 
 
+def overrun_journal(test: CliTest) -> None:
+    for value in range(150):
+        test.done("registry", "set", "Key", "value", f"{value:01000}")
+
+
 class Mounts(CliTest):
     def test_no_start_fails(self):
         if subprocess.run(["unshare", "--mount", "mount", "-t", "tmpfs", "none", "/tmp"], capture_output=True).returncode:
@@ -132,6 +137,7 @@ class Examples(CommandTest):
 class Loop(CliTest):
     def setUp(self):
         self.service = self.new_service()
+        self.service.options = "--feed-size", "64K", "--keep-changes", "100"
         self.service.start()
         self.done("group", "create", "g")
         self.loop = self.spawn_program(f"{BUILD}/examples/loop", preexec_fn=accept_ctrl_c)
@@ -163,6 +169,16 @@ class Loop(CliTest):
         self.loop.send_signal(signal.SIGINT)
         self.loop.send_signal(signal.SIGCONT)
         self.assertEqual(self.result(), ("new Physical Disk: last\n", "skipped gone: it was deleted or renamed meanwhile\n", 0))
+
+    def test_it_reads_on_after_a_loss(self) -> None:
+        self.loop.send_signal(signal.SIGSTOP)
+        self.add_disk("lost")
+        overrun_journal(self)
+        self.add_disk("kept")
+        self.loop.send_signal(signal.SIGCONT)
+        self.assertEqual(self.loop.stdout.readline(), "new Physical Disk: kept\n")
+        self.loop.send_signal(signal.SIGINT)
+        self.assertEqual(self.result(), ("", "events were lost: new disks may be missing here\n", 0))
 
     def test_examples_end_while_the_service_is_down(self):
         watch = self.spawn_program(f"{BUILD}/examples/watch", stdin=subprocess.PIPE)
@@ -205,8 +221,7 @@ class Owner(CliTest):
     def test_a_loss_is_followed_by_a_new_snapshot(self):
         self.program.send_signal(signal.SIGSTOP)
         self.start_group("Büro")
-        for value in range(150):
-            self.done("registry", "set", "Key", "value", f"{value:01000}")
+        overrun_journal(self)
         self.program.send_signal(signal.SIGCONT)
         self.assertIn("unknown", self.program.stdout.readline())
         self.expect("online here")

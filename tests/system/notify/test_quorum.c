@@ -127,6 +127,36 @@ static void a_port_is_stale_without_quorum(void **state)
     expect_kind(late, "port.current", NULL);
 }
 
+static void a_snapshot_waits_for_quorum(void **state)
+{
+    HCHANGE witness = watch_kinds("quorum.state,group.added", NULL, NULL);
+    report(LOST);
+    expect_kind(witness, "port.quorum-lost", NULL);
+    HCHANGE port =
+        watch_kinds("group.added,quorum.state", NULL, &(CLUSPORT_OPTIONS){.fSnapshot = TRUE});
+    HCHANGE display = watch_kinds("group.added", NULL,
+                                  &(CLUSPORT_OPTIONS){.fSnapshot = CLUSPORT_SNAPSHOT_LAST_KNOWN});
+    assert_true(next_notification(display)->fInitial);
+    report(GROUP("meanwhile"));
+    expect_kind(witness, "group.added", L"meanwhile");
+    expect_no_notification(port);
+    CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
+    assert_int_equal(ClusportGetPosition(port, &position), ERROR_IO_PENDING);
+
+    int fd;
+    assert_ok(ClusportGetFd(port, &fd));
+    assert_false(is_readable(fd, 0));
+    report(REGAINED);
+    assert_true(is_readable(fd, EVENT_WAIT_MS));
+    report(GROUP("afterwards"));
+    const CLUSPORT_NOTIFICATION *n;
+    unsigned found = 0;
+    while ((n = next_notification(port))->fInitial)
+        found += lstrcmpi(n->pszName, L"meanwhile") == 0;
+    assert_int_equal(found, 1);
+    assert_wide_equal(n->pszName, L"afterwards");
+}
+
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
 
 static void expect_vote(DWORD code, LPCWSTR node, DWORD wanted)
@@ -279,6 +309,7 @@ int main(void)
         CLUSTER_TEST(what_is_over_is_not_delivered),
         CLUSTER_TEST(reconnect_comes_when_the_node_answers_again),
         CLUSTER_TEST(a_port_is_stale_without_quorum),
+        CLUSTER_TEST(a_snapshot_waits_for_quorum),
         CLUSTER_TEST(the_loss_of_a_voter_is_foretold),
         CLUSTER_TEST(a_restart_keeps_nothing_wrong),
         CLUSTER_TEST(quorum_of_a_lost_service_is_no_reconnect),

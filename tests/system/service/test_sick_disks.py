@@ -249,6 +249,27 @@ class Journal(Machine):
         self.control_disk(SHUT_DOWN, DROP_UNSYNCED)
         self.expect_failed_disk("cannot be written")
 
+    def test_ports_are_stale_while_a_change_waits_for_a_frozen_disk(self) -> None:
+        self.service.start()
+        application, = self.run_application()
+        self.done("resource", "set", "app", "--common", "RestartAction=0")
+        self.forward(f"{self.folder}/forwarded", self.service)
+        hook = "--filter", "resource.state,port.*", "--exec", "echo $CLUSPORT_KIND $CLUSPORT_NEW"
+        watches = [self.spawn("--socket", socket, "watch", *hook)
+                   for socket in (self.service.socket, f"{self.folder}/forwarded")]
+
+        def expect(line: str) -> None:
+            self.assertEqual([watch.stdout.readline().strip() for watch in watches], 2 * [line])
+        expect("port.current")
+        self.control_disk(FREEZE)
+        try:
+            os.kill(application, signal.SIGKILL)
+            expect("port.stale journal-stalled")
+        finally:
+            self.control_disk(THAW)
+        expect("resource.state Failed")
+        expect("port.current")
+
     def test_a_recovery_survives_a_power_cut(self) -> None:
         self.service.start()
         self.done("group", "create", "shop")

@@ -255,7 +255,7 @@ static void read_on(struct reader_port *p, struct test_random *r)
             return;
         if (p->shared && error == ERROR_INVALID_HANDLE)
             return;
-        CHECK(error == ERROR_SUCCESS || error == WAIT_TIMEOUT);
+        CHECK(error == ERROR_SUCCESS || error == WAIT_TIMEOUT || error == ERROR_INVALID_DATA);
         if (random_one_in(r, 40))
             pause_a_while();
         if (random_one_in(r, 60))
