@@ -5,7 +5,7 @@
 #include "pacemaker-adapter/cib/state.h"
 
 /* A resource with hidden parts, such as a bundle's replica, is reported with their newest failure
- * and all their operations. Requests clean up and await only what the state itself lists. */
+ * and all their operations. A cleanup covers the parts too. */
 
 /* Returns a copy of the resource with the failure, the operation and the condition to report. */
 struct cib_resource cib_with_parts(const struct cib_resource *r);

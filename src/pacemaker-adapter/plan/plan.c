@@ -204,6 +204,13 @@ void plan_add_tool(struct plan *p, const char *action, const char *resource, con
         cib_edit_refuse(&p->edit, ERR_NOT_ENOUGH_MEMORY, "the adapter is out of memory");
 }
 
+void plan_spare_node(struct plan *p, const struct cib_node *n)
+{
+    if (!p->spared)
+        p->spared = json_must(json_object());
+    json_set_value(p->spared, n->name, json_true());
+}
+
 const char *plan_next_cleanup(const struct plan *p)
 {
     const json_t *run = json_array_get(p->tools, 0);

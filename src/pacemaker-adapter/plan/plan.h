@@ -42,6 +42,8 @@ struct plan {
 void plan_fini(struct plan *p);
 /* Adds a run of crm_resource, unless the plan has it. `node` may be NULL. */
 void plan_add_tool(struct plan *p, const char *action, const char *resource, const char *node);
+/* Lets the request succeed although the node keeps its failures. */
+void plan_spare_node(struct plan *p, const struct cib_node *n);
 /* Returns the id of the resource that the next program cleans up, or NULL if that program is not a
  * cleanup. The plan must have a program. */
 const char *plan_next_cleanup(const struct plan *p);

@@ -50,8 +50,7 @@ static void warn_of_kept_failure(struct plan *p, const char *id, const struct ci
     const bool is_paused = n->on_fail == ON_FAIL_STANDBY && g_strcmp0(n->failed_resource, id) == 0;
     g_autofree char *own = g_strdup_printf("the failure of %s on %s is not cleared%s; ", id,
                                            n->name, is_paused ? ", so that node stays paused" : "");
-    p->spared = p->spared ? p->spared : json_must(json_object());
-    json_set_value(p->spared, n->name, json_true());
+    plan_spare_node(p, n);
     if (!p->warning)
         p->warning = g_string_new(
             "no healthy primary runs, so 'clusport resource cleanup' could promote old data: first "

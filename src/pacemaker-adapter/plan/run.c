@@ -9,6 +9,7 @@
 #include "base/macro.h"
 #include "base/quote.h"
 #include "pacemaker-adapter/cib/option.h"
+#include "pacemaker-adapter/cib/parts.h"
 #include "pacemaker-adapter/obstacle/obstacle.h"
 #include "pacemaker-adapter/plan/cleanup.h"
 #include "pacemaker-adapter/plan/parking.h"
@@ -123,17 +124,24 @@ bool plan_is_managed(struct plan *p, const struct cib_resource *r)
 /* Cleans up earlier failures. Otherwise Pacemaker does not retry a failed resource, even if it was
  * stopped since. Each run stalls a controller for a second, so one run for all nodes is
  * preferred. */
-static void prepare_start(struct plan *p, const struct cib_resource *r)
+static void clean_up_for_start(struct plan *p, const struct cib_resource *r)
 {
     const struct cluster_state *s = p->snapshot->state;
     const bool is_stopped = r->condition == CIB_OFFLINE || plan_is_stopping(r);
-    plan_unpark(p, r);
     if (!is_stopped && r->condition != CIB_FAILED)
         return;
     for (size_t i = 0; i < s->node_count; i++)
         if (cleanup_is_needed(r, &s->nodes[i]))
             plan_add_tool(p, "--cleanup", r->id,
                           cleanup_reaches_all(p->snapshot, r) ? NULL : s->nodes[i].name);
+}
+
+static void prepare_start(struct plan *p, const struct cib_resource *r)
+{
+    plan_unpark(p, r);
+    clean_up_for_start(p, r);
+    for (const struct cib_resource *part = r->first_part; part; part = part->next_part)
+        clean_up_for_start(p, part);
 }
 
 /* Cleans up the failures of a clone's stopped instances, which the state does not list. With
@@ -629,14 +637,18 @@ void plan_fail(struct plan *p)
     plan_add_tool(p, "--fail", o->resource->id, o->resource->nodes[0]->name);
 }
 
-static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
+static void check_owner_is_clean(struct plan *p, const struct cib_resource *r)
 {
-    const struct cluster_state *s = p->snapshot->state;
     if (r->owner && r->owner->unclean)
         cib_edit_refuse(&p->edit, ERR_INVALID_STATE,
                         "%s is on %s, which is not fenced yet; wait for that, or if it is off: "
                         "'stonith_admin --confirm %s'",
                         obstacle_resource_name(r), r->owner->name, shell_escaped(r->owner->name));
+}
+
+static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
+{
+    const struct cluster_state *s = p->snapshot->state;
     if (cleanup_reaches_all(p->snapshot, r)) {
         plan_add_tool(p, "--cleanup", r->id, NULL);
         return;
@@ -644,6 +656,28 @@ static void clean_up_everywhere(struct plan *p, const struct cib_resource *r)
     for (size_t i = 0; i < s->node_count; i++)
         if (cleanup_is_needed(r, &s->nodes[i]))
             plan_add_tool(p, "--cleanup", r->id, s->nodes[i].name);
+}
+
+/* The replicas of a bundle share the id of the resource inside. Each has its failures on a guest
+ * node of its own, which is named after its connection. */
+static void clean_up_inside(struct plan *p, const struct cib_resource *r, const char *guest)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        if (strcmp(n->name, guest) == 0 && cleanup_is_needed(r, n))
+            plan_add_tool(p, "--cleanup", r->id, n->name);
+        else if (strcmp(n->name, guest) != 0 && n->container)
+            plan_spare_node(p, n);
+    }
+}
+
+static void clean_up_failed_parts(struct plan *p, const struct cib_resource *r)
+{
+    const struct cluster_state *s = p->snapshot->state;
+    for (const struct cib_resource *part = r->first_part; part; part = part->next_part)
+        for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+            if (cleanup_is_needed(part, n))
+                clean_up_everywhere(p, part);
 }
 
 static char *copy_node_of_instance(const char *name)
@@ -665,7 +699,14 @@ void plan_cleanup(struct plan *p)
     const struct cib_object *o = plan_any(p, "object");
     p->named_node = o && o->resource ? copy_node_of_instance(o->resource->name) : NULL;
     RESOURCES_FOREACH (r, p->snapshot) {
-        if (o && (o->resource == r || (o->group && plan_contains(p, o->group->id, r))))
+        if (!o || (o->resource != r && !(o->group && plan_contains(p, o->group->id, r))))
+            continue;
+        const struct cib_resource *connection = cib_find_part(r, CIB_PART_CONNECTION);
+        check_owner_is_clean(p, r);
+        if (connection && o->resource == r)
+            clean_up_inside(p, r, connection->id);
+        else
             clean_up_everywhere(p, r);
+        clean_up_failed_parts(p, r);
     }
 }
