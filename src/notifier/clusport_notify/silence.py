@@ -4,6 +4,7 @@ keeps a copy of its end for the times without a status."""
 
 import getpass
 import json
+import math
 import os
 import re
 import time
@@ -16,8 +17,12 @@ from .settings import BadSettings
 from .text import moment, plain, seconds_of
 
 NAME = "silence"
-UNITS_S = {"s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400}
-LONGEST_S = 7 * UNITS_S["d"]
+# These are the units of `clusport`; tests/unit/cli/durations.txt has samples for both programs.
+UNITS_S = {name: seconds for names, seconds in (
+    ("ms msec msecs millisecond milliseconds", 0.001), ("s sec secs second seconds", 1),
+    ("m min mins minute minutes", 60), ("h hr hrs hour hours", 3600), ("d day days", 86400),
+    ("w week weeks", 604800)) for name in names.split()}
+LONGEST_S = 7 * 86400
 FURTHEST_S = LONGEST_S + 3600  # a later end comes from a wrong clock, and mutes nothing
 ERROR_ACCESS_DENIED = 5
 
@@ -35,11 +40,14 @@ def is_on(status: Optional[Json], is_clear: bool) -> bool:
 
 
 def parse_length(text: str) -> int:
-    part = r"([0-9]{1,9}) ?(min|[smhd]) ?"
-    seconds = sum(int(number) * UNITS_S[unit] for number, unit in re.findall(part, text))
-    if not re.fullmatch(f"({part})+", text) or not 0 < seconds <= LONGEST_S:
+    """Returns the seconds of a time with units. "1,500" is refused, because it may also mean 1500."""
+    part = r"([0-9]+(?:\.[0-9]+|,(?![0-9]{3}(?![0-9]))[0-9]+)?)\s*([a-z]+)\s*"
+    text = text.strip().lower()
+    parts = re.findall(part, text) if re.fullmatch(f"(?:{part})+", text) else []
+    seconds = sum(float(number.replace(",", ".")) * UNITS_S.get(unit, math.nan) for number, unit in parts)
+    if not 1 <= seconds <= LONGEST_S:
         raise BadSettings("silence needs a time of at most 7 days, such as 30m, 2h or 1d, or else 'off'")
-    return seconds
+    return round(seconds)
 
 
 def change(clusport: str, length: str, reason: str) -> str:

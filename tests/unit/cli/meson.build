@@ -1,6 +1,7 @@
 foreach name : ['alert', 'incidents', 'problems', 'times', 'values']
   test('cli-' + name,
-    executable('test_cli_' + name, 'test_' + name + '.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep]),
+    executable('test_cli_' + name, 'test_' + name + '.c', link_with: cli_lib, dependencies: [cli_dependencies, cmocka_dep],
+      c_args: '-DDURATIONS_FILE="' + meson.current_source_dir() / 'durations.txt"'),
     suite: 'unit')
 endforeach
 

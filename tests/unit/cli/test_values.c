@@ -71,10 +71,6 @@ static void test_durations(void **state)
         const char *text;
         DWORD ms;
     } good[] = {{"1ms 1msec 1msecs 1millisecond 1milliseconds", 5},
-                {"1s 1sec 1secs 1second 1seconds", 5000},
-                {"1m 1min 1mins 1minute 1minutes", 300000},
-                {"1h 1hr 1hrs 1hour 1HOURS", 18000000},
-                {"1d1day1days", 259200000},
                 {"7", 7000},
                 {"0", 0},
                 {"\t 7 \ts \t", 7000},
@@ -101,6 +97,18 @@ static void test_durations(void **state)
         assert_text(read_duration(bad[i], &ms), expected);
         free(expected);
     }
+    /* Each line has the seconds, or 0 for a refusal, and a text. clusport-notify gets them too. */
+    FILE *samples = fopen(DURATIONS_FILE, "re");
+    char text[100];
+    unsigned seconds;
+    assert_non_null(samples);
+    while (fscanf(samples, "%u %99[^\n]", &seconds, text) == 2) {
+        ms = 0;
+        free(read_duration(text, &ms));
+        assert_int_equal(ms, seconds * 1000);
+    }
+    assert_true(feof(samples));
+    fclose(samples);
     assert_text(read_duration("4294967295ms", &ms), "'4294967295ms' is longer than 49 days");
 }
 
@@ -477,6 +485,7 @@ static json_t *names; /* maps the ids of two groups and a node to their names */
 static CLUSPORT_NOTIFICATION event_of(const char *object, const char *kind)
 {
     return (CLUSPORT_NOTIFICATION){.pszKind = kind,
+                                   .pszFailureOutcome = "",
                                    .pszObject = object,
                                    .pszName = L"x",
                                    .pszObjectId = L"",

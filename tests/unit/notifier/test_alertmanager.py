@@ -17,6 +17,7 @@ from clusport_notify.alarms import BLINDNESS, Alarm
 from clusport_notify.attempt import Result
 from clusport_notify.item import Problem
 from clusport_notify.library import CallFailed
+from clusport_notify.settings import BadSettings
 
 
 class Registry(dict):
@@ -157,6 +158,17 @@ class Node(unittest.TestCase):
         for day, seen, is_on in (30, status, True), (30, None, True), (31, None, False), (1, None, False), (30, {"stale": True}, False):
             with mock.patch("time.time", return_value=day * 86400):
                 self.assertEqual(silence.is_on(seen, False), is_on, (day, seen))
+
+
+class Length(unittest.TestCase):
+    def test_silence_reads_durations_as_the_command_line_does(self):
+        with open(f"{SOURCE}/tests/unit/cli/durations.txt", encoding="utf-8") as samples:
+            for seconds, text in (line.rstrip("\n").split(" ", 1) for line in samples):
+                with self.subTest(text):
+                    if int(seconds):
+                        self.assertEqual(silence.parse_length(text), int(seconds))
+                    else:
+                        self.assertRaises(BadSettings, silence.parse_length, text)
 
 
 if __name__ == "__main__":
