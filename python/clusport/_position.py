@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MIT
 """Positions, and their files. src/cli/commands/watch_position.c reads and writes the same files."""
 
+import codecs
 import fcntl
 import logging
 import os
@@ -35,9 +36,9 @@ def _parse(data: bytes) -> Optional[Position]:
         data = saved[0]
     if len(data) >= _MAX_READ:
         return None
-    if data.startswith((b"\xff\xfe", b"\xfe\xff")):  # PowerShell writes UTF-16
-        data = data[2:].replace(b"\0", b"")
-    lines = (line.partition(b"#")[0].strip() for line in data.removeprefix(b"\xef\xbb\xbf").splitlines())
+    is_utf16 = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # PowerShell writes it
+    data = data.decode("utf-16" if is_utf16 else "utf-8-sig", "replace").encode()
+    lines = (line.partition(b"#")[0].strip() for line in data.splitlines())
     found = _LINE.fullmatch(next(filter(None, lines), b""))
     if not found or b"\0" in data:
         return None

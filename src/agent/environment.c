@@ -4,21 +4,12 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "base/array.h"
 #include "base/text.h"
 
 static int environment_grow(struct environment *e)
 {
-    size_t capacity = MAX(e->capacity * 2, (size_t)32);
-    char **items;
-
-    if (e->count + 1 < e->capacity)
-        return 0;
-    items = reallocarray(e->items, capacity, sizeof(*items));
-    if (!items)
-        return -1;
-    e->items = items;
-    e->capacity = capacity;
-    return 0;
+    return ARRAY_RESERVE(e->items, e->capacity, e->count + 2) ? 0 : -1;
 }
 
 void environment_add(struct environment *e, const char *name, const char *format, ...)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/array.h"
 #include "base/buffer.h"
 #include "base/clock.h"
 #include "base/macro.h"
@@ -50,14 +51,8 @@ int64_t process_started_at(const struct process_entry *e)
 
 static struct process_entry *process_table_add(struct process_table *t)
 {
-    if (t->count == t->capacity) {
-        size_t capacity = MAX(t->capacity * 2, (size_t)256);
-        struct process_entry *items = reallocarray(t->items, capacity, sizeof(*items));
-        if (!items)
-            return NULL;
-        t->items = items;
-        t->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(t->items, t->capacity, t->count + 1))
+        return NULL;
     return &t->items[t->count++];
 }
 

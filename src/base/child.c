@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/macro.h"
 
 /* The children whose callers wait for their exit status. All other ended children are orphans. */
@@ -82,15 +83,7 @@ static int spawn_program(const struct child_program *p, pid_t *ret)
 
 static int reserve_child(void)
 {
-    if (children.count < children.room)
-        return 0;
-    size_t room = children.room ? 2 * children.room : 16;
-    pid_t *pids = reallocarray(children.pids, room, sizeof(*pids));
-    if (!pids)
-        return -ENOMEM;
-    children.pids = pids;
-    children.room = room;
-    return 0;
+    return ARRAY_RESERVE(children.pids, children.room, children.count + 1) ? 0 : -ENOMEM;
 }
 
 /* Returns the index of a child, or children.count if the process is an orphan. */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/array.h"
 #include "change/property_list.h"
 
 #include <errno.h>
@@ -59,15 +60,7 @@ const struct property *property_find(const struct property_table *t, const char 
 
 static int property_table_reserve(struct property_table *t)
 {
-    if (t->count < t->capacity)
-        return 0;
-    const size_t capacity = MAX(t->capacity * 2, (size_t)8);
-    struct property *items = reallocarray(t->items, capacity, sizeof(*items));
-    if (!items)
-        return -ENOMEM;
-    t->items = items;
-    t->capacity = capacity;
-    return 0;
+    return ARRAY_RESERVE(t->items, t->capacity, t->count + 1) ? 0 : -ENOMEM;
 }
 
 int property_set(struct property_table *t, const struct property *p)

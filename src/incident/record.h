@@ -10,7 +10,6 @@
  * JSON. */
 
 #define INCIDENT_MAX_STEPS 50
-#define INCIDENT_TIME_SIZE 32
 /* No time in milliseconds in a valid note is larger, so sums of such times cannot overflow. */
 #define LONGEST_MS (INT64_C(1) << 40)
 #define NEVER_MS (-4 * LONGEST_MS) /* precedes all times */
@@ -189,8 +188,6 @@ static inline void incident_freep(struct incident **i)
 }
 void incident_step_fini(struct incident_step *s);
 
-/* Writes RFC 3339 in UTC, with milliseconds. */
-void incident_format_time(int64_t ns, char ret[INCIDENT_TIME_SIZE]);
 /* These append a field. The time 0 becomes null. */
 void incident_put_time(struct buffer *out, const char *name, int64_t ns);
 void incident_put_text(struct buffer *out, const char *name, const char *text);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "journal/journal.h"
 
 void journal_batch_fini(struct journal_batch *b)
@@ -17,15 +18,7 @@ void journal_batch_fini(struct journal_batch *b)
 
 static int journal_batch_reserve_row(struct journal_batch *b)
 {
-    if (b->row_count < b->row_capacity)
-        return 0;
-    const size_t capacity = MAX(b->row_capacity * 2, (size_t)16);
-    struct journal_row *rows = reallocarray(b->rows, capacity, sizeof(*rows));
-    if (!rows)
-        return -ENOMEM;
-    b->rows = rows;
-    b->row_capacity = capacity;
-    return 0;
+    return ARRAY_RESERVE(b->rows, b->row_capacity, b->row_count + 1) ? 0 : -ENOMEM;
 }
 
 int journal_batch_put(struct journal_batch *b, enum object_type type, const char *key,

@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "base/error.h"
+#include "base/file_text.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "windows/last_error.h"
@@ -120,9 +121,9 @@ const char *clusters_file_path(void)
     return path && *path ? path : DEFAULT_CLUSTERS_FILE;
 }
 
-/* Reads the file, and appends a NUL. Returns 0 or -errno. */
-static int load_clusters_file(const char *path, struct buffer *text)
+static int load_clusters_file(const char *path, char **ret)
 {
+    _cleanup_(buffer_fini) struct buffer bytes = {0};
     _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
     char chunk[1024];
     if (fd < 0)
@@ -130,11 +131,11 @@ static int load_clusters_file(const char *path, struct buffer *text)
     for (ssize_t n; (n = read(fd, chunk, sizeof(chunk))) != 0;) {
         if (n < 0)
             return -errno;
-        if (text->size > MAX_CLUSTERS_FILE)
+        if (bytes.size > MAX_CLUSTERS_FILE)
             return -EFBIG;
-        buffer_append(text, chunk, (size_t)n);
+        buffer_append(&bytes, chunk, (size_t)n);
     }
-    return buffer_append(text, "", 1);
+    return buffer_failed(&bytes) ? -ENOMEM : file_text_decode(bytes.data, bytes.size, ret);
 }
 
 /* Replaces the byte order marks, and the no-break and zero-width spaces, that editors and web pages
@@ -183,22 +184,18 @@ static uint32_t read_clusters_line(char *line, unsigned number, const struct hos
 
 uint32_t clusters_file_read(const struct host_and_port *cluster, struct address_list *nodes)
 {
-    _cleanup_(buffer_fini) struct buffer text = {0};
+    _cleanup_free_ char *text = NULL;
     const int r = load_clusters_file(clusters_file_path(), &text);
     if (r == -ENOENT)
         return 0;
     if (r == -ENOMEM || r == -EMFILE || r == -ENFILE)
         return error_from_errno(r);
     if (r < 0) {
-        reason_printf("%s cannot be read: %s", clusters_file_path(), strerror(-r));
+        reason_printf("%s cannot be read: %s", clusters_file_path(),
+                      r == -EILSEQ ? "it is not text; save it as UTF-8" : strerror(-r));
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     }
-    char *line = (char *)text.data;
-    INVARIANT(line);
-    if (strlen(line) + 1 < text.size) {
-        reason_printf("%s is UTF-16 or not a text file; save it as UTF-8", clusters_file_path());
-        return ERR_RPC_S_SERVER_UNAVAILABLE;
-    }
+    char *line = text;
     text_make_utf8(line);
     blank_invisible_characters(line);
     uint32_t error = 0;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/release.h"
@@ -181,14 +182,8 @@ static const char *port_list_put_kinds(struct port_list *l, const uint64_t *kind
 
 static int port_list_add(struct port_list *l, const struct port_listing *from, uint64_t head)
 {
-    if (l->count == l->capacity) {
-        size_t capacity = l->capacity ? l->capacity * 2 : 16;
-        CLUSPORT_PORT *ports = reallocarray(l->ports, capacity, sizeof(*ports));
-        if (!ports)
-            return -ENOMEM;
-        l->ports = ports;
-        l->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(l->ports, l->capacity, l->count + 1))
+        return -ENOMEM;
     const struct port_info *p = &from->port;
     uint64_t position = p->revision ? p->revision - 1 : 0;
     l->ports[l->count++] = (CLUSPORT_PORT){

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/array.h"
 #include "model/internal.h"
 
 #include <errno.h>
@@ -12,15 +13,7 @@ static void list_drop_index(struct pointer_list *l)
 
 static int list_reserve(struct pointer_list *l)
 {
-    if (l->count < l->capacity)
-        return 0;
-    size_t capacity = l->capacity ? l->capacity * 2 : 4;
-    void **items = reallocarray(l->items, capacity, sizeof(*items));
-    if (!items)
-        return -ENOMEM;
-    l->items = items;
-    l->capacity = capacity;
-    return 0;
+    return ARRAY_RESERVE(l->items, l->capacity, l->count + 1) ? 0 : -ENOMEM;
 }
 
 int list_append(struct pointer_list *l, void *item)

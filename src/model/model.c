@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include "base/array.h"
 #include "model/internal.h"
 
 #include <errno.h>
@@ -88,13 +89,9 @@ void model_output_fini(struct model_output *o)
 void store_row(struct model *m, enum object_type type, const char *id, const struct object *o)
 {
     struct model_output *out = m->out;
-    if (out->stored_count == out->stored_capacity) {
-        size_t capacity = out->stored_capacity ? out->stored_capacity * 2 : 8;
-        void *rows = reallocarray(out->stored, capacity, sizeof(*out->stored));
-        if (!check_memory(m, rows))
-            return;
-        out->stored = rows;
-        out->stored_capacity = capacity;
+    if (!ARRAY_RESERVE(out->stored, out->stored_capacity, out->stored_count + 1)) {
+        check_result(m, -ENOMEM);
+        return;
     }
     char *key = text_copy(m, id);
     if (!key)

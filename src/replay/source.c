@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "replay/source.h"
 
+#include "base/clock.h"
+#include "base/rfc3339.h"
 #include "pacemaker-adapter/json_fields.h"
 #include "replay/clocks.h"
 #include "replay/failures.h"
@@ -19,9 +21,8 @@ static void _printf_(2, 3) add_source_note(json_t *notes, const char *format, ..
 
 static json_t *format_source_time(int64_t ms)
 {
-    g_autoptr(GDateTime) time = g_date_time_new_from_unix_utc(ms / 1000);
-    g_autofree char *seconds = g_date_time_format(time, "%Y-%m-%dT%H:%M:%S");
-    return json_sprintf("%s.%03dZ", seconds, (int)(ms % 1000));
+    char text[RFC3339_SIZE];
+    return json_string(rfc3339_format_ms(MIN(ms, INT64_MAX / NS_PER_MS) * NS_PER_MS, text));
 }
 
 static char *format_local_time(int64_t seconds)

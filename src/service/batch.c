@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/macro.h"
 
 #define NEARBY 16 /* note_object() looks for a duplicate among this many last objects */
@@ -16,14 +17,8 @@ static int note_object(struct batch *b, enum object_type type, const char *key)
     for (size_t i = b->object_count; i > 0 && i + NEARBY > b->object_count; i--)
         if (b->objects[i - 1].type == type && strcmp(b->objects[i - 1].key, key) == 0)
             return 0;
-    if (b->object_count == b->object_capacity) {
-        const size_t capacity = MAX(2 * b->object_capacity, (size_t)16);
-        struct batch_object *more = reallocarray(b->objects, capacity, sizeof(*more));
-        if (!more)
-            return -ENOMEM;
-        b->objects = more;
-        b->object_capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(b->objects, b->object_capacity, b->object_count + 1))
+        return -ENOMEM;
     char *copy = strdup(key);
     if (!copy)
         return -ENOMEM;

@@ -5,16 +5,16 @@
 #include <sys/statvfs.h>
 
 #include "base/macro.h"
+#include "base/rfc3339.h"
 #include "base/text.h"
-#include "incident/record.h"
 #include "service/node/disk.h"
 
 #define LEAST_FREE_BYTES (256 << 10) /* the journal grows in such steps */
 
 int conditions_append(json_t *list, struct service_condition c)
 {
-    char since[INCIDENT_TIME_SIZE];
-    incident_format_time(c.since_ns, since);
+    char since[RFC3339_SIZE];
+    rfc3339_format_ms(c.since_ns, since);
     return json_array_append_new(list,
                                  json_pack("{s:s, s:s*, s:s?, s:s, s:s?, s:s?}", "kind", c.kind,
                                            "subject", c.subject, "node", c.node, "text", c.text,

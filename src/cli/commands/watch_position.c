@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file_text.h"
 #include "base/macro.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/quantity.h"
@@ -182,24 +183,6 @@ int position_begin(struct cli *cli, struct position *p, HCHANGE port)
     return exit_code;
 }
 
-/* Returns the text after a byte order mark, or NULL for binary data. Of UTF-16, which PowerShell
- * writes, it keeps the ASCII characters. */
-static char *decode_position_text(char *text, size_t size)
-{
-    text[size] = '\0';
-    if (strncmp(text, "\xff\xfe", 2) != 0 && strncmp(text, "\xfe\xff", 2) != 0) {
-        if (strlen(text) < size)
-            return NULL;
-        return strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
-    }
-    size_t used = 0;
-    for (size_t i = 2; i < size; i++)
-        if (text[i])
-            text[used++] = text[i];
-    text[used] = '\0';
-    return text;
-}
-
 /* Returns the next line that has more than a comment after '#', without that comment; or NULL. */
 static char *next_position_line(char **text)
 {
@@ -254,7 +237,9 @@ static bool parse_position_file(char *text, size_t size, CLUSPORT_POSITION *ret)
     if (isdigit((unsigned char)*text) &&
         memmem(text, length + 1, PADDING "\n", strlen(PADDING "\n")))
         size = length;
-    return size < MAX_READ && parse_position(decode_position_text(text, size), ret);
+    _cleanup_free_ char *decoded = NULL;
+    return size < MAX_READ && file_text_decode(text, size, &decoded) == 0 &&
+           parse_position(decoded, ret);
 }
 
 int position_open(struct cli *cli, struct position *p, const char *path, CLUSPORT_OPTIONS *port)

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/macro.h"
+#include "base/rfc3339.h"
 #include "cli/events/known_names.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/registry_value.h"
@@ -21,12 +22,8 @@
 
 static json_t *time_to_json(LONGLONG ns)
 {
-    time_t seconds = (time_t)(ns / 1000000000);
-    struct tm tm;
-    char day[32], text[64];
-    strftime(day, sizeof(day), "%Y-%m-%dT%H:%M:%S", gmtime_r(&seconds, &tm));
-    snprintf(text, sizeof(text), "%s.%09lldZ", day, (long long)(ns % 1000000000));
-    return or_exit(json_string(text));
+    char text[RFC3339_SIZE];
+    return or_exit(json_string(rfc3339_format_ns(ns, text)));
 }
 
 static json_t *multi_to_json(const WCHAR *texts, size_t length)

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file_text.h"
 #include "base/macro.h"
 #include "cli/text/text.h"
 
 #define MAX_FILE_SIZE (4 << 20)
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 
 char *read_credentials_file(const char *path)
 {
@@ -24,12 +24,10 @@ char *read_credentials_file(const char *path)
         errno = S_ISDIR(st.st_mode) ? EISDIR : S_ISREG(st.st_mode) ? EFBIG : EINVAL;
         return NULL;
     }
-    _cleanup_free_ char *text = or_exit(calloc(1, (size_t)st.st_size + 1));
-    if (read(fd, text, (size_t)st.st_size) < 0)
-        return NULL;
-    /* The mark of an editor would become a part of the first user's name. */
-    const size_t mark = strlen(BYTE_ORDER_MARK);
-    if (strncmp(text, BYTE_ORDER_MARK, mark) == 0)
-        memmove(text, text + mark, strlen(text + mark) + 1);
-    return TAKE_PTR(text);
+    _cleanup_free_ char *bytes = or_exit(malloc((size_t)st.st_size + 1));
+    const ssize_t size = read(fd, bytes, (size_t)st.st_size);
+    char *text = NULL;
+    if (size >= 0)
+        errno = -file_text_decode(bytes, (size_t)size, &text);
+    return text;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/macro.h"
 
 /* Only their names identify the links of containers that are routed and have no bridge. */
@@ -58,14 +59,8 @@ bool link_filter_update(struct link_filter *f, const struct kernel_link *link)
         f->ports[i] = f->ports[--f->count];
         return true;
     }
-    if (i == f->room) {
-        size_t room = f->room ? 2 * f->room : 8;
-        struct bridge_port *ports = reallocarray(f->ports, room, sizeof(*ports));
-        if (!ports)
-            return false;
-        f->ports = ports;
-        f->room = room;
-    }
+    if (!ARRAY_RESERVE(f->ports, f->room, i + 1))
+        return false;
     f->ports[i] = (struct bridge_port){.index = link->index, .bridge = bridge};
     f->count = MAX(f->count, i + 1);
     return true;

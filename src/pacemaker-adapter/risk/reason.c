@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/quote.h"
+#include "base/rfc3339.h"
 #include "pacemaker-adapter/cib/edit.h"
 #include "pacemaker-adapter/cib/failures.h"
 #include "pacemaker-adapter/cib/xml.h"
@@ -17,8 +19,9 @@ void reason_add(json_t *reasons, struct risk_reason reason, const char *format, 
     va_start(args, format);
     g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
-    g_autoptr(GDateTime) date = reason.time > 0 ? g_date_time_new_from_unix_utc(reason.time) : NULL;
-    g_autofree char *time = date ? g_date_time_format(date, "%Y-%m-%dT%H:%M:%S.000Z") : NULL;
+    char date[RFC3339_SIZE];
+    const bool has_time = reason.time > 0 && reason.time < INT64_MAX / NS_PER_S;
+    const char *time = has_time ? rfc3339_format_ms(reason.time * NS_PER_S, date) : NULL;
     json_auto_t *added = json_must(json_pack("{s:s, s:s?, s:s, s:s?, s:s?}", "kind", reason.kind,
                                              "node", reason.node ? reason.node->name : NULL, "text",
                                              text, "time", time, "remedy", reason.remedy));

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "base/array.h"
 #include "base/error.h"
 #include "base/json_write.h"
 #include "base/macro.h"
@@ -91,14 +92,8 @@ static struct asker *asker_of(struct requests *r, uint32_t node)
 /* Returns NULL when out of memory. */
 static struct request_answer *asker_add_answer(struct asker *a, uint64_t token)
 {
-    if (a->count == a->capacity) {
-        size_t capacity = MAX(a->capacity * 2, (size_t)16);
-        struct request_answer *more = reallocarray(a->answers, capacity, sizeof(*more));
-        if (!more)
-            return NULL;
-        a->answers = more;
-        a->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(a->answers, a->capacity, a->count + 1))
+        return NULL;
     a->answers[a->count] = (struct request_answer){.token = token};
     return &a->answers[a->count++];
 }

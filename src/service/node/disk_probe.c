@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/array.h"
 #include "base/device_name.h"
 #include "base/text.h"
 #include "service/node/disk.h"
@@ -216,14 +217,8 @@ uint32_t file_system_number(const struct disk_content *content)
 
 static int block_devices_append(struct block_devices *all, sd_device *d)
 {
-    if (all->count == all->capacity) {
-        const size_t capacity = 2 * all->capacity + 8;
-        struct block_device *items = reallocarray(all->items, capacity, sizeof(*items));
-        if (!items)
-            return -ENOMEM;
-        all->items = items;
-        all->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(all->items, all->capacity, all->count + 1))
+        return -ENOMEM;
     all->items[all->count++] = (struct block_device){.device = sd_device_ref(d)};
     return 0;
 }

@@ -11,10 +11,10 @@
 #include "base/log.h"
 #include "base/macro.h"
 #include "base/release.h"
+#include "base/rfc3339.h"
 #include "base/text.h"
 #include "engine/pacemaker/mirror.h"
 #include "engine/pacemaker/mismatch.h"
-#include "incident/record.h"
 #include "model/json_text.h"
 #include "model/type_format.h"
 #include "port/port_table.h"
@@ -235,14 +235,14 @@ PRIVATE_OPERATION(Sync)
 
 static json_t *corosync_wait_to_json(const struct corosync_wait *w)
 {
-    char since[INCIDENT_TIME_SIZE], until[INCIDENT_TIME_SIZE];
+    char since[RFC3339_SIZE], until[RFC3339_SIZE];
     text_time(w->since_ns, since);
     text_time(w->until_ns, until);
     _cleanup_free_ char *text = text_format(
         "Corosync is waiting%s%s since %s, %s %s", *w->node ? " for " : "", w->node, since,
         w->is_overdue ? "but a new membership was due by" : "at most until", until);
-    incident_format_time(w->since_ns, since);
-    incident_format_time(w->until_ns, until);
+    rfc3339_format_ms(w->since_ns, since);
+    rfc3339_format_ms(w->until_ns, until);
     return json_pack("{s:s, s:s, s:s?, s:b, s:s}", "since", since, "until", until, "node",
                      *w->node ? w->node : NULL, "overdue", w->is_overdue, "text", text);
 }

@@ -3,7 +3,7 @@
 
 #include "base/clock.h"
 #include "base/json_read.h"
-#include "incident/record.h"
+#include "base/rfc3339.h"
 #include "service/ops/survey.h"
 
 /* This file keeps the conditions that the last survey has found, for the readers of the stored
@@ -34,12 +34,12 @@ static const json_t *find_same_condition(const json_t *list, const json_t *wante
 /* A condition without a time of its own dates from the survey that has first found it. */
 static int date_condition(json_t *condition, const json_t *earlier)
 {
-    char now[INCIDENT_TIME_SIZE];
+    char now[RFC3339_SIZE];
     if (*json_text_field(condition, "time"))
         return 0;
     if (earlier)
         return json_object_set(condition, "time", json_object_get(earlier, "time"));
-    incident_format_time(clock_now_ns(CLOCK_REALTIME), now);
+    rfc3339_format_ms(clock_now_ns(CLOCK_REALTIME), now);
     return json_object_set_new(condition, "time", json_string(now));
 }
 

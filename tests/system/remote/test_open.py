@@ -121,7 +121,7 @@ class Names(Test):
                 self.opens("shop", **listed(text))
 
     def test_mistakes_in_the_file(self):
-        for text, said in (("shop node1".encode("utf-16"), "is UTF-16"), ("\r\nshop", "line 2: write the cluster's name"),
+        for text, said in (("shop nod1".encode("utf-16"), "'nod1' is unknown"), (b"s\0", "is not text"), ("\r\nshop", "line 2: write the cluster's name"),
                            ("shop: node1", "line 1: write"), ("shop = node1", "'=' is not a host name"),
                            ("shop node1:0", "'node1:0' is not a host"), ("shop [::1", "'[::1' is not a host"),
                            ("shop nod1", "the name 'nod1' is unknown, which")):

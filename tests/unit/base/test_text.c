@@ -2,6 +2,7 @@
 #include <time.h>
 
 #include "base/exit_note.h"
+#include "base/file_text.h"
 #include "base/macro.h"
 #include "base/text.h"
 #include "support/test.h"
@@ -270,6 +271,34 @@ static void test_only_letters_of_ascii_are_folded(void **state)
         assert_int_equal(text_fold_codepoint(c), c >= 'a' && c <= 'z' ? c - 32 : c);
 }
 
+static void test_a_file_is_decoded_by_its_mark(void **state)
+{
+#define FILE_OF(bytes) bytes, sizeof(bytes) - 1
+    static const struct {
+        const char *data;
+        size_t size;
+        const char *text; /* NULL if the file is not text */
+    } cases[] = {
+        {FILE_OF(""), ""},
+        {FILE_OF("\xef\xbb\xbfx\xc3\xa4"), "x\xc3\xa4"},
+        {FILE_OF("\xff\xfex\0\xe4\0"), "x\xc3\xa4"},
+        {FILE_OF("\xfe\xff\0x\0\xe4"), "x\xc3\xa4"},
+        {FILE_OF("# \xe4"), "# \xe4"},
+        {FILE_OF("x\0y\0"), NULL},
+        {FILE_OF("\xff\xfex\0\0\0y\0"), NULL},
+        {FILE_OF("\xfe\xff\0x\0"), NULL},
+        {FILE_OF("\xff\xfe\0\xd8"), NULL},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        _cleanup_free_ char *text = NULL;
+        assert_int_equal(file_text_decode(cases[i].data, cases[i].size, &text),
+                         cases[i].text ? 0 : -EILSEQ);
+        if (cases[i].text)
+            assert_string_equal(text, cases[i].text);
+    }
+}
+
 static void test_a_time_names_its_zone(void **state)
 {
     char text[32];
@@ -333,6 +362,7 @@ int main(void)
         cmocka_unit_test(test_malformed_bytes_are_compared_and_counted),
         cmocka_unit_test(test_only_letters_of_ascii_are_folded),
         cmocka_unit_test(test_a_time_names_its_zone),
+        cmocka_unit_test(test_a_file_is_decoded_by_its_mark),
         cmocka_unit_test(test_only_the_start_of_a_reason_says_how_a_program_ended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

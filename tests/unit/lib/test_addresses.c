@@ -187,7 +187,7 @@ static void test_the_file_of_clusters(_unused_ void **state)
     }
     write_clusters_file("s", 2);
     assert_int_equal(read_nodes_of_shop(&nodes), ERR_RPC_S_SERVER_UNAVAILABLE);
-    expect_reason("is UTF-16");
+    expect_reason("is not text");
     memset(large, '#', sizeof(large));
     write_clusters_file(large, 1u << 20);
     assert_int_equal(read_nodes_of_shop(&nodes), 0);

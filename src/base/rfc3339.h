@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef BASE_RFC3339_H
+#define BASE_RFC3339_H
+
+#include <stdint.h>
+
+#define RFC3339_SIZE 32
+
+/* These write nanoseconds since 1970 in UTC, as in "2026-01-31T12:30:05.250Z", with three or nine
+ * decimals. They return `ret`. An earlier time becomes that of 1970. */
+const char *rfc3339_format_ms(int64_t ns, char ret[RFC3339_SIZE]);
+const char *rfc3339_format_ns(int64_t ns, char ret[RFC3339_SIZE]);
+
+#endif
