@@ -83,8 +83,8 @@ if node2 fails, groups on other nodes STOP too: web
                     if problem["key"] == "cluster:warning" for each in problem["conditions"]]
         self.report(detail="x; y", warnings=[{"subject": "x", "text": "x; y"}])
         until(lambda: texts() == ["x; y"], texts)
-        self.report(detail="only; words")  # as from an older leader
-        until(lambda: texts() == ["only", "words"], texts)
+        self.report(detail="only; words")
+        until(lambda: texts() == ["only; words"], texts)
 
     def test_a_group_that_is_down_fails_even_with_single_node(self):
         self.forecast(groups=[fate("db", "", None, outcome="down", summary="no instance of pg is promoted")])

@@ -606,8 +606,7 @@ static void a_loss_says_whether_its_resource_is_managed(void **state)
         const char *report;
         const json_t *is_managed;
     } cases[] = {{DISK_AFTER_LOSS("Online", "1", ", 'unmanaged': false"), json_true()},
-                 {DISK_AFTER_LOSS("Online", "1", ", 'unmanaged': true"), json_false()},
-                 {DISK_AFTER_LOSS("Online", "1", ""), NULL}};
+                 {DISK_AFTER_LOSS("Online", "1", ", 'unmanaged': true"), json_false()}};
     show_cluster(f);
     SET(f, 0, NOTE_LOSSES, NODE, "n1", TEXT_PROPERTY("d", "it is gone"));
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -617,7 +616,6 @@ static void a_loss_says_whether_its_resource_is_managed(void **state)
         json_auto_t *answer = json_object();
         assert_int_equal(forecast_add_health(f->m, true, answer), 0);
         const json_t *crashed = json_object_get(answer, "crashed");
-        assert_int_equal(!crashed, !cases[i].is_managed);
         assert_ptr_equal(json_object_get(json_array_get(crashed, 0), "managed"),
                          cases[i].is_managed);
     }
