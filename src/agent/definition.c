@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/array.h"
 #include "base/buffer.h"
 #include "base/macro.h"
 #include "base/shell_words.h"
@@ -62,14 +63,8 @@ int parameters_add(struct parameters *p, const char *name, const char *value)
 
     if (!name_is_parameter(name) || parameters_find(p, name))
         return 0;
-    if (p->count == p->capacity) {
-        size_t capacity = MAX(p->capacity * 2, (size_t)8);
-        struct parameter *items = reallocarray(p->items, capacity, sizeof(*items));
-        if (!items)
-            return -ENOMEM;
-        p->items = items;
-        p->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(p->items, p->capacity, p->count + 1))
+        return -ENOMEM;
     added.name = strdup(name);
     added.value = strdup(value);
     if (!added.name || !added.value) {

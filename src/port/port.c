@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/macro.h"
 #include "feed/feed.h"
 #include "port/filter.h"
@@ -119,15 +120,8 @@ int port_add(struct port *p, const struct port_registration *registrations, size
     size_t first = p->registration_count;
     int r = 0;
 
-    if (first + count > p->registration_capacity) {
-        size_t capacity = MAX(first + count, p->registration_capacity * 2);
-        struct registration **larger =
-            reallocarray(p->registrations, capacity, sizeof(struct registration *));
-        if (!larger)
-            return -ENOMEM;
-        p->registrations = larger;
-        p->registration_capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(p->registrations, p->registration_capacity, first + count))
+        return -ENOMEM;
     for (size_t i = 0; i < count && r == 0; i++) {
         r = registration_create(&registrations[i], p->version,
                                 &p->registrations[p->registration_count]);
