@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <jansson.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "agent/agent.h"
 #include "base/error.h"
@@ -20,6 +21,9 @@
  * stays in the cluster, because resources may still use it. */
 
 #define SUFFIX ".json"
+/* A definition with its mistakes must fit into one command, which goes to the other nodes. */
+#define MAX_FILE_MIB 1
+#define MAX_MISTAKES 100
 
 struct type_reporting {
     const struct engine_options *options;
@@ -61,6 +65,8 @@ struct type_mistakes {
 static void on_type_mistake(void *context, unsigned line, const char *text)
 {
     const struct type_mistakes *m = context;
+    if (json_array_size(m->texts) >= MAX_MISTAKES)
+        return;
     _cleanup_free_ char *whole = text_format("%s:%u: %s", m->path, line, text);
     log_warning("type_file_mistake path=%s line=%u reason=%s", log_quote(m->path), line,
                 log_quote(text));
@@ -80,6 +86,19 @@ static int add_type_mistakes(const char *path, json_t *root, const struct json_t
     return m.texts ? 0 : -1;
 }
 
+/* Looks at all fields, because their names are not corrected yet. Checking such a list would take
+ * long, and no resource could store it. */
+static bool has_overlong_list(json_t *root)
+{
+    const char *name;
+    const json_t *field;
+    json_object_foreach (root, name, field) {
+        if (MAX(json_array_size(field), json_object_size(field)) > PROPERTY_LIST_MAX)
+            return true;
+    }
+    return false;
+}
+
 /* Reads a definition in a canonical form, so that an edit of its layout is no change. Leaves *ret
  * NULL for a bad file. Returns 0 or -ENOMEM. */
 static int read_type_file(const struct engine_options *o, const char *path, char **ret,
@@ -88,13 +107,25 @@ static int read_type_file(const struct engine_options *o, const char *path, char
     struct json_text_error error = {0};
     _cleanup_(json_text_lines_fini) struct json_text_lines lines = {0};
     json_auto_t *root = NULL;
+    struct stat file;
 
+    if (stat(path, &file) == 0 && file.st_size > MAX_FILE_MIB << 20) {
+        log_error("type_file_bad path=%s reason=\"the file is larger than %d MiB\"",
+                  log_quote(path), MAX_FILE_MIB);
+        return 0;
+    }
     int r = json_text_read(path, &error, &root, &lines);
     if (r == -ENOMEM)
         return r;
     if (r < 0) {
         log_error("type_file_bad path=%s line=%u reason=%s", log_quote(path), error.line,
                   log_quote(r == -EBADMSG ? error.reason : strerror(-r)));
+        return 0;
+    }
+    if (has_overlong_list(root)) {
+        log_error("type_file_bad path=%s reason=\"a type has at most %d properties, and as many "
+                  "parameters\"",
+                  log_quote(path), PROPERTY_LIST_MAX);
         return 0;
     }
     if (add_type_mistakes(path, root, &lines) < 0 || type_format_correct(root) < 0)

@@ -116,6 +116,12 @@ void ndr_pointer_field(struct ndr *n, void **p)
         *p = mark;
 }
 
+/* A reply must carry all that the service has accepted, also from files and property lists. */
+static size_t ndr_max_string_units(const struct ndr *n)
+{
+    return n->is_reply ? RPC_MAX_BYTES / 2 : RPC_MAX_STRING_UNITS;
+}
+
 static void ndr_write_string(struct ndr *n, const char *s)
 {
     size_t units, start;
@@ -125,7 +131,7 @@ static void ndr_write_string(struct ndr *n, const char *s)
         return;
     }
     units = utf16_length(s) + 1;
-    if (units > RPC_MAX_STRING_UNITS) {
+    if (units > ndr_max_string_units(n)) {
         ndr_fail(n, -EINVAL);
         return;
     }
@@ -174,7 +180,7 @@ void ndr_string(struct ndr *n, char **s)
     ndr_u32(n, &max);
     ndr_expect(n, 0);
     ndr_u32(n, &units);
-    if (units > max || units > RPC_MAX_STRING_UNITS)
+    if (units > max || units > ndr_max_string_units(n))
         ndr_fail(n, -EBADMSG);
     if (n->error != 0)
         return;
@@ -395,7 +401,7 @@ static void ndr_walk_params(struct ndr *n, const struct rpc_op *op, enum rpc_dir
 int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void *args,
                struct buffer *out)
 {
-    struct ndr n = {.out = out, .referent = FIRST_REFERENT};
+    struct ndr n = {.out = out, .referent = FIRST_REFERENT, .is_reply = direction == RPC_OUT};
 
     PRE(out->size == 0);
     ndr_walk_params(&n, op, direction, (void *)args); /* writing changes nothing in args */
@@ -405,7 +411,8 @@ int ndr_encode(const struct rpc_op *op, enum rpc_direction direction, const void
 int ndr_decode_and_measure(const struct rpc_op *op, enum rpc_direction direction, const void *data,
                            size_t size, struct rpc_arena *arena, void *args, size_t *ret_used)
 {
-    struct ndr n = {.in = reader_over(data, size), .arena = arena};
+    struct ndr n = {
+        .in = reader_over(data, size), .arena = arena, .is_reply = direction == RPC_OUT};
 
     ndr_walk_params(&n, op, direction, args);
     if (n.error == 0)

@@ -140,10 +140,10 @@ struct rpc_param {
 };
 
 /* These limits hold for every transport. */
-#define RPC_MAX_STRING_UNITS (64u * 1024)
-#define RPC_MAX_ENTRIES (1u << 20)  /* entries of a list */
-#define RPC_MAX_REQUEST (16u << 20) /* bytes of a request's stub */
-#define RPC_MAX_BYTES (64u << 20)   /* bytes of a reply's buffers */
+#define RPC_MAX_STRING_UNITS (64u * 1024) /* in a request */
+#define RPC_MAX_ENTRIES (1u << 20)        /* entries of a list */
+#define RPC_MAX_REQUEST (16u << 20)       /* bytes of a request's stub */
+#define RPC_MAX_BYTES (64u << 20)         /* bytes of a reply's buffers */
 #define RPC_MAX_REPLY (RPC_MAX_BYTES + (1u << 20))
 
 /* Encodes the parameters of a request (RPC_IN) or a response (RPC_OUT) into `out`, which must be

@@ -12,6 +12,7 @@ struct ndr {
     struct reader in;
     struct rpc_arena *arena;
     uint32_t referent; /* id of the last pointer that was written */
+    bool is_reply;
     int error;
 };
 

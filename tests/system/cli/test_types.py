@@ -103,6 +103,19 @@ class TypeFiles(CliTest):
         self.assertFalse(os.path.exists(places[1] + "-later"))
         self.done("group", "offline", "g", "--wait", "--timeout", "30s")
 
+    def test_what_is_accepted_can_be_read(self):
+        for name, count, words in ("Large", 4096, 30), ("Long", 4096, 60), ("Many", 4097, 1):
+            properties = [{"name": f"P{i}", "format": "sz", "description": words * "word "}
+                          for i in range(count)]
+            self.write(f"{name}.json", json.dumps(
+                {"name": name, "agent": "ocf:heartbeat:Dummy", "properties": properties}))
+        self.start()
+        self.assertEqual(len(self.json("type", "show", "Large")["properties"]), 4096)
+        self.done("resource", "create", "r", "--group", "g", "--type", "Large", "P4095=x")
+        for name, said in ("Long", "the file is larger than 1 MiB"), ("Many", "a type has at most 4096"):
+            self.assertIn(f'{name}.json" reason="{said}', self.service.read_log())
+            self.assertIn("the log says what is wrong", self.refused(1, "type", "show", name))
+
     def test_mistakes_are_named(self):
         self.write("e\x1b[7m.json", '{"name": "E", "Agent": "ocf:heartbeat:Dummy"}')
         self.write("a.json", '\ufeff{"name": "A",\n"agent": "ocf:heartbeat:Dummy",\n"class": "User", "colour": "red"}')
