@@ -39,7 +39,8 @@ def _refuse_wrong_account(type: str, account: str, name: str,
                           present: Mapping[str, Value]) -> None:
     """Raises ValueError if `name` is new, and the property `account` stays without a value."""
     before = {key.lower(): value for key, value in present.items()}
-    after = {**before, **{key.lower(): value for key, value in properties.items()}}
+    after: dict[str, Optional[Value]] = dict(before)
+    after.update((key.lower(), value) for key, value in properties.items())
     is_set = name.lower() != account.lower() and after.get(account.lower())
     if not is_set and not before.get(name.lower()):
         raise ValueError(f"type {type!r} has no property {name!r}, so the application would run as "
