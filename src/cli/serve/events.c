@@ -36,44 +36,6 @@ static void give_up_stream(HCLUSTER cluster)
     stream_leave_place();
 }
 
-/* ---- /events ---- */
-
-enum MHD_Result send_events(struct MHD_Connection *connection)
-{
-    struct stream_request request = {
-        .kinds = MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "filter")};
-    const char *since = MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Last-Event-ID");
-    uint64_t asked_for = 0;
-    if (!since)
-        since = MHD_lookup_connection_value(connection, MHD_GET_ARGUMENT_KIND, "since");
-    if (since && !parse_unsigned(since, &asked_for))
-        return send_http_error(connection, MHD_HTTP_BAD_REQUEST,
-                               "'since' and Last-Event-ID must be revisions");
-    if (!stream_take_place())
-        return send_http_error(connection, MHD_HTTP_SERVICE_UNAVAILABLE, TOO_MANY_READERS);
-
-    HCLUSTER cluster;
-    struct MHD_Response *response = NULL;
-    DWORD error = open_cluster_for_stream(&cluster, &request);
-    ULONGLONG last = request.info.ullLastRevision;
-    /* The id may be from another history, or from a node that was ahead. */
-    if (error == ERROR_SUCCESS && asked_for > last)
-        error = ClusportSync(cluster, &last);
-    request.since = since ? MIN(asked_for, last) : last;
-    if (error == ERROR_SUCCESS)
-        error = stream_create_response(connection, cluster, &request, &response);
-    if (error == ERROR_SUCCESS)
-        return send_http_response(connection, MHD_HTTP_OK, EVENT_STREAM, response);
-    const enum MHD_Result result =
-        error == ERROR_INVALID_PARAMETER
-            ? send_http_error(connection, MHD_HTTP_BAD_REQUEST, NO_SUCH_KIND)
-            : send_http_unavailable(connection, error);
-    give_up_stream(cluster);
-    return result;
-}
-
-/* ---- /api/v1/events ---- */
-
 /* A client's wish for the beginning of its stream. */
 struct start {
     enum { START_NOW, START_AFTER_REVISION, START_AT_TIME } kind;
@@ -230,7 +192,7 @@ static enum MHD_Result send_stream_unavailable(struct MHD_Connection *connection
 
 enum MHD_Result send_api_events(struct MHD_Connection *connection)
 {
-    struct stream_request request = {.is_api = true};
+    struct stream_request request = {0};
     struct start start = {0};
     _cleanup_free_ char *kinds = or_exit(strdup(""));
     char *why = read_stream_query(connection, &request, &kinds, &start);

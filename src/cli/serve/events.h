@@ -4,9 +4,7 @@
 
 #include "cli/serve/mhd.h"
 
-/* These functions decide where a stream of events begins, and answer with it. */
-
-enum MHD_Result send_events(struct MHD_Connection *connection);     /* /events */
-enum MHD_Result send_api_events(struct MHD_Connection *connection); /* /api/v1/events */
+/* Decides where a stream of events begins, and answers with it. */
+enum MHD_Result send_api_events(struct MHD_Connection *connection);
 
 #endif

@@ -189,7 +189,7 @@ static void put_port_metrics(const struct metrics_page *p, HCLUSTER cluster)
         metrics_put_header(p, metrics[m][0], metrics[m][1], metrics[m][2]);
         for (DWORD i = 0; i < count; i++) {
             if (is_local &&
-                ports[i].dwPid == (DWORD)getpid()) /* the ports of /events are short-lived */
+                ports[i].dwPid == (DWORD)getpid()) /* the ports of streams are short-lived */
                 continue;
             const ULONGLONG values[] = {ports[i].ullLag, ports[i].ullDelivered, ports[i].ullLost};
             char pid[16], id[24];

@@ -18,7 +18,6 @@ static const struct route {
 } routes[] = {
     {"/", send_http_page},
     {"/status", send_status},
-    {"/events", send_events},
     {"/metrics", send_metrics},
     {"/api/v1/status", send_api_status},
     {"/api/v1/check", send_api_check},
@@ -32,10 +31,11 @@ static enum MHD_Result send_route(struct MHD_Connection *connection, const char 
     for (size_t i = 0; i < ARRAY_SIZE(routes); i++)
         if (strcmp(path, routes[i].path) == 0)
             return routes[i].send(connection);
-    return send_http_error(connection, MHD_HTTP_NOT_FOUND,
-                           strncmp(path, "/api", strlen("/api")) == 0
-                               ? "there is no such route; /api/v1/openapi.json lists them"
-                               : "there is no such page; use /, /status, /events or /metrics");
+    return send_http_error(
+        connection, MHD_HTTP_NOT_FOUND,
+        strncmp(path, "/api", strlen("/api")) == 0
+            ? "there is no such route; /api/v1/openapi.json lists them"
+            : "there is no such page; use /, /status, /metrics or /api/v1/events");
 }
 
 static enum MHD_Result send_route_after_login(struct MHD_Connection *connection, const char *path)

@@ -167,8 +167,6 @@ const struct command command_serve = {
             "/api/v1/  status, check, incidents and events for programs; openapi.json\n"
             "          describes them\n"
             "/status   the output of `clusport status --format json`\n"
-            "/events   the output of `clusport watch --format json`, as server-sent events:\n"
-            "          ?filter=KIND,... ?since=REVISION\n"
             "/metrics  metrics for Prometheus\n"
             "If the cluster service does not answer, the server waits for it.",
     .run = verb_serve,

@@ -32,7 +32,6 @@ struct stream {
     HCLUSTER cluster;
     HCHANGE port;
     int port_fd, socket;
-    bool is_api;
     struct value_list objects; /* malloc'ed texts */
     char history[32];
     bool is_in_snapshot;
@@ -75,16 +74,13 @@ void stream_leave_place(void)
 
 static char *format_id_line(const struct stream *s, ULONGLONG revision)
 {
-    return formatted_text("id: %llu%s%s\n", (unsigned long long)revision, s->is_api ? "@" : "",
-                          s->is_api ? s->history : "");
+    return formatted_text("id: %llu@%s\n", (unsigned long long)revision, s->history);
 }
 
 /* The initial state has no ids, so a client that is interrupted in it gets all of it again. */
 static char *format_begin(const struct stream *s, ULONGLONG since)
 {
     _cleanup_free_ char *id = format_id_line(s, since);
-    if (!s->is_api)
-        return formatted_text("event: begin\ndata: {\"history\":\"%s\"}\n\n%s\n", s->history, id);
     return formatted_text(
         STREAM_RETRY "event: begin\n%sdata: {\"history\":\"%s\",\"initial\":%s}\n\n",
         s->is_in_snapshot ? "" : id, s->history, s->is_in_snapshot ? "true" : "false");
@@ -109,8 +105,8 @@ static char *format_heartbeat(const struct stream *s)
 }
 
 /* The port's own events have a type, so that a client need not inspect each event. They have no id:
- * a client continues after the event before them. Only a loss in the API has the id just before it,
- * so that the next request is refused for it. */
+ * a client continues after the event before them. Only a loss has the id just before it, so
+ * that the next request is refused for it. */
 static char *format_event(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
     json_t *names = shared_names_for_event(n), *event = event_to_json(n, names);
@@ -120,7 +116,7 @@ static char *format_event(const struct stream *s, const CLUSPORT_NOTIFICATION *n
     json_decref(names);
     if (n->ullRevision && !n->fInitial)
         id = format_id_line(s, n->ullRevision);
-    else if (n->ullLostCount && s->is_api)
+    else if (n->ullLostCount)
         id = format_id_line(s, n->ullLostFirst - 1);
     if (*n->pszObject)
         return formatted_text("%sdata: %s\n\n", id ? id : "", data);
@@ -166,9 +162,8 @@ static char *handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFIC
     if (n->fInitial)
         s->head = n->ullRevision;
     if (is_loss(n) && n->dwKey == KEY_OF_READER) {
-        /* A client of /events connects again, and `begin` names the new history. */
-        s->has_ended = s->is_api || *n->pszHistory;
-        return s->is_api || !*n->pszHistory ? format_event(s, n) : NULL;
+        s->has_ended = true;
+        return format_event(s, n);
     }
     shared_names_learn(s->cluster, s->history, n);
     return n->dwKey == KEY_OF_READER && selection_matches_event(&s->objects, n) ? format_event(s, n)
@@ -296,10 +291,9 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
                          .port = port,
                          .port_fd = port_fd,
                          .socket = socket_of_connection(connection),
-                         .is_api = request->is_api,
                          .objects.count = request->objects.count,
                          .is_in_snapshot = request->is_initial,
-                         .is_catching_up = request->is_api,
+                         .is_catching_up = true,
                          .ends_at_marker = request->ends_at_marker,
                          .head = MAX(request->info.ullLastRevision, request->since)};
     memcpy(s->history, request->info.szHistory, sizeof(s->history));

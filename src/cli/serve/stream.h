@@ -13,7 +13,6 @@
  * journal, so a reader that stalls delays no other. */
 
 struct stream_request {
-    bool is_api;       /* the form of /api/v1/events, and not that of /events */
     const char *kinds; /* NULL for all */
     struct value_list objects;
     bool is_initial;

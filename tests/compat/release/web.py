@@ -11,7 +11,7 @@ import urllib.request
 from differences import TIMING, find_differences
 from harness import LIMIT
 
-ADDRESSES = "", "status", "events?since=0&filter=group.added,resource.state", "metrics", "nothing"
+ADDRESSES = "", "status", "api/v1/events?since=0&filter=group.added,resource.state", "metrics", "nothing"
 COMMANDS = """
 group create web
 resource create page --group web --type ocf:heartbeat:Dummy

@@ -118,7 +118,7 @@ class OneMachine(CliTest):
                       "events?object=group/%ff", "events?since=soon", "events?since=1@", "events?since=9999-01-01",
                       "events?since=1&initial=1", "events?" + "object=group&" * 65):
             self.api.ask(route, 400)
-        self.api.ask("events", 400, Last_Event_ID="1")  # an id of /events, which names no history
+        self.api.ask("events", 400, Last_Event_ID="1")  # this id names no history
 
     def test_selection(self):
         since = self.revision()
@@ -191,8 +191,6 @@ class OneMachine(CliTest):
             gone = self.api.ask("events?" + query, 410, **headers)
             self.assertEqual(gone["reason"], "not-stored")
         self.assertEqual(self.api.events("since=" + gone["next"])[-1]["revision"], self.revision())
-        with self.api.open("/events?since=0") as stream:  # this route reports the loss once, and continues
-            self.assertEqual([next_event(stream)[1] for _ in range(3)], ["begin", "lost", None])
 
     def test_without_a_service(self):
         last = self.api.past(self.api.stream())[-1][0]

@@ -546,13 +546,13 @@ class CommandLine(CommandTest):
         top = self.spawn("top", stdin=slave, stdout=slave)
         os.close(slave)
         since = str(self.revision())
-        with open_url(url + "events") as events:
+        with open_url(url + "api/v1/events") as events:
             self.done("resource", "online", self.dummy("long"), "--wait")
             until(lambda: b'"new":"Online"' in events.readline())
             for path in "metrics", "status":
                 with open_url(url + path) as page:
                     self.assertIn(b'"long"', page.read())
-            self.assertRaises(urllib.error.HTTPError, open_url, url + "events?filter=none")
+            self.assertRaises(urllib.error.HTTPError, open_url, url + "api/v1/events?filter=none")
             serve.terminate()
             self.assertEqual((serve.communicate(timeout=LIMIT)[1], serve.returncode), ("", 0))
         until(lambda: b"Online" in os.read(master, 65536))

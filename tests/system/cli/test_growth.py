@@ -92,7 +92,7 @@ class Growth(CliTest):
         self.start("python", sys.executable, "-c", PYTHON)
         self.processes["serve"] = self.spawn("serve", "--listen", "127.0.0.1:0", stderr=None)
         self.url = self.processes["serve"].stdout.readline().strip()
-        reader = open_url(self.url + "events")
+        reader = open_url(self.url + "api/v1/events")
         self.addCleanup(reader.close)
         threading.Thread(target=self.drain, args=[reader], daemon=True).start()
 

@@ -508,7 +508,7 @@ class Pacemaker(PacemakerTest):
     def test_without_quorum(self):
         self.start(**WEB)
         self.assertNotIn("?", self.done("status"))
-        with self.get("events") as stream:
+        with self.get("api/v1/events") as stream:
             self.send(report="quorum", quorate=False)
             until(lambda: stream.readline() == b"event: quorum-lost\n")
         until(lambda: self.json("status")["quorate"] is False)

@@ -3,6 +3,7 @@
 """`clusport serve` as browsers, Prometheus and web servers use it."""
 
 import http.client
+import itertools
 import json
 import os
 import re
@@ -30,14 +31,18 @@ class UnixConnection(http.client.HTTPConnection):
 
 
 class Serve(CommandTest):
-    def revisions(self, stream, last):
-        seen = []
-        while not seen or seen[-1] < last:
-            number, _, event = next_event(stream)
-            if number:
-                self.assertEqual(int(number), event["revision"])
-                seen.append(int(number))
-        return seen
+    def changes(self, stream, count):
+        """Returns the ids and the data of the next events of the cluster."""
+        messages = iter(lambda: next_event(stream), None)
+        changes = ((position, event) for position, kind, event in messages if not kind)
+        return list(itertools.islice(changes, count))
+
+    def read_until(self, stream, first, last):
+        """Checks that the stream has these revisions, and returns the id of the last one."""
+        changes = self.changes(stream, last - first + 1)
+        self.assertEqual([(int(position.partition("@")[0]), event["revision"])
+                          for position, event in changes], [(n, n) for n in range(first, last + 1)])
+        return changes[-1][0]
 
     def await_metric(self, gateway, name, value):
         """Events reach the gateway as they reach any program. One more event, and the count may be there."""
@@ -60,7 +65,7 @@ class Serve(CommandTest):
         gateway = Gateway(self, env=handles.env)
         self.await_port(gateway.process)
         opened, kept = handles.count()
-        for path, status in ("/status", 200), ("/metrics", 200), ("/events?filter=nonsense", 400):
+        for path, status in ("/status", 200), ("/metrics", 200), ("/api/v1/events?since=1@0", 410):
             self.assertEqual(gateway.get(path)[0], status)
         self.assertEqual(handles.count(), (opened + 3, kept))
         until(lambda: [port["pid"] for port in self.json("ports")["ports"]].count(gateway.process.pid) == 2)  # events and outages
@@ -68,31 +73,26 @@ class Serve(CommandTest):
     def test_events_go_on_where_they_ended(self):
         gateway = Gateway(self)
         first = self.revision()
-        with gateway.open("/events") as stream:
+        with gateway.open("/api/v1/events") as stream:
             self.assertEqual(stream.getheader("Content-Type"), "text/event-stream")
             self.done("group", "create", "a")
             last = self.revision()
-            self.assertEqual(self.revisions(stream, last), list(range(first + 1, last + 1)))
+            position = self.read_until(stream, first + 1, last)
         self.done("group", "delete", "a")
-        with gateway.open("/events", Last_Event_ID=str(last)) as stream:
+        with gateway.open("/api/v1/events", Last_Event_ID=position) as stream:
             self.done("group", "create", "b")
             middle = self.revision()
-            self.assertEqual(self.revisions(stream, middle), list(range(last + 1, middle + 1)))
+            self.read_until(stream, last + 1, middle)
             self.service.restart()
             self.done("group", "delete", "b")
-            end = self.revision()
-            self.assertEqual(self.revisions(stream, end), list(range(middle + 1, end + 1)))
-        with gateway.open(f"/events?since={first}&filter=group.deleted") as stream:
+            self.read_until(stream, middle + 1, self.revision())
+        with gateway.open(f"/api/v1/events?since={first}&filter=group.deleted") as stream:
             self.assertEqual(next_event(stream)[1], "begin")
             self.assertEqual([next_event(stream)[2]["name"] for _ in range(2)], ["a", "b"])
-        for path, headers, begin in ("/events?since=0", {}, 0), ("/events?since=0", {"Last_Event_ID": "2"}, 2), ("/events", {}, end):
-            with gateway.open(path, **headers) as stream:
-                next_event(stream)
-                self.assertEqual(stream.readline(), b"id: %d\n" % begin)
-        with gateway.open("/events?filter=group.added,resource.added") as stream:
+        with gateway.open("/api/v1/events?filter=group.added,resource.added") as stream:
             self.done("group", "create", "new")
             self.done("resource", "create", "inside", "--group", "new", "--type", "ocf:heartbeat:Dummy")
-            added = [next_event(stream)[2] for _ in range(3)][-1]
+            added = self.changes(stream, 2)[-1][1]
             self.assertEqual((added["group"], added["owner"]), ("new", "node1"))
         self.done("group", "delete", "new", "--recursive")
 
@@ -100,7 +100,7 @@ class Serve(CommandTest):
         """Its revisions begin again, and no reader may wait for the old ones."""
         gateway = Gateway(self)
         self.done("group", "create", "old")
-        with gateway.open("/events") as stream:
+        with gateway.open("/api/v1/events") as stream:
             history = next_event(stream)[2]["history"]
             self.service.end(signal.SIGKILL)
             os.rename(f"{self.service.folder}/state", f"{self.service.folder}/old")
@@ -108,10 +108,10 @@ class Serve(CommandTest):
             with self.assertRaises(EOFError):
                 while True:
                     next_event(stream)
-        with gateway.open("/events", Last_Event_ID="999999") as stream:
+        with gateway.open("/api/v1/events") as stream:
             self.assertNotEqual(next_event(stream)[2]["history"], history)
             self.done("group", "create", "new")
-            self.assertEqual(next_event(stream)[2]["name"], "new")
+            self.assertEqual(self.changes(stream, 1)[0][1]["name"], "new")
         counter = 'clusport_events_total{kind="group.added"}'
         before = gateway.metrics()[counter]
         for _ in range(1000):
@@ -189,7 +189,7 @@ class Serve(CommandTest):
             status, text = gateway.get("/status")
             self.assertEqual(status, 503)
             self.assertTrue(json.loads(text)["error"])
-            self.assertEqual(gateway.get("/events")[0], 503)
+            self.assertEqual(gateway.get("/api/v1/events")[0], 503)
         finally:
             self.service.start()
         self.assertEqual(gateway.metrics()["clusport_up"], 1)
@@ -201,8 +201,10 @@ class Serve(CommandTest):
         for host, status in {"evil.example": 403, "localhost.evil.example": 403, "1.evil.example:80": 403,
                              "localhos": 403, "localhosx": 403, "LocalHost:1": 200, "127.0.0.1": 200, "[::1]:80": 200}.items():
             self.assertEqual(gateway.get("/status", Host=host)[0], status, host)
-        for path, status in {"/none": 404, "/events?since=x": 400, "/events?filter=no.such": 400}.items():
+        for path, status in {"/none": 404, "/api/v1/events?since=x": 400, "/api/v1/events?filter=no.such": 400}.items():
             self.assertEqual(gateway.get(path)[0], status, path)
+        status, text = gateway.get("/events")
+        self.assertEqual((status, "/api/v1/events" in text), (404, True))
         self.assertIn("cannot listen", self.refused(1, "serve", "--listen", f"127.0.0.1:{gateway.port}"))
         other = http.client.HTTPConnection(Gateway(self, "--listen", "127.1.2.3:0").url.split("/")[2], timeout=LIMIT)
         other.request("GET", "/status", headers={"Host": "evil.example"})
@@ -281,28 +283,28 @@ class Serve(CommandTest):
         gateway = Gateway(self, max_files=490)  # room for 100 readers
         silent = socket.create_connection(("127.0.0.1", gateway.port), LIMIT)
         self.addCleanup(silent.close)
-        streams = [gateway.open("/events?filter=quorum.state") for _ in range(100)]
+        streams = [gateway.open("/api/v1/events?filter=quorum.state") for _ in range(100)]
         self.assertEqual({stream.status for stream in streams}, {200})
-        self.assertEqual(gateway.get("/events")[0], 503)
+        self.assertEqual(gateway.get("/api/v1/events")[0], 503)
         streams.pop().close()
-        until(lambda: gateway.get("/events?filter=no.such")[0] == 400)  # a refused reader takes no place
-        self.assertEqual(gateway.get("/events?filter=no.such")[0], 400)
+        until(lambda: gateway.get("/api/v1/events?filter=no.such")[0] == 400)  # a refused reader takes no place
+        self.assertEqual(gateway.get("/api/v1/events?filter=no.such")[0], 400)
         for stream in streams[1:]:
             stream.close()
         self.dummy("skipped")
-        position = b"id: %d\n" % self.revision()
+        position = b"id: %d@" % self.revision()
         with streams[0] as stream:
             until(lambda: len(self.json("ports")["ports"]) <= 3)
             until(lambda: stream.readline() == b": still here\n")
-            until(lambda: stream.readline() == position)
+            until(lambda: stream.readline().startswith(position))
             self.assertEqual(silent.recv(1), b"")
         self.assertEqual(gateway.end(), 0)
 
     def test_a_long_event(self):
-        with Gateway(self).open("/events") as stream:
+        with Gateway(self).open("/api/v1/events") as stream:
             self.assertEqual(next_event(stream)[1], "begin")
             self.done("registry", "set", "", "long", "\t" * 12000)
-            self.assertEqual(next_event(stream)[2]["new"], "\t" * 12000)
+            self.assertEqual(self.changes(stream, 1)[0][1]["new"], "\t" * 12000)
 
     def test_metrics_of_groups_and_ports(self):
         watch = self.spawn("watch", "--filter", "group.state")
@@ -330,9 +332,9 @@ class Serve(CommandTest):
 
     def test_ends_at_once_with_an_open_stream(self):
         gateway = Gateway(self)
-        with gateway.open("/events") as stream:
+        with gateway.open("/api/v1/events") as stream:
             self.done("group", "create", "c")
-            self.assertEqual([next_event(stream)[2].get("name") for _ in range(2)], [None, "c"])
+            self.assertEqual(self.changes(stream, 1)[0][1]["name"], "c")
             self.assertEqual(gateway.end(), 0)
         self.done("group", "delete", "c")
 

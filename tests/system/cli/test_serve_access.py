@@ -134,7 +134,7 @@ class Access(CommandTest):
         file.write_text("\ufeffbob:" + output_of("openssl", "passwd", "-6", "b:é") + "# comment\n\n" +
                         output_of("htpasswd", "-nbB", "ann", "secret"))
         gateway = Gateway(self, *LISTEN, "--passwords", str(file), stderr=subprocess.DEVNULL)
-        for path in "/", "/status", "/events", "/metrics", "/api/v1/events", "/api/v1/openapi.json", "/none":
+        for path in "/", "/status", "/metrics", "/api/v1/events", "/api/v1/openapi.json", "/none":
             with gateway.open(path) as response:
                 self.assertEqual((response.status, response.getheader("WWW-Authenticate")[:12]), (401, "Basic realm="), path)
         for headers, status in 2 * ((login("ann", "wrong"), 401), (login("ann", "secret"), 200), (login("bob", "b:é"), 200),
@@ -215,12 +215,11 @@ class Access(CommandTest):
         def stream(path):
             return self.spawn_program("curl", "-sN", "-m", str(LIMIT), "--unix-socket", f"{folder}/web", "http://localhost" + path, text=False).stdout
 
-        for number, route in enumerate(("events", "api/v1/events")):
-            events = stream(f"/plain/{route}?filter=group.added")
-            self.assertEqual(next_event(events)[1], "begin")
-            self.do(f"group create proxied{number}")
-            until(lambda: next_event(events)[2].get("name") == f"proxied{number}")
-        self.assertRegex(stream("/buffered/api/v1/events?since=0&follow=0").read(), rb"(?s)proxied1.*event: caught-up")
+        events = stream("/plain/api/v1/events?filter=group.added")
+        self.assertEqual(next_event(events)[1], "begin")
+        self.do("group create proxied")
+        until(lambda: next_event(events)[2].get("name") == "proxied")
+        self.assertRegex(stream("/buffered/api/v1/events?since=0&follow=0").read(), rb"(?s)proxied.*event: caught-up")
 
     def test_idle_connections_make_room(self):
         gateway = Gateway(self, max_files=490)  # room for 161 connections
