@@ -320,9 +320,9 @@ class Watch(Iterator[Event]):
 
     def __exit__(self, error: object = None, *_: object) -> None:
         # Only a new watch becomes current after a loss, so a program handles it by leaving.
-        has_left_at_loss = self._unsaved and self._unsaved.kind == "port.lost" and error is None
+        last = self._unsaved if self._asks_for_currency and error is None else None
         try:
-            if has_left_at_loss and self._asks_for_currency and self._pid == os.getpid():
+            if last and last.kind == "port.lost" and self._pid == os.getpid():
                 self.save()
         finally:
             self.close()
