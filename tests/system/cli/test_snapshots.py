@@ -18,7 +18,7 @@ VALUES, VALUE = 4, "x" * 100_000
 REGISTRY_BYTES = VALUES * 2 * len(VALUE)
 # A request's context and operation are at this offset of its header.
 CALL = slice(20, 24)
-SNAPSHOT_OF_OBJECTS, UNKNOWN_CALL = struct.pack("<HH", 1, 45), struct.pack("<HH", 1, 60000)
+FEED_STATE, UNKNOWN_CALL = struct.pack("<HH", 1, 46), struct.pack("<HH", 1, 60000)
 
 
 class Relay:
@@ -27,7 +27,7 @@ class Relay:
     def __init__(self, service: str) -> None:
         self.path = service + ".relay"
         self.answers: list[int] = []
-        self.is_old = False  # the service seems to lack SnapshotOfObjects, as 1.6.0 does
+        self.is_old = False  # the service seems to lack FeedState, as 1.7.0 does
         self.listener = socket.create_server(self.path, family=socket.AF_UNIX)
         threading.Thread(target=self.accept, args=(service,), daemon=True).start()
 
@@ -46,7 +46,7 @@ class Relay:
                     return target.shutdown(socket.SHUT_WR)
                 if is_answer:
                     self.answers.append(len(data))
-                elif self.is_old and data[CALL] == SNAPSHOT_OF_OBJECTS:
+                elif self.is_old and data[CALL] == FEED_STATE:
                     data = data[:CALL.start] + UNKNOWN_CALL + data[CALL.stop:]
                 sent = socket.send_fds(target, [data], descriptors)
                 target.sendall(data[sent:])
@@ -111,7 +111,7 @@ class Snapshots(CliTest):
         wanted = self.initial("--filter", "group.*,node.*")
         self.relay.is_old = True
         self.assertEqual(self.initial("--filter", "group.*,node.*"), wanted)
-        self.assertGreater(self.registries_sent(), 0)
+        self.test_filter_of_only_the_port()
 
 
 if __name__ == "__main__":

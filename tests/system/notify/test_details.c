@@ -189,7 +189,8 @@ static void test_a_loss_has_its_exact_range(void **state)
     assert_int_equal(first_listed_port().ullLost, n->ullLostCount);
     for (ULONGLONG revision = kept; revision <= start + 900; revision++)
         assert_int_equal(expect_kind(port, "registry.value", NULL)->ullRevision, revision);
-    expect_event(v1, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L""); /* it has not asked for RECONNECT */
+    assert_int_equal(take_event(v1, EVENT_WAIT_MS), ERROR_INVALID_DATA);
+    expect_event(v1, CLUSTER_CHANGE_REGISTRY_VALUE, 1, L"");
 }
 
 /* Returns the number of threads that would receive SIGUSR1. */

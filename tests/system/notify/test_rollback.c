@@ -47,6 +47,7 @@ static void test_rolled_back(void **state)
     expect_rollback(resumed, at.szHistory);
 
     make_group(L"Later");
+    assert_int_equal(take_event(v1, EVENT_WAIT_MS), ERROR_INVALID_DATA);
     expect_event(v1, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Later");
     expect_kind(resumed, "group.added", L"Later");
 }
