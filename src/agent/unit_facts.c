@@ -29,12 +29,14 @@ bool unit_is_down(const json_t *unit)
     return strcmp(state, "inactive") == 0 || strcmp(state, "failed") == 0;
 }
 
+const char *const unit_links_to_parts[] = {"ConsistsOf", NULL};
+
 /* ---- units that hide a crash ---- */
 
 const struct unit_query unit_query_monitor = {
     .properties = (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit",
                                         "ConsistsOf", NULL},
-    .link = "ConsistsOf"};
+    .links = unit_links_to_parts};
 
 /* Without RemainAfterExit= a service ends with its last process, even if none is the main one. */
 static bool stays_active_without_process(const json_t *unit)
@@ -64,6 +66,27 @@ static bool is_failed_part(const json_t *unit)
 {
     return !unit_is_aside(unit) && !is_running_part(unit) &&
            strcmp(json_text_field(unit, "ActiveState"), "failed") == 0;
+}
+
+bool units_have_running_part(const json_t *units)
+{
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        const json_t *unit = json_array_get(units, i);
+        if (is_running_part(unit) && !stays_active_without_process(unit))
+            return true;
+    }
+    return false;
+}
+
+const char *units_find_serving_part(const json_t *units)
+{
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        const json_t *unit = json_array_get(units, i);
+        if (!unit_is_aside(unit) && !stays_active_without_process(unit) &&
+            strcmp(json_text_field(unit, "ActiveState"), "active") == 0)
+            return json_text_field(unit, "name");
+    }
+    return NULL;
 }
 
 const char *units_find_only_part(const json_t *units)
@@ -126,12 +149,75 @@ char *units_explain_hidden_crash(const json_t *units)
     return strdup((const char *)text.data);
 }
 
+/* ---- parts that have ended ---- */
+
+#define BEGAN_TO_START "InactiveExitTimestampMonotonic"
+#define BECAME_ACTIVE "ActiveEnterTimestampMonotonic"
+#define LEFT_ACTIVE "ActiveExitTimestampMonotonic"
+#define WENT_DOWN "InactiveEnterTimestampMonotonic"
+
+const struct unit_query unit_query_wrapper = {
+    .properties = (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit",
+                                        "ConsistsOf", "Wants", "Requires", BEGAN_TO_START,
+                                        BECAME_ACTIVE, LEFT_ACTIVE, WENT_DOWN, NULL},
+    .links = unit_links_to_parts};
+
+static json_int_t unit_number(const json_t *unit, const char *property)
+{
+    return json_integer_value(json_object_get(unit, property));
+}
+
+static bool does_unit_list(const json_t *unit, const char *property, const json_t *name)
+{
+    const json_t *names = json_object_get(unit, property);
+    for (size_t i = 0; i < json_array_size(names); i++)
+        if (json_equal(json_array_get(names, i), name))
+            return true;
+    return false;
+}
+
+/* A start of the first unit does not touch other parts. An old failure of one of those would
+ * restart the healthy ones without end. */
+static bool is_part_pulled_in(const json_t *units, const json_t *part)
+{
+    const json_t *name = json_object_get(part, "name");
+    for (size_t i = 0; i < json_array_size(units); i++) {
+        const json_t *unit = json_array_get(units, i);
+        if (!unit_is_down(unit) &&
+            (does_unit_list(unit, "Wants", name) || does_unit_list(unit, "Requires", name)))
+            return true;
+    }
+    return false;
+}
+
+const char *units_find_ended_part(const json_t *units, const char *seen)
+{
+    const json_t *first = json_array_get(units, 0);
+    json_int_t ended_us = unit_number(first, BECAME_ACTIVE);
+    const char *ended = seen;
+
+    if (unit_number(first, "Job") != 0) /* the parts may be stopping with it */
+        return NULL;
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        const json_t *part = json_array_get(units, i);
+        if (is_failed_part(part) &&
+            (unit_number(part, WENT_DOWN) > unit_number(first, BEGAN_TO_START) ||
+             is_part_pulled_in(units, part)))
+            return json_text_field(part, "name");
+        if (!stays_active_without_process(part) && unit_number(part, LEFT_ACTIVE) > ended_us) {
+            ended_us = unit_number(part, LEFT_ACTIVE);
+            ended = json_text_field(part, "name");
+        }
+    }
+    return units_have_running_part(units) ? NULL : ended;
+}
+
 /* ---- stops ---- */
 
 const struct unit_query unit_query_stop = {
     .properties =
         (const char *const[]){"Id", "ActiveState", "After", "ConsistsOf", "TriggeredBy", NULL},
-    .link = "ConsistsOf",
+    .links = unit_links_to_parts,
     .side_links = (const char *const[]){"TriggeredBy", NULL}};
 
 /* The first unit may be down and still have a job that would start it. */
@@ -143,19 +229,11 @@ static bool is_stop_due(const json_t *units, size_t at, const json_t *stopped)
     return at == 0 || !unit_is_down(unit);
 }
 
-static bool is_ordered_after(const json_t *unit, const json_t *other)
-{
-    const json_t *after = json_object_get(unit, "After");
-    for (size_t i = 0; i < json_array_size(after); i++)
-        if (json_equal(json_array_get(after, i), json_object_get(other, "Id")))
-            return true;
-    return false;
-}
-
 static bool must_stop_later(const json_t *units, const json_t *unit, const json_t *stopped)
 {
     for (size_t i = 0; i < json_array_size(units); i++)
-        if (is_stop_due(units, i, stopped) && is_ordered_after(json_array_get(units, i), unit))
+        if (is_stop_due(units, i, stopped) &&
+            does_unit_list(json_array_get(units, i), "After", json_object_get(unit, "Id")))
             return true;
     return false;
 }

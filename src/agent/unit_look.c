@@ -6,7 +6,6 @@
 #include "agent/dpkg_lock.h"
 #include "agent/shutdown_watch.h"
 #include "agent/unit_operation.h"
-#include "agent/upgrade.h"
 #include "agent/watch.h"
 #include "base/clock.h"
 #include "base/macro.h"
@@ -87,10 +86,45 @@ static bool has_foreign_job(const struct unit_operation *u)
            !(u->o.kind == OPERATION_PROBE && unit_state_is_down(&u->state));
 }
 
+static void finish_with_down_unit(struct unit_operation *u)
+{
+    /* A wrapper is still active and needs a stop, which "not running" would spare it. */
+    const bool needs_stop = u->ended_part || (is_unit_failed(u) && u->o.kind != OPERATION_PROBE);
+    const int exit_code = needs_stop ? AGENT_GENERIC : AGENT_NOT_RUNNING;
+    char name[UNIT_SUBJECT_SIZE], what[DETAIL_SIZE];
+
+    snprintf(what, sizeof(what), "%s is %s", name_judged_unit(u, name), u->state.active);
+    if (is_unit_failed(u))
+        finish_with_explanation(u, exit_code, &u->state, what);
+    else
+        operation_done(&u->o, exit_code, what);
+}
+
+static void on_stop_explained(struct upgrade_question *q, enum upgrade_answer answer)
+{
+    struct unit_operation *u = container_of(q, struct unit_operation, upgrade);
+    char name[UNIT_SUBJECT_SIZE], what[DETAIL_SIZE];
+
+    snprintf(what, sizeof(what), "%s was stopped during the upgrade of its package",
+             name_judged_unit(u, name));
+    if (answer == UPGRADE_FOUND)
+        operation_done(&u->o, AGENT_UPGRADING, what);
+    else
+        finish_with_down_unit(u);
+}
+
+static void ask_for_upgrade(struct unit_operation *u, uint64_t stopped_us,
+                            void (*done)(struct upgrade_question *q, enum upgrade_answer answer))
+{
+    u->upgrade.stopped_ns = (int64_t)stopped_us * NS_PER_US;
+    u->upgrade.done = done;
+    upgrade_ask(runner_upgrades(u->o.runner), &u->upgrade, bus_of_operation(u),
+                u->ended_part ? u->ended_part : u->unit);
+}
+
 /* A unit that is "activating" or "deactivating" is neither running nor failed. */
 static void report_stopped_unit(struct unit_operation *u)
 {
-    const bool is_probe = u->o.kind == OPERATION_PROBE;
     char what[DETAIL_SIZE];
 
     snprintf(what, sizeof(what), "%s is %s", u->unit, u->state.active);
@@ -106,17 +140,11 @@ static void report_stopped_unit(struct unit_operation *u)
             operation_done(&u->o, AGENT_RECOVERING, what);
     } else if (!unit_state_is_down(&u->state)) {
         operation_retry(&u->o, what);
-    } else if (!has_unit_ended_by_itself(u) && dpkg_lock_is_held()) {
-        const int64_t stopped_ns = (int64_t)course_of_unit(u)->left_active_us * NS_PER_US;
-        if (stopped_ns > 0) /* a probe has not seen the stop, so any package may have made it */
-            upgrade_begin(runner_upgrades(u->o.runner), u->o.resource_id, u->unit, stopped_ns);
-        snprintf(what, sizeof(what), "%s was stopped while apt or dpkg was running", u->unit);
-        const bool is_clear = stopped_ns > 0 && !u->state.is_bound;
-        operation_done(&u->o, is_clear ? AGENT_UPGRADING : AGENT_MAYBE_UPGRADING, what);
-    } else if (is_unit_failed(u)) {
-        finish_with_explanation(u, is_probe ? AGENT_NOT_RUNNING : AGENT_GENERIC, &u->state, what);
+    } else if (u->o.is_wanted && !has_unit_ended_by_itself(u) && dpkg_lock_is_held()) {
+        ask_for_upgrade(u, MAX(u->state.left_active_us, course_of_unit(u)->left_active_us),
+                        on_stop_explained);
     } else {
-        operation_done(&u->o, AGENT_NOT_RUNNING, what);
+        finish_with_down_unit(u);
     }
 }
 
@@ -133,6 +161,13 @@ static int on_machine_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_e
     return 0;
 }
 
+void judge_stopped_unit(struct unit_operation *u)
+{
+    if (u->o.kind == OPERATION_PROBE || has_unit_crashed(u) ||
+        machine_state_ask(bus_of_operation(u), &u->call, on_machine_state, u) < 0)
+        report_stopped_unit(u);
+}
+
 static void judge_checked_unit(struct unit_operation *u)
 {
     const bool is_probe = u->o.kind == OPERATION_PROBE;
@@ -145,9 +180,8 @@ static void judge_checked_unit(struct unit_operation *u)
         return; /* the service has not started the unit itself */
     else if (unit_state_runs(&u->state))
         report_running_unit(u);
-    else if (is_probe || has_unit_crashed(u) ||
-             machine_state_ask(bus_of_operation(u), &u->call, on_machine_state, u) < 0)
-        report_stopped_unit(u);
+    else
+        judge_stopped_unit(u);
 }
 
 static int on_whole_state(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
@@ -178,6 +212,8 @@ bool resume_start_wait(struct unit_operation *u, const char *reason)
 static void end_start_wait(struct unit_operation *u)
 {
     u->o.care = CARE_NONE;
+    u->state = (struct unit_state){0};
+    free(TAKE_PTR(u->ended_part));
     if (begin_unit_job(u) < 0)
         operation_retry(&u->o, BROKEN);
 }
@@ -185,41 +221,41 @@ static void end_start_wait(struct unit_operation *u)
 static int on_failed_foreign_start(sd_bus_message *m, void *userdata, _unused_ sd_bus_error *error)
 {
     struct unit_operation *u = userdata;
-    char what[DETAIL_SIZE];
+    char name[UNIT_SUBJECT_SIZE], what[DETAIL_SIZE];
 
     u->call = sd_bus_slot_unref(u->call);
     if (!sd_bus_message_is_method_error(m, NULL))
         unit_state_read(&u->state, m);
-    snprintf(what, sizeof(what), "%s was started during the upgrade, and is %s", u->unit,
-             u->state.active);
+    snprintf(what, sizeof(what), "%s was started during the upgrade, and is %s",
+             name_judged_unit(u, name), u->state.active);
     finish_with_explanation(u, AGENT_GENERIC, &u->state, what);
     return 0;
 }
 
-static bool is_unit_upgraded(const struct unit_operation *u)
+/* Without a clear answer the wait goes on, because the start could run the old files. */
+static void on_upgrade_checked(struct upgrade_question *q, enum upgrade_answer answer)
 {
-    struct upgrades *upgrades = runner_upgrades(u->o.runner);
-
-    if (u->o.care == CARE_OWN_PACKAGES && !u->o.has_waited)
-        upgrade_begin(upgrades, u->o.resource_id, u->unit, 0);
-    return upgrade_poll(upgrades, u->o.resource_id);
-}
-
-static void start_after_upgrade(struct unit_operation *u)
-{
+    struct unit_operation *u = container_of(q, struct unit_operation, upgrade);
     char reason[DETAIL_SIZE];
 
     snprintf(reason, sizeof(reason),
              "it waits for apt or dpkg, which may be upgrading it; to start it now: "
              "systemctl start %s",
              shell_escaped(u->unit));
+    if (answer == UPGRADE_NONE || !operation_wait(&u->o, u->o.wait_ms, reason))
+        end_start_wait(u);
+}
+
+static void start_after_upgrade(struct unit_operation *u)
+{
     if (unit_state_is_down(&u->state) && course_of_unit(u)->was_started &&
         has_unit_ended_by_itself(u)) {
         if (ask_for_unit_state(u, on_failed_foreign_start) < 0)
             operation_retry(&u->o, BROKEN);
-    } else if (unit_state_runs(&u->state) || is_unit_activating(u) || !dpkg_lock_is_held() ||
-               is_unit_upgraded(u) || !operation_wait(&u->o, u->o.wait_ms, reason)) {
+    } else if (unit_state_runs(&u->state) || is_unit_activating(u) || !dpkg_lock_is_held()) {
         end_start_wait(u);
+    } else {
+        ask_for_upgrade(u, 0, on_upgrade_checked);
     }
 }
 
@@ -242,6 +278,8 @@ static void handle_active_state(struct unit_operation *u, const char *state)
     snprintf(u->state.active, sizeof(u->state.active), "%s", state);
     if (is_left_to_others(&u->o) && u->o.kind == OPERATION_STOP)
         operation_done(&u->o, AGENT_OK, "");
+    else if (u->o.care == CARE_UPGRADE && unit_state_runs(&u->state))
+        look_at_parts(u, start_after_upgrade);
     else if (u->o.care == CARE_UPGRADE || u->o.care == CARE_OWN_PACKAGES)
         start_after_upgrade(u);
     else if (u->o.care == CARE_RECOVERY)

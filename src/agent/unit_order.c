@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "agent/operation.h"
+#include "agent/unit_facts.h"
 #include "base/json_read.h"
 #include "base/log.h"
 #include "base/macro.h"
@@ -112,7 +113,7 @@ static void on_later_units_read(struct unit_walk *w, const sd_bus_error *error)
 static void on_parts_to_order_read(struct unit_walk *w, const sd_bus_error *error)
 {
     static const char *const properties[] = {"Before", NULL};
-    static const struct unit_query query = {.properties = properties, .link = "Before"};
+    static const struct unit_query query = {.properties = properties, .links = properties};
     struct unit_order *o = container_of(w, struct unit_order, parts);
 
     if (error) {
@@ -132,7 +133,7 @@ static void on_parts_to_order_read(struct unit_walk *w, const sd_bus_error *erro
 int unit_order_begin(struct unit_order *o, sd_bus *bus)
 {
     static const char *const properties[] = {"Id", "RefuseManualStop", "ConsistsOf", NULL};
-    static const struct unit_query query = {.properties = properties, .link = "ConsistsOf"};
+    static const struct unit_query query = {.properties = properties, .links = unit_links_to_parts};
 
     PRE(!o->service);
     if (geteuid() != 0 || sd_pid_get_unit(0, &o->service) < 0 || !strstr(o->service, ".service"))

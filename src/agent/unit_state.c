@@ -36,18 +36,6 @@ static int read_unmet_condition(sd_bus_message *m, char *ret, size_t size)
     return r < 0 ? r : sd_bus_message_exit_container(m);
 }
 
-static int read_unit_bonds(sd_bus_message *m, bool *is_bound)
-{
-    int r = sd_bus_message_enter_container(m, 'v', "as");
-    if (r >= 0)
-        r = sd_bus_message_enter_container(m, 'a', "s");
-    while (r >= 0 && (r = sd_bus_message_read(m, "s", NULL)) > 0)
-        *is_bound = true;
-    if (r >= 0)
-        r = sd_bus_message_exit_container(m);
-    return r < 0 ? r : sd_bus_message_exit_container(m);
-}
-
 /* Returns the one that has failed first. A later failure may only be systemd's cleanup. */
 static struct unit_process_end choose_first_failure(struct unit_process_end a,
                                                     struct unit_process_end b)
@@ -93,14 +81,18 @@ static int read_state_property(struct unit_state *s, const char *name, sd_bus_me
         return read_text_property(m, s->result, sizeof(s->result));
     if (strcmp(name, "Conditions") == 0)
         return read_unmet_condition(m, s->unmet_condition, sizeof(s->unmet_condition));
-    if (strcmp(name, "BindsTo") == 0 || strcmp(name, "StopPropagatedFrom") == 0)
-        return read_unit_bonds(m, &s->is_bound);
     if (strcmp(name, "Job") == 0)
         return sd_bus_message_read(m, "v", "(uo)", &s->job, NULL);
     if (strcmp(name, "NRestarts") == 0)
         return sd_bus_message_read(m, "v", "u", &s->restarts);
     if (strcmp(name, "ActiveEnterTimestampMonotonic") == 0)
         return sd_bus_message_read(m, "v", "t", &s->active_since_us);
+    if (strcmp(name, "InactiveEnterTimestampMonotonic") == 0)
+        return sd_bus_message_read(m, "v", "t", &s->down_since_us);
+    if (strcmp(name, "AssertTimestampMonotonic") == 0)
+        return sd_bus_message_read(m, "v", "t", &s->asserted_us);
+    if (strcmp(name, "AssertResult") == 0)
+        return sd_bus_message_read(m, "v", "b", &s->has_passed_assertions);
     if (strcmp(name, "ActiveExitTimestamp") == 0)
         return sd_bus_message_read(m, "v", "t", &s->left_active_us);
     if (strcmp(name, "ExecMainCode") == 0)
@@ -146,6 +138,16 @@ bool unit_state_awaits_restart(const struct unit_state *s)
 bool unit_state_has_failure(const struct unit_state *s)
 {
     return s->result[0] && strcmp(s->result, "success") != 0;
+}
+
+/* systemd keeps the result of an earlier failure. So its refusal shows only in that the unit has
+ * passed its assertions and then not left its state, which is also true if it lacks resources. */
+bool unit_state_is_at_start_limit(const struct unit_state *s, uint64_t asked_us)
+{
+    if (strcmp(s->active, "failed") != 0 || !s->has_passed_assertions || s->asserted_us < asked_us)
+        return false;
+    return strcmp(s->result, "start-limit-hit") == 0 ||
+           (strcmp(s->result, "resources") != 0 && s->down_since_us < asked_us);
 }
 
 void unit_state_explain(const struct unit_state *s, const char *unit, const char *what, char *ret,

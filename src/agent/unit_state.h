@@ -23,8 +23,10 @@ struct unit_state {
     uint32_t job;              /* id of the unit's job, or 0 */
     uint32_t restarts;         /* by Restart=, since it was last started otherwise */
     uint64_t active_since_us;  /* by CLOCK_MONOTONIC */
+    uint64_t down_since_us;    /* by CLOCK_MONOTONIC */
+    uint64_t asserted_us;      /* by CLOCK_MONOTONIC: systemd has last tried to start it */
+    int has_passed_assertions; /* sd-bus reads a boolean into an int */
     uint64_t left_active_us;   /* by CLOCK_REALTIME */
-    bool is_bound;             /* systemd stops it with a job when another unit ends */
     struct unit_process_end main;
     struct unit_process_end command; /* the first command of the start that has failed */
 };
@@ -36,6 +38,8 @@ bool unit_state_runs(const struct unit_state *s);
 bool unit_state_is_down(const struct unit_state *s);        /* false while it starts or stops */
 bool unit_state_awaits_restart(const struct unit_state *s); /* by its own Restart= */
 bool unit_state_has_failure(const struct unit_state *s);
+/* Returns whether StartLimitBurst= has made a start fail that was asked for at that time. */
+bool unit_state_is_at_start_limit(const struct unit_state *s, uint64_t asked_us);
 
 /* Writes `what`, then systemd's result and the exit status if the unit has failed, and the command
  * that shows its log. It quotes no line of that log, which may hold secrets. */

@@ -47,7 +47,9 @@ static int follow_unit_links(struct unit_walk *w, const json_t *unit)
     const char *const *side = w->unit_at == 0 ? w->query->side_links : NULL;
     if (unit_is_aside(unit))
         return 0;
-    int r = queue_linked_units(w, json_object_get(unit, w->query->link), false);
+    int r = 0;
+    for (const char *const *link = w->query->links; *link && r == 0; link++)
+        r = queue_linked_units(w, json_object_get(unit, *link), false);
     for (; side && *side && r == 0; side++)
         r = queue_linked_units(w, json_object_get(unit, *side), true);
     return r;
@@ -68,6 +70,7 @@ static json_t *read_bus_variant(sd_bus_message *m)
 {
     const char *type, *text;
     uint32_t number;
+    uint64_t time_us;
     int is_true;
 
     if (sd_bus_message_peek_type(m, NULL, &type) <= 0 || !type ||
@@ -81,6 +84,8 @@ static json_t *read_bus_variant(sd_bus_message *m)
         return sd_bus_message_read(m, "b", &is_true) > 0 ? json_boolean(is_true) : NULL;
     if (strcmp(type, "u") == 0)
         return sd_bus_message_read(m, "u", &number) > 0 ? json_integer(number) : NULL;
+    if (strcmp(type, "t") == 0)
+        return sd_bus_message_read(m, "t", &time_us) > 0 ? json_integer((json_int_t)time_us) : NULL;
     return sd_bus_message_read(m, "(uo)", &number, NULL) > 0 ? json_integer(number) : NULL;
 }
 

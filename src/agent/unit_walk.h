@@ -10,10 +10,10 @@
  * a JSON array that begins with that unit. Each entry has its "name", and those of the properties
  * that its kind of unit has. */
 
-/* Both lists end with NULL. The links must be among the properties. */
+/* The lists end with NULL. The links must be among the properties. */
 struct unit_query {
     const char *const *properties;
-    const char *link;              /* this property is followed from unit to unit */
+    const char *const *links;      /* these properties are followed from unit to unit */
     const char *const *side_links; /* these lead only from the first unit; may be NULL */
 };
 

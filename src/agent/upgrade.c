@@ -14,41 +14,26 @@
 
 #include "base/child.h"
 #include "base/clock.h"
+#include "base/json_read.h"
 #include "base/log.h"
 #include "base/macro.h"
-#include "base/map.h"
 
 #define DPKG_QUERY "/usr/bin/dpkg-query"
 #define DPKG_STATUS "/var/lib/dpkg/status"
-#define DPKG_INFO "/var/lib/dpkg/info/%s.%s"
+#define DPKG_INFO "/var/lib/dpkg/info/"
 #define QUERY_LIMIT_US 5000000
 
-struct upgrade {
-    char word[256]; /* the word by which a package names the unit */
-    int64_t stopped_ns;
-    uint64_t first_query; /* the queries before it have begun before the stop */
-    json_t *packages;     /* names of those that were at work then; empty or NULL until known */
-    bool is_over;
-};
-
-/* One query at a time serves all resources. */
+/* One query at a time serves all questions. */
 struct upgrades {
     sd_event *loop;
-    struct map *resources; /* resource id → struct upgrade */
-    uint64_t queries;      /* number of the last one */
-    pid_t pid;             /* 0 if none runs */
+    struct upgrade_question *questions; /* those that await a query */
+    uint64_t queries;                   /* number of the last one */
+    pid_t pid;                          /* 0 if none runs */
     int pidfd;
     FILE *output;
     sd_event_source *exited, *limit;
     int64_t status_written_ns; /* as at the beginning of the query */
 };
-
-static void upgrade_free(struct upgrade *upgrade)
-{
-    if (upgrade)
-        json_decref(upgrade->packages);
-    free(upgrade);
-}
 
 /* Returns 0 if the file is missing. */
 static int64_t read_write_time_ns(const char *path)
@@ -58,142 +43,104 @@ static int64_t read_write_time_ns(const char *path)
     return stat(path, &st) == 0 ? st.st_mtim.tv_sec * NS_PER_S + st.st_mtim.tv_nsec : 0;
 }
 
-/* ---- answers ---- */
-
-/* Returns an object with the state of each package, or NULL. */
-static json_t *read_package_states(FILE *output)
-{
-    json_auto_t *states = json_object();
-    char name[256], state[32];
-
-    rewind(output);
-    while (fscanf(output, "%255s %31s", name, state) == 2)
-        if (json_object_set_new(states, name, json_string(state)) < 0)
-            return NULL;
-    return ferror(output) ? NULL : json_incref(states);
-}
-
-static bool is_package_at_work(const json_t *state)
-{
-    return strncmp(json_string_value(state), "half-", 5) == 0;
-}
-
-static bool is_package_unfinished(const json_t *state)
-{
-    return is_package_at_work(state) || strcmp(json_string_value(state), "unpacked") == 0;
-}
-
-/* dpkg writes a package's list of files when it has unpacked it. Returns NULL if it has written
- * none since, for a package that is not configured yet. */
-static const char *find_first_unpacked(json_t *states, int64_t since_ns)
-{
-    const char *name, *first = NULL;
-    int64_t first_ns = INT64_MAX;
-    char path[PATH_MAX];
-    json_t *state;
-
-    json_object_foreach (states, name, state) {
-        if (!is_package_unfinished(state))
-            continue;
-        snprintf(path, sizeof(path), DPKG_INFO, name, "list");
-        const int64_t written_ns = read_write_time_ns(path);
-        if (written_ns >= since_ns && written_ns < first_ns) {
-            first = name;
-            first_ns = written_ns;
-        }
-    }
-    return first;
-}
-
-/* Returns the names of the packages that may have stopped a unit at that time, or NULL. dpkg
- * unpacks a small package faster than it answers, and is then at work on the next one. A package
- * that another one breaks stops its unit before that one is unpacked, and stays half-configured. */
-static json_t *list_stopping_packages(json_t *states, int64_t stopped_ns)
-{
-    const char *name, *first = find_first_unpacked(states, stopped_ns);
-    json_auto_t *names = json_array();
-    json_t *state;
-
-    json_object_foreach (states, name, state) {
-        const bool may_have_stopped =
-            first ? name == first || strcmp(json_string_value(state), "half-configured") == 0
-                  : is_package_at_work(state);
-        if (may_have_stopped && json_array_append_new(names, json_string(name)) < 0)
-            return NULL;
-    }
-    return json_incref(names);
-}
+/* ---- the packages of units ---- */
 
 static bool is_part_of_word(char c)
 {
     return isalnum((unsigned char)c) || c == '-' || c == '_';
 }
 
-/* A file that exists, but cannot be read, may have the word. */
-static bool may_file_have_word(const char *path, const char *word)
+static bool does_file_have_word(const char *path, const char *word)
 {
     _cleanup_free_ char *line = NULL;
     FILE *file = fopen(path, "re");
+    const size_t length = strlen(word);
     bool is_found = false;
     size_t size = 0;
 
     if (!file)
-        return errno != ENOENT;
+        return false;
     while (!is_found && getline(&line, &size, file) > 0)
         for (const char *at = line; !is_found && *at && (at = strstr(at, word)); at++)
-            is_found =
-                (at == line || !is_part_of_word(at[-1])) && !is_part_of_word(at[strlen(word)]);
-    is_found = is_found || !feof(file);
+            is_found = (at == line || !is_part_of_word(at[-1])) &&
+                       (word[length - 1] == '@' || !is_part_of_word(at[length]));
     fclose(file);
     return is_found;
 }
 
-/* Returns whether the scripts or the file list of an unfinished package contain the word. They are
- * the only evidence, because a package's stop of an inactive unit is invisible. A false match only
- * prolongs the wait, at most until dpkg exits. */
-static bool is_named_by_unfinished_package(json_t *states, const char *word)
+/* dpkg-query says NAME:ARCH for a foreign package too, whose files may be named without ARCH. */
+static const char *find_package_file(const char *package, const char *kind, char ret[PATH_MAX])
 {
-    static const char *const kinds[] = {"prerm", "preinst", "postinst", "list"};
+    snprintf(ret, PATH_MAX, DPKG_INFO "%s.%s", package, kind);
+    if (strchr(package, ':') && access(ret, F_OK) < 0)
+        snprintf(ret, PATH_MAX, DPKG_INFO "%.*s.%s", (int)strcspn(package, ":"), package, kind);
+    return ret;
+}
+
+/* The package of a server need not have the unit's file: postgresql-15 stops postgresql@15-main,
+ * whose template is in postgresql-common. So a package also owns a unit after which it is named, or
+ * which its scripts name in full before the unpacking. */
+static bool does_package_own_unit(const char *package, const char *unit)
+{
+    static const char *const kinds[] = {"prerm", "preinst", "list"};
+    const char *suffix = strrchr(unit, '.'), *instance = strchr(unit, '@');
+    char path[PATH_MAX], word[NAME_MAX + 16];
+
+    /* Nearly every unit requires these, which are in systemd's package. */
+    if (!suffix || strcmp(suffix, ".slice") == 0 || strcmp(unit, "sysinit.target") == 0)
+        return false;
+    const int stem = (int)((instance ? instance : suffix) - unit);
+    if (strncmp(package, unit, (size_t)stem) == 0 && strchr("-:", package[stem]))
+        return true;
+    snprintf(word, sizeof(word), "%.*s", instance ? stem + 1 : NAME_MAX, unit);
+    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+        if (does_file_have_word(find_package_file(package, kinds[i], path), word))
+            return true;
+    snprintf(word, sizeof(word), "/etc/init.d/%.*s", stem, unit);
+    return does_file_have_word(find_package_file(package, "list", path), word);
+}
+
+/* A package starts its unit before its triggers, which may wait for the end of dpkg's run. dpkg
+ * writes a package's list of files when it has unpacked it. */
+static bool is_package_at_work(const char *package, const char *state, int64_t stopped_ns)
+{
     char path[PATH_MAX];
-    const char *name;
-    json_t *state;
 
-    json_object_foreach (states, name, state)
-        for (size_t i = 0; i < ARRAY_SIZE(kinds) && is_package_unfinished(state); i++) {
-            snprintf(path, sizeof(path), DPKG_INFO, name, kinds[i]);
-            if (may_file_have_word(path, word))
-                return true;
-        }
-    return false;
+    return strncmp(state, "half-", 5) == 0 || strcmp(state, "unpacked") == 0 ||
+           (stopped_ns > 0 &&
+            read_write_time_ns(find_package_file(package, "list", path)) >= stopped_ns);
 }
 
-/* Triggers may wait for the end of dpkg's run, and a package starts its unit before them. */
-static bool are_packages_configured(const json_t *names, const json_t *states)
+static enum upgrade_answer read_upgrade_answer(const struct upgrade_question *q, FILE *output)
 {
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        const char *state = json_string_value(json_object_get(states, name));
+    const json_t *units = q->required.units;
+    char package[256], state[32];
 
-        if (!state || (strcmp(state, "installed") != 0 && strncmp(state, "triggers-", 9) != 0))
-            return false;
-    }
-    return true;
-}
-
-static void take_package_states(struct upgrades *u, json_t *states)
-{
-    for (struct map_entry *e = map_first(u->resources); e; e = map_next(u->resources, e)) {
-        struct upgrade *upgrade = e->value;
-
-        if (u->queries < upgrade->first_query)
+    rewind(output);
+    while (fscanf(output, "%255s %31s", package, state) == 2) {
+        if (!is_package_at_work(package, state, q->stopped_ns))
             continue;
-        if (upgrade->stopped_ns == 0 || json_array_size(upgrade->packages) > 0) {
-            upgrade->is_over = are_packages_configured(upgrade->packages, states) &&
-                               !is_named_by_unfinished_package(states, upgrade->word);
-        } else {
-            json_decref(upgrade->packages);
-            upgrade->packages = list_stopping_packages(states, upgrade->stopped_ns);
+        for (size_t i = 0; i < json_array_size(units); i++)
+            if (does_package_own_unit(package, json_text_field(json_array_get(units, i), "Id")))
+                return UPGRADE_FOUND;
+    }
+    return ferror(output) ? UPGRADE_UNKNOWN : UPGRADE_NONE;
+}
+
+/* Answers the questions that are older than the query; `output` is NULL if that has failed. Each
+ * answer may end or add other questions. */
+static void answer_upgrade_questions(struct upgrades *u, FILE *output)
+{
+    const uint64_t query = u->queries;
+
+    for (struct upgrade_question **at = &u->questions, *q; (q = *at);) {
+        if (q->first_query > query) {
+            at = &q->next;
+            continue;
         }
+        *at = q->next;
+        q->done(q, output ? read_upgrade_answer(q, output) : UPGRADE_UNKNOWN);
+        at = &u->questions;
     }
 }
 
@@ -217,6 +164,8 @@ static void close_dpkg_query(struct upgrades *u)
     u->pid = 0;
 }
 
+static void ask_dpkg(struct upgrades *u);
+
 static int on_dpkg_answer(_unused_ sd_event_source *source, _unused_ int fd,
                           _unused_ uint32_t events, void *userdata)
 {
@@ -224,12 +173,12 @@ static int on_dpkg_answer(_unused_ sd_event_source *source, _unused_ int fd,
     siginfo_t end;
 
     child_reap(u->pid, &end);
-    const bool is_clear =
-        end.si_code == CLD_EXITED && end.si_status == 0 && !is_dpkg_answer_torn(u);
-    json_auto_t *states = is_clear ? read_package_states(u->output) : NULL;
+    if (end.si_code != CLD_EXITED)
+        answer_upgrade_questions(u, NULL);
+    else if (!is_dpkg_answer_torn(u))
+        answer_upgrade_questions(u, end.si_status == 0 ? u->output : NULL);
     close_dpkg_query(u);
-    if (states)
-        take_package_states(u, states);
+    ask_dpkg(u);
     return 0;
 }
 
@@ -277,7 +226,7 @@ static int follow_dpkg_query(struct upgrades *u)
 
 static void ask_dpkg(struct upgrades *u)
 {
-    if (u->pid != 0)
+    if (u->pid != 0 || !u->questions)
         return;
     u->queries++;
     int r = spawn_dpkg_query(u);
@@ -287,52 +236,56 @@ static void ask_dpkg(struct upgrades *u)
         return;
     log_debug("dpkg_not_asked error=%s", log_quote(strerror(-r)));
     close_dpkg_query(u);
+    answer_upgrade_questions(u, NULL);
 }
 
-/* ---- resources ---- */
+/* ---- questions ---- */
 
-void upgrade_forget(struct upgrades *u, const char *resource_id)
+static void on_required_units_read(struct unit_walk *w, const sd_bus_error *error)
 {
-    upgrade_free(map_remove(u->resources, resource_id));
-}
+    struct upgrade_question *q = container_of(w, struct upgrade_question, required);
+    struct upgrades *u = q->upgrades;
 
-void upgrade_begin(struct upgrades *u, const char *resource_id, const char *unit,
-                   int64_t stopped_ns)
-{
-    struct upgrade *upgrade = calloc(1, sizeof(*upgrade));
-
-    upgrade_forget(u, resource_id);
-    if (!upgrade || map_put(u->resources, resource_id, upgrade) < 0) {
-        free(upgrade);
+    if (error) {
+        q->done(q, UPGRADE_UNKNOWN);
         return;
     }
-    /* No package is known to have touched a unit that we have stopped, so a bare "nginx" is too
-     * little to keep it down. */
-    const size_t length = stopped_ns > 0 ? strcspn(unit, "@.") : strcspn(unit, "@") + 1;
-    snprintf(upgrade->word, sizeof(upgrade->word), "%.*s", (int)length, unit);
-    upgrade->stopped_ns = stopped_ns;
-    upgrade->first_query = u->queries + 1;
+    q->first_query = u->queries + 1;
+    q->next = u->questions;
+    u->questions = q;
     ask_dpkg(u);
 }
 
-bool upgrade_poll(struct upgrades *u, const char *resource_id)
+void upgrade_ask(struct upgrades *u, struct upgrade_question *q, sd_bus *bus, const char *unit)
 {
-    const struct upgrade *upgrade = map_get(u->resources, resource_id);
+    /* systemd passes a stop along each of these but the first. */
+    static const char *const properties[] = {"Id",     "Requires",           "Requisite", "BindsTo",
+                                             "PartOf", "StopPropagatedFrom", NULL};
+    static const struct unit_query query = {.properties = properties, .links = properties + 1};
 
-    if (upgrade && !upgrade->is_over)
-        ask_dpkg(u);
-    return upgrade && upgrade->is_over;
+    q->upgrades = u;
+    if (unit_walk_begin(&q->required, bus, unit, &query, on_required_units_read) < 0)
+        q->done(q, UPGRADE_UNKNOWN);
+}
+
+void upgrade_question_fini(struct upgrade_question *q)
+{
+    unit_walk_fini(&q->required);
+    if (!q->upgrades)
+        return;
+    struct upgrade_question **at = &q->upgrades->questions;
+    while (*at && *at != q)
+        at = &(*at)->next;
+    if (*at)
+        *at = q->next;
 }
 
 struct upgrades *upgrades_create(sd_event *loop)
 {
     struct upgrades *u = malloc(sizeof(*u));
 
-    if (!u)
-        return NULL;
-    *u = (struct upgrades){.loop = loop, .resources = map_create(), .pidfd = -1};
-    if (!u->resources)
-        free(TAKE_PTR(u));
+    if (u)
+        *u = (struct upgrades){.loop = loop, .pidfd = -1};
     return u;
 }
 
@@ -344,8 +297,5 @@ void upgrades_destroy(struct upgrades *u)
     if (u->pid != 0)
         kill(-u->pid, SIGKILL);
     close_dpkg_query(u);
-    for (struct map_entry *e = map_first(u->resources); e; e = map_next(u->resources, e))
-        upgrade_free(e->value);
-    map_destroy(u->resources);
     free(u);
 }

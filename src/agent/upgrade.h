@@ -2,26 +2,33 @@
 #ifndef AGENT_UPGRADE_H
 #define AGENT_UPGRADE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
-/* Asks dpkg when the packages of a resource's unit are configured again: those that may have
- * stopped it, and all that name it. Nothing here waits for the answer. Without a clear one, an
- * upgrade never counts as over. */
+#include "agent/unit_walk.h"
 
-struct upgrades;
+/* Asks dpkg whether it is at work on a package of a unit, or of a unit that this one requires.
+ * Nothing here blocks for the answer. */
+
+enum upgrade_answer { UPGRADE_NONE, UPGRADE_FOUND, UPGRADE_UNKNOWN };
+
+struct upgrade_question {
+    /* Unless this time of day is 0, a package also counts if it has been unpacked since. dpkg can
+     * finish a small package faster than it answers. */
+    int64_t stopped_ns;
+    void (*done)(struct upgrade_question *q, enum upgrade_answer answer);
+    /* upgrade_question_fini() releases the rest. */
+    struct upgrades *upgrades;
+    struct unit_walk required;
+    uint64_t first_query; /* the queries before it have begun before the question */
+    struct upgrade_question *next;
+};
 
 struct upgrades *upgrades_create(sd_event *loop); /* NULL when out of memory */
-void upgrades_destroy(struct upgrades *u);        /* accepts NULL */
+void upgrades_destroy(struct upgrades *u);        /* PRE: no question is open. Accepts NULL */
 
-/* Notes that the unit was stopped at that time of day, by a package on which dpkg was at work. The
- * time is 0 if we have stopped it ourselves. */
-void upgrade_begin(struct upgrades *u, const char *resource_id, const char *unit,
-                   int64_t stopped_ns);
-/* Returns whether an answer has shown its packages as configured. If not, it asks again for a later
- * call. */
-bool upgrade_poll(struct upgrades *u, const char *resource_id);
-void upgrade_forget(struct upgrades *u, const char *resource_id); /* accepts an unknown one */
+/* Calls done() once, perhaps before it returns. */
+void upgrade_ask(struct upgrades *u, struct upgrade_question *q, sd_bus *bus, const char *unit);
+void upgrade_question_fini(struct upgrade_question *q); /* prevents the call of done() */
 
 #endif

@@ -165,10 +165,8 @@ class Servers(unittest.TestCase):
         self.done(f"clusport wait --for state=online group {self.group} --timeout 50s")
 
     def start(self):
-        """Returns what the user is told."""
-        said = self.done(f"clusport group online {self.group} --wait")
+        self.done(f"clusport group online {self.group} --wait")
         self.await_server()
-        return said
 
     def stop(self):
         self.done(f"clusport group offline {self.group} --wait")
@@ -221,12 +219,12 @@ class Servers(unittest.TestCase):
         self.wait_for(lambda: old.isdisjoint(self.pids()), f"a new server after {command}")
         self.await_server()
 
-    def check_routine(self, name, unit):
+    def check_routine(self, unit):
         """The administrator restarts the server, apt replaces it, and the machine reboots."""
         self.start_notifier()
         self.check_renewal(f"systemctl restart {unit}")
-        if name in REINSTALLED:
-            self.check_renewal(f"{REINSTALL} /var/packages/{name}*.deb")
+        if unit in REINSTALLED:
+            self.check_renewal(f"{REINSTALL} /var/packages/{unit}*.deb")
             program = self.done(f"readlink /proc/{self.pids()[0]}/exe")
             self.assertNotIn("deleted", program, "the server runs its former binary")
         self.take_mails()
@@ -249,18 +247,6 @@ class Servers(unittest.TestCase):
                 self.assertIn(socket, self.machine.run("clusport check").stdout)
             self.done(f"systemctl disable --now {socket}")
 
-    def follow_warning(self, unit, said):
-        """Only a warning that names the server's real unit excuses a kill that is not repaired."""
-        real = re.search(r"([^/]+)\.service ", self.processes()[0])[1]
-        self.assertNotEqual(real, unit, self.note())
-        for text in said, self.note(), self.machine.run("clusport check").stdout:
-            self.assertIn(real, text)
-        self.stop()
-        self.done(f"clusport resource set {self.server} ServiceName={real}")
-        self.start()
-        self.assertFalse(self.note())
-        return real
-
     def try_server(self, unit):
         self.group, self.server = "g", "server"
         self.install("answers", SERVERS[unit][1])
@@ -270,13 +256,10 @@ class Servers(unittest.TestCase):
         self.add_neighbours()
         self.check_sockets(unit)
         self.assertEqual(self.processes(), [])
-        said = self.start()
+        self.start()
+        self.assertFalse(self.note())
         self.check_stops()
-        real = unit
-        if self.note():
-            real = self.follow_warning(unit, said)
-            self.check_stops()
-        self.check_routine(unit, real)
+        self.check_routine(unit)
         self.check_kill(self.pids()[0])
         self.stop()
         self.assertEqual(self.processes(), [])

@@ -44,11 +44,19 @@ uint32_t failover_check_online_resource(const struct failover *f, const struct r
     return ERR_SUCCESS;
 }
 
+/* An automatic attempt may be under way. The request then counts for the next one. */
+static void note_request_during_start(struct failover *f, const struct resource *r)
+{
+    if (r->o.state == RESOURCE_ONLINE_PENDING)
+        managed_of(f, r)->is_start_requested = true;
+}
+
 static uint32_t handle_online_resource(struct failover *f, const struct model_command *in)
 {
     const struct resource *r = model_resource(f->model, in->object_id);
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
+    note_request_during_start(f, r);
     if (is_started(r))
         return pending_or_success(r->o.state);
     uint32_t code = failover_check_online_resource(f, r);
@@ -84,6 +92,15 @@ static uint32_t handle_fail_resource(struct failover *f, const struct model_comm
     return ERR_SUCCESS;
 }
 
+static void note_requested_restart(struct failover *f, const struct resource *r)
+{
+    _cleanup_(list_fini) struct pointer_list stopping = {0};
+    failover_fail_on_error(f, failover_list_stopping(f, r, &stopping));
+    for (size_t i = 0; i < stopping.count; i++)
+        if (is_started(stopping.items[i]))
+            managed_of(f, stopping.items[i])->is_start_requested = true;
+}
+
 /* Takes a resource offline and brings it back with its dependents. A resource that is not wanted
  * online stays as it is, and so does one that starts with its current properties and waits for no
  * package. [MS-CMRP] 3.1.4.2.146 */
@@ -95,7 +112,9 @@ static uint32_t handle_restart_resource(struct failover *f, const struct model_c
     if (r->o.state == RESOURCE_FAILED && r->want_online)
         return handle_online_resource(f, in);
     struct managed_resource *m = managed_of(f, r);
+    note_request_during_start(f, r);
     if (managed_stops_for_restart(m)) {
+        note_requested_restart(f, r);
         if (managed_minds_packages(m))
             m->setback = SETBACK_NONE;
         managed_restart(f, m, in->actor.reason);
@@ -109,6 +128,7 @@ static uint32_t handle_clean_up_resource(struct failover *f, const struct model_
     const struct resource *r = model_resource(f->model, in->object_id);
     if (!r)
         return ERR_RESOURCE_NOT_FOUND;
+    note_request_during_start(f, r);
     const uint32_t code = r->o.state != RESOURCE_FAILED ? ERR_SUCCESS
                           : r->want_online              ? handle_online_resource(f, in)
                                                         : handle_offline_resource(f, in);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
-#include "agent/unit_walk.h"
+#include "agent/unit_facts.h"
 #include "base/clock.h"
 #include "model/json_text.h"
 #include "service/node/node_work.h"
@@ -12,7 +12,7 @@ static const struct unit_query check_query = {
     .properties = (const char *const[]){"Id", "ActiveState", "Job", "MainPID", "RemainAfterExit",
                                         "UnitFileState", "ConsistsOf", "TriggeredBy", "WantedBy",
                                         "RequiredBy", NULL},
-    .link = "ConsistsOf",
+    .links = unit_links_to_parts,
     .side_links = (const char *const[]){"TriggeredBy", "WantedBy", "RequiredBy", NULL}};
 
 struct awaited_walk {

@@ -15,5 +15,7 @@ test('agent-watching', files('test_watching.py'), args: meson.project_build_root
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
 test('agent-outages', files('test_outages.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 120)
-test('agent-shared_units', files('test_shared_units.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd], suite: 'plain', timeout: 600)
+foreach name : ['shared_units', 'upgrades']
+  test('agent-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
+    depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 600)
+endforeach

@@ -158,11 +158,8 @@ class Life(CliTest):
         machine.write_unit("db@.service", step_unit("%i", 0.5, "PartOf=db.service", "Before=db.service"))
         m = boot("clusportd")
         self.add_chain("db", "db")
-        note = "not monitored: db.service is active without a main process; running units that belong to it: db@main.service"
-        self.assertEqual(run("group", "online", "db", "--wait").stderr, f"clusport: group: resource 'server' is {note}\n")
-        self.assertIn(note, self.done("status"))
-        remedy = "clusport resource set server ServiceName=db@main.service"
-        self.assertEqual(self.unit_notes("db"), [("unit-unmonitored", f"server is {note}", remedy)])
+        self.assertEqual(run("group", "online", "db", "--wait").stderr, "")
+        self.assertEqual(self.unit_notes("db"), [])
         self.await_steps("front", "main", "back")
         self.done("group", "offline", "db", "--wait")
         self.assert_stopped_in_order("front", "main", "back")
@@ -183,16 +180,13 @@ class Life(CliTest):
         self.assertEqual(self.unit_notes("db"), [], "the part is a resource of its own")
         self.do("resource offline own --wait", "resource delete own")
 
-        self.do("resource set server --common LooksAlivePollInterval=100ms", "group online db --wait")
-        machine.systemctl("kill", "--signal=KILL", "db@main")
-        note = note.replace("running", "failed")
-        until(lambda: note in self.done("resource", "show", "server"))
-        self.assertEqual(self.unit_notes("db"), [("unit-unmonitored", f"server is {note}", remedy)])
-        machine.systemctl("reset-failed", "db@main")
-        until(lambda: "no unit that belongs to it is running" in self.done("resource", "show", "server"))
-        self.do(remedy.removeprefix("clusport "))
-        self.assertEqual(run("resource", "restart", "server").stderr, "")
-        self.assertEqual(self.unit_notes("db"), [])
+        # Without a running part nothing shows a crash.
+        machine.write_unit("db.service", UMBRELLA.replace("Wants=db@main.service", ""))
+        machine.systemctl("daemon-reload")
+        note = "not monitored: db.service is active without a main process"
+        self.assertIn(f"clusport: group: resource 'server' is {note}", run("group", "online", "db", "--wait").stderr)
+        self.assertIn(note, self.done("status"))
+        self.assertEqual([kind for kind, _, _ in self.unit_notes("db")], ["unit-unmonitored"])
         self.done("group", "delete", "db", "--recursive")
         m.shut_down()
 
@@ -204,7 +198,7 @@ class Life(CliTest):
         machine.write_unit("store.service", step_unit("store", 0.3, "PartOf=app.target", "RefuseManualStop=yes"))
         m = boot("clusportd")
         self.add_chain("app", "app.target")
-        self.assertIn("belong to it: cache.service, store.service, web.service\n", run("group", "online", "app", "--wait").stderr)
+        self.assertEqual(run("group", "online", "app", "--wait").stderr, "")
         order = "front", "web", "cache", "store", "back"
         self.await_steps(*order)
         self.done("group", "offline", "app", "--wait")

@@ -157,9 +157,8 @@ WRAP(int, agent_start, struct agent_runner *r, const struct agent_task *task,
     snprintf(the.tasks[the.task_count++].resource, NAME_SIZE, "%s", task->resource_name);
     if (task->timeout_ms)
         snprintf(limit, sizeof(limit), " within %u ms", task->timeout_ms);
-    report("%s %s%s%s%s%s%s", kinds[task->kind], task->resource_name, limit,
-           setting ? " with " : "", setting ? (const char *)setting->data : "", cares[task->care],
-           task->follows_start ? ", after somebody else" : "");
+    report("%s %s%s%s%s%s", kinds[task->kind], task->resource_name, limit, setting ? " with " : "",
+           setting ? (const char *)setting->data : "", cares[task->care]);
     the.reports_loop = task->reports_loop;
     return 0;
 }
