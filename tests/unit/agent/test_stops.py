@@ -278,6 +278,14 @@ class Address(AgentTest):
         shell("ip link set near up")
         self.expect(self.address, "start", OK)
 
+    def test_later_address_of_the_subnet_stays(self) -> None:
+        shell("echo 0 | tee /proc/sys/net/ipv4/conf/*/promote_secondaries")
+        first = Resource("ip-address", ip="198.51.100.1/24", nic="far")
+        self.expect(first, "start", OK)
+        shell("ip address add 198.51.100.2/24 dev far")
+        self.expect(first, "stop", OK)
+        self.assertEqual(shell("ip -4 -brief address show far").split()[2:], ["198.51.100.2/24"])
+
     def test_stock_agent_is_gone(self) -> None:
         self.address.variables["OCF_ROOT"] = "/run/none"
         self.expect_removal()
