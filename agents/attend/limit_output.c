@@ -22,14 +22,6 @@
 #define ROUND_MS 500
 #define PAUSE_US 1000 /* the kernel merges the events of a busy writer meanwhile */
 
-/* The kernel grants this lease only while no process has the file open for writing. */
-static bool has_output_writer(const char *name)
-{
-    _cleanup_close_ int fd = open(name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
-
-    return fd >= 0 && fcntl(fd, F_SETLEASE, F_RDLCK) < 0;
-}
-
 /* Returns whether a file has a writer. */
 static bool limit_all_output(void)
 {
@@ -42,7 +34,7 @@ static bool limit_all_output(void)
         if (e->d_name[0] == '.')
             continue;
         output_free_start(e->d_name);
-        has_writer = has_writer || has_output_writer(e->d_name);
+        has_writer = has_writer || output_has_writer(AT_FDCWD, e->d_name);
     }
     closedir(d);
     return has_writer;

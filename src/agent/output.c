@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -110,6 +111,16 @@ void output_free_start(const char *path)
     if (size - start > MAX_FILE &&
         fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, size - (off_t)MAX_READ) < 0)
         output_limit_file(path);
+}
+
+/* The kernel grants this lease only while the file has no writer. One that comes meanwhile would
+ * end this process with SIGIO, so the kernel is told to send a signal that is ignored. */
+bool output_has_writer(int directory, const char *name)
+{
+    _cleanup_close_ int fd =
+        openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+    return fd >= 0 && (fcntl(fd, F_SETSIG, SIGURG) < 0 || fcntl(fd, F_SETLEASE, F_RDLCK) < 0);
 }
 
 int output_read(const char *scratch, const char *resource, const char *operation,

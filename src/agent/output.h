@@ -29,6 +29,8 @@ uint64_t output_limit(const char *scratch, const char *resource, const char *ope
 /* Frees the space of a large file, except for what output_read() reads. Unlike a cut, this loses
  * nothing that is written meanwhile, such as the reason of a failure. The file keeps its size. */
 void output_free_start(const char *path);
+/* Returns whether a process has the file open for writing, or that cannot be ruled out. */
+bool output_has_writer(int directory, const char *name);
 /* Reads the end of the file as a text that ends with a NUL. The text is "" if the file cannot be
  * read. Returns 0 or -ENOMEM. */
 int output_read(const char *scratch, const char *resource, const char *operation,

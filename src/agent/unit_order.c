@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include "agent/unit_order.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,10 +20,12 @@
 #include "base/text.h"
 
 #define UNITS "/run/systemd/system"
+#define DROP_IN "50-clusport.conf"
+#define CLAIM "clusport-resource-"
 
 static char *unit_order_path(const char *unit)
 {
-    return text_format(UNITS "/%s.d/50-clusport.conf", unit);
+    return text_format(UNITS "/%s.d/" DROP_IN, unit);
 }
 
 /* Returns 1 if it has written the file, 0 if that exists, or -errno. */
@@ -52,6 +57,52 @@ static int unit_order_remove(const char *unit)
     if (unlink(path) == 0)
         return 1;
     return errno == ENOENT ? 0 : -errno;
+}
+
+/* Without this file the drop-in only stays until the next boot. */
+static void unit_order_claim(const char *unit, const char *resource_id)
+{
+    _cleanup_free_ char *path = text_format(UNITS "/%s.d/" CLAIM "%s", unit, resource_id);
+    const int fd = path ? open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644) : -1;
+
+    if (fd >= 0)
+        close(fd);
+}
+
+/* Returns whether it has removed the drop-in in this directory. */
+static bool release_unit_drop_in(const char *directory, const struct map *resource_ids)
+{
+    DIR *d = opendir(directory);
+    bool is_released = false, is_claimed = false;
+
+    if (!d)
+        return false;
+    for (const struct dirent *e; (e = readdir(d));) {
+        if (strncmp(e->d_name, CLAIM, strlen(CLAIM)) != 0)
+            continue;
+        if (map_get(resource_ids, e->d_name + strlen(CLAIM)) &&
+            unlinkat(dirfd(d), e->d_name, 0) == 0)
+            is_released = true;
+        else
+            is_claimed = true;
+    }
+    const bool is_removed = is_released && !is_claimed && unlinkat(dirfd(d), DROP_IN, 0) == 0;
+    closedir(d);
+    if (is_released)
+        rmdir(directory); /* fails while it has other files */
+    return is_removed;
+}
+
+bool unit_order_release(const struct map *resource_ids)
+{
+    glob_t found = {0};
+    bool has_changed = false;
+
+    if (glob(UNITS "/*.d", GLOB_NOSORT, NULL, &found) == 0)
+        for (size_t i = 0; i < found.gl_pathc; i++)
+            has_changed |= release_unit_drop_in(found.gl_pathv[i], resource_ids);
+    globfree(&found);
+    return has_changed;
 }
 
 static void warn_of_unordered_unit(const char *unit, const char *problem)
@@ -88,7 +139,9 @@ static bool unit_order_update(const struct unit_order *o, const json_t *unit)
     else if (json_is_true(json_object_get(unit, "RefuseManualStop")))
         obstacle = "the unit has RefuseManualStop=yes";
     const int r = obstacle ? unit_order_remove(name) : unit_order_write(name, o->service);
-    if (obstacle || r < 0)
+    if (!obstacle && r >= 0)
+        unit_order_claim(name, o->resource_id);
+    else
         warn_of_unordered_unit(name, r < 0 ? strerror(-r) : obstacle);
     return r > 0;
 }

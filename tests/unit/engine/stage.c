@@ -118,7 +118,7 @@ WRAP(void, agent_overtake, struct agent_runner *r, uint64_t operation)
     assert_non_null(r);
 }
 
-WRAP(void, agent_forget, struct agent_runner *r, const char *resource_id)
+WRAP(void, agent_forget, struct agent_runner *r, const char *resource_id, _unused_ bool is_deleted)
 {
     (void)resource_id;
     assert_non_null(r);
