@@ -59,8 +59,7 @@ static dev_t find_disk_of_device(dev_t device)
     return is_read ? makedev(high, low) : device;
 }
 
-/* Multipath, RAID and LVM appear as holders, and their daemons may have the device open too. */
-static bool is_claimed_by_kernel(dev_t device)
+bool device_is_claimed_by_kernel(dev_t device)
 {
     const dev_t disk = find_disk_of_device(device);
     char name[NAME_MAX + 1], holders[128];
@@ -137,7 +136,7 @@ static pid_t find_device_holder(const char *path)
     _cleanup_(device_openers_fini) struct device_openers all = {0};
     struct stat st;
 
-    if (stat(path, &st) < 0 || !S_ISBLK(st.st_mode) || is_claimed_by_kernel(st.st_rdev))
+    if (stat(path, &st) < 0 || !S_ISBLK(st.st_mode) || device_is_claimed_by_kernel(st.st_rdev))
         return 0;
     _cleanup_close_ int claim = open(path, O_RDONLY | O_EXCL | O_NONBLOCK | O_CLOEXEC);
     if (claim >= 0 || errno != EBUSY)

@@ -17,6 +17,9 @@
 bool device_find_kernel_name(dev_t device, char ret[NAME_MAX + 1]);
 /* Returns whether sysfs shows a file system on it. Only some types appear there. */
 bool device_has_superblock(const char *kernel_name);
+/* Returns whether it has such a file system, or belongs to multipath, RAID or LVM. Their daemons
+ * may have it open too. */
+bool device_is_claimed_by_kernel(dev_t device);
 
 struct device_opener {
     pid_t pid;

@@ -66,6 +66,11 @@ struct replication_call {
 };
 #define REPLICATION_CALL_MAX (256u << 10) /* bytes of a question, and of an answer */
 
+struct replication_peer {
+    bool is_in_corosync; /* with or without its service */
+    bool has_vote;       /* its journal has one, so it has run the service */
+};
+
 struct replication_host {
     void *context;
     /* The batch of store() is durable, or failed as journal_commit() says. The service may store
@@ -161,6 +166,8 @@ struct replication_methods {
     bool (*is_stalled)(const struct replication *r);
     /* Returns the primary's node id, or 0 if there is none or this node has no peers. */
     uint32_t (*leader)(const struct replication *r);
+    /* Tells what is known of another node. It is NULL for a single node. */
+    struct replication_peer (*find_peer)(const struct replication *r, uint32_t node);
     /* Returns why the node cannot leave the cluster permanently, as a malloc'ed sentence for
      * people, or NULL if its service no longer takes part. The service asks this on the leader. */
     char *(*needs)(const struct replication *r, uint32_t node);

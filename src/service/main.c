@@ -26,6 +26,7 @@
 #include "service/identity.h"
 #include "service/journal_reader.h"
 #include "service/listen.h"
+#include "service/node/node_memory.h"
 #include "service/node/node_work.h"
 #include "service/recover.h"
 #include "service/running.h"
@@ -410,10 +411,13 @@ static int open_pipeline(struct service *s)
         .stopped = on_pipeline_stopped,
         .restart = on_pipeline_restart,
         .serve = node_serve,
+        .met = node_memory_note_peer,
         .is_replicated = o->use_pacemaker,
         .group_module = o->corosync,
         .has_lost_journal = o->use_pacemaker && has_damaged_journal_aside(o->state_dir),
     };
+    if (o->use_pacemaker)
+        node_memory_load(o->state_dir);
     int r = pipeline_create(&options, &s->pipeline, &error);
     if (r == ENGINE_UNUSED_STATE) {
         log_info("state_set_aside reason=%s",

@@ -1,5 +1,5 @@
 service_sources = files('access.c', 'account_groups.c', 'agent_setup.c', 'backup.c', 'batch.c', 'ops/control_node.c', 'security_descriptor.c', 'node/disk.c', 'node/disk_signature.c',
-  'node/mounts.c', 'node/timed_read.c', 'ops/disk_mounts.c',
+  'node/mounts.c', 'node/node_memory.c', 'node/timed_read.c', 'ops/disk_mounts.c',
   'node/disk_identify.c', 'node/disk_probe.c', 'ops/control_disk.c', 'ops/disk_claims.c',
   'ops/disk_guard.c', 'ops/disk_paths.c', 'ops/survey_cache.c', 'ops/survey_disks.c', 'conditions.c',
   'container_warning.c',

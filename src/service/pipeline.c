@@ -624,6 +624,8 @@ static void on_node_gone(void *context, const char *node_name)
 static void on_node_met(void *context, uint32_t node)
 {
     const struct pipeline *p = context;
+    if (p->options.met)
+        p->options.met(node);
     if (p->engine && p->engine->methods->watch_node)
         p->engine->methods->watch_node(p->engine, node);
 }
@@ -701,6 +703,12 @@ struct feed_writer *pipeline_feed_writer(const struct pipeline *p)
 uint32_t pipeline_leader(const struct pipeline *p)
 {
     return p->replication->methods->leader(p->replication);
+}
+
+struct replication_peer pipeline_find_peer(const struct pipeline *p, uint32_t node)
+{
+    const struct replication *r = p->replication;
+    return r->methods->find_peer ? r->methods->find_peer(r, node) : (struct replication_peer){0};
 }
 
 uint32_t pipeline_call(struct pipeline *p, uint32_t node, const struct buffer *question,

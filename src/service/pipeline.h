@@ -66,6 +66,7 @@ struct pipeline_options {
     void (*stopped)(void *context, int error);
     /* Serves another node's question, as replication_host.serve. pipeline_reply() answers it. */
     void (*serve)(void *context, uint64_t number, const void *question, size_t size);
+    void (*met)(uint32_t node); /* as replication_host.met; may be NULL */
     /* Called when the service must start over from its journal, or, if `empty` is set, without
      * it. */
     void (*restart)(void *context, bool empty);
@@ -100,6 +101,7 @@ struct feed_writer *pipeline_feed_writer(const struct pipeline *p);
 /* Calls w->done when the model has everything that the cluster had committed at the time of this
  * call. It gets an error soon if the node cannot know that. */
 void pipeline_sync(struct pipeline *p, struct pipeline_wait *w);
+struct replication_peer pipeline_find_peer(const struct pipeline *p, uint32_t node);
 /* Asks the service of another node; see replication_methods. */
 uint32_t pipeline_call(struct pipeline *p, uint32_t node, const struct buffer *question,
                        struct replication_call *q);

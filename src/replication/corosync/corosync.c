@@ -349,6 +349,7 @@ int replication_corosync_create(const struct replication_corosync_options *optio
                                                        .set_lagging = heartbeat_set_lagging,
                                                        .is_stalled = heartbeat_is_stalled,
                                                        .leader = corosync_leader,
+                                                       .find_peer = membership_find_peer,
                                                        .needs = corosync_needs,
                                                        .describe = corosync_describe,
                                                        .recover = corosync_recover,

@@ -257,6 +257,7 @@ void corosync_send_signal(struct corosync_replication *c,
 int membership_init(struct corosync_replication *c);
 void membership_close(struct corosync_replication *c);
 bool membership_has_node(const struct corosync_replication *c, uint32_t node);
+struct replication_peer membership_find_peer(const struct replication *r, uint32_t node);
 void membership_read_configuration(struct corosync_replication *c);
 /* Reads the configured nodes again if the leader's batch adds or removes a node. */
 void membership_follow_batch(struct corosync_replication *c, const struct journal_batch *b);

@@ -126,6 +126,20 @@ bool membership_has_node(const struct corosync_replication *c, uint32_t node)
     return group_lists_node(c->membership.members, c->membership.member_count, node);
 }
 
+struct replication_peer membership_find_peer(const struct replication *r, uint32_t node)
+{
+    const struct corosync_replication *c = corosync_of(r);
+    const struct membership *m = &c->membership;
+    struct replication_peer peer = {.is_in_corosync =
+                                        group_lists_node(m->ring, m->ring_count, node)};
+    struct replica_info info = {0};
+    if (c->replica)
+        replica_get_info(c->replica, &info);
+    for (size_t i = 0; i < info.voter_count; i++)
+        peer.has_vote |= info.members[i].node == node && info.members[i].is_voter;
+    return peer;
+}
+
 void membership_read_configuration(struct corosync_replication *c)
 {
     struct membership *m = &c->membership;
@@ -183,6 +197,21 @@ static bool has_release_conflict(const struct corosync_replication *c)
     return info.releases.older != 0;
 }
 
+/* A member that has left without ending its service is out of reach. The new ring says that too,
+ * but only after the calls to that node have failed. */
+static void drop_lost_from_ring(struct membership *m, const uint32_t *nodes, size_t count,
+                                const uint32_t *ended, size_t ended_count)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < m->ring_count; i++) {
+        const uint32_t node = m->ring[i];
+        if (!group_lists_node(m->members, m->member_count, node) ||
+            group_lists_node(nodes, count, node) || group_lists_node(ended, ended_count, node))
+            m->ring[kept++] = node;
+    }
+    m->ring_count = kept;
+}
+
 void membership_on_members(void *context, const uint32_t *nodes, size_t count,
                            const uint32_t *ended, size_t ended_count)
 {
@@ -191,6 +220,8 @@ void membership_on_members(void *context, const uint32_t *nodes, size_t count,
     if (count > 0 && !check_own_node_id(c))
         return;
     leader_end_epoch(c);
+    if (count > 0)
+        drop_lost_from_ring(m, nodes, count, ended, ended_count);
     for (size_t i = 0; i < count; i++)
         m->members[i] = nodes[i];
     m->member_count = count;

@@ -7,7 +7,7 @@
 /* Beside paths and the tags of mount(8), the name of a device can have these prefixes. */
 #define DISK_MOUNTED_AT "MOUNTED-AT=" /* a directory follows */
 #define DISK_IDENTITY "IDENTITY="     /* an identity of IDENTIFY_DISKS follows */
-/* Under this key the answer to IDENTIFY_DISKS has the earlier identities of the names that hang. */
+/* Under this key the answer to IDENTIFY_DISKS has the earlier identities of names without one. */
 #define DISKS_LAST_KNOWN "LAST-KNOWN="
 /* Compares two identities. Storage of different kinds may be two paths to one disk. */
 bool is_same_file_system(const char *a, const char *b);

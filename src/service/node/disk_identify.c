@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
-#include <pthread.h>
 
 #include "model/json_text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_probe.h"
+#include "service/node/node_memory.h"
 #include "service/node/node_work.h"
 #include "service/node/timed_read.h"
 
@@ -73,32 +73,6 @@ static json_t *identify_asked_name(const struct asked_name *n, struct block_devi
     return json_incref(identities);
 }
 
-/* Remembers the identities in the answer, and adds the remembered ones of the names that hang. Each
- * question has all names that are in use, so the others are forgotten. Threads share no values. */
-static int add_last_known_identities(json_t *answer)
-{
-    static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-    static json_t *remembered;
-    json_auto_t *known = json_object(), *of_hung = json_object();
-    bool has_failed = !known || !of_hung;
-    const char *name;
-    const json_t *now;
-    pthread_mutex_lock(&lock);
-    json_object_foreach (answer, name, now) {
-        const json_t *last = json_array_size(now) > 0 ? now : json_object_get(remembered, name);
-        if (last)
-            has_failed |= json_object_set_new(known, name, json_deep_copy(last)) < 0;
-        if (last && json_is_integer(now))
-            has_failed |= json_object_set_new(of_hung, name, json_deep_copy(last)) < 0;
-    }
-    if (!has_failed) {
-        json_decref(remembered);
-        remembered = TAKE_PTR(known);
-    }
-    pthread_mutex_unlock(&lock);
-    return has_failed || json_object_set(answer, DISKS_LAST_KNOWN, of_hung) < 0 ? -ENOMEM : 0;
-}
-
 uint32_t identify_disks(const struct node_question *q, struct buffer *answer)
 {
     _cleanup_(asked_names_fini) struct asked_names names = {0};
@@ -114,7 +88,7 @@ uint32_t identify_disks(const struct node_question *q, struct buffer *answer)
         if (json_object_set_new(names.object, n->name, identify_asked_name(n, &all)) < 0)
             return ERR_NOT_ENOUGH_MEMORY;
     }
-    if (add_last_known_identities(names.object) < 0)
+    if (node_memory_complete_disks(names.object) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return json_text_append(names.object, answer) < 0 ? ERR_NOT_ENOUGH_MEMORY : ERR_SUCCESS;
 }

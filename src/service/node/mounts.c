@@ -1,21 +1,26 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 #include <glob.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
+#include "base/clock.h"
+#include "base/device_claim.h"
 #include "base/device_name.h"
 #include "base/text.h"
 #include "model/disk.h"
 #include "model/json_text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
+#include "service/node/node_memory.h"
 
 /* Lists the block devices that this node has mounted. An exclusive open would tell that too, but
- * would fail a mount at the same moment. */
+ * would fail a mount at the same moment. So only a device that a process has open gets one. */
 
+#define MOUNT_PROGRAM_MS 100              /* mount(8) opens its device just before it mounts it */
 #define INITIAL_PID_NAMESPACE 0xeffffffcu /* its inode, which the kernel fixes */
 #define AGENT_NOTES "/run/resource-agents/physical-disk-*.started" /* agents/disk/note.c */
 
@@ -164,6 +169,78 @@ static int search_mounted_devices(struct mount_search *s)
     return r;
 }
 
+/* ---- devices that a process holds exclusively, which count as mounted ---- */
+
+static int add_if_opened(const struct mount_search *s, const struct device_openers *openers,
+                         dev_t number, struct block_devices *ret)
+{
+    BLOCK_DEVICE_FOREACH (b, &s->devices) {
+        if (block_device_has_name(b, "", number))
+            return 0;
+    }
+    if (!device_openers_find(openers, number) || device_is_claimed_by_kernel(number))
+        return 0;
+    return block_devices_add(ret, number);
+}
+
+/* Lists the unmounted devices that processes have open, and marks those with an asked name. */
+static int list_opened_devices(const struct mount_search *s, const struct asked_names *names,
+                               struct block_devices *ret)
+{
+    _cleanup_(device_openers_fini) struct device_openers openers = {0};
+    bool has_tag = false;
+    int r = device_openers_list(&openers);
+    for (size_t i = 0; i < names->count && r == 0; i++) {
+        const struct asked_name *n = &names->items[i];
+        has_tag |= !n->number && is_device_tag(n->name);
+        if (n->number)
+            r = add_if_opened(s, &openers, n->number, ret);
+    }
+    for (size_t i = 0; i < openers.count && has_tag && r == 0; i++)
+        r = add_if_opened(s, &openers, openers.items[i].device, ret);
+    block_devices_begin_reads(ret);
+    BLOCK_DEVICE_FOREACH (b, ret) {
+        for (size_t i = 0; i < names->count; i++)
+            b->is_named |= block_device_has_name(b, names->items[i].name, names->items[i].number);
+    }
+    return r;
+}
+
+static int add_if_held(struct mount_search *s, sd_device *d, int64_t deadline_ms)
+{
+    char holder[DEVICE_HOLDER_SIZE], place[DEVICE_HOLDER_SIZE + 32], unknown[] = "";
+    const size_t index = s->devices.count;
+    const char *path;
+    dev_t number;
+    if (sd_device_get_devname(d, &path) < 0 || sd_device_get_devnum(d, &number) < 0)
+        return 0;
+    poll(NULL, 0, MOUNT_PROGRAM_MS);
+    int r = device_await_release(path, deadline_ms, holder);
+    if (r <= 0)
+        return r;
+    snprintf(place, sizeof(place), "in the process %s", holder);
+    r = add_mounted_device(s, number, place, &(struct mount){.type = unknown, .options = unknown});
+    if (r < 0 || s->devices.count == index)
+        return r;
+    json_t *mount = json_array_get(s->mounts, index);
+    return json_object_set_new(mount, "holder", json_string(holder)) < 0 ? -ENOMEM : 0;
+}
+
+static int search_held_devices(struct mount_search *s, const struct asked_names *names)
+{
+    _cleanup_(block_devices_fini) struct block_devices opened = {0};
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + DEVICE_CLAIM_PATIENCE_MS;
+    int r = list_opened_devices(s, names, &opened);
+    BLOCK_DEVICE_FOREACH (b, &opened) {
+        /* The open of a device that hangs could hang too. */
+        if (r == 0 && b->is_named && !block_device_content(b)->is_hung)
+            r = add_if_held(s, b->device, deadline_ms);
+    }
+    return r;
+}
+
+/* ---- the answer ---- */
+
 static int identify_mounted_device(struct block_device *b, const struct asked_names *names,
                                    json_t *mount)
 {
@@ -173,8 +250,10 @@ static int identify_mounted_device(struct block_device *b, const struct asked_na
         return -ENOMEM;
     for (size_t i = 0; i < names->count; i++) {
         const struct asked_name *n = &names->items[i];
-        if (block_device_has_name(b, n->name, n->number) &&
-            json_object_set_new(json_object_get(mount, "names"), n->name, json_true()) < 0)
+        if (!block_device_has_name(b, n->name, n->number))
+            continue;
+        if (json_object_set_new(json_object_get(mount, "names"), n->name, json_true()) < 0 ||
+            (*content->identity && node_memory_note_disk(n->name, content->identity) < 0))
             return -ENOMEM;
     }
     return 0;
@@ -189,6 +268,8 @@ uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer)
     if (r == 0)
         r = search_mounted_devices(&s);
     block_devices_begin_reads(&s.devices);
+    if (r == 0 && q->options->use_pacemaker) /* a single machine has no other node to bar */
+        r = search_held_devices(&s, &names);
     for (size_t i = 0; i < s.devices.count && r == 0; i++)
         r = identify_mounted_device(&s.devices.items[i], &names, json_array_get(s.mounts, i));
     if (r == 0)

@@ -9,6 +9,7 @@
 #include "model/disk.h"
 #include "model/json_text.h"
 #include "service/node/disk.h"
+#include "service/node/node_memory.h"
 
 /* ---- what the model says ---- */
 
@@ -178,7 +179,7 @@ static void ask_nodes_about_claims(struct survey *s, const struct disk_claims *a
     s->lacks_memory = s->lacks_memory || !q.answers;
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
         const struct node *n = e->value;
-        if (survey_can_ask(n) && n->o.state != NODE_DOWN)
+        if (survey_can_ask(n)) /* the service may run where Pacemaker does not */
             ask_node_about_claims(s, all, n, &q);
     }
 }
@@ -192,6 +193,7 @@ void disk_claims_identify(struct survey *s, const struct disk_claims *all)
 
 void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all)
 {
+    node_memory_forget_former_peers(survey_model(s));
     s->mounts = json_object();
     ask_nodes_about_claims(s, all,
                            (struct claims_question){LIST_MOUNTS, on_mounts_listed, s->mounts});

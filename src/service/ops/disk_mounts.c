@@ -6,6 +6,18 @@
 
 #include "model/disk.h"
 #include "service/node/disk.h"
+#include "service/node/node_memory.h"
+
+bool node_hides_mounts(const struct survey *s, const struct node *n)
+{
+    const json_int_t code = json_integer_value(json_object_get(s->mounts, n->o.name));
+    if (code == ERR_SUCCESS)
+        return false;
+    const struct replication_peer peer =
+        pipeline_find_peer(s->service->pipeline, (uint32_t)strtoul(n->o.id, NULL, 10));
+    /* Of two nodes the absent one loses its vote, and a new node has not met all others. */
+    return peer.is_in_corosync && (peer.has_vote || node_memory_has_peer(n));
+}
 
 bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim *c)
 {
@@ -63,6 +75,8 @@ static bool is_held_by_failure(const struct resource *r)
  * agent adopts whatever is at its directory. */
 static bool has_resource_mounted(const struct disk_claim *c, const struct node_mount *m)
 {
+    if (m->holder) /* a start may run fsck */
+        return c->resource->o.state == RESOURCE_ONLINE_PENDING && !is_held_by_failure(c->resource);
     if (!is_held_by_failure(c->resource))
         return true;
     return resource_is_physical_disk(c->resource) ? m->is_noted : c->is_of_directory;
@@ -89,6 +103,7 @@ static int node_mounts_append(struct node_mounts *all, const struct node *n, con
                            .identity = json_string_value(json_object_get(answer, "identity")),
                            .place = json_string_value(json_object_get(answer, "place")),
                            .directory = json_string_value(json_object_get(answer, "directory")),
+                           .holder = json_string_value(json_object_get(answer, "holder")),
                            .names = json_object_get(answer, "names"),
                            .writes = json_is_true(json_object_get(answer, "writes")),
                            .is_shareable = json_is_true(json_object_get(answer, "is_shareable")),

@@ -6,7 +6,7 @@
 
 /* Compares what the nodes have mounted with the claims of the resources. */
 
-/* A mounted block device. It points into the model and into the survey. */
+/* A block device that is mounted, or that a process holds exclusively. It points into the model and into the survey. */
 struct node_mount {
     const struct node *node;
     bool is_by_hand; /* no resource has mounted it */
@@ -14,6 +14,7 @@ struct node_mount {
     const char *identity;  /* "" if it is unknown */
     const char *place;     /* such as "at /mnt" */
     const char *directory; /* NULL outside the namespace of the service */
+    const char *holder;    /* such as "e2fsck (4711)"; NULL for a mount */
     json_t *names;         /* an object with the names of the claims that stand for the device */
     bool writes, is_shareable, is_hung;
     bool needs_ro; /* the device is write-protected, and its format is not read-only */
@@ -34,6 +35,8 @@ struct node_mounts {
 int node_mounts_list(const struct survey *s, const struct disk_claims *claims,
                      struct node_mounts *ret);
 void node_mounts_fini(struct node_mounts *all);
+/* Returns whether the node owes an answer: it has run the service, and Corosync still has it. */
+bool node_hides_mounts(const struct survey *s, const struct node *n);
 bool node_mount_is_of_claim(const struct node_mount *m, const struct disk_claim *c);
 /* Returns whether the mount is of the claim's disk, which has this identity on some node. A
  * snapshot has the same UUID, so the mount must also be of the claim's device, or of the same

@@ -151,7 +151,8 @@ static void survey_report_unchecked_disks(struct survey *s, const struct node_mo
     for (void *at = json_object_iter(s->mounts); at; at = json_object_iter_next(s->mounts, at)) {
         const char *node = json_object_iter_key(at);
         const char *reason = explain_unchecked_disks(s, node, mounts);
-        if (!reason)
+        const struct node *n = model_node(survey_model(s), node);
+        if (!reason || !n || n->o.state == NODE_DOWN)
             continue;
         _cleanup_free_ char *text = text_format("its disks were not checked: %s", reason);
         survey_warn(

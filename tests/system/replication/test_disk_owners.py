@@ -14,6 +14,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
+import files
 from harness import BUILD, SOURCE, main, until
 from loops import hanging
 from namespaces import enter_namespaces
@@ -22,6 +23,7 @@ from scripted_adapter import PacemakerTest, group, guid, resource
 
 GET_DISK_INFO, GET_AVAILABLE_DISKS = 0x01000191, 0x02000195
 NOT_READY, SHARING_VIOLATION, RESOURCE_NOT_ONLINE = 21, 32, 5004
+IGNORE_RESOURCE_STATUS = 1
 
 os.environ["LD_LIBRARY_PATH"] = os.path.join(BUILD, "src/lib")
 os.environ["PATH"] += ":/usr/sbin:/sbin"
@@ -258,9 +260,10 @@ class Owners(ClusterTest):
     def silence_bystander(self):
         """Freezes a node that is not called and does not lead: any request waits for the leader."""
         leader = self.nodes[1].journals()["leader"]
-        silent = next(node.process for node in self.nodes[::2] if node.name != leader)
-        silent.send_signal(signal.SIGSTOP)
-        self.addCleanup(silent.send_signal, signal.SIGCONT)
+        silent = next(node for node in self.nodes[::2] if node.name != leader)
+        silent.process.send_signal(signal.SIGSTOP)
+        self.addCleanup(silent.process.send_signal, signal.SIGCONT)
+        return silent
 
     def test_other_cleanups_ask_no_node(self):
         self.start_with_waiting_disk()
@@ -278,8 +281,81 @@ class Owners(ClusterTest):
         self.silence_bystander()
         with ThreadPoolExecutor() as threads:
             refusal = threads.submit(self.refused, "resource cleanup vol")
-            self.assertEqual(self.call("ClusportCleanUpResource", "app"), 0)
+            self.assertEqual(self.call("ClusportCleanUpResource", "app"), NOT_READY)
             refusal.result()
+
+    def start_beside_failed_login(self):
+        self.start(failed(service("login", "G")), disk("run", self.create(), "3"),
+                   {**disk("data", self.create(), of="G"), "wanted": True,
+                    "agent": "ocf:clusport:physical-disk", "depends": [guid("login")]},
+                   disk("idle", self.create()), disk("gfs", self.create(), fstype="gfs2"),
+                   failed(service("page", "Gpage")), staying=("data",))
+
+    def await_leader(self):
+        until(lambda: self.nodes[1].set_value("1"))
+
+    def start_first_two(self):
+        for node in self.nodes[:2]:
+            node.start()
+        self.await_leader()
+
+    def test_silent_node_may_have_a_mount(self):
+        self.start_beside_failed_login()
+        self.nodes[2].stop()
+        self.await_leader()
+        lines = "resource cleanup login --dry-run", "resource set login fake=1", "group online Gidle"
+        self.refused(*lines, reason="cannot tell whether node3 has mounted the disk of")
+        self.refused(lines[0], reason="--accept-data-loss")
+        self.assertEqual(self.call("ClusportCleanUpResource", "login"), NOT_READY)
+        self.granted(*(f"{line} --accept-data-loss" for line in lines), "resource cleanup page --dry-run",
+                     "group online Ggfs", "group move Grun --node node1", "node pause node3 --drain")
+        self.assertEqual(self.call("OnlineClusterResourceEx", "idle", IGNORE_RESOURCE_STATUS, None, 0), 0)
+        self.network.stop(3, 9999)  # the node is off
+        until(lambda: self.call("ClusportCleanUpResource", "login") == 0)
+
+    def test_node_that_is_lost_during_the_request(self):
+        self.start_beside_failed_login()
+        silent = self.silence_bystander()
+        self.network.later(1, lambda: self.network.stop(silent.number, 9999))
+        self.assertEqual(self.call("ClusportCleanUpResource", "login"), 0)
+
+    def test_node_that_has_never_run_the_service(self):
+        with mock.patch.object(self, "start_all", self.start_first_two):
+            self.start_beside_failed_login()
+        self.granted("resource set login fake=1", "group online Gidle")
+
+    def test_silent_node_is_known_by_its_vote(self):
+        """A state directory of 1.7.0 lacks the file, and this one is damaged."""
+        self.start_beside_failed_login()
+        for node in self.nodes:
+            node.stop()
+            files.write(f"{node.state}/node-memory", '{"peers": [3], "disks": 1' + "}" * (node.number % 2))
+        self.start_first_two()
+        self.refused("resource set login fake=1", reason="cannot tell whether node3")
+
+    def test_override_leaves_a_second_owner_refused(self):
+        shared, rescued = self.create(), self.create()
+        self.mount(rescued)
+        self.start(disk("a", shared, "1"), disk("b", shared), disk("c", rescued))
+        self.nodes[2].stop()
+        self.await_leader()
+        self.refused("resource online b --accept-data-loss")
+        self.refused("resource online c", reason="has mounted it outside")
+        self.assertEqual(self.call("OnlineClusterResourceEx", "c", IGNORE_RESOURCE_STATUS, None, 0),
+                         SHARING_VIOLATION)
+        self.granted("resource online c --accept-data-loss")
+
+    def test_process_holds_the_device(self):
+        read, checked = self.create(), self.create()
+        self.start(disk("read", read), disk("path", checked, of="G"),
+                   disk("tag", f"UUID={self.uuid}", of="G"))
+        claim = os.open(checked, os.O_RDWR | os.O_EXCL)
+        with subprocess.Popen(["cat"], stdin=subprocess.PIPE, pass_fds=[claim]) as check:
+            os.close(claim)
+            self.refused("resource online path", "resource online tag",
+                         reason=f"cat ({check.pid}) holds the device exclusively on node")
+            self.granted("resource online read")  # this process has it open
+        self.granted("resource online path")
 
     def test_mount_by_hand(self):
         free, read, gfs, filled = (self.create() for _ in range(4))
@@ -296,7 +372,6 @@ class Owners(ClusterTest):
         self.refused("resource online rw", reason="outside the cluster")
         self.expect_check(3, [f"the file system of {name} is MOUNTED TWICE, on node1 at {folder} "
                               f"and on node2 at {folder}" for name in "ab"])
-        self.nodes[2].kill()
         self.granted(*(f"resource online {name}" for name in ("free", "ro", "gfs", "copy")))
 
     def test_mount_by_hand_bars_only_starts_on_other_nodes(self):
@@ -358,6 +433,7 @@ class Owners(ClusterTest):
             self.granted("resource online path", "resource online tag")
             self.refused("resource online b")
             self.refused(*["resource online old"] * 20, reason="not read their disks in time")
+            self.granted("resource online old --accept-data-loss")
             self.assertLess(len(os.listdir(f"/proc/{self.nodes[1].process.pid}/task")), 20)
 
     def test_retry_that_may_end_the_hang_of_a_device(self):
@@ -375,7 +451,7 @@ class Owners(ClusterTest):
             for link in path, lost:
                 os.unlink(link)
                 os.symlink(hung, link)
-            for name, code in ("login", 0), ("path", 0), ("first", NOT_READY), ("lost", NOT_READY):
+            for name, code in ("login", 0), ("path", 0), ("first", NOT_READY), ("lost", 0):
                 self.assertEqual(self.call("ClusportCleanUpResource", name), code, name)
             self.granted("resource cleanup login --dry-run")
             result = self.nodes[1].run("resource", "set", "login", "fake=1")
@@ -392,12 +468,16 @@ class Owners(ClusterTest):
             resources += [login, {**disk(name, f"{self.folder}/{name}", of=login["group_name"]),
                                   "wanted": True, "depends": [login["id"]]}]
         with hanging(hung):
-            self.start(*resources)
+            self.start(*resources, staying=("hand",))
             self.granted("resource set login-fr fake=1")  # the nodes read all devices
             for name in devices:
                 os.unlink(f"{self.folder}/{name}")
                 os.symlink(hung, f"{self.folder}/{name}")
-            self.refused("resource online free", reason="not read their disks in time")
+            for node in self.nodes:
+                until(lambda node=node: f"{self.folder}/free" in files.read(f"{node.state}/node-memory"))
+                node.stop()
+            self.start_all()
+            self.granted("resource online free")
             self.refused("resource set login-ha fake=1", reason="has mounted it outside")
             self.refused("resource set login-he fake=1")
             for name, code in ("ha", SHARING_VIOLATION), ("he", SHARING_VIOLATION), ("fr", 0):
@@ -473,6 +553,25 @@ class Owners(ClusterTest):
             len(out), None), 0)
         self.assertEqual([f"{each}\0".encode("utf-32-le") in out.raw for each in (free, owned)],
                          [True, False])
+
+
+class TwoNodes(ClusterTest):
+    count = 2
+
+    def test_silent_node_without_a_vote(self):
+        first, second = self.nodes
+        state = json.dumps(with_groups(failed(disk("a", "/dev/none", owners="12"))))
+        for node in self.nodes:
+            node.variables.update(TEST_STATE=", " + state[1:-1], TEST_GRANTS="1",
+                                  TEST_ACTIONS='{"action": "start", "resource": "a", "to": "node1"}')
+        self.start_all()
+        second.stop()
+        until(lambda: first.set_value("1"))
+        until(lambda: '"2"' in files.read(f"{first.state}/node-memory"))
+        first.stop()
+        first.start()
+        until(lambda: first.set_value("2"))
+        self.assertIn("cannot tell whether node2", first.run("resource", "online", "a").stderr)
 
 
 class Leader(PacemakerTest):
