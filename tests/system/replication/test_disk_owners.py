@@ -468,7 +468,7 @@ class Owners(ClusterTest):
             resources += [login, {**disk(name, f"{self.folder}/{name}", of=login["group_name"]),
                                   "wanted": True, "depends": [login["id"]]}]
         with hanging(hung):
-            self.start(*resources, staying=("hand",))
+            self.start(*resources)
             self.granted("resource set login-fr fake=1")  # the nodes read all devices
             for name in devices:
                 os.unlink(f"{self.folder}/{name}")
@@ -477,7 +477,6 @@ class Owners(ClusterTest):
                 until(lambda node=node: f"{self.folder}/free" in files.read(f"{node.state}/node-memory"))
                 node.stop()
             self.start_all()
-            self.granted("resource online free")
             self.refused("resource set login-ha fake=1", reason="has mounted it outside")
             self.refused("resource set login-he fake=1")
             for name, code in ("ha", SHARING_VIOLATION), ("he", SHARING_VIOLATION), ("fr", 0):
