@@ -2,10 +2,12 @@
 """The command line."""
 
 import argparse
+import contextlib
 import importlib.util
 import os
 import shlex
 import signal
+import stat
 import sys
 from typing import Dict
 
@@ -44,9 +46,22 @@ def send_test(program: str, channel: str, path: str, settings: Settings) -> int:
     return int(any(errors[:len(attempts)]))
 
 
-def check_requirements(channel: str, path: str, settings: Settings) -> None:
-    if (channel != "mail" or settings.heartbeat) and os.stat(path).st_mode & 0o004:
-        complain(f"all users can read the receiver's address; run 'chmod 600 {path}'")
+def protect_addresses(path: str, is_test: bool) -> None:
+    """Keeps the file from other users. Only a notifier that owns it is sure to keep its own access,
+    and a test may run as another user than the notifier."""
+    found = os.stat(path)
+    if not found.st_mode & stat.S_IROTH:
+        return
+    mode = found.st_mode & (0o700 if found.st_gid == os.getegid() else 0o770)
+    with contextlib.suppress(OSError):
+        if not is_test and stat.S_ISREG(found.st_mode) and found.st_uid == os.geteuid():
+            os.chmod(path, mode)
+            complain(f"all users could read the receiver's address; ran 'chmod {mode:o} {path}'")
+            return
+    complain(f"all users can read the receiver's address; run 'chmod 600 {path}'")
+
+
+def check_requirements(channel: str) -> None:
     if channel == "mail" and not commands.find_program("sendmail"):
         raise BadSettings(channels.NO_SENDMAIL)
     if channel == "apprise" and not importlib.util.find_spec("apprise"):
@@ -75,7 +90,9 @@ def run_silence(program: str) -> int:
 def run(program: str, options: argparse.Namespace) -> int:
     path = os.path.abspath(options.config)
     settings = read_settings(path, options.channel)
-    check_requirements(options.channel, path, settings)
+    if options.channel != "mail" or settings.heartbeat:
+        protect_addresses(path, options.test)
+    check_requirements(options.channel)
     if options.test:
         return send_test(program, options.channel, path, settings)
     from .notifier import Notifier

@@ -174,12 +174,12 @@ class Files(OtherUsers):
         webhook, settings = Webhook(self), self.folder / "notify"
         webhook.start()
         settings.write_text(f"WEBHOOK={webhook.url}\n")
-        settings.chmod(0o600)
         older = pathlib.Path(f"{self.service.socket}.lookout-webhook")
         older.write_text("{}")
         self.spawn_program(NOTIFY, "webhook", "--config", settings, stderr=None,
                            env=notify_environment(os.environ))
         until(lambda: older.stat().st_mode & 0o777 == 0o600)
+        self.assertEqual(settings.stat().st_mode & 0o777, 0o600)
         self.service.stop()  # the silence is then only in the node's file
         subprocess.run([NOTIFY, "silence", "1h"], env=notify_environment(os.environ), check=True,
                        capture_output=True)
