@@ -184,9 +184,9 @@ class Logs(FromTest):
     def test_secrets(self):
         self.replace_everywhere('type="fence_lab">', r'\g<0><instance_attributes id="i"><nvpair id="p" name="passwd" value="Tr0ub4dor"/>'
                                 "</instance_attributes>")
-        form = AGENT + 'ERROR: -P {} PGPASSWORD={} --password {} "api_key": {} name="passwd" value={} db://me:{}@host user=me'
+        form = AGENT + 'ERROR: -P {} PGPASSWORD={} --password {} "api_key": {} name="passwd" value={} db://{}@host user=me'
         form += " mysql -p{} hdbsql -p {} <password>{}</password> Bearer {} mkdir -p /srv ssh -p 22 /etc/passwd: Permission denied"
-        self.log(form.format("Tr0ub4dor", "one", "'t w o'", '"th\\"ree"', '"four"', "fi@ve", "six", "7even", "ei ght", "ni.ne"))
+        self.log(form.format("Tr0ub4dor", "one", "'t w o'", '"th\\"ree"', '"four"', "me:fi@ve", "six", "7even", "ei ght", "ni.ne"))
         self.assertEqual(self.quoted(), [form.replace("{}", "***")])
 
     def test_a_report_without_inputs(self):
