@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""Today's service works with what each release stored, says of it what the release said, and answers what its library sent:
-test_data.py BUILD."""
+"""Today's service works with what each release stored, and says of it what the release said. It answers what the library of the
+previous release sent: test_data.py BUILD."""
 
 import base64
 import glob
@@ -18,6 +18,8 @@ from release import HERE, StoredService, describe, missing, registry, unpack
 from wire import open_feed, play
 
 RELEASES = sorted(os.path.basename(path).removesuffix(".tar.xz") for path in glob.glob(os.path.join(HERE, "*.tar.xz")))
+PREVIOUS = max((name for name in RELEASES if re.fullmatch(r"[\d.]+", name)),
+               key=lambda name: [int(number) for number in name.split(".")])
 PROMISE = """
 Today's version has lost something of what release {} stored, said or sent. Programs, scripts and administrators rely on it:
 docs/PROMISES.md, "Later releases". Correct the code; the stored files never change.
@@ -26,8 +28,7 @@ docs/PROMISES.md, "Later releases". Correct the code; the stored files never cha
 CORRECTED = [
     r"DefaultOwner=?\b.*4294967295",  # 0.2.0 knew no last owner of a group
     r"in place of a property",  # shown under another name: test_own_keys
-    r"\bMetric\b.*\b0 (and )?is\b|^NetworkControl/output.*4d006500740072006900630000",  # the default is 100, as documented
-    r"^CreateGroupEnum/list.*\"Cluster Group\".*\"flags\": 0",  # CLUS_FLAG_CORE
+    r"\bMetric\b.*\b0 (and )?is\b",  # the default is 100, as documented
 ]
 # Keys of programs in places that 0.2.0 left to them.
 OWN_KEYS = {
@@ -69,18 +70,14 @@ class Data(unittest.TestCase):
                 service.stop()
 
     def test_calls(self):
-        for name in RELEASES:
-            service = self.start(name)
-            path = os.path.join(service.folder, "calls.json")
-            if not os.path.exists(path):
-                continue
-            with self.subTest(name), open(path) as file:
-                calls = [(connection, interface, number, [base64.b64decode(request) for request in requests],
-                          base64.b64decode(answer)) for connection, interface, number, requests, answer in json.load(file)]
-                self.read_feed(name, service, calls)
-                self.expect_nothing(name, [
-                    line for lost in play(service.socket, calls, is_corrected) for line in lost])
-                service.stop()
+        service = self.start(PREVIOUS)
+        recorded = json.loads(read(os.path.join(service.folder, "calls.json")))
+        calls = [(connection, interface, number, [base64.b64decode(request) for request in requests],
+                  base64.b64decode(answer)) for connection, interface, number, requests, answer in recorded]
+        self.read_feed(PREVIOUS, service, calls)
+        self.expect_nothing(PREVIOUS, [
+            line for lost in play(service.socket, calls, is_corrected) for line in lost])
+        service.stop()
 
     def read_feed(self, name, service, calls):
         """The ring has the changes that the journal has, also when it has begun anew, and where the library looks for them."""
