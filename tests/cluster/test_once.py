@@ -212,22 +212,15 @@ class Faults(UnderLoad):
 
 @unittest.skipUnless("CLUSPORT_RELEASED" in os.environ, "CLUSPORT_RELEASED names no build of a release")
 class Upgrade(UnderLoad):
-    """A released leader may repeat or abandon a request. So while a node is replaced, the programs have to get answers, but not the
-    right ones. New programs with new objects must then get the right ones from each mixture of versions."""
-
     lab_build = os.environ.get("CLUSPORT_RELEASED")
-    may_throttle = False  # 1.0.0 gives a move up if Pacemaker has not begun it within ten seconds
 
     def test_rolling_upgrade(self):
         for node in self.nodes:
             self.witness = self.others(node)[0]
-            try:
-                with self.load(self.callers[:-1]):
-                    self.await_answers(10)
-                    self.stop_daemon(node, SERVICE)
-                    lab("start", node, check=True)
-            except callers.WrongAnswer as error:
-                print(f"while {node} was replaced: {error}", file=sys.stderr)
+            with self.load(self.callers[:-1]):
+                self.await_answers(10)
+                self.stop_daemon(node, SERVICE)
+                lab("start", node, check=True)
             self.attempt(node, "node", "resume", self.name_of("node3"))
             self.add_callers(node)
             with self.load(self.callers[:-1]):

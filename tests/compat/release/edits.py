@@ -8,7 +8,7 @@ import shutil
 from typing import NamedTuple
 
 from files import read, write
-from release import Release, git, read_released, run_logged
+from release import Release, git, run_logged
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 
@@ -47,10 +47,9 @@ def read_original(commit: str, path: str) -> str:
     return git("show", f"{commit}:{path}", capture_output=True, text=True).stdout
 
 
-def is_stale(edit: Edit) -> bool:
-    """Returns whether the edit changes no release."""
-    texts = (read_original(commit, edit.path) for commit in read_released())
-    return all(apply_edit(edit, text) == text for text in texts)
+def is_stale(released: Release, edit: Edit) -> bool:
+    text = read_original(released.commit, edit.path)
+    return apply_edit(edit, text) == text
 
 
 def edit_programs(released: Release) -> None:

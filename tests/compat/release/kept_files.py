@@ -59,7 +59,7 @@ def import_groups(version, script):
 
 def read_types(version, types):
     """Returns what a service says of the types that another version has defined."""
-    with version.new_service(["--types", types.source_path("agents/types")]):
+    with version.new_service(["--types", types.types()]):
         return {o["name"]: read_json(version, "type", "show", o["name"]) for o in read_json(version, "type", "list")["types"]}
 
 

@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: MIT
-"""A node brings another journal to a running cluster, and one side has a released version, which
-ranks journals differently. There is at most one leader, and each choice ends the conflict."""
+"""A node brings another journal to a running cluster, and one side has the previous release.
+There is at most one leader, and each choice ends the conflict."""
 
 import itertools
 
 from harness import until
 from replicated import Broken, Cluster
 
-GUESSING_RELEASE = "f7f3bb3"  # 1.3.0
-
 
 def meet(cluster, newcomers_version, clusters_version):
-    """Returns the newcomer and a running node. Release 1.3.0 prefers the newcomer's journal."""
+    """Returns the newcomer and a running node."""
     newcomer, *others = cluster.nodes[::-1] if cluster.count == 2 else cluster.nodes
     for node in cluster.nodes:
         node.use_build((newcomers_version if node is newcomer else clusters_version).build)
@@ -37,36 +35,23 @@ def play(count, is_newcomer_released, choice, released, today):
     with Cluster(count) as cluster:
         versions = (released, today) if is_newcomer_released else (today, released)
         newcomer, running = meet(cluster, *versions)
-        is_displaced = is_newcomer_released and count == 2 and released.name == GUESSING_RELEASE
-        loser = running if is_displaced else newcomer
-        loser.await_away("recover --join")
+        newcomer.await_away("recover --join")
         leaders = find_leaders(cluster)
-        if len(leaders) > 1 or loser in leaders:
+        if len(leaders) > 1 or newcomer in leaders:
             raise Broken(f"these lead: {[node.name for node in leaders]}")
-        if loser.build == today.build:
-            loser.follow_advice(choice)
-        elif choice == "--keep":  # The release lacks that choice.
-            loser.stop()
-            loser.use_build(today.build)
-            loser.start()
-            loser.follow_advice(choice)
-        else:
-            loser.join()
+        newcomer.follow_advice(choice)
         if choice == "--keep":
-            for node in set(cluster.nodes) - {loser}:
+            for node in set(cluster.nodes) - {newcomer}:
                 node.join()
         cluster.wait_until_well()
         cluster.compare_journals()
-        if ("older" in running.get_value()) != ((loser is newcomer) == (choice == "--keep")):
+        if ("older" in running.get_value()) != (choice == "--keep"):
             raise Broken("the cluster has the journal that was not chosen")
         return leaders[0].name if leaders else "no node"
 
 
 def check(released, today, report):
     report.begin(f"Journals conflict beside {released.name}")
-    if released.is_older_than(GUESSING_RELEASE):
-        report.passed("this release ranks no journals")
-        return
     cases = itertools.product((2, 3), (True, False), ("--join", "--keep"))
     for count, is_released, choice in cases:
         leader = play(count, is_released, choice, released, today)

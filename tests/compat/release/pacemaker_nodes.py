@@ -109,9 +109,8 @@ def check(released, today, report):
     lab = Lab(today)
     try:
         report.passed(f"Pacemaker nodes, {upgrade(lab, released, today)} writes")
-        if os.path.exists(f"{released.source}/VERSION"):  # The releases before 1.0.0 lack this file, and some of the requests.
-            upgrade_under_requests(lab, released, today)
-            report.passed("Pacemaker nodes, each kind of request")
+        upgrade_under_requests(lab, released, today)
+        report.passed("Pacemaker nodes, each kind of request")
     except (Broken, TimeoutError) as error:
         shutil.copytree(lab.folder, f"{lab.folder}-kept", symlinks=True, ignore=lambda folder, names: [
             name for name in names if not os.path.isfile(f"{folder}/{name}") and not os.path.isdir(f"{folder}/{name}")])

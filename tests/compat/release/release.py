@@ -53,11 +53,8 @@ class Release(Version):
     def __init__(self, commit):
         self.commit, self.folder = commit, os.path.join(CACHE, f"release-{commit}")
         source = os.path.join(self.folder, "source")
+        self.is_previous = commit == read_released()[0]  # Only its programs must still work.
         super().__init__(commit[:7], source, os.path.join(source, "build"))
-
-    def is_older_than(self, name: str) -> bool:
-        names = [commit[:7] for commit in read_released()]
-        return names.index(self.name) > names.index(name)
 
     def prepare(self):
         """Builds it if that has not been done yet."""
@@ -74,7 +71,8 @@ class Release(Version):
             archive = git("archive", self.commit, stdout=subprocess.PIPE).stdout
             subprocess.run(["tar", "-x", "-C", self.source], input=archive, check=True)
             if not os.path.exists(os.path.join(self.build, "build.ninja")):
-                run_logged(log, "meson", "setup", "-Dprefix=/usr", "-Dtests=true", self.build, self.source)
+                run_logged(log, "meson", "setup", "-Dprefix=/usr", f"-Dtests={str(self.is_previous).lower()}",
+                           self.build, self.source)
             run_logged(log, "ninja", "-C", self.build)
             print(f"Built it in {time.monotonic() - start:.0f} s", flush=True)
             with open(ready, "w", encoding="utf-8"):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""The programs and tests of a released version, compiled with its headers, with parts of today's version in place of their
+"""The programs and tests of the previous release, compiled with its headers, with parts of today's version in place of their
 own. Each set of parts is what a machine has after an upgrade of some of its packages, or while programs still run that have
 loaded the old library."""
 
@@ -25,7 +25,7 @@ SERVICE = ["src/service/clusportd", "agents", "tests/support/lone-group.so", "te
 TOOLS = ["src/cli/clusport"], ["python/clusport"]
 REPLAY = ["src/replay/clusport-replay", "src/service/clusport-replayd"], []
 
-# Each pattern must match a test of each release, from the one in FIRST_RELEASE on.
+# Each pattern must match a test of the release.
 C_PROGRAMS = ["lib-.*", "notify-.*", "badinput-table.*", "badinput-registry.*", "badinput-events.*",
               "badinput-lists.*", "resutils.*", "stress"]
 WIRE = ["service-life", "service-notify", "service-objects", "service-registry",
@@ -34,8 +34,6 @@ SCRIPTS = ["cli", "cli-hooks", "cli-nodes", "cli-remote", "cli-serve", "conforma
            "programs"]
 ANSWERS = ["cli-check", "cli-history", "cli-metrics", "cli-api", "cli-api_examples",
            "cli-serve_access"]
-FIRST_RELEASE = {**dict.fromkeys(ANSWERS, "f77bf4c"), "cli-from.*": "1787413",
-                 "cli-logs": "3b0e8b2"}
 
 
 class TestSet(NamedTuple):
@@ -113,8 +111,7 @@ def select_tests(released, patterns: list[str]) -> set[str]:
     names = set()
     for pattern in patterns:
         matches = {test for test in tests if re.fullmatch(pattern, test)}
-        is_too_old = pattern in FIRST_RELEASE and released.is_older_than(FIRST_RELEASE[pattern])
-        if not matches and not is_too_old:
+        if not matches:
             raise LookupError(f"no test of {released.name} matches '{pattern}'")
         names |= matches
     return names
@@ -122,8 +119,6 @@ def select_tests(released, patterns: list[str]) -> set[str]:
 
 def check_set(released, today, report, test_set: TestSet) -> None:
     names = select_tests(released, test_set.patterns)
-    if not names:
-        return
     report.begin(test_set.title)
     for result in run_tests(released, today, test_set, names):
         name = result["name"].split(" / ")[-1]
@@ -144,7 +139,7 @@ def check_set(released, today, report, test_set: TestSet) -> None:
 
 def check(released, today, report):
     report.begin("Edits of released tests")
-    stale = [f"{edit.path} never had: {edit.old}" for edit in read_edits() if is_stale(edit)]
+    stale = [f"{edit.path} lacks: {edit.old}" for edit in read_edits() if is_stale(released, edit)]
     report.compared("tests/compat/release/edits", stale)
     edit_programs(released)
     for test_set in SETS:

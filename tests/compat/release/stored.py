@@ -109,7 +109,8 @@ def compare(folder, released, today, report):
     for how, title in (signal.SIGTERM, "stopped"), (signal.SIGKILL, "killed"):
         folder.keep(how)
         [first], [again] = folder.read(released, released), folder.read(released, released)
-        for reader, new in zip((released, today), folder.read(today, released, today)):
+        readers = (released, today) if released.is_previous else (today,)
+        for reader, new in zip(readers, folder.read(today, *readers)):
             for part in first:
                 only_type = () if part == "events" else {"revision"}
                 report.compared(f"{part} after the service was {title}, read by {reader.name}",

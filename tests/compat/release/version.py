@@ -8,21 +8,8 @@ from service import Service
 
 LIMIT = 120  # seconds for a command that does not wait
 
-# These are today's paths in the source or the build folder, and their places in the releases up to f1a4014.
-OLD_PLACES = {
-    "agents/types": "types",
-    "src/pacemaker-adapter/clusport-pacemaker": "adapter/pacemaker/clusport-pacemaker",
-    "src/replication/clusport-corosync.so": "adapter/corosync/clusport-corosync.so",
-    "tests/support/history": "tests/history",
-    "tests/support/history/librecorder.so": "tests/history/librecorder.so",
-    "tests/support/registry_load.py": "tests/replication/load.py",
-    "tests/unit/journal/journal_dump": "tests/journal/journal_dump",
-}
-
 
 class Version:
-    """Its methods take today's paths."""
-
     def __init__(self, name, source, build):
         self.name, self.source, self.build = name, source, build
 
@@ -32,10 +19,9 @@ class Version:
                 "PYTHONPATH": self.source_path("python"), "PYTHONDONTWRITEBYTECODE": "1"}
 
     def locate(self, root, part):
-        has_old_layout = os.path.exists(f"{self.source}/adapter/pacemaker/meson.build")
-        path = os.path.join(root, OLD_PLACES.get(part, part) if has_old_layout else part)
+        path = os.path.join(root, part)
         if not os.path.exists(path):
-            raise FileNotFoundError(f"{self.name} has no {path}; build it, or correct OLD_PLACES in {__file__}")
+            raise FileNotFoundError(f"{self.name} has no {path}")
         return path
 
     def path(self, part):
@@ -46,6 +32,10 @@ class Version:
         """Returns a path in the source folder, which must exist."""
         return self.locate(self.source, part)
 
+    def types(self):
+        """Returns the folder of resource types. The releases up to f1a4014 have it at the top."""
+        return self.source_path("types" if os.path.isdir(f"{self.source}/types") else "agents/types")
+
     def run(self, *arguments, **options):
         """Runs the command line `clusport`."""
         return subprocess.run([self.path("src/cli/clusport"), *arguments], capture_output=True, text=True, timeout=LIMIT,
@@ -53,7 +43,7 @@ class Version:
 
     def start(self, service, options=()):
         """Starts this version's program and types on the state of a service."""
-        service.build, service.types = self.build, self.source_path("agents/types")
+        service.build, service.types = self.build, self.types()
         service.start(options=options)
         return service
 

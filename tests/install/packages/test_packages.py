@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: MIT
-"""The packages on a machine of this test's own, with apt or rpm and a real systemd: test_packages.py OLD NEW (folders)."""
+"""The packages on a machine of this test's own, with apt or rpm and a real systemd: test_packages.py OLD NEW [CASE].
+OLD and NEW are folders. A machine serves for one case."""
 
 import glob
 import json
@@ -76,7 +77,8 @@ class Packages(CliTest):
         install(NEW)
         os.unlink(cib)
 
-    def test_life(self):
+    def boot_old_packages(self):
+        """Returns the machine, with an application that runs and a value in the registry."""
         machine.use_system_names()
         if os.path.exists("/usr/sbin/policy-rc.d"): # This file forbids services in containers.
             os.unlink("/usr/sbin/policy-rc.d")
@@ -85,12 +87,28 @@ class Packages(CliTest):
         if IS_RPM:
             use_folders_of_rhel()
         install(OLD)
-        self.compile_example()
         m = machine.Machine()
         m.boot()
         shell("systemctl start clusportd; clusport group create g; "
               "clusport resource create app --group g --type 'Generic Application' CommandLine='sleep infinity'; "
               "clusport group online g --wait; clusport registry create Shop; clusport registry set Shop Owner 'from before'")
+        return m
+
+    def check_data(self):
+        versions = json.loads(shell("clusport version --format json"))
+        self.assertEqual({versions[part] for part in ("clusport", "library", "service")}, {read(f"{SOURCE}/VERSION").strip()})
+        self.assertIn("from before", shell("clusport registry get Shop Owner"))
+        shell("""/usr/bin/python3 -c 'import clusport; assert clusport.Cluster().groups["g"].state == "Online"'""")
+
+    def test_data(self):
+        m = self.boot_old_packages()
+        install(NEW)
+        self.check_data()
+        m.shut_down()
+
+    def test_life(self):
+        m = self.boot_old_packages()
+        self.compile_example()
         pid = shell("pgrep -x sleep")
         service = shell("systemctl show --property=MainPID --value clusportd")
         watch = self.spawn_program("clusport", "watch", "--since", "0", "--format", "json")
@@ -100,16 +118,13 @@ class Packages(CliTest):
         webhook = Webhook(self)
         webhook.start()
         write("/etc/default/clusport-notify", f"WEBHOOK={webhook.url}\n")
-        shell("[ ! -e /usr/bin/clusport-notify ] || systemctl start clusport-notify@webhook")  # The first releases have none.
-        notifier = shell("pgrep -of 'bin/[c]lusport-notify webhook' || true")
+        shell("systemctl start clusport-notify@webhook")
+        notifier = shell("pgrep -of 'bin/[c]lusport-notify webhook'")
 
         install(NEW)
         self.assertNotEqual(shell("systemctl show --property=MainPID --value clusportd"), service, "not restarted")
         self.assertEqual(shell("pgrep -x sleep"), pid, "the upgrade restarted the application")
-        versions = json.loads(shell("clusport version --format json"))
-        self.assertEqual({versions[part] for part in ("clusport", "library", "service")}, {read(f"{SOURCE}/VERSION").strip()})
-        self.assertIn("from before", shell("clusport registry get Shop Owner"))
-        shell("""/usr/bin/python3 -c 'import clusport; assert clusport.Cluster().groups["g"].state == "Online"'""")
+        self.check_data()
         shell("clusport resource create after --group g --type ocf:heartbeat:Dummy; clusport resource online after --wait")
         last = json.loads(shell("clusport status --format json"))["revision"]
         self.assertEqual(self.read_revisions(watch, last), list(range(1, last + 1)))
@@ -118,8 +133,8 @@ class Packages(CliTest):
         self.assertEqual(example.stdout.readline(), "new Physical Disk: data\n")
         shell("clusport group delete storage --recursive")
 
-        self.assertFalse(notifier and os.path.exists(f"/proc/{notifier.strip()}"), "the notifier was not restarted")
-        shell(f"systemctl {'is-active' if notifier else 'start'} clusport-notify@webhook")
+        self.assertFalse(os.path.exists(f"/proc/{notifier.strip()}"), "the notifier was not restarted")
+        shell("systemctl is-active clusport-notify@webhook")
         shell("until clusport ports | grep -q group.at-risk; do :; done; clusport resource fail after")
         until(lambda: any(": g " in text for text in webhook.messages), lambda: webhook.messages)
 
@@ -142,4 +157,4 @@ class Packages(CliTest):
 
 if __name__ == "__main__":
     machine.enter()
-    unittest.main(argv=sys.argv[:1] + sys.argv[3:], verbosity=2)
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:], defaultTest="Packages.test_life", verbosity=2)
