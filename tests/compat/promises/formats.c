@@ -189,6 +189,9 @@ static void print_messages(void)
     m.says_hello = m.has_served = m.has_yielded = true;
     m.summary = (struct journal_summary){7, {8, 9}, 10, 11, 12, 13};
     print_message("message HELLO", &m);
+    m.keeps_leader = true;
+    m.release = (struct node_release){RELEASE(14, 15), RELEASE(16, 17)};
+    print_message("message HELLO with a release", &m);
     head_encode(&entry.head, &b);
     print_buffer("entry's head", &b);
     buffer_fini(&entry.batch);

@@ -16,7 +16,8 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 # of the machine or of the program that asks.
 OF_THE_MOMENT = {"detail", "description", "StatusDescription", "warning", "export",
                  "pid", "time", "since", "uptime", "last_check", "program", "revision", "first_revision", "last_revision",
-                 "head_revision", "first_kept", "state_sequence", "ports", "version", "commit", "LastCheck"}
+                 "head_revision", "first_kept", "state_sequence", "ports", "version", "commit", "LastCheck",
+                 "oldest_library"}
 
 
 # These commands run in a cluster before it is stored. A release that lacks one of them leaves it out.

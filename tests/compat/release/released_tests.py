@@ -86,8 +86,10 @@ def run_tests(released, today, test_set, names):
     if LIBRARY not in test_set.parts:
         kinds = re.findall(r"^KIND\(", read(released.source_path("src/change/kinds.def")), re.M)
         environment["CLUSPORT_HISTORY_LAST_KIND"] = str(len(kinds))
+    else:
+        environment["TODAYS_LIBRARY"] = "1"  # for the file `edits`
     if SERVICE in test_set.parts:
-        environment["TODAYS_SERVICE"] = "1"  # for the file `edits`
+        environment["TODAYS_SERVICE"] = "1"
     try:
         with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, "sh", *command, *names], stdout=subprocess.PIPE,
                               text=True, env={**environment, "PYTHONDONTWRITEBYTECODE": "1"}) as process:
