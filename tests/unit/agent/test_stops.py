@@ -345,6 +345,17 @@ class Share(AgentTest):
             self.expect(share, "stop", OK)
         self.assertEqual(self.exports(), [])
 
+    def test_last_share_of_a_file_system_releases_the_locks(self) -> None:
+        unlock = "/proc/fs/nfsd/unlock_filesystem"
+        shell(f"mkdir /proc/fs/nfsd; touch {unlock}; mount -n -t tmpfs none /run/other")
+        apart = Resource("file-share", directory="/run/other", fsid="3", clientspec="*",
+                         OCF_RESOURCE_INSTANCE="apart")
+        self.expect(apart, "start", OK)
+        shares = self.start("192.0.2.8"), self.start("192.0.2.9", "second", "2")
+        for share, unlocked in zip(shares, ("", "/run/data\n")):
+            self.expect(share, "stop", OK)
+            self.assertEqual(read(unlock), unlocked)
+
     def test_link_leads_elsewhere_at_the_stop(self) -> None:
         os.symlink("/run/data", "/run/current")
         share = Resource("file-share", directory="/run/current", fsid="1")
