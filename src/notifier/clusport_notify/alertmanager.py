@@ -28,6 +28,7 @@ SIGHT = "critical sight"
 DISTANT_S = 365 * 86400
 REPEAT_S, RETRY_S = 60, 4
 REPEAT_END_S, KEEP_END_S = 15, 300
+DEFAULT_CLUSTER_NAME = "cluster"
 JOURNAL_FAULTS = ("journal-write", "journal-full")
 
 
@@ -51,6 +52,12 @@ def list_host_names(node: str) -> Set[str]:
     """Only a node knows its host name, but that usually has the same form as ours."""
     _, dot, domain = os.uname().nodename.partition(".")
     return {node, node.partition(".")[0] + dot + domain}
+
+
+def label_cluster(status: Json) -> str:
+    """Single machines with the default name would otherwise resolve each other's alerts."""
+    is_unnamed = status["cluster"] == DEFAULT_CLUSTER_NAME and len(status["nodes"]) == 1
+    return str(status["nodes"][0]["name"] if is_unnamed else status["cluster"])
 
 
 def end_unknown_page(summary: str, **labels: str) -> Json:
@@ -230,7 +237,7 @@ class Feed:
                is_clear: bool, is_silenced: bool) -> None:
         """`shared` is None unless this node sends for the cluster. During a silence the alerts stay
         as they are."""
-        self.cluster = status["cluster"] if status else self.cluster
+        self.cluster = label_cluster(status) if status else self.cluster
         self.is_sender = shared is not None
         if not is_silenced:
             self.update_own(own, is_clear)
@@ -253,7 +260,7 @@ class Feed:
             self.disk_ends = []
         elif not self.disk_ends:
             known = [each["labels"] for each in (*self.own.values(), *self.shared.values())]
-            self.disk_ends = [each for each in end_disk_pages(node, status["cluster"])
+            self.disk_ends = [each for each in end_disk_pages(node, label_cluster(status))
                               if each["labels"] not in known]
 
     def due(self, recipients: List[str]) -> List[Attempt]:

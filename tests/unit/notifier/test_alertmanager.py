@@ -93,6 +93,16 @@ class Node(unittest.TestCase):
         self.assertEqual(self.post(b="warning"), ["a critical ended", "b warning"])
         self.assertEqual(self.post(), ["b warning ended"])
 
+    def test_single_machines_with_the_default_name_have_different_alerts(self):
+        alarms = [Alarm(Problem("group:web", "critical", "", ""))]
+        for name, nodes, label in ("cluster", "a", "a"), ("prod", "a", "prod"), ("cluster", "ab", "cluster"):
+            feed = alertmanager.Feed(Registry())
+            status = {"cluster": name, "nodes": [{"name": each} for each in nodes], "problems": []}
+            feed.update(status, alarms, [], True, False)
+            feed.end_earlier_pages("a", status)
+            alerts = feed.due(["first"])[0].alerts
+            self.assertEqual({each["labels"]["cluster"] for each in alerts} - {""}, {label})
+
     def test_a_silence_changes_no_alert(self):
         self.post(a="critical")
         self.assertEqual(self.post(is_silenced=True, b="critical"), ["a critical"])
