@@ -152,10 +152,10 @@ static int run_verb(struct cli *cli, int argc, char **argv)
     }
     if (exit_code == 0)
         exit_code = cli_open(cli);
-    char *wait = exit_code == 0 ? fetch_corosync_wait(cli->cluster) : NULL;
-    if (wait)
-        cli_note(cli, "%s; states are the last known ones", wait);
-    free(wait);
+    char *doubt = exit_code == 0 ? fetch_doubt_about_states(cli->cluster) : NULL;
+    if (doubt)
+        cli_note(cli, "%s; states are the last known ones", doubt);
+    free(doubt);
     if (exit_code == 0)
         exit_code = send_request_options(cli);
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);

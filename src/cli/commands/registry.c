@@ -98,8 +98,18 @@ static void add_values(HKEY key, json_t *entries)
     }
 }
 
+/* Reading must work in an emergency, so it neither waits nor fails. */
+static void note_last_known_registry(struct cli *cli)
+{
+    BOOL has_quorum;
+    if (ClusportGetQuorum(cli->cluster, &has_quorum) == ERROR_SUCCESS && !has_quorum)
+        cli_note(cli, "this node has no quorum or no ClusPort leader, so it has only the last "
+                      "known values; 'clusport status' says why");
+}
+
 static int verb_registry_list(struct cli *cli, int argc, char **argv)
 {
+    note_last_known_registry(cli);
     HKEY key = open_registry_path(cli, argc == 2 ? argv[1] : "", false);
     if (!key)
         return EXIT_ERROR;
@@ -114,6 +124,7 @@ static int verb_registry_list(struct cli *cli, int argc, char **argv)
 
 static int verb_registry_get(struct cli *cli, int argc, char **argv)
 {
+    note_last_known_registry(cli);
     HKEY key = open_registry_path(cli, argv[1], false);
     if (!key)
         return EXIT_ERROR;

@@ -113,8 +113,8 @@ static int check_target(struct cli *cli, const struct target *t)
     if (!is_reached && !has_failed)
         return NOT_YET;
     json_int_t status = read_status_bits(cli, t->type, target_key(t));
-    _cleanup_free_ char *corosync_wait = fetch_corosync_wait(cli->cluster);
-    if (corosync_wait || status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
+    _cleanup_free_ char *doubt = fetch_doubt_about_states(cli->cluster);
+    if (doubt || status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
         return CHECK_AGAIN;
     if (is_reached)
         return EXIT_DONE;
@@ -270,12 +270,18 @@ static int report_wait_result(struct cli *cli, const struct target *t, int verdi
                                                 : reached)));
     if (verdict == EXIT_DONE)
         return print_done(cli, reached, t->name);
+    _cleanup_free_ char *doubt =
+        verdict == EXIT_TIMED_OUT ? fetch_doubt_about_states(cli->cluster) : NULL;
     if (verdict == EXIT_TIMED_OUT && !knows_states(cli)) {
         cli_fail(cli, ERROR_SUCCESS,
                  "%s '%s': this node has no quorum or no ClusPort leader, so it knows only the "
                  "last states; "
                  "'clusport status' says why",
                  object_type_word(t->type), t->name);
+    } else if (doubt) {
+        cli_fail(cli, ERROR_SUCCESS,
+                 "%s '%s': only its last state is known: %s; see 'clusport status'",
+                 object_type_word(t->type), t->name, doubt);
     } else if (verdict == EXIT_TIMED_OUT) {
         cli_fail(cli, ERROR_SUCCESS, "%s '%s': not %s in time", object_type_word(t->type), t->name,
                  reached);

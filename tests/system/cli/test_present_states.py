@@ -67,6 +67,10 @@ class WithoutQuorum(PacemakerTest):
         event = json.loads(printer.stdout.read())
         self.assertEqual((event["initial"], event["owner"]), (True, "node2"))
 
+    def test_the_registry_is_only_the_last_known(self) -> None:
+        code, _, errors = outcome("registry", "list")
+        self.assertEqual((code, "only the last known values" in errors), (0, True))
+
     def test_python_waits(self) -> None:
         program = self.spawn_program(sys.executable, "-c", WATCH_IN_PYTHON, stderr=None)
         self.assertEqual(program.stdout.readline(), "Online\n")
@@ -118,6 +122,8 @@ class OneMachine(CliTest):
         for watch in watches:
             self.assertEqual(next_change(watch), ("port.stale", "journal-failed"))
         self.assertEqual(outcome(*INITIAL, "--timeout", "0")[:2], (124, ""))
+        online = "wait", "--for", "state=online", "resource", "app", "--timeout", "0"
+        self.assertIn("cannot write its journal", self.refused(124, *online))
         self.limit_files(resource.RLIM_INFINITY)
         for watch in watches:
             self.assertEqual(next_change(watch), ("resource.state", "Failed"))
