@@ -86,7 +86,7 @@ struct pipeline {
     int64_t knew_until_ns; /* time of the last loss of quorum; 0 if the states were never known */
     struct pipeline_wait check; /* the wait for the leader's answer, while ASKS_LEADER */
     bool is_compared; /* RUNNING: the engine has brought the model up to date with the cluster */
-    bool is_checked;  /* the engine has checked all online resources since its start */
+    bool is_checked;  /* the engine has checked all resources since its start or a stall */
     struct buffer early_syncs;          /* numbers of the requests that wait for is_compared */
     struct pipeline_wait *syncing;      /* the waits for `sync` */
     struct pipeline_wait *next_syncing; /* the waits for the next sync */

@@ -266,12 +266,16 @@ static const char *find_journal_obstacle(const struct pipeline *p)
     return p->replication->methods->is_stalled(p->replication) ? "journal-stalled" : NULL;
 }
 
+/* The check of a loss waits for the journal too. In a mirror it is Pacemaker's, and may be far
+ * off. */
 static bool has_unchecked_resource(const struct model *m)
 {
+    if (!model_cluster(m) || model_cluster(m)->is_mirror)
+        return false;
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
-        if (r->o.state == RESOURCE_ONLINE && !r->verified)
+        if (r->o.state == RESOURCE_ONLINE && (!r->verified || r->loss))
             return true;
     }
     return false;
@@ -280,8 +284,10 @@ static bool has_unchecked_resource(const struct model *m)
 const char *pipeline_feed_obstacle(struct pipeline *p)
 {
     const char *obstacle = find_journal_obstacle(p);
-    if (obstacle)
+    if (obstacle) {
+        p->is_checked = false;
         return obstacle;
+    }
     const struct corosync_wait *wait = pipeline_corosync_wait(p);
     if (wait && (clock_now_ms(CLOCK_MONOTONIC) - wait->since_ms) / 1000 >= REPLICATION_STALL_S)
         return "corosync-waits";
