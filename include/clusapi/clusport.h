@@ -127,7 +127,8 @@ typedef struct CLUSPORT_OPTIONS {
  * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that
  * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize),
  * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. A port that asks
- * for "port.current" or "port.stale" begins with a sync, and waits up to 3 seconds for it. */
+ * for "port.current" or "port.stale" waits up to 3 seconds for a first answer. That is a sync,
+ * unless the process has such a port that is current. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters,
                                                  DWORD dwCount, const CLUSPORT_OPTIONS *pOptions,
                                                  HCHANGE *phPort);

@@ -15,12 +15,16 @@
  * port notice the end of its lease themselves.
  *
  * A service that was silent may lag behind its cluster, and a new connection cannot know that it
- * was. So only a sync begins a lease. An answer that names an obstacle ends it. */
+ * was. So the first lease begins with a sync. Further ports need none: it waits for the disk, and
+ * the other leases would run out meanwhile. An answer that names an obstacle ends all leases. */
 
 #define RENEW_MS 1000
 #define LEASE_MS 3000
 
-enum lease_need { NEEDS_NOTHING, NEEDS_ANSWER, NEEDS_SYNC };
+/* The leases of the ports of one connection. */
+struct lease_survey {
+    bool is_any_held, is_any_due;
+};
 
 static int64_t lease_age_ms(const struct notify_port *p)
 {
@@ -73,26 +77,19 @@ bool notify_port_wants_lease_locked(const struct notify_port *p, const struct se
     return p->state == NOTIFY_BOUND && p->session->session == s && p->port->wanted_currency;
 }
 
-static enum lease_need need_of_lease(const struct notify_port *p)
-{
-    if (!has_lease(p))
-        return NEEDS_SYNC;
-    return lease_age_ms(p) >= RENEW_MS ? NEEDS_ANSWER : NEEDS_NOTHING;
-}
-
-/* Returns whether any port of the session wants a lease. *ret is the greatest need among the ports
- * of this connection. */
-static bool find_lease_need(const struct session *s, uint64_t generation, enum lease_need *ret)
+/* Returns whether any port of the session wants a lease. */
+static bool survey_leases(const struct session *s, uint64_t generation, struct lease_survey *ret)
 {
     bool has_any = false;
-    *ret = NEEDS_NOTHING;
+    *ret = (struct lease_survey){0};
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (notify_port_wants_lease_locked(p, s)) {
-            const enum lease_need need = need_of_lease(p);
             has_any = true;
-            if (p->generation == generation && need > *ret)
-                *ret = need;
+            if (p->generation == generation) {
+                ret->is_any_held |= has_lease(p);
+                ret->is_any_due |= !has_lease(p) || lease_age_ms(p) >= RENEW_MS;
+            }
         }
         pthread_mutex_unlock(&p->lock);
     }
@@ -130,13 +127,13 @@ uint32_t notify_read_feed_state(struct session *s, uint64_t generation,
     return 0;
 }
 
-/* A copy of the feed can lag although the service answers. It must have the changes of a sync at
- * once, and those of another answer by the next one: until then they may just be on their way. */
+/* A copy of the feed can lag although the service answers. It must have the changes of the first
+ * answer at once, and those of another by the next one: until then they may be on their way. */
 static void renew_lease_locked(struct notify_port *p, const struct notify_lease *answer,
-                               bool is_sync)
+                               bool may_begin)
 {
     const bool had_lease = has_lease(p);
-    if (*answer->feed.obstacle || (!had_lease && !is_sync)) {
+    if (*answer->feed.obstacle || (!had_lease && !may_begin)) {
         const bool is_news = strcmp(p->lease.feed.obstacle, answer->feed.obstacle) != 0 ||
                              p->lease.feed.lacks_states != answer->feed.lacks_states;
         if (!is_news)
@@ -158,20 +155,19 @@ bool notify_leases_renew(struct session *s)
 {
     const uint64_t generation = session_generation(s);
     struct notify_lease answer = {.asked_ms = clock_now_ms(CLOCK_BOOTTIME)};
-    enum lease_need need;
+    struct lease_survey leases;
 
-    if (!find_lease_need(s, generation, &need))
+    if (!survey_leases(s, generation, &leases))
         return true;
-    if (need == NEEDS_NOTHING || notify_read_feed_state(s, generation, &answer.feed) != 0)
+    if (!leases.is_any_due || notify_read_feed_state(s, generation, &answer.feed) != 0)
         return false;
-    /* A sync would wait for the states, and this thread with it. */
-    const bool may_sync = !answer.feed.lacks_states && !*answer.feed.obstacle;
-    const bool is_sync = need == NEEDS_SYNC && may_sync &&
-                         notify_read_cluster_head(s, generation, &answer.feed.head);
+    const bool may_begin =
+        !answer.feed.lacks_states && !*answer.feed.obstacle &&
+        (leases.is_any_held || notify_read_cluster_head(s, generation, &answer.feed.head));
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         pthread_mutex_lock(&p->lock);
         if (notify_port_wants_lease_locked(p, s) && p->generation == generation)
-            renew_lease_locked(p, &answer, is_sync);
+            renew_lease_locked(p, &answer, may_begin);
         pthread_mutex_unlock(&p->lock);
     }
     return false;

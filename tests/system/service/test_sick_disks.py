@@ -11,13 +11,14 @@ import signal
 import sqlite3
 import struct
 import subprocess
+import sys
 import time
 import uuid
 from datetime import datetime
 
 from commands import CliTest
 from files import read, shell, write, write_script
-from harness import CLUSPORTD, main, need, until
+from harness import CLUSPORTD, LIMIT, main, need, until
 from namespaces import enter_namespaces
 from service import reap_orphans
 
@@ -36,6 +37,19 @@ Online)
 Offline | Terminate) kill "$(cat pid)" ;;
 *) kill -0 "$(cat pid)" ;;
 esac"""
+# Python's own second watch would wait for the disk, because it reads the names.
+TWO_PORTS = """import clusport, ctypes, os, threading
+from clusport import _api, _watch
+cluster = clusport.Cluster()
+first = cluster.watch("port.*")
+print(first.next().kind, flush=True)
+input()
+threading.Thread(target=cluster.set_value, args=("Key", "value", 1)).start()
+first.next(1)
+options = _api.Options(size=ctypes.sizeof(_api.Options))
+_watch.create_port(cluster._handle, [(b"port.*", None, 0)], options, "")
+print(first.next(4), flush=True)
+os._exit(0)"""
 
 
 def processes(*pattern: str) -> list[int]:
@@ -269,6 +283,14 @@ class Journal(Machine):
             self.control_disk(THAW)
         expect("resource.state Failed")
         expect("port.current")
+
+    def test_a_short_stall_makes_no_port_stale_when_another_is_created(self) -> None:
+        self.service.start()
+        program = self.spawn_program(sys.executable, "-c", TWO_PORTS, stdin=subprocess.PIPE)
+        self.assertEqual(program.stdout.readline(), "port.current\n")
+        self.control_disk(FREEZE)
+        self.addCleanup(self.control_disk, THAW)
+        self.assertEqual(program.communicate("\n", LIMIT), ("None\n", ""))
 
     def test_a_recovery_survives_a_power_cut(self) -> None:
         self.service.start()
