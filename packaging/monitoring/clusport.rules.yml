@@ -137,12 +137,6 @@ groups:
         annotations:
           summary: "{{ $labels.key }} has the condition {{ $labels.kind }}"
           description: "`clusport status` says why, and what to do."
-      - alert: ClusterMetricsTooOld
-        expr: clusport_up == 1 unless on (job) clusport_problems
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "These rules miss outages, because {{ $labels.instance }} runs ClusPort 1.1 or older"
       - alert: ClusterForecastNotCurrent
         expr: clusport_forecast_current == 0
         for: 15m

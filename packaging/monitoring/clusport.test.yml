@@ -212,13 +212,12 @@ tests:
             exp_annotations: {summary: "Group starting should be online but is not"}
           - exp_labels: {severity: critical, instance: b, group: drained}
             exp_annotations: {summary: "Group drained should be online but is not"}
-  - name: Corosync waits, a link is dead, and another cluster has no list of problems
+  - name: Corosync waits, and a link is dead
     interval: 1m
     input_series:
       - {series: 'clusport_stale{instance="a"}', values: '1+0x15'}
       - {series: 'clusport_up{instance="b"}', values: '1+0x15'}
       - {series: 'clusport_problems{instance="b"}', values: '2+0x15'}
-      - {series: 'clusport_up{job="old",instance="c"}', values: '1+0x15'}
       - series: 'clusport_problem{instance="a",key="cluster:corosync",kind="corosync",severity="info",lasting="critical",urgent="false"}'
         values: '1+0x15'
       - series: 'clusport_problem{instance="b",key="link:1",kind="link",severity="warning",lasting="warning",urgent="false"}'
@@ -234,11 +233,6 @@ tests:
             exp_annotations:
               summary: "The cluster has a problem with link:1"
               description: "`clusport status` says why, and what to do."
-      - eval_time: 1m
-        alertname: ClusterMetricsTooOld
-        exp_alerts:
-          - exp_labels: {severity: critical, job: old, instance: c}
-            exp_annotations: {summary: "These rules miss outages, because c runs ClusPort 1.1 or older"}
   - name: a group does not recover because its node can no longer tell
     interval: 1m
     input_series:

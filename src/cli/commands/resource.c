@@ -308,7 +308,7 @@ static int update_resource(struct cli *cli, const struct cli_object *o, HGROUP g
                             : print_done(cli, "unchanged", o->name);
 }
 
-/* A new resource stops nothing, unless the service is too old to preview this empty change. */
+/* A new resource stops nothing, so this previews an empty change. */
 static int preview_creation(struct cli *cli, const struct cli_object *group)
 {
     if (!cli->request.is_dry_run && !cli->request.is_safe)
@@ -514,7 +514,7 @@ static int verb_resource_cleanup(struct cli *cli, int argc, char **argv)
     const DWORD r = ClusportCleanUpResource(o.resource);
     print_request_warning(cli, r);
     return r == ERROR_SUCCESS ? print_done(cli, "cleaned up", o.name)
-                              : cli_fail_new_call(cli, r, "cannot clean up the resource");
+                              : cli_fail(cli, r, "cannot clean up the resource");
 }
 
 /* Adds or removes a possible owner. Returns ERROR_SUCCESS also if nothing had to change. */

@@ -184,9 +184,3 @@ int cli_fail(const struct cli *cli, DWORD error, const char *format, ...)
     free(why);
     return EXIT_ERROR;
 }
-
-int cli_fail_new_call(const struct cli *cli, DWORD error, const char *what)
-{
-    return cli_fail(cli, error, "%s%s", what,
-                    error == RPC_S_PROCNUM_OUT_OF_RANGE ? ", because the service is too old" : "");
-}

@@ -21,8 +21,6 @@ int cli_usage(const struct cli *cli, const char *format, ...) __attribute__((for
 int cli_bad_argument(const struct cli *cli, const char *argument);
 int cli_fail(const struct cli *cli, DWORD error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* Works as cli_fail(), for a call that the services of older releases lack. */
-int cli_fail_new_call(const struct cli *cli, DWORD error, const char *what);
 /* Prints a message that is not an error. `cli` may be NULL. */
 void cli_note(const struct cli *cli, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Returns why this thread's last call failed, as a malloc'ed text for people. */
