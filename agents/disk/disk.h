@@ -246,9 +246,6 @@ void users_fini(struct users *all);
 void user_signal(const struct user *u, const char *names, int fallback);
 /* Returns whether the device is mounted in any namespace, or after a lazy unmount in none. */
 bool device_is_mounted(dev_t block, const char *type);
-/* Returns OCF_SUCCESS unless a program such as fsck keeps an exclusive claim on the device. That
- * counts as a mount by hand, so no other node may try. It accepts 0. */
-int refuse_held_device(const struct disk *d, dev_t block);
 
 /* ---- containers.c: the namespaces whose processes are users even without an open file ---- */
 

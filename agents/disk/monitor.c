@@ -171,17 +171,13 @@ static void limit_monitor_time(int timeout_ms)
     setitimer(ITIMER_REAL, &(struct itimerval){.it_value = half, .it_interval = half}, NULL);
 }
 
-/* No stop follows a probe that finds nothing, so a probe also looks beyond the directory. A held
- * device is reported now, because after too many failures this node would get no start. */
+/* No stop follows a probe that finds nothing, so a probe also looks beyond the directory. */
 static int report_missing_mount(const struct disk *d, const struct note *note,
                                 const struct mounts *all)
 {
-    const dev_t block = note_find_block_device(d, note, all, NULL);
+    const dev_t block = d->is_poll ? 0 : note_find_block_device(d, note, all, NULL);
 
-    const int code = refuse_held_device(d, block);
-    if (code != OCF_SUCCESS)
-        return code;
-    if (!d->is_poll && block != 0 && device_is_mounted(block, note->type))
+    if (block != 0 && device_is_mounted(block, note->type))
         return because(OCF_ERR_GENERIC, "the disk of %s is still mounted elsewhere on this machine",
                        d->directory);
     return because(OCF_NOT_RUNNING,

@@ -5,6 +5,8 @@
 #include <sys/ioctl.h>
 #include <sys/mount.h>
 
+#include "base/clock.h"
+#include "base/device_claim.h"
 #include "base/device_name.h"
 #include "disk.h"
 
@@ -121,6 +123,19 @@ static int refuse_other_mounts(const struct disk *d, const char *source, const c
     return OCF_SUCCESS;
 }
 
+/* A program such as fsck counts as a mount by hand, so no other node may try. */
+static int refuse_held_device(const struct disk *d, const char *source)
+{
+    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + DEVICE_CLAIM_PATIENCE_MS;
+    char holder[DEVICE_HOLDER_SIZE];
+
+    if (device_await_release(source, deadline_ms, holder) <= 0)
+        return OCF_SUCCESS;
+    return because(d->is_clone ? OCF_ERR_GENERIC : OCF_ERR_CONFIGURED,
+                   "%s holds the device exclusively; when it has finished, bring the disk online",
+                   holder);
+}
+
 /* While a program has the device open, the kernel keeps blocks that another node has changed. */
 static void drop_cached_blocks(const char *source)
 {
@@ -147,7 +162,7 @@ static int explain_start_failure(const struct disk *d, const char *source, const
 
     fputs(output, stderr);
     if (block != 0) {
-        const int code = refuse_held_device(d, block); /* it may have come a moment ago */
+        const int code = refuse_held_device(d, source); /* it may have come a moment ago */
         if (code != OCF_SUCCESS)
             return code;
         const int r = block_read_start(block);
@@ -234,7 +249,7 @@ static int prepare_mount(const struct disk *d, const char *source, const char *d
                        strerror(-r));
     if (d->kind != DISK_BLOCK || block_number(source) == 0)
         return OCF_SUCCESS;
-    code = refuse_held_device(d, block_number(source));
+    code = refuse_held_device(d, source);
     if (code != OCF_SUCCESS)
         return code;
     drop_cached_blocks(source);

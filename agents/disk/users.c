@@ -12,7 +12,6 @@
 #include <sys/sysmacros.h>
 #include <sys/xattr.h>
 
-#include "base/clock.h"
 #include "base/device_claim.h"
 #include "disk.h"
 
@@ -307,17 +306,4 @@ bool device_is_mounted(dev_t block, const char *type)
         return false;
     /* Other types may be mounted beside a reader, and FUSE by a program that writes. */
     return !program->writes || !*type || skip_prefix(type, "fuse");
-}
-
-int refuse_held_device(const struct disk *d, dev_t block)
-{
-    const int64_t deadline_ms = clock_now_ms(CLOCK_MONOTONIC) + DEVICE_CLAIM_PATIENCE_MS;
-    char path[PATH_MAX], holder[DEVICE_HOLDER_SIZE];
-
-    if (block == 0 || !block_find_path(block, path) ||
-        device_await_release(path, deadline_ms, holder) <= 0)
-        return OCF_SUCCESS;
-    return because(d->is_clone ? OCF_ERR_GENERIC : OCF_ERR_CONFIGURED,
-                   "%s holds %s exclusively; when it has finished, bring the disk online", holder,
-                   path);
 }

@@ -117,6 +117,24 @@ class Owners(SharedDisks):
             self.clusport("node2", *line.split())  # none of these mounts anything
         self.inside("node1", "umount", "/run/files")
 
+    def test_check_after_an_unmount_by_hand(self):
+        device = self.share_disk("checked")
+        self.own_group("fsck", "checked", "Physical Disk", f"Device={device}", "Directory=/run/checked")
+        self.clusport("node1", "group", "online", "fsck", "--node", "node1", "--wait")
+        self.settle()
+        check = ("import os, signal, subprocess; subprocess.run(['umount', '/run/checked']); "
+                 f"os.open('{device}', os.O_RDWR | os.O_EXCL); signal.pause()")
+        self.inside("node1", "sh", "-c", 'python3 -c "$0" >/dev/null 2>&1 & echo $! >/run/check.pid', check)
+        until(lambda: "holds the device exclusively" in self.attempt("node2", "status").stdout,
+              "the failed start")
+        self.settle()
+        self.assertEqual(self.hosts("/run/checked"), [])
+        self.assertIn("holds the device exclusively on node1",
+                      self.refused("node2", "resource", "cleanup", "checked"))
+        self.inside("node1", "sh", "-c", "p=$(cat /run/check.pid); kill $p; while [ -e /proc/$p/fd/0 ]; do :; done")
+        self.clusport("node2", "group", "online", "fsck", "--wait")
+        self.assertEqual(len(self.hosts("/run/checked")), 1)
+
     def test_mount_by_hand_during_maintenance(self):
         device = self.share_disk("held")
         self.own_group("kept", "held", "Physical Disk", f"Device={device}", "Directory=/run/held")

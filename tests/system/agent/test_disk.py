@@ -686,8 +686,8 @@ class Held(DiskTest):
         shell("umount data")
         holder = self.hold(device)
         self.hold(device, "os.O_RDONLY")
-        reason = f"({holder.pid}) holds {device}"
-        self.expect("poll", CONFIGURED, reason)
+        reason = f"({holder.pid}) holds the device"
+        self.expect("poll", STOPPED)
         self.expect("stop")
         self.expect("start", CONFIGURED, reason)
         self.expect("stop")
