@@ -36,6 +36,7 @@ struct model {
     bool in_batch;               /* changes of the registry belong to a batch */
 
     bool group_states_are_reported; /* if false, group_refresh() derives the states */
+    bool allows_key_parts;          /* see model_allow_key_parts() */
     bool checking;                  /* see model_check() */
 
     struct pointer_list loading; /* load.c: objects that wait for model_load_done() */
@@ -154,6 +155,7 @@ void registry_part_remove(struct registry_key *k,
                           const struct registry_value *v);
 /* Redistributes the values if necessary, when one of the part `changed` is set or removed. */
 void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed);
+void registry_part_truncate(struct registry_key *k, size_t last); /* removes the later parts */
 /* Marks the row of one part to be stored, or of all parts. The first part is in the key's own
  * row. */
 void registry_part_touch(struct model *m, const struct registry_key *k, size_t part);
@@ -174,7 +176,10 @@ void registry_account(struct model *m, struct registry_key *k);
 int registry_put(struct registry_key *k, const char *name, uint32_t type, const void *data,
                  size_t size, size_t part);
 struct registry_key *registry_parent(const struct model *m, const char *path);
-void registry_clear(struct registry_key *k, size_t part);      /* removes the values of the part */
+/* Removes the values of a part from `first` on, up to the one with this name. Returns that one, or
+ * NULL if it has removed all. Both `first` and `name` may be NULL. */
+const struct map_entry *registry_clear_until(struct registry_key *k, const struct map_entry *first,
+                                             const char *name);
 void registry_remove(struct model *m, struct registry_key *k); /* k is not the root */
 void registry_delete(struct model *m,
                      /* Deletes the keys below it too, and emits the changes. */

@@ -172,15 +172,17 @@ int registry_put(struct registry_key *k, const char *name, uint32_t type, const 
     return r;
 }
 
-void registry_clear(struct registry_key *k, size_t part)
+const struct map_entry *registry_clear_until(struct registry_key *k, const struct map_entry *first,
+                                             const char *name)
 {
-    for (const struct map_entry *e = registry_part_first(k, part); e;
-         e = registry_part_first(k, part)) {
-        struct registry_value *v = e->value;
+    while (first && !(name && strcmp(first->key, name) == 0)) {
+        struct registry_value *v = first->value;
+        first = registry_part_following(k, first);
         registry_part_remove(k, v);
         map_remove(k->values, v->name);
         registry_value_free(v);
     }
+    return first;
 }
 
 void registry_remove(struct model *m, struct registry_key *k)

@@ -10,8 +10,8 @@
  * it has no large value. Values keep the order in which they were set, so those of a part are
  * neighbours.
  *
- * In a cluster all values are in the key's own row, because nodes with an older release do not know
- * the rows of parts. */
+ * A follower of release 1.7.0 mixes up the values when it gets single parts, and can lose some. So
+ * in a cluster a key stays in one row until model_allow_key_parts(). */
 
 #define PART_VALUES 128
 #define PART_BYTES (32u << 10)
@@ -65,9 +65,14 @@ void registry_part_remove(struct registry_key *k, const struct registry_value *v
         k->parts[v->part] = registry_part_following(k, first);
 }
 
-static bool is_in_cluster(const struct model *m)
+void model_allow_key_parts(struct model *m, bool is_allowed)
 {
-    return m->cluster && m->cluster->is_mirror;
+    m->allows_key_parts = is_allowed;
+}
+
+static bool keeps_keys_whole(const struct model *m)
+{
+    return m->cluster && m->cluster->is_mirror && !m->allows_key_parts;
 }
 
 /* The content of a part. */
@@ -101,7 +106,7 @@ static bool part_can_take(size_t part, struct part_fill fill, size_t size)
 size_t registry_part_next(const struct model *m, const struct registry_key *k, const char *name,
                           size_t size)
 {
-    if (is_in_cluster(m))
+    if (keeps_keys_whole(m))
         return 0;
     const size_t last = k->part_count > 0 ? k->part_count - 1 : 0;
     return k->last_part_size < PART_VALUES &&
@@ -158,11 +163,11 @@ static struct part_fill number_parts(struct registry_key *k, bool is_whole, size
     return fill;
 }
 
-/* Redistributes the values if an older release has stored them, if the cluster was a single
- * machine, if values have grown, or after many deletions. */
+/* Redistributes the values if the key may now be split or no longer, if values have grown, or after
+ * many deletions. */
 void registry_part_arrange(struct model *m, struct registry_key *k, size_t changed)
 {
-    const bool is_whole = is_in_cluster(m);
+    const bool is_whole = keeps_keys_whole(m);
     if (is_whole ? k->part_count <= 1
                  : !is_part_overfull(k, 0) && !is_part_overfull(k, changed) && !has_sparse_parts(k))
         return;
@@ -189,5 +194,11 @@ void registry_part_delete(const struct model *m, const char *row_key)
     const size_t part = strtoul(row_key, &path, 10);
     struct registry_key *k = registry_find(m, path + (*path == ' '));
     if (k)
-        registry_clear(k, part);
+        registry_clear_until(k, registry_part_first(k, part), NULL);
+}
+
+void registry_part_truncate(struct registry_key *k, size_t last)
+{
+    for (; k->part_count > last + 1; k->part_count--)
+        registry_clear_until(k, k->parts[k->part_count - 1], NULL);
 }

@@ -40,6 +40,8 @@ struct model *fixture_load(const struct fixture *f); /* loads such a model besid
 void follow(struct fixture *f);
 /* Brings it up to date with all steps since the last time; all that it has must be the same. */
 void follow_now(struct fixture *f);
+const struct model *follower_model(const struct fixture *f);
+void follower_take_lead(struct fixture *f); /* the two models change places */
 void follower_take(struct follower *w, enum object_type type, const char *key, const char *json);
 void follower_free(struct follower *w);
 

@@ -20,6 +20,18 @@ void follow(struct fixture *f)
     f->follower->m = fixture_load(f);
 }
 
+const struct model *follower_model(const struct fixture *f)
+{
+    return f->follower->m;
+}
+
+void follower_take_lead(struct fixture *f)
+{
+    struct model *former = f->m;
+    f->m = f->follower->m;
+    f->follower->m = former;
+}
+
 static void forget_rows(struct follower *w)
 {
     for (size_t i = 0; i < w->count; i++) {

@@ -2,6 +2,7 @@
 #include "fixture.h"
 
 #include "model/objects.h"
+#include "support/rounds.h"
 
 /* A key of the registry with many values has several rows, so that a change of one value costs the same in each key. */
 
@@ -92,7 +93,7 @@ static void test_values_come_and_go(void **state)
     check(f, &e);
 }
 
-/* Nodes of a cluster, and older releases, have one row for all values. */
+/* Beside a node of 1.7.0 a cluster has one row for all values. */
 static void test_one_row_becomes_many(void **state)
 {
     struct fixture *f = *state;
@@ -105,10 +106,8 @@ static void test_one_row_becomes_many(void **state)
         set(f, &e, i, i);
     const size_t whole = largest_row(f), rows = map_count(f->rows);
     assert_true(whole > 30000);
-    char *flag = strstr(map_get(f->rows, "1 c0"), "\"mirror\":true");
-    assert_non_null(flag);
-    memcpy(flag, "\"mirrxr\"", 8); /* now it is one machine's */
     fixture_reload(f);
+    model_allow_key_parts(f->m, true);
     check(f, &e);
     set(f, &e, 7, 77);
     assert_true(largest_row(f) < whole / 4);
@@ -178,11 +177,54 @@ static void test_small_values_share_no_row_with_large_ones(void **state)
     }
 }
 
+static void assert_same_values(const struct model *a, const struct model *b)
+{
+    const struct map *x = model_key(a, "Large")->values, *y = model_key(b, "Large")->values;
+    assert_int_equal(map_count(x), map_count(y));
+    for (const struct map_entry *e = map_first(x), *g = map_first(y); e;
+         e = map_next(x, e), g = map_next(y, g)) {
+        const struct registry_value *v = e->value, *w = g->value;
+        assert_string_equal(v->name, w->name);
+        assert_true(v->part == w->part && v->size == w->size);
+    }
+}
+
+/* Values come, go and grow, the key is joined and split, and the follower takes the lead. */
+static void test_a_follower_keeps_the_values_in_order(void **state)
+{
+    struct fixture *f = *state;
+    struct test_random random = random_of(1);
+    bool is_split = true;
+    fixture_fini(f);
+    fixture_init(f);
+    STEP(f, 0, FORM_CLUSTER, .new_id = "c0", .name = "lab", .number = 1);
+    assert_int_equal(request(f, COMMAND_CREATE_KEY, "Large"), 0);
+    follow(f);
+    for (unsigned step = 0; step < 1500; step++) {
+        const unsigned name = random_below(&random, 40);
+        char text[16];
+        snprintf(text, sizeof(text), "v%u", name);
+        is_split = random_below(&random, is_split ? 300 : 5) ? is_split : !is_split;
+        model_allow_key_parts(f->m, is_split);
+        if (random_below(&random, 3) == 0)
+            rename_object(f, COMMAND_DELETE_VALUE, "Large", text);
+        else
+            set_zeroes(f, name, random_below(&random, random_below(&random, 30) ? 9000 : 140000));
+        if (random_below(&random, 4) > 0) /* a batch has several transactions */
+            continue;
+        follow_now(f);
+        assert_same_values(f->m, follower_model(f));
+        if (random_below(&random, 10) == 0)
+            follower_take_lead(f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         LARGE_MODEL_TEST(test_values_come_and_go),
         LARGE_MODEL_TEST(test_one_row_becomes_many),
+        LARGE_MODEL_TEST(test_a_follower_keeps_the_values_in_order),
         LARGE_MODEL_TEST(test_small_values_share_no_row_with_large_ones),
         LARGE_MODEL_TEST(test_rows_are_joined_after_deletions_and_in_a_cluster),
     };
