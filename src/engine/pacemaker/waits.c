@@ -41,9 +41,9 @@ uint32_t waits_send_preview(struct adapter_waits *all, struct adapter_process *a
     json_auto_t *first = json_incref(json_array_get(now, 0));
     json_array_remove(now, 0);
     json_t *request =
-        json_pack("{s:s, s:O, s:O*, s:O*, s:b}", "command", "preview", "of", first, "with",
+        json_pack("{s:s, s:O, s:O*, s:O*, s:o*}", "command", "preview", "of", first, "with",
                   json_array_size(now) > 0 ? now : NULL, "then", json_array_get(later, 0),
-                  "seeks_old_data", preview->seeks_old_data);
+                  "seeks_old_data", preview->seeks_old_data ? json_true() : NULL);
     return send_and_wait(all, adapter, request, (struct adapter_wait){.preview = preview});
 }
 

@@ -27,6 +27,7 @@ static bool is_relocation(const struct model_command *in)
 static bool may_move_primary(const struct model_command *in)
 {
     switch (in->kind) {
+    case COMMAND_PAUSE_NODE:
     case COMMAND_ONLINE_GROUP:
     case COMMAND_ONLINE_RESOURCE:
     case COMMAND_RESTART_RESOURCE:
@@ -37,7 +38,8 @@ static bool may_move_primary(const struct model_command *in)
         return true;
     case COMMAND_SET_LIST:
     case COMMAND_SET_COMMON_PROPERTIES:
-        return in->object_type == OBJECT_GROUP;
+    case COMMAND_SET_PRIVATE_PROPERTIES:
+        return in->object_type == OBJECT_GROUP || in->object_type == OBJECT_RESOURCE;
     default:
         return is_relocation(in) || command_lifts_hold(in);
     }

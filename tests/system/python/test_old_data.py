@@ -41,7 +41,8 @@ class OldData(PacemakerTest):
         return errors
 
     def test_commands(self) -> None:
-        lines = *RELOCATIONS, *REPAIRS, "group owners web node2", "resource owners off node2"
+        lines = (*RELOCATIONS, *REPAIRS, "node pause node1", "group owners web node2",
+                 "resource owners off node2", "resource set app fake=1")
         self.expect(False, *lines)
         errors = self.expect(True, *(line + " --accept-data-loss" for line in lines))
         self.assertIn("warning: 'db2' may lack the latest writes: it lags", errors)
@@ -49,7 +50,7 @@ class OldData(PacemakerTest):
         self.assertIn("OLD DATA", self.do("node drain node1 --dry-run"))
 
     def test_stops_and_failures_are_not_held_up(self) -> None:
-        self.expect(True, "group offline web", "resource fail db1", "node pause node1")
+        self.expect(True, "group offline web", "resource fail db1")
 
     def test_only_a_promotion_that_the_request_causes_counts(self) -> None:
         for difference in {"unasked": False}, {"action": "start"}:
