@@ -113,6 +113,8 @@ static int read_again(struct cib *c, struct instance *i)
 int cib_state_update(struct cluster_state *s, int64_t now)
 {
     struct cib *c = s->reader;
+    if (s->memos)
+        s->forget_memos(s);
     if (now >= s->valid_until || ++c->updates > MAX_UPDATES)
         return -ESTALE;
     c->now = s->now = now;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MIT */
 #include "pacemaker-adapter/obstacle/internal.h"
-#include "pacemaker-adapter/obstacle/survey.h"
+#include "pacemaker-adapter/obstacle/memo.h"
 
 /* Tells a resource that the administrator keeps stopped from one that is down. */
 
@@ -87,12 +87,19 @@ static bool was_ticket_held(const xmlNode *state)
 const char *obstacle_withdrawn_ticket(const struct cluster_state *state, const xmlNode *cib,
                                       const struct obstacle_need *need, bool *ret_is_in_standby)
 {
-    struct obstacle_search s = obstacle_search_for(state, cib, &need->resource);
-    const xmlNode *ticket = NULL;
-    s.is_for_promotion = need->is_promoted;
-    const char *name = obstacle_find_ticket(&s, &ticket);
-    *ret_is_in_standby = cib_true(cib_attribute(ticket, "granted"), false);
-    return was_ticket_held(ticket) ? name : NULL;
+    struct role_memo once = {0};
+    struct role_memo *m = need->memo ? &need->memo->roles[need->is_promoted] : &once;
+    if (!m->knows_ticket) {
+        struct obstacle_search s = obstacle_search_for(state, cib, &need->resource);
+        const xmlNode *ticket = NULL;
+        s.is_for_promotion = need->is_promoted;
+        const char *name = obstacle_find_ticket(&s, &ticket);
+        m->is_ticket_in_standby = cib_true(cib_attribute(ticket, "granted"), false);
+        m->withdrawn_ticket = was_ticket_held(ticket) ? name : NULL;
+        m->knows_ticket = true;
+    }
+    *ret_is_in_standby = m->is_ticket_in_standby;
+    return m->withdrawn_ticket;
 }
 
 enum obstacle_design obstacle_find_design(const struct cluster_state *state, const xmlNode *cib,

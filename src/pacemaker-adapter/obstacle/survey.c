@@ -2,58 +2,102 @@
 #include "pacemaker-adapter/obstacle/survey.h"
 
 #include "pacemaker-adapter/obstacle/internal.h"
+#include "pacemaker-adapter/obstacle/memo.h"
+
+/* Appends a copy of `partner` for each primitive of an element. */
+static void add_primitives(const struct obstacle_search *s, const xmlNode *element,
+                           struct obstacle_partner partner, GArray *partners)
+{
+    if (cib_is(element, "primitive")) {
+        partner.memo = obstacle_memo_of(s->state, s->cib, element);
+        if (partner.memo->resource.part != CIB_PART_ANCHOR) /* its bans count for each member */
+            g_array_append_val(partners, partner);
+        return;
+    }
+    CIB_FOREACH (part, element, NULL) {
+        add_primitives(s, part, partner, partners);
+        /* Without a schema a clone can have several resources, and only the first one counts. */
+        if (obstacle_has_instances(element) && (cib_is(part, "primitive") || cib_is(part, "group")))
+            break;
+    }
+}
+
+static void append_need(GArray *needs, const struct obstacle_partner *p, const char *needed_by)
+{
+    const struct obstacle_need need = {.resource = p->memo->resource,
+                                       .is_promoted = p->is_promoted,
+                                       .needed_by = needed_by,
+                                       .is_order = p->is_order,
+                                       .memo = p->memo};
+    g_array_append_val(needs, need);
+}
 
 static bool is_needed(const GArray *needs, const xmlNode *primitive)
 {
-    for (guint i = 0; i < needs->len; i++)
-        if (g_array_index(needs, struct obstacle_need, i).resource.xml == primitive)
+    NEEDS_FOREACH (need, needs) {
+        if (need->resource.xml == primitive)
             return true;
-    return false;
-}
-
-static void add_primitives(const struct obstacle_search *s, const xmlNode *element,
-                           struct obstacle_need need, GArray *needs)
-{
-    if (!cib_is(element, "primitive")) {
-        CIB_FOREACH (part, element, NULL) {
-            add_primitives(s, part, need, needs);
-            /* Without a schema a clone can have several resources, and only the first one
-             * counts. */
-            if (obstacle_has_instances(element) &&
-                (cib_is(part, "primitive") || cib_is(part, "group")))
-                break;
-        }
-    } else if (!is_needed(needs, element)) {
-        need.resource = obstacle_resource_of(s, element);
-        if (need.resource.part != CIB_PART_ANCHOR) /* its bans count for each member */
-            g_array_append_val(needs, need);
     }
+    return false;
 }
 
 void obstacle_add_need(const struct cluster_state *state, const xmlNode *cib,
                        const xmlNode *primitive, bool is_promoted, GArray *needs)
 {
     const struct obstacle_search s = obstacle_search_for(state, cib, NULL);
-    add_primitives(&s, primitive, (struct obstacle_need){.is_promoted = is_promoted}, needs);
+    g_autoptr(GArray) found = g_array_new(FALSE, FALSE, sizeof(struct obstacle_partner));
+    add_primitives(&s, primitive, (struct obstacle_partner){.is_promoted = is_promoted}, found);
+    for (guint i = 0; i < found->len; i++) {
+        const struct obstacle_partner *p = &g_array_index(found, struct obstacle_partner, i);
+        if (!is_needed(needs, p->memo->resource.xml))
+            append_need(needs, p, NULL);
+    }
+}
+
+static GArray *find_direct_partners(const struct cluster_state *state, const xmlNode *cib,
+                                    const struct cib_resource *r)
+{
+    GArray *partners = g_array_new(FALSE, FALSE, sizeof(struct obstacle_partner));
+    if (r->orphan)
+        return partners;
+    struct obstacle_search s = obstacle_search_for(state, cib, r);
+    g_autoptr(GArray) ties = obstacle_find_ties(&s);
+    s.ties = ties;
+    TIES_FOREACH (t, &s) {
+        if (t->kind != TIE_WITH && t->kind != TIE_AFTER)
+            continue;
+        const struct obstacle_partner p = {.is_promoted = t->role == CIB_PROMOTED,
+                                           .is_order = t->kind == TIE_AFTER,
+                                           .runs = obstacle_count_partners(&s, t, NULL) > 0};
+        if (!p.is_order || !p.runs)
+            add_primitives(&s, t->other, p, partners);
+    }
+    return partners;
+}
+
+static GArray *list_direct_partners(const struct cluster_state *state, const xmlNode *cib,
+                                    const struct obstacle_need *need)
+{
+    if (!need->memo)
+        return find_direct_partners(state, cib, &need->resource);
+    if (!need->memo->partners)
+        need->memo->partners = find_direct_partners(state, cib, &need->resource);
+    return g_array_ref(need->memo->partners);
 }
 
 void obstacle_add_partners(const struct cluster_state *state, const xmlNode *cib, GArray *needs)
 {
+    g_autoptr(GHashTable) listed = g_hash_table_new(NULL, NULL);
+    NEEDS_FOREACH (need, needs) {
+        g_hash_table_add(listed, (void *)need->resource.xml);
+    }
     for (guint i = 0; i < needs->len; i++) {
-        const struct cib_resource r = g_array_index(needs, struct obstacle_need, i).resource;
-        if (r.orphan)
-            continue;
-        struct obstacle_search s = obstacle_search_for(state, cib, &r);
-        g_autoptr(GArray) ties = obstacle_find_ties(&s);
-        s.ties = ties;
-        TIES_FOREACH (t, &s) {
-            const bool runs = obstacle_count_partners(&s, t, NULL) > 0;
-            const struct obstacle_need need = {.is_promoted = t->role == CIB_PROMOTED,
-                                               .needed_by =
-                                                   runs ? NULL : obstacle_resource_name(&r),
-                                               .is_order = t->kind == TIE_AFTER};
-            if (t->kind == TIE_WITH || (t->kind == TIE_AFTER && !runs))
-                add_primitives(&s, t->other, need, needs);
+        const struct obstacle_need need = g_array_index(needs, struct obstacle_need, i);
+        g_autoptr(GArray) partners = list_direct_partners(state, cib, &need);
+        for (guint k = 0; k < partners->len; k++) {
+            const struct obstacle_partner *p = &g_array_index(partners, struct obstacle_partner, k);
+            if (g_hash_table_add(listed, (void *)p->memo->resource.xml))
+                append_need(needs, p, p->runs ? NULL : obstacle_resource_name(&need.resource));
         }
     }
 }
@@ -68,8 +112,8 @@ static bool has_obstacle(const GArray *found, const struct obstacle *o)
     return false;
 }
 
-GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
-                          const struct obstacle_need *need, const struct cib_node *n)
+static GArray *find_own_obstacles(const struct cluster_state *state, const xmlNode *cib,
+                                  const struct obstacle_need *need, const struct cib_node *n)
 {
     GArray *found = g_array_new(FALSE, FALSE, sizeof(struct obstacle));
     struct obstacle_search s = obstacle_search_for(state, cib, &need->resource);
@@ -87,6 +131,29 @@ GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
     if (o.kind && !o.may_pass)
         g_array_append_val(found, o);
     return found;
+}
+
+GArray *obstacle_list_own(const struct cluster_state *state, const xmlNode *cib,
+                          const struct obstacle_need *need, const struct cib_node *n)
+{
+    if (!need->memo || n->in != state)
+        return find_own_obstacles(state, cib, need, n);
+    GArray **own = &need->memo->nodes[n - state->nodes].own[need->is_promoted];
+    if (!*own)
+        *own = find_own_obstacles(state, cib, need, n);
+    return g_array_ref(*own);
+}
+
+struct obstacle obstacle_of_need_among_others(const struct cluster_state *state, const xmlNode *cib,
+                                              const struct obstacle_need *need,
+                                              const struct cib_node *n)
+{
+    struct node_memo once = {0};
+    struct node_memo *m = need->memo ? &need->memo->nodes[n - state->nodes] : &once;
+    if (!m->knows_others)
+        m->among_others = obstacle_among_others(state, cib, &need->resource, n);
+    m->knows_others = true;
+    return m->among_others;
 }
 
 bool obstacle_excludes_node(const struct cluster_state *state, const xmlNode *cib,

@@ -16,8 +16,9 @@ struct obstacle_need {
     struct cib_resource resource; /* for a clone, an instance that does not run */
     bool is_promoted;             /* it is needed in the promoted role */
     /* These are set if the resource is not running and another resource needs it. */
-    const char *needed_by; /* name of that resource */
-    bool is_order;         /* `needed_by` is ordered after it, rather than colocated with it */
+    const char *needed_by;      /* name of that resource */
+    bool is_order;              /* `needed_by` is ordered after it, rather than colocated with it */
+    struct obstacle_memo *memo; /* earlier answers about exactly this resource, or NULL */
 };
 
 #define NEEDS_FOREACH(need, needs)                                                                 \
@@ -33,9 +34,13 @@ void obstacle_add_need(const struct cluster_state *s, const xmlNode *cib, const 
 void obstacle_add_partners(const struct cluster_state *s, const xmlNode *cib, GArray *needs);
 
 /* Returns an array of struct obstacle: the state of the node, each ban, and failures. These do not
- * depend on where other resources run. */
+ * depend on where other resources run. The caller releases the array, and does not change it. */
 GArray *obstacle_list_own(const struct cluster_state *s, const xmlNode *cib,
                           const struct obstacle_need *need, const struct cib_node *n);
+/* Works like obstacle_among_others(). */
+struct obstacle obstacle_of_need_among_others(const struct cluster_state *s, const xmlNode *cib,
+                                              const struct obstacle_need *need,
+                                              const struct cib_node *n);
 /* Returns whether the configuration rules out the node. The leftover of a move does not count. */
 bool obstacle_excludes_node(const struct cluster_state *s, const xmlNode *cib,
                             const struct obstacle_need *need, const struct cib_node *n);

@@ -10,6 +10,9 @@
 #include "pacemaker-adapter/risk/standby.h"
 
 #define OLD_DATA_FORMAT "the data of %s is not up to date there: %s"
+/* Each group of a long chain would otherwise repeat the links and the bans of all the others. */
+#define MAX_NAMED_LINKS 10
+#define MAX_NAMED_BANS 20
 
 /* Returns the <primitive> of a resource in the copy. */
 static const xmlNode *find_simulated_primitive(const struct risk_view *after,
@@ -23,6 +26,8 @@ static const xmlNode *find_simulated_primitive(const struct risk_view *after,
 static bool has_instance_on(const struct cluster_state *s, const struct cib_resource *like,
                             const struct cib_node *n)
 {
+    if (like->xml && !like->is_instance)
+        return like->role != CIB_STOPPED && (!n || like->owner == n);
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++)
         if (r->xml == like->xml && (!n || r->owner == n) && r->role != CIB_STOPPED)
             return true;
@@ -58,6 +63,42 @@ static void explain_promotion(const struct risk_view *after, const struct cib_re
             r->id, attribute);
 }
 
+static bool is_state_of_node(enum obstacle_kind kind)
+{
+    return kind == OBSTACLE_DOWN || kind == OBSTACLE_STOPPING || kind == OBSTACLE_PAUSED ||
+           kind == OBSTACLE_MAINTENANCE;
+}
+
+static bool is_ban(enum obstacle_kind kind)
+{
+    return kind == OBSTACLE_CONSTRAINT || kind == OBSTACLE_NO_OWNER || kind == OBSTACLE_NOT_CHOSEN;
+}
+
+/* Returns whether more than maintenance rules out the node. */
+static bool add_own_obstacles(const struct risk_view *after, const GArray *needs,
+                              const struct cib_node *n, json_t *reasons)
+{
+    bool is_named[OBSTACLE_KIND_COUNT] = {0}, is_ruled_out = false;
+    size_t ban_count = 0;
+    NEEDS_FOREACH (need, needs) {
+        g_autoptr(GArray) own = obstacle_list_own(after->state, after->cib, need, n);
+        for (guint i = 0; i < own->len; i++) {
+            const struct obstacle *o = &g_array_index(own, struct obstacle, i);
+            is_ruled_out = is_ruled_out || o->kind != OBSTACLE_MAINTENANCE;
+            if (is_state_of_node(o->kind) && is_named[o->kind])
+                continue;
+            if (is_ban(o->kind) && ++ban_count > MAX_NAMED_BANS)
+                continue;
+            reason_add_obstacle(reasons, after, &need->resource, n, o);
+            is_named[o->kind] = true;
+        }
+    }
+    if (ban_count > MAX_NAMED_BANS)
+        reason_add(reasons, (struct risk_reason){.kind = "constraint", .node = n},
+                   "further resources that it needs are kept off the node too");
+    return is_ruled_out;
+}
+
 /* An obstacle that depends on the places of other resources counts only if nothing but maintenance
  * rules out the node. Maintenance leaves them all where they are, so the same obstacle is there
  * when it ends. */
@@ -65,15 +106,7 @@ static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
                              const struct cib_node *n, json_t *reasons)
 {
     const struct risk_view *after = loss->after;
-    bool is_ruled_out = false;
-    NEEDS_FOREACH (need, needs) {
-        g_autoptr(GArray) own = obstacle_list_own(after->state, after->cib, need, n);
-        for (guint i = 0; i < own->len; i++) {
-            const struct obstacle *o = &g_array_index(own, struct obstacle, i);
-            reason_add_obstacle(reasons, after, &need->resource, n, o);
-            is_ruled_out = is_ruled_out || o->kind != OBSTACLE_MAINTENANCE;
-        }
-    }
+    const bool is_ruled_out = add_own_obstacles(after, needs, n, reasons);
     const size_t known = json_array_size(reasons);
     NEEDS_FOREACH (need, needs) {
         const struct cib_resource *r = &need->resource;
@@ -83,7 +116,7 @@ static void explain_one_node(const struct risk_loss *loss, const GArray *needs,
             explain_promotion(after, r, n, reasons);
         if (has_instance_on(after->state, r, n) || (r->role != CIB_STOPPED && need->needed_by))
             continue;
-        const struct obstacle o = obstacle_among_others(after->state, after->cib, r, n);
+        const struct obstacle o = obstacle_of_need_among_others(after->state, after->cib, need, n);
         if (o.kind != OBSTACLE_AWAY || !(o.may_pass || n->maintenance)) /* a partner could follow */
             reason_add_obstacle(reasons, after, r, n, &o);
     }
@@ -175,7 +208,9 @@ static void add_member_need(const struct risk_view *after, const struct cib_reso
             continue;
         if (needs->len == 0)
             g_array_append_vals(needs, &(struct obstacle_need){.resource = *r}, 1);
-        g_array_index(needs, struct obstacle_need, 0).resource.first_part = r->first_part;
+        struct obstacle_need *first = &g_array_index(needs, struct obstacle_need, 0);
+        first->resource.first_part = r->first_part;
+        first->memo = NULL;
     }
 }
 
@@ -270,6 +305,7 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
     const struct cluster_state *s = after->state;
     g_autoptr(GArray) needs = list_group_needs(loss, members, is_promoted);
     bool has_other_node = false;
+    size_t link_count = 0;
     if (s->stops_all)
         reason_add(
             reasons,
@@ -281,13 +317,16 @@ void explain_other_nodes(const struct risk_loss *loss, const GPtrArray *members,
             reason_add_unmanaged(reasons, after, &need->resource);
         if (!loss->node)
             add_withdrawn_ticket(reasons, after, need);
-        if (need->needed_by)
+        if (need->needed_by && ++link_count <= MAX_NAMED_LINKS)
             reason_add(reasons, (struct risk_reason){.kind = "dependency"},
                        "%s must %s %s, which would not %s", need->needed_by,
                        need->is_order ? "start after" : "run with",
                        obstacle_resource_name(&need->resource),
                        need->is_promoted ? "be promoted" : "run");
     }
+    if (link_count > MAX_NAMED_LINKS)
+        reason_add(reasons, (struct risk_reason){.kind = "dependency"},
+                   "further resources that it needs would not run either");
     for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
         if (!is_other_node(loss, n))
             continue;

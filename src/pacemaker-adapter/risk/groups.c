@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/cib/xml.h"
+#include "pacemaker-adapter/obstacle/memo.h"
 #include "pacemaker-adapter/scheduler/simulated_cib.h"
 
 static bool is_service(const struct cib_resource *r)
@@ -54,6 +55,17 @@ static GArray *list_prerequisites(const struct risk_view *view, const struct obs
     return needs;
 }
 
+static enum obstacle_design find_design_if_unmet(const struct risk_view *view,
+                                                 const struct obstacle_need *need)
+{
+    struct role_memo once = {0};
+    struct role_memo *m = need->memo ? &need->memo->roles[need->is_promoted] : &once;
+    if (!m->knows_design && !is_need_met(view->state, need))
+        m->design = obstacle_find_design(view->state, view->cib, need);
+    m->knows_design = true;
+    return m->design;
+}
+
 /* Returns whether the resource is wanted and lacks its role, even if that is by design. */
 static bool add_if_missing(const struct risk_view *view, const struct obstacle_need *need,
                            struct risk_group *g)
@@ -63,9 +75,7 @@ static bool add_if_missing(const struct risk_view *view, const struct obstacle_n
     g_autoptr(GArray) needs = list_prerequisites(view, need);
     bool is_suspended = false;
     NEEDS_FOREACH (each, needs) {
-        const enum obstacle_design design =
-            is_need_met(view->state, each) ? DESIGN_NONE
-                                           : obstacle_find_design(view->state, view->cib, each);
+        const enum obstacle_design design = find_design_if_unmet(view, each);
         if (design == DESIGN_INTENDED)
             return true;
         is_suspended = is_suspended || design == DESIGN_SUSPENDED;

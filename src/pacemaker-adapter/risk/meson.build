@@ -1,5 +1,6 @@
 risk_sources = files(
   '../obstacle/design.c',
+  '../obstacle/memo.c',
   '../obstacle/survey.c',
   'agents.c',
   'assess.c',

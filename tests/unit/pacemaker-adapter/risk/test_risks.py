@@ -106,6 +106,19 @@ class Risks(unittest.TestCase):
         self.assertEqual(count_runs(tied % "100"), 4)
         self.assertEqual(count_runs(tied % "INFINITY" + "options(placement-strategy=utilization)"), 4)
 
+    def test_long_chain_names_its_first_links_and_its_root(self):
+        names = [f"r{i}" for i in range(40)]
+        orders = " ".join(f"rsc_order(o{b} first={a} then={b})" for a, b in zip(names, names[1:]))
+        bans = " ".join(f"location(no{name} {name} node3)" for name in names)
+        found = reasons(forecast(f"resources({' '.join(names)}) constraints({orders} {bans}) "
+                                 "r0@1,2(probe=5)")["r39"])
+        self.assertEqual(found[0], "r39 must start after r38, which would not run")
+        self.assertEqual(found[10], "further resources that it needs would not run either")
+        self.assertEqual([each.split(" failed")[0] for each in found[11:13]],
+                         ["node1 | r0", "node2 | r0"])
+        self.assertEqual(found[33:], ["node3 | further resources that it needs are kept off the "
+                                      "node too"])
+
     def test_overlooked_failure_of_a_standby(self):
         warnings = assess(PROMOTED + f"app@2(start=0,ago=60 monitor=0,ago=59 monitor=7,ago=400,call-id=11 {STATEFUL})")["warnings"]
         self.assertEqual([each["node"] for each in warnings if each["kind"] == "failures"], ["node2"])
