@@ -223,11 +223,12 @@ class Servers(unittest.TestCase):
         """The administrator restarts the server, apt replaces it, and the machine reboots."""
         self.start_notifier()
         self.check_renewal(f"systemctl restart {unit}")
+        self.take_mails()
         if unit in REINSTALLED:
             self.check_renewal(f"{REINSTALL} /var/packages/{unit}*.deb")
             program = self.done(f"readlink /proc/{self.pids()[0]}/exe")
             self.assertNotIn("deleted", program, "the server runs its former binary")
-        self.take_mails()
+            self.assert_nobody_was_paged()
         self.machine.shut_down()
         self.machine.boot()
         self.await_server()
