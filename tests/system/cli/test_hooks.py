@@ -31,8 +31,8 @@ class FullDisk(CliTest):
             self.skipTest(reason)
         service = self.new_service()
         os.mkdir(service.state)
-        service.prefix = ["unshare", "--mount", "sh", "-c",
-                          'mount -t tmpfs -o size=12m,mode=700 disk "$0" && exec "$@"', service.state]
+        mount = 'mount -t tmpfs -o size=12m,mode=700 disk "$0" && exec "$@"'
+        service.prefix = ["unshare", "--mount", "sh", "-c", mount, service.state]
         service.start()
         pid_file = f"{service.folder}/pid"
         script = write_script(f"{service.folder}/app", f"echo $$ >{pid_file}; exec sleep 999")
@@ -231,8 +231,10 @@ class Hooks(CommandTest):
         hook = f"""echo "$CLUSPORT_NAME $(wc -l)" >> {self.log}
                    case $CLUSPORT_NAME in never) exit 75;; fails) exit 1;; third*) [ $(wc -l < {self.log}) = 3 ] || exit 75;; esac"""
         code, _, errors = outcome(*watch, "--count", "1", "--exec", hook)
-        self.assertEqual((code, lines_of(self.log), errors.count("retrying until it succeeds")), (0, ["third time 1"] * 3, 1), errors)
-        for retry, said in (("--retry", "300ms"), "gave up group.added never"), (("--retry", "0"), "exit code 75 at group.added never"):
+        self.assertEqual((code, lines_of(self.log), errors.count("retrying until it succeeds")),
+                         (0, ["third time 1"] * 3, 1), errors)
+        for retry, said in ((("--retry", "300ms"), "gave up group.added never"),
+                            (("--retry", "0"), "exit code 75 at group.added never")):
             write(self.log, "\n\n")
             code, _, errors = outcome(*watch, "--count", "4", *retry, "--exec", hook)
             self.assertEqual((code, list(dict.fromkeys(lines_of(self.log)[3:]))), (0, ["never 1", "fails 1", "at once 1"]))
@@ -242,7 +244,8 @@ class Hooks(CommandTest):
 
     def test_an_event_that_waits_for_a_retry_outlasts_the_watch(self):
         for name, place in ("in a file", ("--position", self.position)), ("in the cluster", ("--once-per-cluster", "retries")):
-            watch = "watch", *place, "--since", str(self.revision()), "--filter", "group.added", "--count", "1", "--exec"
+            watch = ("watch", *place, "--since", str(self.revision()), "--filter", "group.added",
+                     "--count", "1", "--exec")
             first = self.spawn(*watch, "exit 75")
             self.make_groups([name])
             self.assertIn("retrying", first.stderr.readline())
@@ -280,7 +283,8 @@ class Hooks(CommandTest):
         self.make_groups(["skipped or not"])
         watch = "watch", "--position", self.position, "--filter"
         options = {"preexec_fn": forbid_writes, "env": dict(os.environ, LD_PRELOAD="")}
-        self.assertEqual(outcome(*watch, "node.added", "--timeout", "1500ms", **options), (124, "", ""))
+        self.assertEqual(outcome(*watch, "node.added", "--timeout", "1500ms", **options),
+                         (124, "", ""))
         code, _, errors = outcome(*watch, "group.added", "--count", "1", **options)
         self.assertEqual((code, errors.count("cannot write the position")), (1, 1), errors)
 

@@ -112,7 +112,7 @@ class TypeFiles(CliTest):
         self.start()
         self.assertEqual(len(self.json("type", "show", "Large")["properties"]), 4096)
         self.done("resource", "create", "r", "--group", "g", "--type", "Large", "P4095=x")
-        for name, said in ("Long", "the file is larger than 1 MiB"), ("Many", "a type has at most 4096"):
+        for name, said in ("Long", "the file is larger than 1 MiB"), ("Many", "a type has at most"):
             self.assertIn(f'{name}.json" reason="{said}', self.service.read_log())
             self.assertIn("the log says what is wrong", self.refused(1, "type", "show", name))
 

@@ -95,7 +95,8 @@ class Node(unittest.TestCase):
 
     def test_single_machines_with_the_default_name_have_different_alerts(self):
         alarms = [Alarm(Problem("group:web", "critical", "", ""))]
-        for name, nodes, label in ("cluster", "a", "a"), ("prod", "a", "prod"), ("cluster", "ab", "cluster"):
+        for name, nodes, label in (("cluster", "a", "a"), ("prod", "a", "prod"),
+                                   ("cluster", "ab", "cluster")):
             feed = alertmanager.Feed(Registry())
             status = {"cluster": name, "nodes": [{"name": each} for each in nodes], "problems": []}
             feed.update(status, alarms, [], True, False)
