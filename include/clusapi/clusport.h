@@ -50,9 +50,9 @@ CLUSAPI_FUNCTION const char *WINAPI ClusportVersion(void);
 /* Returns why this thread's last call to the service failed, beyond its error code. The reason is
  * one human-readable line of UTF-8, such as "only root and members of the group wheel may change
  * this cluster" or "the type 'Physical Disk' has no property 'Devcie'; it has Device, Directory,
- * FSType and Options". It is "" if nothing more is known, or if the call succeeded. But a start,
- * restart, cleanup or resume can leave a warning here about a replica with old data, and a call
- * that sets properties about one that will not do what it says.
+ * FSType and Options". It is "" if nothing more is known, or if the call succeeded. But a request
+ * can leave a warning here about a replica with old data, and a call that sets properties about one
+ * that will not do what it says.
  * It is never NULL, and stays valid until the thread's next call. */
 CLUSAPI_FUNCTION const char *WINAPI ClusportGetReason(void);
 
@@ -500,11 +500,13 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
 
 /* ---- remedies ---- */
 
-/* The service refuses a request that would promote a replica with old data, or that may mount a
- * disk twice. These codes of ClusterResourceControl(), ClusterGroupControl(), ClusterNodeControl()
- * and ClusterControl() override that. They have no input or output. They apply to all requests and
- * previews of the program for the handle's object, or for all objects if that is the cluster, until
- * the handle is closed or the connection is lost. ERROR_INVALID_FUNCTION up to release 1.7. */
+/* The service refuses a request that would replace a running primary by a replica with old data
+ * (ERROR_CLUSTER_RESOURCE_LOCKED_STATUS), or that may mount a disk twice. These codes of
+ * ClusterResourceControl(), ClusterGroupControl(), ClusterNodeControl() and ClusterControl()
+ * override that, except for two resources with one disk. They have no input or output. They apply
+ * to all requests and previews of the program for the handle's object, or for all objects if that
+ * is the cluster, until the handle is closed or the connection is lost. ERROR_INVALID_FUNCTION up
+ * to release 1.7. */
 #define CLUSPORT_RESOURCE_ACCEPT_DATA_LOSS 0x010ff005
 #define CLUSPORT_GROUP_ACCEPT_DATA_LOSS 0x030ff005
 #define CLUSPORT_NODE_ACCEPT_DATA_LOSS 0x040ff005
