@@ -52,7 +52,8 @@ uint32_t check_new_resource(const struct node_question *q, struct buffer *answer
 /* Asks what is wrong with the node's service. The answer is a JSON array of conditions. */
 #define LIST_CONDITIONS 7
 /* Asks which block devices are mounted, in any namespace, and after 1.7 which of the named ones a
- * process holds exclusively. `input` is as for IDENTIFY_DISKS. The answer is a JSON array with the fields of `struct node_mount`. */
+ * process holds exclusively. `input` is as for IDENTIFY_DISKS. The answer is a JSON array with the
+ * fields of `struct node_mount`. */
 #define LIST_MOUNTS 8
 uint32_t list_node_mounts(const struct node_question *q, struct buffer *answer);
 /* Asks which time limits an agent advertises. `input` is the definition of its type, without a NUL.

@@ -6,7 +6,8 @@
 
 /* Compares what the nodes have mounted with the claims of the resources. */
 
-/* A block device that is mounted, or that a process holds exclusively. It points into the model and into the survey. */
+/* A block device that is mounted, or that a process holds exclusively. It points into the model and
+ * into the survey. */
 struct node_mount {
     const struct node *node;
     bool is_by_hand; /* no resource has mounted it */
