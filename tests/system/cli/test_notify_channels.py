@@ -261,7 +261,7 @@ class Alerts(Notified):
 
 class Silence(Notified):
     def test_the_command(self):
-        for length in "0s", "2", "8d", "forever", "1.5h", "", "9" * 5000 + "h":
+        for length in "0s", "2", "8d", "forever", "1,500h", "", "9" * 5000 + "h":
             self.assertRegex("%d %s" % self.command("silence", length), "^1 .*at most 7 days")
         self.assertNotIn("silence", self.json("status"))
         earliest = utc(5400)
