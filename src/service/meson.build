@@ -1,5 +1,5 @@
 service_sources = files('access.c', 'account_groups.c', 'agent_setup.c', 'backup.c', 'batch.c', 'ops/control_node.c', 'security_descriptor.c', 'node/disk.c', 'node/disk_signature.c',
-  'node/mounts.c', 'node/node_memory.c', 'node/timed_read.c', 'ops/disk_mounts.c',
+  'node/mount_table.c', 'node/mounts.c', 'node/node_memory.c', 'node/timed_read.c', 'ops/disk_mounts.c',
   'node/disk_identify.c', 'node/disk_probe.c', 'ops/control_disk.c', 'ops/disk_claims.c',
   'ops/disk_guard.c', 'ops/disk_paths.c', 'ops/survey_cache.c', 'ops/survey_disks.c', 'conditions.c',
   'container_warning.c',
@@ -13,7 +13,7 @@ service_sources = files('access.c', 'account_groups.c', 'agent_setup.c', 'backup
 service_sources += files('handlers.c', 'node/units.c', 'ops/survey_units.c', 'ops/replica_guard.c')
 service_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 service_needs = [base_dep, catalog_dep, worker_dep, change_dep, model_dep, journal_dep, feed_dep, port_dep,
-  rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, blkid_dep, threads_dep]
+  rpc_server_dep, agent_dep, engine_dep, systemd_dep, jansson_dep, blkid_dep, mount_dep, threads_dep]
 clusportd = executable('clusportd', service_sources, 'main.c', release_source, c_args: service_args, include_directories: include_dir,
   dependencies: [replication_dep, service_needs], install: true, install_dir: get_option('sbindir'))
 clusport_replayd = executable('clusport-replayd', 'replayd.c', release_source, include_directories: include_dir,

@@ -19,6 +19,9 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "service/node/disk_internal.h"
+#include "service/node/mount_table.h"
+
+#define OWN_MOUNTS "/proc/self/mountinfo"
 
 /* After an error, newer kernels mark an ext4 only with this option, and not for statvfs(). */
 #define EMERGENCY_READ_ONLY "emergency_ro"
@@ -68,58 +71,34 @@ static uint32_t open_disk(const struct node_question *q, int *ret_fd, uint64_t *
     return ERR_SUCCESS;
 }
 
-/* Decodes the octal escapes of /proc, where a space is "\040". */
-static void unescape_mount_field(char *s)
+struct wanted_mount {
+    uint64_t id;
+    struct mount *ret;
+};
+
+static int keep_wanted_mount(const struct mount *m, void *context)
 {
-    char *to = s;
-    unsigned c;
-    while (*s) {
-        const bool is_escaped = strlen(s) >= 4 && sscanf(s, "\\%3o", &c) == 1;
-        *to++ = is_escaped ? (char)c : *s;
-        s += is_escaped ? 4 : 1;
-    }
-    *to = '\0';
+    const struct wanted_mount *wanted = context;
+    if ((uint64_t)mnt_fs_get_id(m->entry) != wanted->id)
+        return 0;
+    mnt_ref_fs(m->entry);
+    *wanted->ret = *m;
+    return 1;
 }
 
-bool parse_mount(char *line, struct mount *ret)
-{
-    char *state = NULL, *field = strtok_r(line, " ", &state);
-    char **const parts[] = {[2] = &ret->device, [3] = &ret->root, [4] = &ret->directory};
-    for (unsigned i = 0; field && strcmp(field, "-") != 0; i++, field = strtok_r(NULL, " ", &state))
-        if (i >= 2 && i <= 4)
-            *parts[i] = field;
-    ret->type = strtok_r(NULL, " ", &state);
-    ret->source = ret->type ? strtok_r(NULL, " ", &state) : NULL;
-    if (!ret->directory || !ret->source)
-        return false;
-    ret->options = strtok_r(NULL, " \n", &state);
-    unescape_mount_field(ret->directory);
-    unescape_mount_field(ret->source);
-    return true;
-}
-
-/* Finds a mount by its id. *ret must be empty, and the caller frees its line. */
+/* Finds a mount by its id. The caller releases its entry. */
 static uint32_t find_mount(uint64_t id, struct mount *ret)
 {
-    size_t capacity = 0;
-    uint32_t code = ERR_RESOURCE_NOT_ONLINE; /* the disk may just have been unmounted */
-    FILE *f = fopen("/proc/self/mountinfo", "re");
-    if (!f)
-        return ERR_GEN_FAILURE;
-    while (code && getline(&ret->line, &capacity, f) > 0)
-        if (strtoull(ret->line, NULL, 10) == id && parse_mount(ret->line, ret))
-            code = ERR_SUCCESS;
-    fclose(f);
-    return code;
+    const int r = mount_table_visit(OWN_MOUNTS, keep_wanted_mount, &(struct wanted_mount){id, ret});
+    if (r < 0)
+        return r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_GEN_FAILURE;
+    return r > 0 ? ERR_SUCCESS
+                 : ERR_RESOURCE_NOT_ONLINE; /* the disk may just have been unmounted */
 }
 
-/* Finds any option of the superblock but the first, which is "rw" or "ro". */
 static bool has_superblock_option(const struct mount *m, const char *option)
 {
-    for (const char *at = m->options; at && (at = strchr(at, ',')); at++)
-        if (strcspn(at + 1, ",") == strlen(option) && strncmp(at + 1, option, strlen(option)) == 0)
-            return true;
-    return false;
+    return mnt_optstr_get_option(m->options, option, NULL, NULL) == 0;
 }
 
 int disk_find_fault(const char *path)
@@ -133,7 +112,7 @@ int disk_find_fault(const char *path)
         r = has_superblock_option(&m, EMERGENCY_READ_ONLY) ? -EROFS
             : has_superblock_option(&m, "shutdown")        ? -EIO
                                                            : 0;
-    free(m.line);
+    mnt_unref_fs(m.entry);
     return r;
 }
 
@@ -211,8 +190,10 @@ static void put_dword_value(struct buffer *out, uint32_t syntax, uint32_t number
 }
 
 /* Appends a WCHAR[units]. Returns false if the name is too long. */
-static bool put_fixed_name(struct buffer *out, char *name, size_t units)
+static bool put_fixed_name(struct buffer *out, const char *bytes, size_t units)
 {
+    char name[PATH_MAX];
+    snprintf(name, sizeof(name), "%s", bytes);
     text_make_utf8(name);
     const size_t length = utf16_length(name);
     if (length >= units)
@@ -232,8 +213,8 @@ static uint32_t file_system_flags(const struct mount *m, const struct statvfs *f
 
 /* The file system of a partition, or of a disk without partitions. */
 struct volume {
-    sd_device *device; /* NULL if it is on no disk of this machine */
-    char *name, *type; /* the mount point or the device's path; a type such as "ext4" */
+    sd_device *device;       /* NULL if it is on no disk of this machine */
+    const char *name, *type; /* the mount point or the device's path; a type such as "ext4" */
     struct disk_content content;
     uint32_t serial, name_max, flags;
     uint64_t size, free;
@@ -352,14 +333,13 @@ static uint32_t put_unmounted_volume(struct block_device *b, uint32_t syntax, st
 {
     const char *path = "";
     sd_device_get_devname(b->device, &path);
-    _cleanup_free_ char *name = strdup(path);
     struct volume v = {.device = b->device,
-                       .name = name,
+                       .name = path,
                        .content = *block_device_content(b),
                        .size = read_device_number(b->device, "size") * 512};
     v.type = v.content.type;
     v.serial = file_system_number(&v.content);
-    return name ? put_volume(out, &v, syntax) : ERR_NOT_ENOUGH_MEMORY;
+    return put_volume(out, &v, syntax);
 }
 
 bool is_on_same_disk(sd_device *a, sd_device *b)
@@ -425,7 +405,7 @@ static void mounted_disk_fini(struct mounted_disk *m)
 {
     if (m->fd >= 0)
         close(m->fd);
-    free(m->mount.line);
+    mnt_unref_fs(m->mount.entry);
     sd_device_unref(m->device);
 }
 
@@ -540,13 +520,28 @@ uint32_t disk_number(const struct node_question *q, struct buffer *answer)
     return ERR_SUCCESS;
 }
 
+struct mount_points {
+    const struct mount *of;
+    struct buffer *answer;
+};
+
+static int put_same_mount(const struct mount *m, void *context)
+{
+    const struct mount_points *points = context;
+    if (m->device != points->of->device || strcmp(m->root, points->of->root) != 0)
+        return 0;
+    _cleanup_free_ char *directory = strdup(m->directory);
+    if (!directory)
+        return -ENOMEM;
+    text_make_utf8(directory);
+    return utf16_append(points->answer, directory, true);
+}
+
 /* Answers with a text for each directory where the file system is mounted. */
 uint32_t disk_mount_points(const struct node_question *q, struct buffer *answer)
 {
     _cleanup_(mounted_disk_fini) struct mounted_disk m = {.fd = -1};
     uint32_t number;
-    size_t capacity = 0;
-    char *line = NULL;
     if (q->input_size < sizeof(number))
         return ERR_INVALID_PARAMETER;
     memcpy(&number, q->input, sizeof(number));
@@ -555,21 +550,10 @@ uint32_t disk_mount_points(const struct node_question *q, struct buffer *answer)
         code = ERR_INVALID_PARAMETER;
     if (code)
         return code;
-    FILE *f = fopen("/proc/self/mountinfo", "re");
-    if (!f)
-        return ERR_GEN_FAILURE;
-    while (getline(&line, &capacity, f) > 0) {
-        struct mount other = {0};
-        if (!parse_mount(line, &other) || strcmp(other.device, m.mount.device) != 0 ||
-            strcmp(other.root, m.mount.root) != 0)
-            continue;
-        text_make_utf8(other.directory);
-        utf16_append(answer, other.directory, true);
-    }
+    const int r =
+        mount_table_visit(OWN_MOUNTS, put_same_mount, &(struct mount_points){&m.mount, answer});
     buffer_append_u16(answer, 0);
-    free(line);
-    fclose(f);
-    return ERR_SUCCESS;
+    return r < 0 ? error_from_errno(-r) : ERR_SUCCESS;
 }
 
 static void put_disk_id(sd_device *d, struct buffer *answer)

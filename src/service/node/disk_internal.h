@@ -18,15 +18,7 @@ struct disk_id {
     uint8_t bytes[16];
 };
 
-struct mount {
-    char *line; /* a line of /proc/PID/mountinfo; the other fields point into it */
-    char *device, *root, *directory, *type, *source;
-    char *options; /* options of the superblock, or NULL */
-};
-
 /* disk.c */
-/* Splits a line "ID PARENT MAJOR:MINOR ROOT DIRECTORY OPTIONS [MORE...] - TYPE SOURCE OPTIONS". */
-bool parse_mount(char *line, struct mount *ret);
 uint64_t read_device_number(sd_device *d, const char *name); /* reads an attribute in sysfs */
 /* Returns the disk of a partition, or d itself, without a new reference. */
 sd_device *whole_disk(sd_device *d);

@@ -15,6 +15,7 @@
 #include "model/json_text.h"
 #include "service/node/disk.h"
 #include "service/node/disk_internal.h"
+#include "service/node/mount_table.h"
 #include "service/node/node_memory.h"
 
 /* Lists the block devices that this node has mounted. An exclusive open would tell that too, but
@@ -25,6 +26,7 @@
 #define AGENT_NOTES "/run/resource-agents/physical-disk-*.started" /* agents/disk/note.c */
 
 struct mount_search {
+    const char *process; /* the name in /proc of the process whose mounts are being read */
     struct block_devices devices;
     json_t *mounts;           /* has an entry for each device, in the same order */
     struct buffer namespaces; /* inodes of those that were read */
@@ -94,56 +96,52 @@ static int add_mounted_device(struct mount_search *s, dev_t number, const char *
 /* btrfs has device numbers of its own, so only its source names the disk. */
 static dev_t find_device_of_mount(const struct mount *m)
 {
-    unsigned high = 0, low = 0;
-    if (sscanf(m->device, "%u:%u", &high, &low) == 2 && high != 0)
-        return makedev(high, low);
+    if (major(m->device) != 0)
+        return m->device;
     return mounts_block_device(m->source, m->type, "") ? device_number_of_name(m->source) : 0;
 }
 
-static int add_mount_line(struct mount_search *s, char *line, const char *process)
+static int add_visited_mount(const struct mount *m, void *search)
 {
-    _cleanup_free_ char *place = NULL;
-    struct mount m = {0};
-    if (!parse_mount(line, &m) || !m.options)
-        return 0;
-    text_make_utf8(m.directory);
-    if (strcmp(process, "self") == 0)
-        place = text_format("at %s", m.directory);
+    struct mount_search *s = search;
+    _cleanup_free_ char *directory = strdup(m->directory), *place = NULL;
+    if (!directory)
+        return -ENOMEM;
+    text_make_utf8(directory);
+    const bool is_own = strcmp(s->process, "self") == 0;
+    if (is_own)
+        place = text_format("at %s", directory);
     else
-        place = text_format("at %s in the namespace of process %s", TAKE_PTR(m.directory), process);
+        place = text_format("at %s in the namespace of process %s", directory, s->process);
     if (!place)
         return -ENOMEM;
-    return add_mounted_device(s, find_device_of_mount(&m), place, &m);
+    struct mount shown = *m;
+    shown.directory = is_own ? directory : NULL;
+    return add_mounted_device(s, find_device_of_mount(m), place, &shown);
 }
 
 static int read_mounts_of_process(struct mount_search *s, const char *directory)
 {
-    _cleanup_free_ char *line = NULL;
     char path[PATH_MAX];
-    size_t capacity = 0;
     struct stat space;
     snprintf(path, sizeof(path), "%s/ns/mnt", directory);
     if (stat(path, &space) < 0 || is_number_listed(&s->namespaces, space.st_ino))
         return 0;
     snprintf(path, sizeof(path), "%s/mountinfo", directory);
-    FILE *f = fopen(path, "re");
-    if (!f)
-        return 0; /* the process has exited */
-    buffer_append_u64(&s->namespaces, space.st_ino);
-    int r = buffer_failed(&s->namespaces) ? -ENOMEM : 0;
-    while (r == 0 && getline(&line, &capacity, f) > 0)
-        r = add_mount_line(s, line, directory + strlen("/proc/"));
-    fclose(f);
-    return r;
+    s->process = directory + strlen("/proc/");
+    const int r = mount_table_visit(path, add_visited_mount, s);
+    if (r < 0)
+        return r == -ENOMEM ? r : 0; /* the process has exited */
+    return buffer_append_u64(&s->namespaces, space.st_ino);
 }
 
 static int add_active_superblock(struct mount_search *s, const char *directory)
 {
-    char path[PATH_MAX], unknown[] = "";
+    char path[PATH_MAX];
     snprintf(path, sizeof(path), "/dev%s", strrchr(directory, '/'));
     return add_mounted_device(s, device_number_of_name(path),
                               "after a lazy unmount or in a namespace without processes",
-                              &(struct mount){.type = unknown, .options = unknown});
+                              &(struct mount){.type = "", .options = ""});
 }
 
 /* In a container sysfs also shows the file systems of its neighbours, which may be other nodes. */
@@ -208,7 +206,7 @@ static int list_opened_devices(const struct mount_search *s, const struct asked_
 
 static int add_if_held(struct mount_search *s, sd_device *d, int64_t deadline_ms)
 {
-    char holder[DEVICE_HOLDER_SIZE], place[DEVICE_HOLDER_SIZE + 32], unknown[] = "";
+    char holder[DEVICE_HOLDER_SIZE], place[DEVICE_HOLDER_SIZE + 32];
     const size_t index = s->devices.count;
     const char *path;
     dev_t number;
@@ -219,7 +217,7 @@ static int add_if_held(struct mount_search *s, sd_device *d, int64_t deadline_ms
     if (r <= 0)
         return r;
     snprintf(place, sizeof(place), "in the process %s", holder);
-    r = add_mounted_device(s, number, place, &(struct mount){.type = unknown, .options = unknown});
+    r = add_mounted_device(s, number, place, &(struct mount){.type = "", .options = ""});
     if (r < 0 || s->devices.count == index)
         return r;
     json_t *mount = json_array_get(s->mounts, index);
