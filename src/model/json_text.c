@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/array.h"
 #include "base/buffer.h"
+#include "base/file_text.h"
 #include "base/text.h"
 
 #define MAX_DEPTH 100 /* the parser calls itself for each level */
@@ -180,14 +182,8 @@ static int json_parser_note_line(struct json_parser *p, const json_t *object)
     json_parser_peek(p);
     for (; p->counted < p->at; p->counted++)
         p->line += *p->counted == '\n';
-    if (l->count == l->capacity) {
-        const size_t capacity = MAX(l->capacity * 2, (size_t)64);
-        struct json_text_line *items = reallocarray(l->items, capacity, sizeof(*items));
-        if (!items)
-            return -1;
-        l->items = items;
-        l->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(l->items, l->capacity, l->count + 1))
+        return -1;
     l->items[l->count++] = (struct json_text_line){.object = object, .line = p->line};
     return 0;
 }
@@ -256,16 +252,6 @@ static json_t *json_read_value(struct json_parser *p)
     }
 }
 
-#define BYTE_ORDER_MARK "\xEF\xBB\xBF"
-
-/* Returns whether the text is UTF-16: its ASCII characters have a zero byte, and its byte order
- * mark is invalid UTF-8. */
-static bool is_utf16(const char *text, size_t size)
-{
-    return size >= 2 && (!text[0] || !text[1] || memcmp(text, "\xFF\xFE", 2) == 0 ||
-                         memcmp(text, "\xFE\xFF", 2) == 0);
-}
-
 static int json_parse_text(const char *text, size_t size, bool is_file,
                            struct json_text_error *ret_error, json_t **ret,
                            struct json_text_lines *lines)
@@ -278,11 +264,7 @@ static int json_parse_text(const char *text, size_t size, bool is_file,
                             .is_file = is_file,
                             .line = 1};
     json_auto_t *root = NULL;
-    if (size >= 3 && memcmp(text, BYTE_ORDER_MARK, 3) == 0)
-        p.at += 3;
-    if (is_utf16(text, size))
-        json_parser_fail(&p, "the text is UTF-16; save it as UTF-8");
-    else if (json_parser_peek(&p) != '{' && json_parser_peek(&p) != '[')
+    if (json_parser_peek(&p) != '{' && json_parser_peek(&p) != '[')
         json_parser_fail(&p, "'{' or '[' is expected");
     else
         root = json_read_value(&p);
@@ -323,8 +305,15 @@ int json_text_read(const char *path, struct json_text_error *ret_error, json_t *
     if (r == 0 && ferror(file))
         r = -EIO;
     fclose(file);
-    return r < 0 ? r
-                 : json_parse_text((const char *)text.data, text.size, true, ret_error, ret, lines);
+    _cleanup_free_ char *decoded = NULL;
+    if (r == 0)
+        r = file_text_decode(text.data, text.size, &decoded);
+    if (r == -EILSEQ && ret_error)
+        *ret_error =
+            (struct json_text_error){.line = 1, .reason = "it is not text; save it as UTF-8"};
+    if (r < 0)
+        return r == -EILSEQ ? -EBADMSG : r;
+    return json_parse_text(decoded, strlen(decoded), true, ret_error, ret, lines);
 }
 
 static int append_dumped(const char *text, size_t size, void *buffer)

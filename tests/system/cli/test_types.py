@@ -119,15 +119,16 @@ class TypeFiles(CliTest):
     def test_mistakes_are_named(self):
         self.write("e\x1b[7m.json", '{"name": "E", "Agent": "ocf:heartbeat:Dummy"}')
         self.write("a.json", '\ufeff{"name": "A",\n"agent": "ocf:heartbeat:Dummy",\n"class": "User", "colour": "red"}')
-        self.write("b.json", '{"name": "B", "agent": "ocf:heartbeat:Dummy"}', "utf-16")
+        self.write("b.json", '{"name": "B", "agent": "ocf:heartbeat:Dummy"}', "utf-16-le")
+        self.write("f.json", '{"name": "F", "agent": "ocf:heartbeat:Dummy"}', "utf-16")
         self.write("c.json", '{"name": "C", "agent": "ocf:heartbeat:Dummy", "looks_alive_ms":\n "5"}')
         self.write("d.json", '\ufeff{"name": "D", "agent": "ocf:heartbeat:Dummy"}')
         self.start()
         for said in ('a.json" line=3 reason="\\"class\\" has no \\"User\\"; write \\"user\\""', "the names are name, display_name",
-                     'b.json" line=1 reason="the text is UTF-16; save it as UTF-8"',
+                     'b.json" line=1 reason="it is not text; save it as UTF-8"',
                      'c.json" line=1 reason="\\"looks_alive_ms\\" must be a whole number without quotes"'):
             self.assertIn(said, self.service.read_log())
-        self.assertNotIn("d.json", self.service.read_log())
+        self.assertNotRegex(self.service.read_log(), r"[df]\.json")
         self.assertIn(f"\n  {self.types}/e\\u001b[7m.json:1: ", self.done("type", "show", "E"))
         self.assertIn("heartbeat:Dummy", self.done("type", "show", "D"))
 
