@@ -34,7 +34,8 @@ struct feed_copy {
      * because an answer can end in the middle of a transaction */
     uint64_t next;
     bool has_quorum;
-    /* then only the follower sets the quorum, so that no older answer overwrites it */
+    /* After its first answer only the follower sets the quorum, so that no older answer overwrites
+     * it. */
     bool is_followed;
 };
 
@@ -214,6 +215,7 @@ static uint32_t copy_answer(void *args)
         return call->a.result;
     pthread_mutex_lock(&c->lock);
     call->has_gap = !publish_changes_locked(c, &call->a);
+    c->is_followed |= call->a.max_wait > 0;
     if (call->a.max_wait > 0 || !c->is_followed)
         set_copied_quorum_locked(c, call->a.quorate);
     pthread_mutex_unlock(&c->lock);
@@ -265,9 +267,6 @@ void session_follow_copy(struct session *s, uint64_t generation)
     bool had_none;
     if (!c)
         return;
-    pthread_mutex_lock(&c->lock);
-    c->is_followed = true;
-    pthread_mutex_unlock(&c->lock);
     while (error == 0)
         error = copy_next_changes(c, MIN(s->timeout_ms / 2, MAX_WAIT_MS), &had_none);
     /* The service has reloaded its state from disk, or is out of memory. Both may be over soon. */
