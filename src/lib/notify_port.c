@@ -454,7 +454,7 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
     p->inside++;
     for (;;) {
         uint32_t ticket = p->port ? feed_ticket(p->reader.feed) : 0;
-        const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
+        const int64_t lease_end_ns = p->lease.asked_ms ? notify_lease_end_ns_locked(p) : INT64_MAX;
         enum port_result result = PORT_EMPTY;
 
         error = ERR_INVALID_HANDLE;
