@@ -54,7 +54,7 @@ class WithoutQuorum(PacemakerTest):
 
     def test_the_command_line_waits(self) -> None:
         self.assertEqual(outcome(*INITIAL, "--timeout", "0")[:2], (124, ""))
-        self.assertEqual(outcome(*INITIAL, "--timeout", "10ms", "--exec", "echo ran")[:2], (124, ""))
+        self.assertEqual(outcome(*INITIAL, "--timeout", "10ms", "--exec", "echo")[:2], (124, ""))
         forwarded = f"{self.service.folder}/forwarded"
         self.forward(forwarded, self.service)
         first = *INITIAL, "--count", "1"
