@@ -7,8 +7,7 @@
 
 extern const char release_commit[]; /* the commit of the build, as tools/commit prints it */
 
-/* The oldest library that the service works with, and the oldest service that the library works
- * with: docs/PROMISES.md. */
+/* The oldest release whose nodes, services and libraries work with this one: docs/PROMISES.md. */
 #define RELEASE_OLDEST "1.7.0"
 
 #endif

@@ -5,8 +5,7 @@ replication_sources = files('admission.c', 'election.c', 'message.c', 'releases.
   'corosync/membership.c', 'corosync/recovery.c',
   'corosync/requests.c', 'corosync/waiting.c', 'local/local.c')
 replication_needs = [zstd_dep, base_dep, worker_dep, change_dep, model_dep, journal_dep, jansson_dep, dl_dep]
-version_parts = meson.project_version().split('.')
-replication_args = ['-DVERSION_MAJOR=' + version_parts[0], '-DVERSION_MINOR=' + version_parts[1]]
+replication_args = ['-DVERSION="@0@"'.format(meson.project_version())]
 replication_lib = static_library('replication', replication_sources, c_args: replication_args,
   include_directories: include_dir, dependencies: replication_needs)
 replication_dep = declare_dependency(link_with: replication_lib, dependencies: replication_needs)

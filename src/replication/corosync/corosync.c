@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/error.h"
+#include "base/release.h"
 #include "replication/corosync/internal.h"
 
 /* Implements replication.h for a node of a Corosync cluster. It connects the protocol (replica.c)
  * with the group's messages (channel.c), the journal (jobs.c) and the service. internal.h shows the
  * state. */
-
-/* A node works with the previous release. docs/internals/RELEASING.md says when this rises. */
-#define OLDEST_RELEASE RELEASE(1, 7)
-#define OWN_RELEASE RELEASE(VERSION_MAJOR, VERSION_MINOR)
-_Static_assert(OLDEST_RELEASE <= OWN_RELEASE, "a node must work with its own release");
 
 /* Starts the next piece of work. Runs after each event. */
 void corosync_step(struct corosync_replication *c)
@@ -270,14 +267,22 @@ static void corosync_free(struct replication *r)
     free(c);
 }
 
+static uint32_t parse_release(const char *version)
+{
+    char *dot;
+    const unsigned long major = strtoul(version, &dot, 10);
+    return RELEASE(major, (uint32_t)strtoul(dot + 1, NULL, 10));
+}
+
 int corosync_create_replica(struct corosync_replication *c)
 {
-    const struct replica_host host = {.send = send_to_group,
-                                      .write = jobs_on_write,
-                                      .commit = jobs_on_commit,
-                                      .reader = &corosync_reader,
-                                      .release = {.own = OWN_RELEASE, .oldest = OLDEST_RELEASE},
-                                      .context = c};
+    const struct replica_host host = {
+        .send = send_to_group,
+        .write = jobs_on_write,
+        .commit = jobs_on_commit,
+        .reader = &corosync_reader,
+        .release = {.own = parse_release(VERSION), .oldest = parse_release(RELEASE_OLDEST)},
+        .context = c};
     struct replica_disk disk = {0};
     int r = corosync_read_disk(c->options.journal, &disk);
     disk.has_lost_journal = c->options.has_lost_journal;
