@@ -170,6 +170,23 @@ class SecondFault(Pair):
         self.assertIn("the last primary would not run", self.refused("node2", "group", "online", "pair", "--safe"))
 
 
+class Refusal(Pair):
+    def test_old_data_is_promoted_only_if_the_loss_is_accepted(self):
+        agents = "/usr/lib/ocf/resource.d/"
+        for node in self.nodes:  # only the agent's name matters here
+            self.inside(node, "mount", "--bind", agents + "pacemaker/Stateful",
+                        agents + "heartbeat/pgsql")
+        self.start_pair("ocf:heartbeat:pgsql")
+        self.inside("node1", "crm_attribute", "-N", "node2", "-n", "db-data-status", "-v", "DISCONNECT")
+        until(lambda: "it is not streaming" in self.attempt("node2", "check").stdout, "the risk")
+        for node in self.nodes:  # only one of them leads
+            self.assertIn("'db@node2' would be promoted with old data",
+                          self.refused(node, "node", "drain", "node1"))
+        self.assertEqual((self.primary(), self.state("node2", "node", "node1")), ("node1", "Up"))
+        self.clusport("node2", "node", "drain", "node1", "--accept-data-loss", "--wait")
+        self.assertEqual(self.primary(), "node2")
+
+
 class OldData(Pair):
     def test_paused_replica_is_promoted(self):
         agents = "/usr/lib/ocf/resource.d/"
