@@ -213,9 +213,9 @@ typedef struct CLUSPORT_NOTIFICATION {
     const char *pszHistory;
     /* These say what has failed, in a state event of a resource that is Failed now, and in its
      * initial event. The outcome is "failed", "timed-out", "not-run" (the agent could not be run)
-     * or "simulated". It is "" for other events, for those that an older release has recorded, and
-     * if the state has another cause than an operation, such as running on two nodes. Each other
-     * fact can be unknown too, and is then "" or (DWORD)-1. clusport-events(7) has the details. */
+     * or "simulated". It is "" for other events, for old stored ones, and if the state has another
+     * cause than an operation, such as running on two nodes. Each other fact can be unknown too,
+     * and is then "" or (DWORD)-1. clusport-events(7) has the details. */
     const char *pszFailureOutcome;
     const char *pszFailureOperation; /* "start", "stop", "monitor", "promote", ... */
     const WCHAR *pszFailureNodeId;   /* id of the node where it ran */
@@ -475,9 +475,8 @@ typedef struct CLUSPORT_INCIDENT_FILTER {
  *              "text": "no majority ..."}]}
  * "downtime_ms" is what is known, and "max_downtime_ms" the most that it can be. The outcome
  * "superseded" is no recovery: a worse incident began, whose "supersedes" has this one's id.
- * Incidents that release 1.0 recorded lack both fields. "gaps" are the last times without a record;
- * "began" is null for the time before the first release that recorded incidents, and for the time
- * whose records were discarded.
+ * Old stored incidents may lack both fields. "gaps" are the last times without a record; "began" is
+ * null for the time before the first record, and for the time whose records were discarded.
  * While this node has no quorum, the last gap has an "ended" of null: nothing is known since its
  * beginning.
  * The cluster keeps the newest 10,000 incidents and as many outages. An outage has "node" in place
@@ -505,8 +504,8 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportSetRequestReason(HCLUSTER hCluster, LPCWST
  * ClusterResourceControl(), ClusterGroupControl(), ClusterNodeControl() and ClusterControl()
  * override that, except for two resources with one disk. They have no input or output. They apply
  * to all requests and previews of the program for the handle's object, or for all objects if that
- * is the cluster, until the handle is closed or the connection is lost. ERROR_INVALID_FUNCTION up
- * to release 1.7. */
+ * is the cluster, until the handle is closed or the connection is lost. A service of 1.7.0 returns
+ * ERROR_INVALID_FUNCTION. */
 #define CLUSPORT_RESOURCE_ACCEPT_DATA_LOSS 0x010ff005
 #define CLUSPORT_GROUP_ACCEPT_DATA_LOSS 0x030ff005
 #define CLUSPORT_NODE_ACCEPT_DATA_LOSS 0x040ff005

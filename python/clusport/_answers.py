@@ -67,7 +67,7 @@ class Incident:
     advice: Optional[str]
     steps_left_out: int
     steps: tuple[Step, ...]
-    max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None if release 1.0 recorded the incident
+    max_downtime_ms: Optional[int] = None  #: the most that the downtime can be; None in old stored incidents
     supersedes: Optional[int] = None  #: the id of the incident that ended because this worse one began
     estimated: bool = False  #: the downtime counts from the estimated silence of a lost node
     old_data: bool = False  #: a standby that was behind has been promoted
@@ -96,7 +96,7 @@ class Outage:
     advice: Optional[str]
     steps_left_out: int
     steps: tuple[Step, ...]
-    max_downtime_ms: Optional[int] = None  #: None if release 1.0 recorded the outage
+    max_downtime_ms: Optional[int] = None  #: None in old stored outages
     affected: Optional[tuple[int, ...]] = None  #: the ids of the incidents that it caused
     account: Optional[str] = None  #: what the node's own record says: "awaited", "stopped", "cut-off", ...; None if none is expected
 
