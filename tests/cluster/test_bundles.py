@@ -152,10 +152,23 @@ class Bundle(Nodes):
         self.expect("PartialOnline", "Online", {replica: "Failed"})
         self.hear("db", "start on node3 failed: its container", "image")
         self.import_image("node3")
-        self.inside("node1", "crm_resource", "--cleanup", "--force", "--node", "node3",
-                    "--resource", container_of(replica))
+        self.clusport("node1", "resource", "cleanup", replica)
         self.expect("Online", "Online")
         self.hear("resolved")
+
+    def clean_up_one_replica(self) -> None:
+        def failed() -> list[str]:
+            status = ElementTree.fromstring(self.inside("node1", "cibadmin", "--query"))
+            return sorted(node.attrib["uname"] for node in status.iter("node_state") if any(
+                "fail-count-server" in pair.attrib["name"] for pair in node.iter("nvpair")))
+        for guest in "db-0", "db-1":
+            self.inside("node1", "attrd_updater", "--node", guest, "--update", "1",
+                        "--name", "fail-count-server#monitor_11000")
+        until(lambda: failed() == ["db-0", "db-1"], failed)
+        self.settle()
+        self.clusport("node1", "resource", "cleanup", "db-0")
+        self.assertEqual(failed(), ["db-1"])
+        self.expect("Online", "Online")
 
     def disable(self) -> None:
         hold = write(f"{FOLDER}/hold-stop")
@@ -188,7 +201,8 @@ class Bundle(Nodes):
         self.follow()
         self.configure("resources", BUNDLE)
         self.expect("Online", "Online")
-        for step in self.kill_primary, self.lose_image, self.disable, self.shut_down:
+        for step in (self.kill_primary, self.lose_image, self.clean_up_one_replica, self.disable,
+                     self.shut_down):
             self.begin_step()
             step()
 

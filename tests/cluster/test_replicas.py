@@ -177,7 +177,8 @@ class Refusal(Pair):
             self.inside(node, "mount", "--bind", agents + "pacemaker/Stateful",
                         agents + "heartbeat/pgsql")
         self.start_pair("ocf:heartbeat:pgsql")
-        self.inside("node1", "crm_attribute", "-N", "node2", "-n", "db-data-status", "-v", "DISCONNECT")
+        self.inside("node1", "crm_attribute", "-N", "node2", "-n", "db-data-status",
+                    "-v", "DISCONNECT")
         until(lambda: "it is not streaming" in self.attempt("node2", "check").stdout, "the risk")
         for node in self.nodes:  # only one of them leads
             self.assertIn("'db@node2' would be promoted with old data",
