@@ -2,7 +2,7 @@
 # Alerts for Prometheus: list this file under rule_files in prometheus.yml.
 #
 # The list of problems in clusport-status(1) decides what is wrong, and what is planned.
-# Failures alert soon. What planned work also causes waits for 10 minutes, like the default of QUIET in clusport-notify(1).
+# Failures alert soon. What planned work also causes waits for 10 minutes, like the default of QUIET in clusport-notify(8).
 #
 # increase() misses what a new series has counted before its first sample. So the rules for counters that come with a new object
 # have a second part: the series is above the limit, did not exist before the window, and is younger than its target.
