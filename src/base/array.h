@@ -11,7 +11,7 @@
  * Yields false if out of memory, and then changes nothing. */
 #define ARRAY_RESERVE(items, capacity, needed)                                                     \
     ({                                                                                             \
-        const size_t needed_ = (needed), larger_ = MAX(needed_, MAX(2 * (capacity), (size_t)8));   \
+        const size_t needed_ = (needed), larger_ = MAX(needed_, MAX(2 * (capacity), (size_t)4));   \
         typeof(items) moved_ =                                                                     \
             needed_ > (capacity) ? reallocarray(items, larger_, sizeof(typeof(*(items)))) : NULL;  \
         if (moved_) {                                                                              \
