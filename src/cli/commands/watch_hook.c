@@ -250,8 +250,6 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, c
         cli_fail(cli, 0, "'%s' takes longer than %s", h->command, limit);
         free(limit);
         hook_terminate(pid, &status);
-        report_hook_exit(cli, h, event, status);
-        return EXIT_DONE;
     }
     const int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     if ((code == 126 || code == 127) && command_lacks_program(h->command))

@@ -242,6 +242,15 @@ class Hooks(CommandTest):
             self.assertIn(said, errors)
         self.assertIn("--retry needs --exec", self.refused(2, *watch, "--retry", "1s", "--pipe", "cat"))
 
+    def test_a_hook_can_ask_for_a_retry_at_its_limit(self):
+        since = str(self.revision())
+        self.make_groups(["hangs once"])
+        hook = f"""trap 'exit 75' TERM; echo "$CLUSPORT_NAME" >> {self.log}
+                   [ $(wc -l < {self.log}) = 2 ] || {{ sleep 60 >/dev/null 2>&1 & wait; }}"""
+        self.done("watch", "--since", since, "--filter", "group.added", "--count", "1",
+                  "--limit", "1s", "--exec", hook)
+        self.assertEqual(lines_of(self.log), ["hangs once"] * 2)
+
     def test_an_event_that_waits_for_a_retry_outlasts_the_watch(self):
         for name, place in ("in a file", ("--position", self.position)), ("in the cluster", ("--once-per-cluster", "retries")):
             watch = ("watch", *place, "--since", str(self.revision()), "--filter", "group.added",
