@@ -73,6 +73,7 @@ struct lines {
     bool is_logged;
     char line[LINE_SIZE], last[LINE_SIZE];
     size_t size;
+    bool begins_in_word;     /* the start of its first word is in the part before */
     struct error_line words; /* fills `last` */
     int64_t last_ms;         /* time at which `last` was read */
 };

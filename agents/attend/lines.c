@@ -25,30 +25,47 @@ static void lines_complete(struct lines *l)
     const int64_t now = clock_now_ms(CLOCK_MONOTONIC);
 
     l->line[l->size] = '\0';
+    error_line_remove_colors(l->line);
+    for (char *escape = l->line; (escape = strchr(escape, '\033'));)
+        *escape = ' ';
+    const char *words = l->line;
+    if (l->begins_in_word) {
+        words += strcspn(words, " \"");
+        words += strspn(words, " \"");
+    }
     if (now - l->last_ms > UNRELATED_MS)
         l->words.lines_kept = 0;
-    if (error_line_add(&l->words, l->line))
+    if (error_line_add(&l->words, words))
         l->last_ms = now;
     if (l->size > 0 && l->is_logged)
         log_queue_add(l->line);
     l->size = 0;
+    l->begins_in_word = false;
+}
+
+/* A double quote ends a word, unless it opens the value of an assignment or is escaped. */
+static bool is_end_of_word(const char *at)
+{
+    return *at == ' ' || (*at == '"' && !strchr("=\\", at[-1]));
 }
 
 /* Completes a line that is too long. Its last word goes to the next part, because the service
- * cannot recognize half a password. */
+ * cannot recognize half a password. If that word is too long, its rest is only logged. */
 static void lines_complete_part(struct lines *l)
 {
     char word[LINE_SIZE / 2];
     size_t size = 0;
 
-    while (size < sizeof(word) && !strchr(" \"", l->line[l->size - size - 1]))
+    while (size < sizeof(word) && !is_end_of_word(l->line + l->size - size - 1))
         size++;
-    size = size < sizeof(word) ? size : 0;
+    const bool is_cut = size == sizeof(word);
+    size = is_cut ? 0 : size;
     l->size -= size;
     memcpy(word, l->line + l->size, size);
     lines_complete(l);
     memcpy(l->line, word, size);
     l->size = size;
+    l->begins_in_word = is_cut;
 }
 
 /* Returns the number of bytes read, or 0. */
@@ -66,7 +83,7 @@ static int lines_read_part(struct lines *l)
         else if (l->size >= LINE_SIZE - (begins_character ? MAX_CHARACTER : 1))
             lines_complete_part(l);
         if (data[i] != '\n')
-            l->line[l->size++] = (char)(data[i] < ' ' ? ' ' : data[i]);
+            l->line[l->size++] = (char)(data[i] < ' ' && data[i] != '\033' ? ' ' : data[i]);
     }
     return n > 0 ? (int)n : 0;
 }

@@ -94,3 +94,17 @@ bool error_line_add(struct error_line *w, const char *line)
     snprintf(w->line, w->size, "%s", line);
     return true;
 }
+
+void error_line_remove_colors(char *text)
+{
+    char *to = text;
+    for (const char *at = text; *at;) {
+        const char *end =
+            at[0] == '\033' && at[1] == '[' ? at + 2 + strspn(at + 2, "0123456789;:") : "";
+        if (*end == 'm' || *end == 'K')
+            at = end + 1;
+        else
+            *to++ = *at++;
+    }
+    *to = '\0';
+}

@@ -25,4 +25,8 @@ struct error_line {
 /* Takes the next line of the output, without its line end. Returns whether it is now in w->line. */
 bool error_line_add(struct error_line *w, const char *line);
 
+/* Removes the codes that color a terminal's text. Loggers put them around the "=" of an assignment,
+ * where they would keep a password from being recognized. */
+void error_line_remove_colors(char *text);
+
 #endif

@@ -139,7 +139,10 @@ int output_read(const char *scratch, const char *resource, const char *operation
         if (buffer_append(ret, data, (size_t)n) < 0)
             return -ENOMEM;
     }
-    return buffer_append(ret, "", 1);
+    if (buffer_append(ret, "", 1) < 0)
+        return -ENOMEM;
+    error_line_remove_colors((char *)ret->data);
+    return 0;
 }
 
 bool output_explain(const char *text, const char *resource_name, const char *operation, bool logged,

@@ -184,7 +184,8 @@ static const char *find_url_at_cut(const char *text, size_t from, size_t *ret_si
 {
     for (const char *found; (found = secret_find_in_cut_url(text, from, ret_size));) {
         from = (size_t)(found - text) + *ret_size;
-        if (from >= MIN_CUT_LENGTH && may_be_cut_at(text, from))
+        /* An agent's output has lines that were cut, too. Only a password is that long. */
+        if (*ret_size >= MIN_CUT_LENGTH || (from >= MIN_CUT_LENGTH && may_be_cut_at(text, from)))
             return found;
     }
     return NULL;

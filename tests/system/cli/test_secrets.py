@@ -53,6 +53,24 @@ class Embedded(CommandTest, Checks):
         self.fail_with("long", "x " * 500 + ERROR)
         self.check_messages("long", SHOWN.removeprefix("no "))
 
+    def test_a_long_line_is_not_split_before_a_quoted_password(self) -> None:
+        self.fail_with("quoted", "x " * 502 + 'password="Tr0ub4dorTr0ub4dor" refused')
+        self.check_messages("quoted", "password=*** refused")
+
+    def test_a_password_that_is_longer_than_a_line(self) -> None:
+        self.fail_with("token", "postgres://shop:" + "Tr0ub4dor" * 300 + "@db refused")
+        self.check_messages("token", "postgres://***")
+
+    def test_colors_do_not_hide_a_password(self) -> None:
+        words = "\x1b[1;31mno\x1b[0m \x1b[3mpassword\x1b[0m\x1b[2m=\x1b[0mTr0ub4dor for db"
+        self.fail_with("colored", words)
+        self.check_messages("colored", "no password=*** for db")
+        path = write_script(f"{self.service.folder}/script",
+                            f"[ $1 != stop ] || exit 0; echo '{words}' >&2; exit 1")
+        self.resource("script", "Generic Script", f"ScriptFilepath={path}", "RestartAction=0")
+        self.service.run("resource", "online", "script")
+        self.check_messages("script", "no password=*** for db")
+
     def test_the_reason_of_a_request(self) -> None:
         self.done("resource", "online", self.dummy("asked"), "--wait", "--reason", ERROR)
         self.assertNotIn("Tr0ub4dor", self.history_text("--format", "json"))

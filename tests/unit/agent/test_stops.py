@@ -198,6 +198,16 @@ class LongErrors(AgentTest):
                 self.assertRegex(reason, rf"^exit code 3: No such file: {shift}€{{10,}}\.\.\.€{{10,}}{shift}\.conf$")
                 self.assertLessEqual(len(reason.encode()), 128)
 
+    def test_a_quoted_password_does_not_outlast_its_name(self) -> None:
+        for size in 41, 45:  # the cut is in the name, and just before the quote
+            error = f"""{'x ' * 50}password="Tr0ub4dor" {'y' * size}"""
+            script = write_script("/run/script",
+                                  f"[ $1 != Online ] || {{ echo '{error}'; exit 3; }}")
+            for reason in (self.reason("generic-script", script=script),
+                           self.reason("generic-application", command_line=f"{script} Online",
+                                       wait_for_exit="1")):
+                self.assertRegex(reason, rf'^exit code 3: [x ]+\.\.\." y{{{size}}}$')
+
     def test_script(self) -> None:
         for size, words in (5, "Online gave exit code 3: "), (100, "exit code 3: "):
             error = f"{'x' * size}: in use"
