@@ -72,14 +72,19 @@ static bool has_string_with(const json_t *value, bool (*test)(const char *text))
     return json_is_string(value) && test(json_string_value(value));
 }
 
-/* Appends the assignment to `pairs`, unless the value has a mask in place of its password. */
+enum exported_kind { EXPORTED_COMMON, EXPORTED_PRIVATE, EXPORTED_SECRET };
+
+/* Appends the assignment to `pairs`, unless the value has a mask in place of its password. The
+ * service takes an administrator's stars in a description. */
 static void append_unless_masked(struct cli *cli, const struct cli_object *o, json_t *pairs,
-                                 const char *name, const json_t *value, bool is_secret,
+                                 const char *name, const json_t *value, enum exported_kind kind,
                                  struct export_secrets *secrets)
 {
+    const bool is_secret = kind == EXPORTED_SECRET;
     const bool has_password = has_string_with(value, secret_is_in_value);
     const bool is_masked =
-        secrets->is_reader ? has_password : !is_secret && has_string_with(value, secret_is_masked);
+        secrets->is_reader ? has_password
+                           : kind == EXPORTED_PRIVATE && has_string_with(value, secret_is_masked);
     if (is_secret && secrets->is_reader && is_empty_value(value)) /* a number is shown as 0 */
         return;
     if (is_masked)
@@ -133,7 +138,7 @@ json_t *export_common_values(struct cli *cli, const struct cli_object *o, const 
         const json_t *usual = json_object_get(defaults, name);
         if (!(usual ? json_equal(value, usual) : is_empty_value(value)) &&
             check_settable(cli, o->name, formats, name))
-            append_unless_masked(cli, o, pairs, name, value, false, secrets);
+            append_unless_masked(cli, o, pairs, name, value, EXPORTED_COMMON, secrets);
     }
     json_decref(defaults);
     json_decref(formats);
@@ -205,8 +210,9 @@ json_t *export_private_values(struct cli *cli, const struct cli_object *o, const
         if (is_pacemaker_property(name) || is_private_default(entry, value) ||
             !check_settable(cli, o->name, formats, name))
             continue;
-        append_unless_masked(cli, o, pairs, name, value, is_secret_property(definition, name),
-                             secrets);
+        append_unless_masked(
+            cli, o, pairs, name, value,
+            is_secret_property(definition, name) ? EXPORTED_SECRET : EXPORTED_PRIVATE, secrets);
     }
     json_decref(definition);
     json_decref(declared);

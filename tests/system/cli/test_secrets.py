@@ -90,6 +90,11 @@ class Embedded(CommandTest, Checks):
                 f"group set {self.group} Description=password=Tr0ub4dor")
         self.refused(1, "group", "set", self.group, "Description=password=***")
 
+    def test_an_export_keeps_the_stars_of_a_description(self) -> None:
+        described = "Description=log in at https://***@shop"
+        self.done("group", "set", self.group, described)
+        self.assertIn(f"'{described}'", self.done("export", self.group))
+
     def test_stars_that_are_meant(self) -> None:
         name = self.dummy("stars")
         for value in ("proxy --bypass=*", "sed s,://[^@]*@,://***@,", "log --mask-token='***'",
