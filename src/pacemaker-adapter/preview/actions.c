@@ -161,15 +161,31 @@ static void mark_standby(const struct placement_comparison *c, struct standby st
     json_set_value(entry, "unasked", json_boolean(standby_is_old(standby) && !happens_anyway));
 }
 
+static bool is_promoted_in(const struct placement *p, const struct placed_resource *r)
+{
+    const struct placed_resource *found = placement_find(p, r->name);
+    return found && found->is_promoted;
+}
+
 static void add_promotion(const struct placement_comparison *c, const struct placed_resource *r)
 {
     const struct cluster_state *s = c->intent->snapshot->state;
     const struct standby standby = standby_judge(s, r->clone_id, r->node);
-    const struct placed_resource *anyway = placement_find(c->baseline, r->name);
     add_preview_action(c, "promote", NULL, r, false);
     if (!r->is_fence_device && standby.data != STANDBY_CURRENT &&
         standby_find_primary(s, r->clone_id))
-        mark_standby(c, standby, anyway && anyway->is_promoted);
+        mark_standby(c, standby, is_promoted_in(c->baseline, r));
+}
+
+/* What is undone again is left out, but old data does its harm in a moment. */
+static void add_passing_promotion(const struct placement_comparison *c,
+                                  const struct placement *before, const struct placed_resource *r)
+{
+    if (!r->is_promoted || is_promoted_in(before, r) || is_promoted_in(c->after, r) ||
+        !standby_is_old(standby_judge(c->intent->snapshot->state, r->clone_id, r->node)))
+        return;
+    add_promotion(c, r);
+    add_preview_action(c, "demote", r, NULL, false);
 }
 
 /* The scheduler cannot foresee the promotion of a replica that has yet to start, so a start without
@@ -191,7 +207,8 @@ static void add_start(const struct placement_comparison *c, const struct placed_
 }
 
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
-                             const struct placement *after, const struct placement *baseline)
+                             const struct placement *passing, const struct placement *after,
+                             const struct placement *baseline)
 {
     const struct placement_comparison c = {
         .intent = intent, .after = after, .baseline = baseline, .actions = json_must(json_array())};
@@ -199,6 +216,8 @@ json_t *preview_list_actions(const struct request_intent *intent, const struct p
         const struct placed_resource *was = &before->resources[i];
         compare_active_resource(&c, was, placement_find(after, was->name));
     }
+    for (size_t i = 0; passing && i < passing->count; i++)
+        add_passing_promotion(&c, before, &passing->resources[i]);
     for (size_t i = 0; i < after->count; i++) {
         const struct placed_resource *now = &after->resources[i];
         const struct placed_resource *was = placement_find(before, now->name);

@@ -23,9 +23,11 @@ void request_intent_fini(struct request_intent *intent);
 
 /* Returns the "actions" of ClusportPreviewRequest() that lead from `before` to `after`. `baseline`
  * is the placement that the cluster would reach without the request. The request is not blamed for
- * a resource that stops in the baseline too. */
+ * a resource that stops in the baseline too. `passing` is the placement while the constraint of a
+ * move holds, or NULL. */
 json_t *preview_list_actions(const struct request_intent *intent, const struct placement *before,
-                             const struct placement *after, const struct placement *baseline);
+                             const struct placement *passing, const struct placement *after,
+                             const struct placement *baseline);
 bool preview_has_unasked(const json_t *actions);
 
 #endif

@@ -47,7 +47,8 @@ struct preview {
     xmlDoc *copy;                      /* the CIB with what the request has done so far */
     struct cluster_snapshot rehearsed; /* the copy, if a part was planned on it */
     struct placement *before, *after;
-    json_t *cleanups; /* the failures that the request has cleared so far */
+    struct placement *passing; /* the outcome of MOVING, or NULL */
+    json_t *cleanups;          /* the failures that the request has cleared so far */
     struct scheduler_job *job;
     guint idle;
     int64_t token; /* plan_move_token(), or 0 for other requests */
@@ -71,6 +72,7 @@ static void preview_free(struct preview *v)
     request_intent_fini(&v->intent);
     rehearsal_snapshot_fini(&v->rehearsed);
     placement_destroy(v->before);
+    placement_destroy(v->passing);
     placement_destroy(v->after);
     xmlFreeDoc(v->copy);
     json_decref(v->in);
@@ -299,9 +301,9 @@ static void judge_outcome(struct preview *v, struct placement *now, bool is_last
         give_up_preview(v);
         return;
     }
-    json_auto_t *actions = is_baseline
-                               ? preview_list_actions(&v->intent, v->before, v->after, now)
-                               : preview_list_actions(&v->intent, v->before, now, v->before);
+    json_auto_t *actions =
+        is_baseline ? preview_list_actions(&v->intent, v->before, v->passing, v->after, now)
+                    : preview_list_actions(&v->intent, v->before, v->passing, now, v->before);
     if (is_final && !is_baseline)
         v->after = now;
     else
@@ -340,6 +342,8 @@ static void on_preview_simulated(struct scheduler_result *result, void *context)
     if (v->phase == PREVIEW_STOPPING) {
         schedule_preview(v);
     } else if (v->phase == PREVIEW_MOVING) {
+        placement_destroy(v->passing);
+        v->passing = read_placement_of(v, v->copy);
         plan_end_move_in(&v->plan, xmlDocGetRootElement(v->copy));
         simulate_copy(v, PREVIEW_STAYING);
     } else if (v->then) {

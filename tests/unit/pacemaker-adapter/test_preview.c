@@ -184,6 +184,27 @@ static void no_request_asks_for_old_data(void **state)
         "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3");
 }
 
+/* The primary follows its application to the target, and leaves when the drain has ended. */
+static void a_drain_to_a_node_promotes_old_data_on_its_way(void **state)
+{
+    struct cluster *c = *state;
+    cluster_start_with(c, REPLICAS("linbit", "drbd") APP,
+                       "<rsc_colocation id='with' rsc='app' with-rsc='all' with-rsc-role='Master' "
+                       "score='INFINITY'/>");
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node1 --name master-db --update 9999");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    expect_preview(c, DRAIN_2 ",'to':'node3'",
+                   "demote all/db@node2 node2>, stop all/db@node2 node2>, "
+                   "restart all/db@node3 node3>node3, move app/app node2>node1, "
+                   "promote all/db@node3 >node3!, demote all/db@node3 node3>, "
+                   "promote all/db@node1 >node1");
+    expect_preview(c, DRAIN_2 ",'to':'node1'",
+                   "demote all/db@node2 node2>, stop all/db@node2 node2>, "
+                   "move app/app node2>node1, promote all/db@node1 >node1");
+}
+
 static void guard_waits_for_the_scheduler_only_beside_old_data(void **state)
 {
     struct cluster *c = *state;
@@ -304,6 +325,7 @@ int main(void)
         CLUSTER_TEST(a_drain_needs_a_majority_of_the_replicas),
         CLUSTER_TEST(a_drain_does_not_count_on_a_remote_node_that_is_down),
         CLUSTER_TEST(no_request_asks_for_old_data),
+        CLUSTER_TEST(a_drain_to_a_node_promotes_old_data_on_its_way),
         CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
