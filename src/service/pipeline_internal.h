@@ -7,8 +7,8 @@
 
 /* The files of the pipeline share these declarations. pipeline.c carries out requests and commits
  * their changes, pipeline_follow.c takes the commits of another node, and pipeline_quorum.c knows
- * whether this node has the present state of the cluster. pipeline_life.c opens and closes the
- * parts. */
+ * whether this node has the present state of the cluster. pipeline_query.c answers questions,
+ * and pipeline_life.c opens and closes the parts. */
 
 /*                out of memory, or a commit fails
  *   RUNNING ───────────────────────────────────────► FAILED    the model is wrong
