@@ -322,7 +322,7 @@ int scratch_choose_memory(const char *state_dir)
     return make_folder_in_memory(p.memory);
 }
 
-/* Links the folder in memory, for people and for an older release after a downgrade. */
+/* Links the folder in memory, for people. */
 static void link_scratch_in_memory(const struct scratch_places *p)
 {
     if (access(p->scratch, F_OK) == 0)

@@ -196,6 +196,7 @@ uint32_t clusters_file_read(const struct host_and_port *cluster, struct address_
         return ERR_RPC_S_SERVER_UNAVAILABLE;
     }
     char *line = text;
+    INVARIANT(line);
     text_make_utf8(line);
     blank_invisible_characters(line);
     uint32_t error = 0;

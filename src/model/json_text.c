@@ -313,6 +313,7 @@ int json_text_read(const char *path, struct json_text_error *ret_error, json_t *
             (struct json_text_error){.line = 1, .reason = "it is not text; save it as UTF-8"};
     if (r < 0)
         return r == -EILSEQ ? -EBADMSG : r;
+    INVARIANT(decoded);
     return json_parse_text(decoded, strlen(decoded), true, ret_error, ret, lines);
 }
 

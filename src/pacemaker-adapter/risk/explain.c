@@ -69,7 +69,7 @@ static bool is_state_of_node(enum obstacle_kind kind)
            kind == OBSTACLE_MAINTENANCE;
 }
 
-static bool is_ban(enum obstacle_kind kind)
+static bool is_ban_obstacle(enum obstacle_kind kind)
 {
     return kind == OBSTACLE_CONSTRAINT || kind == OBSTACLE_NO_OWNER || kind == OBSTACLE_NOT_CHOSEN;
 }
@@ -87,7 +87,7 @@ static bool add_own_obstacles(const struct risk_view *after, const GArray *needs
             is_ruled_out = is_ruled_out || o->kind != OBSTACLE_MAINTENANCE;
             if (is_state_of_node(o->kind) && is_named[o->kind])
                 continue;
-            if (is_ban(o->kind) && ++ban_count > MAX_NAMED_BANS)
+            if (is_ban_obstacle(o->kind) && ++ban_count > MAX_NAMED_BANS)
                 continue;
             reason_add_obstacle(reasons, after, &need->resource, n, o);
             is_named[o->kind] = true;

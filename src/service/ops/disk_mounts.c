@@ -15,7 +15,7 @@ bool node_hides_mounts(const struct survey *s, const struct node *n)
         return false;
     const struct replication_peer peer =
         pipeline_find_peer(s->service->pipeline, (uint32_t)strtoul(n->o.id, NULL, 10));
-    /* Of two nodes the absent one loses its vote, and a new node has not met all others. */
+    /* The absent one of two nodes loses its vote, and a new node has not met all others. */
     return peer.is_in_corosync && (peer.has_vote || node_memory_has_peer(n));
 }
 

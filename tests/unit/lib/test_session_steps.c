@@ -141,7 +141,7 @@ static void test_a_release_that_does_not_fit_gets_one_message(_unused_ void **st
         {"o-", "a b*2 ", ERR_CLUSTER_OLD_VERSION, UPGRADE_SERVICE("1.6.0")},
         {"n-", "a b*2 ", ERR_CLUSTER_OLD_VERSION,
          "this program has libclusapi " VERSION ", and clusportd needs 1.99.0 or later; upgrade "
-                                                "the library first, and restart the program"},
+         "the library first, and restart the program"},
         {"o1", "a b IsAway ", 0, "b"},
         {0},
     };
