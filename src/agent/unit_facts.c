@@ -55,7 +55,7 @@ bool units_hide_crash(const json_t *units)
 }
 
 /* A part that is ordered after its unit still waits for its job when the unit has started. */
-static bool is_running_part(const json_t *unit)
+bool unit_is_running_part(const json_t *unit)
 {
     if (unit_is_aside(unit))
         return false;
@@ -64,7 +64,7 @@ static bool is_running_part(const json_t *unit)
 
 static bool is_failed_part(const json_t *unit)
 {
-    return !unit_is_aside(unit) && !is_running_part(unit) &&
+    return !unit_is_aside(unit) && !unit_is_running_part(unit) &&
            strcmp(json_text_field(unit, "ActiveState"), "failed") == 0;
 }
 
@@ -72,7 +72,7 @@ bool units_have_running_part(const json_t *units)
 {
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *unit = json_array_get(units, i);
-        if (is_running_part(unit) && !stays_active_without_process(unit))
+        if (unit_is_running_part(unit) && !stays_active_without_process(unit))
             return true;
     }
     return false;
@@ -94,7 +94,7 @@ const char *units_find_only_part(const json_t *units)
     const json_t *found = NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *unit = json_array_get(units, i);
-        if (!is_running_part(unit) && !is_failed_part(unit))
+        if (!unit_is_running_part(unit) && !is_failed_part(unit))
             continue;
         if (found)
             return NULL;
@@ -140,7 +140,7 @@ char *units_explain_hidden_crash(const json_t *units)
 
     buffer_printf(&text, NOTE_UNMONITORED "%s is active without a main process",
                   json_text_field(first, "name"));
-    size_t count = append_unit_parts(&text, units, "running", is_running_part);
+    size_t count = append_unit_parts(&text, units, "running", unit_is_running_part);
     count += append_unit_parts(&text, units, "failed", is_failed_part);
     if (count == 0 && json_array_size(json_object_get(first, "ConsistsOf")) > 0)
         buffer_printf(&text, "; no unit that belongs to it is running");
@@ -157,9 +157,10 @@ char *units_explain_hidden_crash(const json_t *units)
 #define WENT_DOWN "InactiveEnterTimestampMonotonic"
 
 const struct unit_query unit_query_wrapper = {
-    .properties = (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit",
-                                        "ConsistsOf", "Wants", "Requires", BEGAN_TO_START,
-                                        BECAME_ACTIVE, LEFT_ACTIVE, WENT_DOWN, NULL},
+    .properties =
+        (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit", "ConsistsOf",
+                              "Wants", "Requires", "SubState", "Result", BEGAN_TO_START,
+                              BECAME_ACTIVE, LEFT_ACTIVE, WENT_DOWN, NULL},
     .links = unit_links_to_parts};
 
 static json_int_t unit_number(const json_t *unit, const char *property)
@@ -210,6 +211,12 @@ const char *units_find_ended_part(const json_t *units, const char *seen)
         }
     }
     return units_have_running_part(units) ? NULL : ended;
+}
+
+bool unit_awaits_restart_after_failure(const json_t *unit)
+{
+    return strstr(json_text_field(unit, "SubState"), "auto-restart") &&
+           strcmp(json_text_field(unit, "Result"), "success") != 0;
 }
 
 /* ---- stops ---- */

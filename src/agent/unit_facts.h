@@ -12,6 +12,7 @@
 char *systemd_unit_name(const char *name);
 
 bool unit_is_down(const json_t *unit);
+bool unit_is_running_part(const json_t *unit); /* also while it starts or stops, or has a job */
 
 extern const char *const unit_links_to_parts[];
 
@@ -35,6 +36,7 @@ extern const struct unit_query unit_query_wrapper;
  * returns the one that has ended last since then, or else `seen`, which may be NULL. PRE:
  * units_hide_crash(). */
 const char *units_find_ended_part(const json_t *units, const char *seen);
+bool unit_awaits_restart_after_failure(const json_t *unit);
 
 /* The next two need the properties of this query. */
 extern const struct unit_query unit_query_stop;

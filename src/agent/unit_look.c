@@ -21,10 +21,9 @@ static const struct unit_course *course_of_unit(const struct unit_operation *u)
     return watch_unit_course(runner_watch(u->o.runner), u->o.resource_id);
 }
 
-static bool is_unit_looping(const struct unit_operation *u)
+bool is_loop_to_report(const struct unit_operation *u, const struct unit_course *c)
 {
-    return u->o.reports_loop &&
-           unit_course_is_loop(course_of_unit(u), clock_now_ms(CLOCK_MONOTONIC));
+    return u->o.reports_loop && unit_course_is_loop(c, clock_now_ms(CLOCK_MONOTONIC));
 }
 
 /* The service's last run may have been waiting for the end of a loop. Only systemd remembers it. */
@@ -125,9 +124,9 @@ static void ask_for_upgrade(struct unit_operation *u, uint64_t stopped_us,
 /* A unit that is "activating" or "deactivating" is neither running nor failed. */
 static void report_stopped_unit(struct unit_operation *u)
 {
-    char what[DETAIL_SIZE];
+    char name[UNIT_SUBJECT_SIZE], what[DETAIL_SIZE];
 
-    snprintf(what, sizeof(what), "%s is %s", u->unit, u->state.active);
+    snprintf(what, sizeof(what), "%s is %s", name_judged_unit(u, name), u->state.active);
     if (has_foreign_job(u)) { /* the stop after a failed check would cancel the job */
         if (!operation_wait(&u->o, u->o.wait_ms, what))
             finish_with_explanation(u, AGENT_NOT_RUN, &u->state, what);
@@ -168,11 +167,24 @@ void judge_stopped_unit(struct unit_operation *u)
         report_stopped_unit(u);
 }
 
+void judge_restarting_part(struct unit_operation *u)
+{
+    const struct unit_course *c = course_of_part(u, u->ended_part);
+
+    if (is_loop_to_report(u, c))
+        finish_with_looping_unit(u, &c->last_failure);
+    else if (unit_state_awaits_restart(&u->state))
+        judge_stopped_unit(u);
+    else
+        operation_done(&u->o, AGENT_OK, "");
+}
+
 static void judge_checked_unit(struct unit_operation *u)
 {
     const bool is_probe = u->o.kind == OPERATION_PROBE;
 
-    if (is_unit_looping(u) && !unit_state_is_down(&u->state) && !has_foreign_job(u))
+    if (is_loop_to_report(u, course_of_unit(u)) && !unit_state_is_down(&u->state) &&
+        !has_foreign_job(u))
         finish_with_looping_unit(u, &course_of_unit(u)->last_failure);
     else if (may_continue_loop(u) && is_unit_unproven(&u->state))
         await_steady_unit(u);

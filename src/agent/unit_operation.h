@@ -3,6 +3,7 @@
 #define AGENT_UNIT_OPERATION_H
 
 #include "agent/operation.h"
+#include "agent/unit_course.h"
 #include "agent/unit_order.h"
 #include "agent/unit_state.h"
 #include "agent/unit_walk.h"
@@ -22,6 +23,7 @@ struct unit_operation {
     json_t *stopped; /* its keys are the units that a stop has handled */
     /* Unless this is NULL, it stands for its wrapper, and `path` and `state` are its own. */
     char *ended_part;
+    bool is_part_restarting; /* that part was chosen because systemd restarts it */
     void (*after_parts)(struct unit_operation *u);
     struct unit_state state;
     char job_result[32];
@@ -42,6 +44,8 @@ static inline bool is_left_to_others(const struct operation *o)
 sd_bus *bus_of_operation(const struct unit_operation *u);
 /* Returns an object from each wrapper to a part that was seen running since its start. */
 json_t *parts_seen_by_link(const struct unit_operation *u);
+/* Returns an object from each wrapper to the part that has looped, until that has stayed up. */
+json_t *parts_looping_by_link(const struct unit_operation *u);
 void handle_bus_error(struct unit_operation *u, const sd_bus_error *e);
 int ask_for_unit_state(struct unit_operation *u, sd_bus_message_handler_t on_reply);
 bool order_unit(struct unit_operation *u);
@@ -60,10 +64,13 @@ void finish_with_looping_unit(struct unit_operation *u, const struct unit_state 
 void look_at_parts(struct unit_operation *u, void (*next)(struct unit_operation *u));
 /* Writes the subject of u->state, such as "db@main.service, a part of db.service,". */
 const char *name_judged_unit(const struct unit_operation *u, char ret[UNIT_SUBJECT_SIZE]);
+const struct unit_course *course_of_part(const struct unit_operation *u, const char *part);
 
 /* unit_look.c */
-void judge_stopped_unit(struct unit_operation *u); /* PRE: the operation is a check or probe */
-int look_at_unit(struct unit_operation *u);        /* returns -errno if nothing has happened */
+bool is_loop_to_report(const struct unit_operation *u, const struct unit_course *c);
+void judge_stopped_unit(struct unit_operation *u);    /* PRE: the operation is a check or probe */
+void judge_restarting_part(struct unit_operation *u); /* PRE: the same */
+int look_at_unit(struct unit_operation *u);           /* returns -errno if nothing has happened */
 /* Continues the wait of a start that is left to others although systemd does not answer, as during
  * a daemon-reexec. Returns false if the start does not wait. */
 bool resume_start_wait(struct unit_operation *u, const char *reason);

@@ -4,10 +4,12 @@
 
 #include "agent/unit_facts.h"
 #include "agent/unit_operation.h"
+#include "agent/watch.h"
+#include "base/json_read.h"
 #include "base/macro.h"
 
 /* A wrapper is a unit that stays active whatever becomes of its parts, such as Debian's
- * postgresql.service. This file finds the part whose end is the end of the resource. */
+ * postgresql.service. This file finds the part whose end or loop is that of the resource. */
 
 const char *name_judged_unit(const struct unit_operation *u, char ret[UNIT_SUBJECT_SIZE])
 {
@@ -16,6 +18,11 @@ const char *name_judged_unit(const struct unit_operation *u, char ret[UNIT_SUBJE
     else
         snprintf(ret, UNIT_SUBJECT_SIZE, "%s", u->unit);
     return ret;
+}
+
+const struct unit_course *course_of_part(const struct unit_operation *u, const char *part)
+{
+    return watch_part_course(runner_watch(u->o.runner), u->o.resource_id, part);
 }
 
 static void continue_without_parts(struct unit_operation *u)
@@ -34,7 +41,12 @@ static int on_ended_part_state(sd_bus_message *m, void *userdata, _unused_ sd_bu
     u->call = sd_bus_slot_unref(u->call);
     if (!sd_bus_message_is_method_error(m, NULL))
         unit_state_read(&part, m);
-    if (!unit_state_is_down(&part) || part.job != 0) {
+    const bool has_ended = unit_state_is_down(&part) && part.job == 0;
+    if (is_unit_steady(&part))
+        json_object_del(parts_looping_by_link(u), u->unit);
+    u->is_part_restarting =
+        u->is_part_restarting && !has_ended && part.active[0] && !is_unit_steady(&part);
+    if (!has_ended && !u->is_part_restarting) {
         continue_without_parts(u);
         return 0;
     }
@@ -53,6 +65,46 @@ static const char *recall_serving_part(const struct unit_operation *u)
     return json_string_value(json_object_get(parts_seen_by_link(u), u->unit));
 }
 
+/* A start after a loop waits for the part that has looped. */
+static const char *find_unproven_part(const struct unit_operation *u)
+{
+    const char *name = json_string_value(json_object_get(parts_looping_by_link(u), u->unit));
+    const json_t *part = units_find(u->walk.units, name);
+
+    if (u->o.care == CARE_LOOP && part && unit_is_running_part(part))
+        return name;
+    json_object_del(parts_looping_by_link(u), u->unit);
+    return NULL;
+}
+
+/* Visits every part, so that each one's course is known by the next check. */
+static const char *find_restarting_part(const struct unit_operation *u)
+{
+    const char *looping = NULL, *waiting = NULL;
+
+    for (size_t i = 1; i < json_array_size(u->walk.units); i++) {
+        const json_t *part = json_array_get(u->walk.units, i);
+        const char *name = json_text_field(part, "name");
+        if (!unit_is_running_part(part))
+            continue;
+        if (is_loop_to_report(u, course_of_part(u, name)))
+            looping = name;
+        else if (unit_awaits_restart_after_failure(part))
+            waiting = name;
+    }
+    return looping ? looping : waiting;
+}
+
+static const char *choose_judged_part(struct unit_operation *u)
+{
+    const char *ended = units_find_ended_part(u->walk.units, recall_serving_part(u));
+
+    u->is_part_restarting = !ended;
+    if (ended)
+        return ended;
+    return u->o.kind == OPERATION_START ? find_unproven_part(u) : find_restarting_part(u);
+}
+
 static void on_wrapper_read(struct unit_walk *w, const sd_bus_error *error)
 {
     struct unit_operation *u = container_of(w, struct unit_operation, walk);
@@ -61,8 +113,7 @@ static void on_wrapper_read(struct unit_walk *w, const sd_bus_error *error)
         continue_without_parts(u);
         return;
     }
-    const char *ended =
-        units_hide_crash(w->units) ? units_find_ended_part(w->units, recall_serving_part(u)) : NULL;
+    const char *ended = units_hide_crash(w->units) ? choose_judged_part(u) : NULL;
     if (!ended) {
         u->after_parts(u);
         return;
@@ -89,6 +140,7 @@ static void on_active_unit_read(struct unit_walk *w, const sd_bus_error *error)
 void look_at_parts(struct unit_operation *u, void (*next)(struct unit_operation *u))
 {
     u->after_parts = next;
+    free(TAKE_PTR(u->ended_part));
     if (unit_walk_begin(&u->walk, bus_of_operation(u), u->unit, &unit_query_monitor,
                         on_active_unit_read) < 0)
         continue_without_parts(u);

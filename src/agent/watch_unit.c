@@ -40,7 +40,10 @@ static void report_unit_change(struct watched_unit *u)
         return;
     const bool is_orderly = !unit_course_has_died(&u->course);
     u->is_reported = is_down;
-    u->changed(u->context, is_active ? WATCHED_BACK : is_orderly ? WATCHED_STOPPED : WATCHED_DIED);
+    if (u->changed)
+        u->changed(u->context, is_active    ? WATCHED_BACK
+                               : is_orderly ? WATCHED_STOPPED
+                                            : WATCHED_DIED);
 }
 
 static int on_unit_change(sd_bus_message *m, void *userdata, sd_bus_error *error)
@@ -164,7 +167,9 @@ bool watched_unit_is_connected(const struct watched_unit *u)
 
 const struct unit_course *watched_unit_course(const struct watched_unit *u)
 {
-    return &u->course;
+    static const struct unit_course unknown;
+
+    return u && watched_unit_is_connected(u) ? &u->course : &unknown;
 }
 
 struct unit_link *unit_link_create(sd_event *loop)
