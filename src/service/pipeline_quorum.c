@@ -266,16 +266,20 @@ static const char *find_journal_obstacle(const struct pipeline *p)
     return p->replication->methods->is_stalled(p->replication) ? "journal-stalled" : NULL;
 }
 
-/* The check of a loss waits for the journal too. In a mirror it is Pacemaker's, and may be far
- * off. */
+static bool is_model_mirror(const struct model *m)
+{
+    return model_cluster(m) && model_cluster(m)->is_mirror;
+}
+
+/* The check of a loss waits for the journal too. In a mirror it is Pacemaker's, and may be far off,
+ * so only a state that Pacemaker does not vouch for counts there. */
 static bool has_unchecked_resource(const struct model *m)
 {
-    if (!model_cluster(m) || model_cluster(m)->is_mirror)
-        return false;
+    const bool is_mirror = is_model_mirror(m);
     const struct map *resources = model_objects(m, OBJECT_RESOURCE);
     for (struct map_entry *e = map_first(resources); e; e = map_next(resources, e)) {
         const struct resource *r = e->value;
-        if (r->o.state == RESOURCE_ONLINE && (!r->verified || r->loss))
+        if (is_mirror ? r->is_unprobed : r->o.state == RESOURCE_ONLINE && (!r->verified || r->loss))
             return true;
     }
     return false;
@@ -291,7 +295,8 @@ const char *pipeline_feed_obstacle(struct pipeline *p)
     const struct corosync_wait *wait = pipeline_corosync_wait(p);
     if (wait && (clock_now_ms(CLOCK_MONOTONIC) - wait->since_ms) / 1000 >= REPLICATION_STALL_S)
         return "corosync-waits";
-    p->is_checked = p->is_checked || !has_unchecked_resource(p->model);
+    if (!p->is_checked || is_model_mirror(p->model)) /* Pacemaker can end at any time */
+        p->is_checked = !has_unchecked_resource(p->model);
     return p->is_checked ? NULL : "checking";
 }
 

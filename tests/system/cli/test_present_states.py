@@ -16,6 +16,7 @@ from gateway import Gateway, next_event
 from harness import LIMIT, main, until
 from replicated import ClusterTest
 from scripted_adapter import PacemakerTest, group
+from scripted_adapter import resource as reported_resource
 
 CURRENCY = "watch", "--filter", "resource.state,port.*", "--format", "json"
 INITIAL = "watch", "--initial", "--filter", "group.state", "--object", "group/web"
@@ -87,6 +88,17 @@ class WithoutQuorum(PacemakerTest):
             self.regain_quorum()
             self.assertEqual(next_event(stream)[2]["owner"], "node2")
             self.assertEqual(next_event(stream)[1], "caught-up")
+
+
+class WithoutPacemaker(PacemakerTest):
+    def test_ports_are_stale_until_pacemaker_answers_again(self) -> None:
+        self.start(groups=[group("web")], resources=[reported_resource("page", "web")])
+        watch = self.spawn(*CURRENCY)
+        self.assertEqual(next_change(watch), ("port.current", ""))
+        self.send(report="unavailable", detail="Pacemaker does not answer on this node")
+        self.assertEqual(next_change(watch), ("port.stale", "checking"))
+        self.report(**self.first)
+        self.assertEqual(next_change(watch), ("port.current", ""))
 
 
 class OneMachine(CliTest):
