@@ -38,11 +38,16 @@ const struct unit_query unit_query_monitor = {
                                         "ConsistsOf", NULL},
     .links = unit_links_to_parts};
 
+static bool is_unit_of_kind(const json_t *unit, const char *suffix)
+{
+    const char *kind = strrchr(json_text_field(unit, "name"), '.');
+    return kind && strcmp(kind, suffix) == 0;
+}
+
 /* Without RemainAfterExit= a service ends with its last process, even if none is the main one. */
 static bool stays_active_without_process(const json_t *unit)
 {
-    const char *kind = strrchr(json_text_field(unit, "name"), '.');
-    if (kind && strcmp(kind, ".target") == 0)
+    if (is_unit_of_kind(unit, ".target"))
         return true;
     return json_is_true(json_object_get(unit, "RemainAfterExit")) &&
            json_integer_value(json_object_get(unit, "MainPID")) == 0;
@@ -68,25 +73,21 @@ static bool is_failed_part(const json_t *unit)
            strcmp(json_text_field(unit, "ActiveState"), "failed") == 0;
 }
 
+/* A timer or path stays active without the server. */
+static bool may_be_server(const json_t *unit)
+{
+    return !stays_active_without_process(unit) && !is_unit_of_kind(unit, ".timer") &&
+           !is_unit_of_kind(unit, ".path");
+}
+
 bool units_have_running_part(const json_t *units)
 {
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *unit = json_array_get(units, i);
-        if (unit_is_running_part(unit) && !stays_active_without_process(unit))
+        if (unit_is_running_part(unit) && may_be_server(unit))
             return true;
     }
     return false;
-}
-
-const char *units_find_serving_part(const json_t *units)
-{
-    for (size_t i = 1; i < json_array_size(units); i++) {
-        const json_t *unit = json_array_get(units, i);
-        if (!unit_is_aside(unit) && !stays_active_without_process(unit) &&
-            strcmp(json_text_field(unit, "ActiveState"), "active") == 0)
-            return json_text_field(unit, "name");
-    }
-    return NULL;
 }
 
 const char *units_find_only_part(const json_t *units)
@@ -159,8 +160,8 @@ char *units_explain_hidden_crash(const json_t *units)
 const struct unit_query unit_query_wrapper = {
     .properties =
         (const char *const[]){"ActiveState", "Job", "MainPID", "RemainAfterExit", "ConsistsOf",
-                              "Wants", "Requires", "SubState", "Result", BEGAN_TO_START,
-                              BECAME_ACTIVE, LEFT_ACTIVE, WENT_DOWN, NULL},
+                              "Wants", "Requires", "SubState", "Result", "Type", "TriggeredBy",
+                              BEGAN_TO_START, BECAME_ACTIVE, LEFT_ACTIVE, WENT_DOWN, NULL},
     .links = unit_links_to_parts};
 
 static json_int_t unit_number(const json_t *unit, const char *property)
@@ -191,6 +192,33 @@ static bool is_part_pulled_in(const json_t *units, const json_t *part)
     return false;
 }
 
+/* A part that only a timer, path or socket starts is expected to end. */
+static bool is_lasting_part(const json_t *units, const json_t *part)
+{
+    return may_be_server(part) && (json_array_size(json_object_get(part, "TriggeredBy")) == 0 ||
+                                   is_part_pulled_in(units, part));
+}
+
+const char *units_find_serving_part(const json_t *units)
+{
+    for (size_t i = 1; i < json_array_size(units); i++) {
+        const json_t *unit = json_array_get(units, i);
+        if (!unit_is_aside(unit) && is_lasting_part(units, unit) &&
+            strcmp(json_text_field(unit, "ActiveState"), "active") == 0)
+            return json_text_field(unit, "name");
+    }
+    return NULL;
+}
+
+/* A restart would not repeat a job that others have started, such as a backup. */
+static bool does_failure_count(const json_t *units, const json_t *part)
+{
+    const bool is_job = strcmp(json_text_field(part, "Type"), "oneshot") == 0;
+    return is_part_pulled_in(units, part) ||
+           (!is_job &&
+            unit_number(part, WENT_DOWN) > unit_number(json_array_get(units, 0), BEGAN_TO_START));
+}
+
 const char *units_find_ended_part(const json_t *units, const char *seen)
 {
     const json_t *first = json_array_get(units, 0);
@@ -201,11 +229,9 @@ const char *units_find_ended_part(const json_t *units, const char *seen)
         return NULL;
     for (size_t i = 1; i < json_array_size(units); i++) {
         const json_t *part = json_array_get(units, i);
-        if (is_failed_part(part) &&
-            (unit_number(part, WENT_DOWN) > unit_number(first, BEGAN_TO_START) ||
-             is_part_pulled_in(units, part)))
+        if (is_failed_part(part) && does_failure_count(units, part))
             return json_text_field(part, "name");
-        if (!stays_active_without_process(part) && unit_number(part, LEFT_ACTIVE) > ended_us) {
+        if (is_lasting_part(units, part) && unit_number(part, LEFT_ACTIVE) > ended_us) {
             ended_us = unit_number(part, LEFT_ACTIVE);
             ended = json_text_field(part, "name");
         }

@@ -16,22 +16,22 @@ bool unit_is_running_part(const json_t *unit); /* also while it starts or stops,
 
 extern const char *const unit_links_to_parts[];
 
-/* The next five need the properties of this query. */
+/* The next four need the properties of this query. */
 extern const struct unit_query unit_query_monitor;
 /* Returns whether the first unit is active, and would stay so after a crash of what it started. */
 bool units_hide_crash(const json_t *units);
 /* Returns a malloc'ed note that says so and names the running and the failed parts, or NULL if out
  * of memory. */
 char *units_explain_hidden_crash(const json_t *units);
-/* These two skip parts that hide a crash themselves. The first also counts a part that is starting.
- * The second returns the name of one that is active, or else NULL. */
+/* Skips timers, paths and parts that hide a crash themselves, and counts a part that is starting. */
 bool units_have_running_part(const json_t *units);
-const char *units_find_serving_part(const json_t *units);
 /* Returns the name of the only part that runs or has failed, or else NULL. */
 const char *units_find_only_part(const json_t *units);
 
 /* This query has the properties of unit_query_monitor too. */
 extern const struct unit_query unit_query_wrapper;
+/* Returns the name of an active part that is meant to keep running, or else NULL. */
+const char *units_find_serving_part(const json_t *units);
 /* Returns the name of a part that has failed since the first unit's start. If no part runs, it also
  * returns the one that has ended last since then, or else `seen`, which may be NULL. PRE:
  * units_hide_crash(). */

@@ -97,7 +97,7 @@ static int ask_for_unit_property(struct unit_walk *w, sd_bus *bus)
 {
     const char *name = json_text_field(json_array_get(w->units, w->unit_at), "name");
     const char *property = w->query->properties[w->property_at];
-    const bool is_of_service = strcmp(property, "MainPID") == 0 ||
+    const bool is_of_service = strcmp(property, "MainPID") == 0 || strcmp(property, "Type") == 0 ||
                                strcmp(property, "RemainAfterExit") == 0 ||
                                strcmp(property, "Result") == 0;
     _cleanup_free_ char *path = NULL;
