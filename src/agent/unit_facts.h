@@ -23,7 +23,7 @@ bool units_hide_crash(const json_t *units);
 /* Returns a malloc'ed note that says so and names the running and the failed parts, or NULL if out
  * of memory. */
 char *units_explain_hidden_crash(const json_t *units);
-/* Skips timers, paths and parts that hide a crash themselves, and counts a part that is starting. */
+/* Skips timers, paths and parts that hide a crash themselves. A part that is starting counts. */
 bool units_have_running_part(const json_t *units);
 /* Returns the name of the only part that runs or has failed, or else NULL. */
 const char *units_find_only_part(const json_t *units);

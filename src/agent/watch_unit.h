@@ -17,7 +17,8 @@ struct unit_link *unit_link_create(sd_event *loop); /* NULL when out of memory *
 void unit_link_destroy(struct unit_link *l);        /* PRE: no unit is watched. Accepts NULL */
 
 /* changed() is called when the unit is no longer active, and when it is active again. With is_guess
- * nothing is reported until the unit has been active. changed may be NULL. Returns NULL if systemd cannot be asked. */
+ * nothing is reported until the unit has been active. changed may be NULL. Returns NULL if systemd
+ * cannot be asked. */
 struct watched_unit *watched_unit_create(struct unit_link *l, const char *name, bool is_guess,
                                          void (*changed)(void *context, enum watched_change change),
                                          void *context);
