@@ -19,7 +19,7 @@ from replicated import Cluster
 INVALID_HANDLE = ctypes.c_void_p(-1)
 GROUP_ADDED, RECONNECT = 0x4000, 0x80000
 ALL_VALUES = 0x40 | 0x80
-WAIT_TIMEOUT = 258
+INVALID_DATA, WAIT_TIMEOUT = 13, 258
 
 
 class Nodes(CliTest):
@@ -159,6 +159,8 @@ class Nodes(CliTest):
             name = ctypes.create_unicode_buffer(64)
             code = lib.GetClusterNotify(port, ctypes.byref(key), ctypes.byref(flag), name, ctypes.byref(size),
                                         ctypes.c_uint32(milliseconds))
+            if code == INVALID_DATA:
+                return "loss"
             self.assertIn(code, (0, WAIT_TIMEOUT))
             return (flag.value, name.value) if code == 0 else None
 
@@ -170,6 +172,7 @@ class Nodes(CliTest):
         self.assertEqual([next_event(), next_event()], [(GROUP_ADDED, "a"), (GROUP_ADDED, "b")])
         self.make(self.second, "x", "y", "z")
         self.first.end(signal.SIGKILL)
+        self.assertEqual(next_event(), "loss")
         for name in "x", "y", "z":
             self.assertEqual(next_event(), (GROUP_ADDED, name))
 

@@ -277,7 +277,8 @@ class Owners(ClusterTest):
         shared = self.create()
         self.start(disk("a", shared, "1"), failed(service("vol", "Gb")),
                    {**disk("b", shared), "wanted": True}, failed(service("app", "Gown")),
-                   {**disk("own", self.create()), "wanted": True})
+                   {**disk("own", self.create()), "wanted": True},
+                   to="node2")  # a start on the silent node itself would mount nothing twice
         self.silence_bystander()
         with ThreadPoolExecutor() as threads:
             refusal = threads.submit(self.refused, "resource cleanup vol")
