@@ -6,8 +6,10 @@ foreach name : ['application_life', 'application_log']
 endforeach
 test('agent-container', files('test_container.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
-test('agent-disk', files('test_disk.py'), args: meson.project_build_root(),
-  depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 180)
+foreach name : ['disk_online', 'disk_rivals', 'disk_start', 'disk_stop']
+  test('agent-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
+    depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 180)
+endforeach
 test('agent-reasons', files('test_reasons.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
 
