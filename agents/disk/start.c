@@ -107,8 +107,8 @@ static int refuse_other_mounts(const struct disk *d, const char *source, const c
     for (const struct mount *m = all.items; m != all.end; m++)
         if (block != 0 && is_mount_of_source(m, source, block))
             return because(may_start_elsewhere(d, m) ? OCF_ERR_GENERIC : OCF_ERR_CONFIGURED,
-                           "%s is mounted already, at %s, and not by this resource; unmount it",
-                           source, m->target);
+                           "%s is mounted already, at %s, by hand or by another resource", source,
+                           m->target);
     if (present)
         return because(OCF_ERR_GENERIC,
                        "%s is mounted at %s already, and the cluster did not mount it for this "

@@ -56,6 +56,12 @@ class Handover(DiskTest):
         self.assertEqual([is_mounted("data"), is_mounted("other")], [False, True])
         self.expect_stop(ended=[user], **heir)
 
+    def test_nobody_is_told_to_unmount_the_disk_of_a_resource(self):
+        self.online()
+        said = self.expect("start", CONFIGURED, "or by another resource", instance="heir",
+                           directory=f"{self.folder}/other")
+        self.assertNotIn("unmount", said)
+
     def test_note_without_its_mount_takes_nothing(self):
         device = self.online()
         shell("umount data")
