@@ -41,9 +41,9 @@ void emit_shown_types(struct model *m, const struct object *o);
 /* ---- one disk, one owner ----
  *
  * Two resources are rivals if they could mount one file system on different nodes while one
- * writes. Only the nodes can tell, so the program's node asks them: service/ops/disk_guard.c. It
- * passes the rivals that are offline as "[ID][ID]" in the `name` of the command, and the leader
- * checks that they still are. */
+ * writes, or on a single machine if the stop of one could unmount the other. Only the nodes can
+ * tell, so the program's node asks them: service/ops/disk_guard.c. It passes the rivals that are
+ * offline as "[ID][ID]" in the `name` of the command, and the leader checks that they still are. */
 
 /* Returns whether the resource should run, or may still run. */
 bool resource_holds_disk(const struct resource *r);
@@ -51,6 +51,6 @@ bool command_has_rivals(const struct model_command *in);
 /* Returns a rival of the command that holds its disk, or NULL. */
 const struct resource *command_find_rival(const struct model *m, const struct model_command *in);
 /* Returns the malloc'ed reason for a refusal, or NULL. */
-char *explain_owned_disk(const struct resource *owner);
+char *explain_owned_disk(const struct model *m, const struct resource *owner);
 
 #endif

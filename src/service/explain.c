@@ -265,7 +265,7 @@ char *explain_refusal(const struct model *m, const struct model_command *in, uin
 {
     const struct resource *rival = code == ERR_SHARING_VIOLATION ? command_find_rival(m, in) : NULL;
     if (rival)
-        return explain_owned_disk(rival);
+        return explain_owned_disk(m, rival);
     _cleanup_(buffer_fini) struct buffer b = {0};
     if (!model_cluster(m))
         return NULL;

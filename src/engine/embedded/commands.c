@@ -2,6 +2,7 @@
 #include "base/error.h"
 #include "base/text.h"
 #include "engine/embedded/manager.h"
+#include "model/disk.h"
 
 /* Handles the commands for the failover manager. */
 
@@ -423,6 +424,8 @@ static uint32_t dispatch_command(struct failover *f, const struct model_command 
 
 uint32_t failover_apply(struct failover *f, const struct model_command *in)
 {
+    if (command_find_rival(f->model, in))
+        return ERR_SHARING_VIOLATION;
     uint32_t code = dispatch_command(f, in);
     failover_start_released(f);
     order_follow(f);

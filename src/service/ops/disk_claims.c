@@ -70,6 +70,7 @@ static int add_disk_claim(const struct model *m, const struct resource *r,
     *c = (struct disk_claim){.resource = r,
                              .group = colocation_find_root(m, r->group),
                              .is_of_directory = is_of_directory,
+                             .is_on_single_machine = all->is_on_single_machine,
                              .writes = mounts_writable(options),
                              .is_shareable = is_cluster_file_system(fstype, options)};
     c->name = is_of_directory ? text_format(DISK_MOUNTED_AT "%s", disk_parameter(&d, "directory"))
@@ -115,6 +116,10 @@ bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim
 {
     if (a->group == b->group)
         return false;
+    /* The stock agent stops whatever is at its directory, and all other mounts of that device. It
+     * leaves no note, by which Physical Disks tell their mounts apart. */
+    if (a->is_on_single_machine)
+        return !resource_is_physical_disk(a->resource) || !resource_is_physical_disk(b->resource);
     if (a->is_shareable && b->is_shareable)
         return false;
     if (!a->writes && !b->writes)
@@ -274,18 +279,26 @@ static bool have_same_device_name(const struct disk_claim *a, const struct disk_
     return strcasestr(a->name, "uuid");
 }
 
+static bool have_same_directory(const struct disk_claim *a, const struct disk_claim *b)
+{
+    const char *rest = *a->directory ? path_within(a->directory, b->directory) : NULL;
+    return rest && strcmp(rest, ".") == 0;
+}
+
 bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
                        const struct disk_claim *b)
 {
     if (!disk_claims_could_clash(a, b))
         return false;
+    if (a->is_on_single_machine && have_same_directory(a, b))
+        return true;
     if (!disk_claim_is_identified(s, a) || !disk_claim_is_identified(s, b))
         return have_same_device_name(a, b);
     for (size_t i = 0; i < a->nodes.count; i++) {
         const json_t *here = disk_claim_expect_identities(s, a, a->nodes.items[i]);
         for (size_t k = 0; here && k < b->nodes.count; k++) {
             const struct node *other = b->nodes.items[k];
-            if (other != a->nodes.items[i] &&
+            if ((other != a->nodes.items[i] || a->is_on_single_machine) &&
                 have_common_identity(here, disk_claim_expect_identities(s, b, other)))
                 return true;
         }

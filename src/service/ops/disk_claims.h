@@ -20,6 +20,7 @@ struct disk_claim {
     char *device, *directory;
     struct pointer_list nodes; /* where the resource could mount it */
     bool is_of_directory;
+    bool is_on_single_machine;
     bool writes;
     bool is_shareable;   /* the file system is made for several nodes */
     bool is_planned;     /* the resource gets this device only with the request */
@@ -31,6 +32,7 @@ struct disk_claim {
 struct disk_claims {
     struct disk_claim *items;
     size_t count;
+    bool is_on_single_machine; /* set beforehand, to find the clashes of the embedded engine */
 };
 
 #define DISK_CLAIM_FOREACH(c, all)                                                                 \
@@ -46,7 +48,8 @@ int disk_claims_add_device(const struct model *m, const struct resource *r,
                            const struct property_table *changes, struct disk_claims *all);
 void disk_claims_fini(struct disk_claims *all);
 
-/* Returns whether the two could be mounted on different nodes while one of them writes. */
+/* Returns whether the two could be mounted on different nodes while one of them writes. On a single
+ * machine it returns whether the stop of one could unmount the disk of another group. */
 bool disk_claims_could_clash(const struct disk_claim *a, const struct disk_claim *b);
 /* Asks all nodes what they have mounted: disk_mounts.h. */
 void disk_claims_ask_for_mounts(struct survey *s, const struct disk_claims *all);
@@ -62,7 +65,8 @@ const json_t *disk_claim_expect_identities(const struct survey *s, const struct 
 bool disk_claim_is_identified(const struct survey *s, const struct disk_claim *c);
 /* Returns whether no node has identified the claim, and one was too slow or too busy for that. */
 bool disk_claim_is_overdue(const struct survey *s, const struct disk_claim *c);
-/* Returns whether they could clash, and are for one file system. */
+/* Returns whether they could clash, and are for one file system, or on a single machine for one
+ * directory. */
 bool disk_claims_clash(const struct survey *s, const struct disk_claim *a,
                        const struct disk_claim *b);
 

@@ -6,7 +6,10 @@
 
 /* Refuses requests that would give a file system a second owner on another node, or would mount it
  * on another node than the one that has it mounted by hand, or may have. A client can accept the
- * loss of data for all but a second owner, which would outlast the request. */
+ * loss of data for all but a second owner, which would outlast the request.
+ *
+ * On a single machine it refuses only a second owner whose mount the stop of the first would take,
+ * or the reverse. */
 
 typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
                                void *context);

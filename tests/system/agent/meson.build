@@ -6,7 +6,7 @@ foreach name : ['application_life', 'application_log']
 endforeach
 test('agent-container', files('test_container.py'), args: meson.project_build_root(),
   depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 60)
-foreach name : ['disk_online', 'disk_rivals', 'disk_start', 'disk_stop']
+foreach name : ['disk_groups', 'disk_online', 'disk_rivals', 'disk_start', 'disk_stop']
   test('agent-' + name, files('test_' + name + '.py'), args: meson.project_build_root(),
     depends: [clusport, clusportd, shipped_agents], suite: 'plain', timeout: 180)
 endforeach
