@@ -42,6 +42,7 @@ void cluster_snapshot_forget(struct cluster_snapshot *snapshot)
     free_xml(snapshot->tree);
     snapshot->tree = NULL;
     g_clear_pointer(&snapshot->last_primaries, json_decref);
+    g_clear_pointer(&snapshot->lagging, json_decref);
     json_decref(snapshot->external.author);
     snapshot->external.author = NULL;
 }

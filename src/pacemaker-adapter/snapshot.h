@@ -21,6 +21,7 @@ struct cluster_snapshot {
      * null if the nodes are unknown. The CIB cannot tell: a stop replaces the record of a
      * promotion, and a fencing erases it. */
     json_t *last_primaries;
+    json_t *lagging; /* see old_data_note_lagging(); may be NULL */
 };
 
 #define RESOURCES_FOREACH(r, snapshot)                                                             \
@@ -39,8 +40,8 @@ bool cluster_snapshot_is_unprobed(const struct cluster_snapshot *snapshot,
 
 /* The following functions are for the owner of the snapshot. */
 
-/* Frees the tree, the state derived from it, `last_primaries`, and the author of the last
- * change. */
+/* Frees the tree, the state derived from it, what it remembers of replicas, and the author of the
+ * last change. */
 void cluster_snapshot_forget(struct cluster_snapshot *snapshot);
 /* Notes the nodes whose history a patch is about to change. Returns whether all objects must then
  * be compared. */

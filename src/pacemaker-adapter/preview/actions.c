@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "pacemaker-adapter/json_fields.h"
-#include "pacemaker-adapter/risk/standby.h"
+#include "pacemaker-adapter/risk/old_data.h"
 
 /* ---- what a request asks for ---- */
 
@@ -170,10 +170,10 @@ static bool is_promoted_in(const struct placement *p, const struct placed_resour
 static void add_promotion(const struct placement_comparison *c, const struct placed_resource *r)
 {
     const struct cluster_state *s = c->intent->snapshot->state;
-    const struct standby standby = standby_judge(s, r->clone_id, r->node);
+    const struct standby standby = old_data_judge(c->intent->snapshot, r->clone_id, r->node);
     add_preview_action(c, "promote", NULL, r, false);
     if (!r->is_fence_device && standby.data != STANDBY_CURRENT &&
-        standby_find_primary(s, r->clone_id))
+        (standby_is_old(standby) || standby_find_primary(s, r->clone_id)))
         mark_standby(c, standby, is_promoted_in(c->baseline, r));
 }
 
@@ -182,7 +182,7 @@ static void add_passing_promotion(const struct placement_comparison *c,
                                   const struct placement *before, const struct placed_resource *r)
 {
     if (!r->is_promoted || is_promoted_in(before, r) || is_promoted_in(c->after, r) ||
-        !standby_is_old(standby_judge(c->intent->snapshot->state, r->clone_id, r->node)))
+        !standby_is_old(old_data_judge(c->intent->snapshot, r->clone_id, r->node)))
         return;
     add_promotion(c, r);
     add_preview_action(c, "demote", r, NULL, false);

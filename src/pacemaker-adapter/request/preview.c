@@ -362,7 +362,8 @@ static bool seeks_old_data_in_vain(const struct preview_runner *runner, const js
     if (!json_is_true(json_object_get(in, "seeks_old_data")))
         return false;
     cib_connection_update(runner->connection);
-    return runner->snapshot->tree && !standby_is_any_old(runner->snapshot->state);
+    return runner->snapshot->tree && json_object_size(runner->snapshot->lagging) == 0 &&
+           !standby_is_any_old(runner->snapshot->state);
 }
 
 void preview_runner_handle(struct preview_runner *runner, const json_t *in)

@@ -3,7 +3,6 @@
 
 #include "pacemaker-adapter/cib/xml.h"
 #include "pacemaker-adapter/json_fields.h"
-#include "pacemaker-adapter/risk/standby.h"
 
 /* The warning ends when the former primary replicates again, but within these limits. Some
  * databases discard their writes within seconds, and some nodes never come back. */
@@ -176,4 +175,90 @@ void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *
                    "%s may lack the latest writes of %s: it was promoted with old data", id,
                    json_text_field(old_data, "from"));
     }
+}
+
+/* ---- switchovers ---- */
+
+/* Returns whether the last primary still runs, or has left in good order. */
+static bool is_primary_unharmed(const struct cluster_state *s, const char *id, const char *from)
+{
+    const struct cib_node *n = find_replica_node(s, from);
+    const struct cib_resource *former = standby_find_instance(s, id, from);
+    if (!n || !n->online || n->on_fail == ON_FAIL_STANDBY)
+        return false;
+    return former ? former->condition != CIB_FAILED && !former->failed && former->managed
+                  : n->standby;
+}
+
+/* DRBD's good standbys look disconnected while a peer stops. */
+static bool is_any_replica_leaving(const struct cluster_state *s, const char *id)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if ((n->standby || n->stopping) && standby_find_instance(s, id, n->name))
+            return true;
+    return false;
+}
+
+static bool is_any_node_drained(const struct cluster_state *s)
+{
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++)
+        if (n->standby)
+            return true;
+    return false;
+}
+
+/* The drain of one replica of DRBD hides the lag of the others, so what was `known` then stays. */
+static json_t *list_lagging_standbys(const struct cluster_state *s, const char *id,
+                                     const json_t *known)
+{
+    const json_t *kept = is_any_node_drained(s) ? json_object_get(known, "behind") : NULL;
+    json_t *behind = json_must(json_object());
+    for (const struct cib_node *n = s->nodes; n < s->nodes + s->node_count; n++) {
+        const struct cib_resource *r = standby_find_instance(s, id, n->name);
+        if (!r || r->role != CIB_UNPROMOTED || r->condition != CIB_ONLINE)
+            continue;
+        const enum standby_data data = standby_judge(s, id, n->name).data;
+        if (data == STANDBY_BEHIND || (data == STANDBY_UNCHECKED && json_object_get(kept, n->name)))
+            json_set_value(behind, n->name, json_true());
+    }
+    return behind;
+}
+
+void old_data_note_lagging(struct cluster_snapshot *snapshot)
+{
+    const struct cluster_state *s = snapshot->state;
+    json_auto_t *before = TAKE_PTR(snapshot->lagging);
+    json_t *known;
+    const char *id;
+    if (!s->has_quorum)
+        return;
+    json_t *all = snapshot->lagging = json_must(json_object());
+    json_object_foreach (before, id, known) {
+        if (is_primary_unharmed(s, id, json_text_field(known, "primary")))
+            json_set_value(all, id, json_incref(known));
+    }
+    RESOURCES_FOREACH (r, snapshot) {
+        if (!is_serving_primary(snapshot, r) || !r->managed || !can_promote_old_data(r))
+            continue;
+        id = cib_attribute(r->xml, "id");
+        if (is_any_replica_leaving(s, id))
+            continue;
+        json_auto_t *behind = list_lagging_standbys(s, id, json_object_get(all, id));
+        if (json_object_size(behind) > 0)
+            json_set_value(all, id,
+                           json_pack("{s:s, s:O}", "primary", r->owner->name, "behind", behind));
+        else
+            json_object_del(all, id);
+    }
+}
+
+struct standby old_data_judge(const struct cluster_snapshot *snapshot, const char *primitive,
+                              const char *node)
+{
+    const struct standby now = standby_judge(snapshot->state, primitive, node);
+    const json_t *known = json_object_get(snapshot->lagging, primitive);
+    if (standby_is_old(now) || !json_object_get(json_object_get(known, "behind"), node))
+        return now;
+    return (struct standby){STANDBY_BEHIND, "it was behind before the last drain or move, and a "
+                                            "recovery may show only after 'clusport node resume'"};
 }

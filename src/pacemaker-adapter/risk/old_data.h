@@ -3,6 +3,7 @@
 #define PACEMAKER_ADAPTER_RISK_OLD_DATA_H
 
 #include "pacemaker-adapter/risk/reason.h"
+#include "pacemaker-adapter/risk/standby.h"
 #include "pacemaker-adapter/snapshot.h"
 
 /* Detects the promotion of a standby that was behind. The CIB shows the lag only while the primary
@@ -25,5 +26,13 @@ bool old_data_is_remembered(const json_t *memory);
  * NULL. */
 void old_data_add_warnings(const json_t *memory, const struct cluster_snapshot *snapshot,
                            json_t *warnings);
+
+/* Previews run on every node, and need the lag in the middle of a switchover too. So each new state
+ * updates the snapshot's `lagging`: {PRIMITIVE: {"primary": NODE, "behind": {NODE: true}}}. An
+ * entry ends when its primary fails or is lost, so that nothing holds up a failover. */
+void old_data_note_lagging(struct cluster_snapshot *snapshot);
+/* Judges like standby_judge(). If a switchover or drain hides the lag, the last known counts. */
+struct standby old_data_judge(const struct cluster_snapshot *snapshot, const char *primitive,
+                              const char *node);
 
 #endif

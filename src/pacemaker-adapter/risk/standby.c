@@ -5,6 +5,7 @@
 
 #include "pacemaker-adapter/cib/option.h"
 #include "pacemaker-adapter/obstacle/survey.h"
+#include "pacemaker-adapter/report/text.h"
 
 static const struct standby current = {STANDBY_CURRENT, NULL},
                             not_reported = {STANDBY_UNCHECKED, "its agent does not report that"},
@@ -300,7 +301,7 @@ struct standby standby_judge(const struct cluster_state *s, const char *primitiv
 bool standby_is_any_old(const struct cluster_state *s)
 {
     for (const struct cib_resource *r = s->resources; r < s->resources + s->resource_count; r++) {
-        const char *primitive = r->role == CIB_PROMOTED ? cib_attribute(r->xml, "id") : NULL;
+        const char *primitive = resource_is_promoted(r) ? cib_attribute(r->xml, "id") : NULL;
         for (const struct cib_node *n = s->nodes; primitive && n < s->nodes + s->node_count; n++)
             if (n->online && !n->internal && standby_is_old(standby_judge(s, primitive, n->name)))
                 return true;

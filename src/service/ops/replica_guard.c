@@ -45,12 +45,24 @@ static bool may_move_primary(const struct model_command *in)
     }
 }
 
-static bool has_promoted_resource(const struct model *m)
+static bool has_failed_member(const struct group *g)
+{
+    for (size_t i = 0; i < g->resources.count; i++)
+        if (((const struct resource *)g->resources.items[i])->o.state == RESOURCE_FAILED)
+            return true;
+    return false;
+}
+
+/* No primary runs in the middle of a switchover, but a relocation can change who is promoted. */
+static bool has_primary_at_stake(const struct model *m, const struct model_command *in)
 {
     const struct map *all = model_objects(m, OBJECT_RESOURCE);
-    for (struct map_entry *e = map_first(all); e; e = map_next(all, e))
-        if (((const struct resource *)e->value)->is_promoted)
+    for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
+        const struct resource *r = e->value;
+        if (r->is_promoted ||
+            (r->is_promotable && is_relocation(in) && !has_failed_member(r->group)))
             return true;
+    }
     return false;
 }
 
@@ -131,7 +143,8 @@ void replica_guard_check(struct request *r, struct model_command *command,
                          replica_guard_passed *passed)
 {
     const bool is_overridden = r->ignores_resource_status || request_accepts_data_loss(r, command);
-    if (is_overridden || !may_move_primary(command) || !has_promoted_resource(request_model(r))) {
+    if (is_overridden || !may_move_primary(command) ||
+        !has_primary_at_stake(request_model(r), command)) {
         passed(r, command);
         return;
     }

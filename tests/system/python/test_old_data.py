@@ -77,6 +77,12 @@ class OldData(PacemakerTest):
         self.cluster.groups["web"].move()
         self.assertEqual((self.previews, len(self.requests)), ([], 1))
 
+    def test_relocation_is_judged_during_a_switchover(self) -> None:
+        self.report(resources=[resource("db1", "pair", "Offline", promotable=True)])
+        until(lambda: self.cluster.resources["db1"].state == "Offline")
+        self.expect(False, *RELOCATIONS)
+        self.expect(True, *REPAIRS)
+
     def test_acceptance_is_for_one_object_and_program_until_it_ends(self) -> None:
         node, web = self.cluster.nodes["node1"], self.cluster.groups["web"]
         with web.accept_data_loss():

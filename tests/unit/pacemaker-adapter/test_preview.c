@@ -220,6 +220,60 @@ static void guard_waits_for_the_scheduler_only_beside_old_data(void **state)
     assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 3);
 }
 
+/* Leaves node1 drained and no primary. node2 is about to be promoted, and node3 lags. */
+static void begin_switchover(struct cluster *c, bool has_primary_failed)
+{
+    cluster_start_with(c, REPLICAS("linbit", "drbd"), "");
+    cluster_run(c, "crm_attribute --node node1 --name master-db --update 10000");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node2 --name master-db --update 9999");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    if (has_primary_failed)
+        cluster_edit(c, "//node_state[@uname='node1']//lrm_rsc_op", "rc-code", "9");
+    cluster_run(c, "crm_attribute --node node1 --name standby --update on");
+    cluster_set_meta(c, "all", "promoted-max", "0");
+    cluster_work(c);
+    cluster_set_meta(c, "all", "promoted-max", "1");
+}
+
+static void a_drain_during_a_switchover_does_not_ask_for_old_data(void **state)
+{
+    struct cluster *c = *state;
+    begin_switchover(c, false);
+    expect_preview(c, DRAIN_2, "stop all/db@node2 node2>, promote all/db@node3 >node3!");
+    EXPECT(ERR_SUCCESS, c, "'command':'preview','seeks_old_data':true,'of':{%s}", DRAIN_2);
+    assert_int_equal(json_array_size(json_object_get(c->result, "actions")), 2);
+    expect_preview(c, "'command':'pause','node':'node3','drain':true",
+                   "stop all/db@node3 node3>, promote all/db@node2 >node2");
+}
+
+/* While a peer is down, DRBD gives a good standby the score of a disconnected one. */
+static void a_drain_does_not_hide_a_known_lag(void **state)
+{
+#define SWITCH_TO_3                                                                                \
+    "demote all/db@node2 node2>, stop all/db@node2 node2>, promote all/db@node3 >node3"
+    struct cluster *c = *state;
+    begin_switchover(c, false);
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, SWITCH_TO_3 "!");
+
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 9998");
+    cluster_run(c, "crm_attribute --node node1 --name standby --update off");
+    cluster_run(c, "crm_attribute --node node1 --name master-db --update 9998");
+    cluster_work(c);
+    cluster_run(c, "crm_attribute --node node1 --name standby --update on");
+    cluster_run(c, "crm_attribute --node node3 --name master-db --update 1000");
+    cluster_work(c);
+    expect_preview(c, DRAIN_2, SWITCH_TO_3);
+}
+
+static void a_drain_during_a_failover_is_not_judged(void **state)
+{
+    struct cluster *c = *state;
+    begin_switchover(c, true);
+    expect_preview(c, DRAIN_2, "stop all/db@node2 node2>, promote all/db@node3 >node3");
+}
+
 static void users_see_their_names_and_no_anchor(void **state)
 {
     struct cluster *c = *state;
@@ -327,6 +381,9 @@ int main(void)
         CLUSTER_TEST(no_request_asks_for_old_data),
         CLUSTER_TEST(a_drain_to_a_node_promotes_old_data_on_its_way),
         CLUSTER_TEST(guard_waits_for_the_scheduler_only_beside_old_data),
+        CLUSTER_TEST(a_drain_during_a_switchover_does_not_ask_for_old_data),
+        CLUSTER_TEST(a_drain_does_not_hide_a_known_lag),
+        CLUSTER_TEST(a_drain_during_a_failover_is_not_judged),
         CLUSTER_TEST(users_see_their_names_and_no_anchor),
         CLUSTER_TEST(what_stops_anyway_is_not_blamed),
         CLUSTER_TEST(a_setting_is_not_blamed_for_a_pending_restart),
