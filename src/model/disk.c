@@ -176,7 +176,8 @@ char *explain_owned_disk(const struct model *m, const struct resource *owner)
 {
     if (map_count(model_objects(m, OBJECT_NODE)) == 1)
         return text_format("the file system or its directory belongs to '%s' of group '%s', and "
-                           "the stop of one resource would unmount both; take '%s' offline first",
+                           "the stop of one resource would unmount both; take '%s' offline first, "
+                           "or repeat the request with --accept-data-loss",
                            owner->o.name, owner->group->o.name, owner->o.name);
     return text_format("the file system belongs to '%s' of group '%s', and mounting it on two "
                        "nodes would corrupt it; take '%s' offline first",

@@ -9,7 +9,7 @@
  * loss of data for all but a second owner, which would outlast the request.
  *
  * On a single machine it refuses only a second owner whose mount the stop of the first would take,
- * or the reverse. */
+ * or the reverse. That corrupts nothing, so a client can accept it. */
 
 typedef void disk_guard_passed(struct request *r, struct model_command *commands, size_t count,
                                void *context);

@@ -64,6 +64,14 @@ class Groups(DiskTest):
             self.assertTrue(is_mounted(directory))
             self.ask(f"group offline g-{new} --wait")
 
+    def test_override_lets_a_second_mount_through(self) -> None:
+        self.add("old", STOCK, self.device, "data")
+        self.add("new", STOCK, self.device, "other")
+        self.ask("group online g-old --wait")
+        self.expect_refusal("group online g-new", "old")
+        self.ask("group online g-new --wait --accept-data-loss")
+        self.assertTrue(is_mounted("data") and is_mounted("other"))
+
     def test_one_of_two_simultaneous_requests_is_refused(self) -> None:
         self.add("old", DISK, self.device, "data")
         self.add("new", STOCK, self.device, "other")
