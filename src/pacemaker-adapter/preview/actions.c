@@ -177,7 +177,7 @@ static void add_promotion(const struct placement_comparison *c, const struct pla
         mark_standby(c, standby, is_promoted_in(c->baseline, r));
 }
 
-/* What is undone again is left out, but old data does its harm in a moment. */
+/* Adds a promotion of old data that the request undoes again, because even that loses writes. */
 static void add_passing_promotion(const struct placement_comparison *c,
                                   const struct placement *before, const struct placed_resource *r)
 {
