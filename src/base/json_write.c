@@ -5,27 +5,38 @@
 #include <string.h>
 
 #include "base/base64.h"
+#include "base/quote.h"
 #include "base/text.h"
 
-/* Appends a comma, except before the first value and after a key. */
-static void put_comma(struct buffer *b)
+/* Makes room for `size` bytes, and returns their place, or NULL. A comma comes before them, except
+ * before the first value and after a key. */
+static inline char *begin_json_item(struct buffer *b, size_t size)
 {
-    char last = b->size > 0 ? (char)b->data[b->size - 1] : '[';
+    if (buffer_reserve(b, size + 1) < 0)
+        return NULL;
+    char *at = (char *)b->data + b->size;
+    const char last = b->size > 0 ? at[-1] : '[';
+    if (last != ':' && last != '{' && last != '[' && last != '\n')
+        *at++ = ',';
+    b->size = (size_t)(at - (char *)b->data) + size;
+    return at;
+}
 
-    if (last != '{' && last != '[' && last != ':')
-        buffer_append(b, ",", 1);
+void json_put_raw(struct buffer *b, const void *json, size_t size)
+{
+    char *at = begin_json_item(b, size);
+    if (at)
+        memcpy(at, json, size);
 }
 
 static void json_put_literal(struct buffer *b, const char *literal)
 {
-    put_comma(b);
-    buffer_append(b, literal, strlen(literal));
+    json_put_raw(b, literal, strlen(literal));
 }
 
 void json_begin(struct buffer *b, char bracket)
 {
-    put_comma(b);
-    buffer_append(b, &bracket, 1);
+    json_put_raw(b, &bracket, 1);
 }
 
 void json_end(struct buffer *b, char bracket)
@@ -33,44 +44,94 @@ void json_end(struct buffer *b, char bracket)
     buffer_append(b, &bracket, 1);
 }
 
-static bool must_be_escaped(char c)
+void json_key_bytes(struct buffer *b, const char *name, size_t size)
 {
-    return (unsigned char)c < 0x20 || c == '"' || c == '\\';
+    char *at = begin_json_item(b, size + 3);
+    if (!at)
+        return;
+    *at = '"';
+    memcpy(at + 1, name, size);
+    memcpy(at + 1 + size, "\":", 2);
 }
 
-static size_t plain_length(const char *text)
+static bool must_be_escaped(uint8_t c)
 {
-    size_t n = 0;
-    while (text[n] && !must_be_escaped(text[n]))
-        n++;
-    return n;
+    return c < 0x20 || c == '"' || c == '\\';
 }
 
-void json_put_text(struct buffer *b, const char *text)
-{
-    char escape[8];
+#define EACH_BYTE(byte) (0x0101010101010101u * (byte))
 
-    if (!text_is_utf8(text, strlen(text)))
-        b->failed = true;
-    put_comma(b);
-    buffer_append(b, "\"", 1);
-    for (size_t plain = plain_length(text);; plain = plain_length(text)) {
-        buffer_append(b, text, plain);
-        text += plain;
-        if (!*text)
+/* Returns the number of ASCII characters at the beginning that need no escape. A subtraction sets
+ * the top bit of a byte that is too small, so eight bytes are tested at once. */
+static size_t plain_length(const char *text, size_t size)
+{
+    size_t at = 0;
+    for (uint64_t word; size - at >= sizeof(word); at += sizeof(word)) {
+        memcpy(&word, text + at, sizeof(word));
+        if ((word | (word - EACH_BYTE(0x20)) | ((word ^ EACH_BYTE('"')) - EACH_BYTE(1)) |
+             ((word ^ EACH_BYTE('\\')) - EACH_BYTE(1))) &
+            EACH_BYTE(0x80))
             break;
-        snprintf(escape, sizeof(escape), "\\u%04x", (unsigned char)*text++);
-        buffer_append(b, escape, 6);
+    }
+    while (at < size && (uint8_t)text[at] < 0x80 && !must_be_escaped((uint8_t)text[at]))
+        at++;
+    return at;
+}
+
+static void append_json_escape(struct buffer *b, uint8_t c, bool is_stored)
+{
+    static const char plain[] = "\"\\\b\f\n\r\t", letters[] = "\"\\bfnrt";
+    const char *known = is_stored ? NULL : memchr(plain, c, sizeof(plain) - 1);
+    if (known)
+        buffer_append(b, (char[]){'\\', letters[known - plain]}, 2);
+    else
+        buffer_printf(b, is_stored ? "\\u%04x" : "\\u%04X", c);
+}
+
+static void put_json_string(struct buffer *b, const char *text, size_t size, bool is_stored)
+{
+    const size_t plain = plain_length(text, size);
+    char *out = begin_json_item(b, plain + 2);
+    if (!out)
+        return;
+    out[0] = out[plain + 1] = '"';
+    memcpy(out + 1, text, plain);
+    if (plain == size)
+        return;
+    b->size--;
+    if (!text_is_utf8(text + plain, size - plain))
+        b->failed = true;
+    for (size_t at = plain; at < size; at++) {
+        if (must_be_escaped((uint8_t)text[at]))
+            append_json_escape(b, (uint8_t)text[at], is_stored);
+        else
+            buffer_append(b, text + at, 1);
     }
     buffer_append(b, "\"", 1);
 }
 
-void json_key(struct buffer *b, const char *name)
+void json_put_text(struct buffer *b, const char *text)
 {
-    put_comma(b);
-    buffer_append(b, "\"", 1);
-    buffer_append(b, name, strlen(name));
-    buffer_append(b, "\":", 2);
+    put_json_string(b, text, strlen(text), true);
+}
+
+void json_put_string_bytes(struct buffer *b, const char *text, size_t size)
+{
+    put_json_string(b, text, size, false);
+}
+
+void json_put_string(struct buffer *b, const char *text)
+{
+    if (text)
+        put_json_string(b, text, strlen(text), false);
+    else
+        json_put_null(b);
+}
+
+void json_put_key(struct buffer *b, const char *name)
+{
+    json_put_string(b, name);
+    buffer_append(b, ":", 1);
 }
 
 void json_put_number(struct buffer *b, int64_t number)
@@ -78,13 +139,12 @@ void json_put_number(struct buffer *b, int64_t number)
     char digits[24], *at = digits + sizeof(digits);
     uint64_t rest = number < 0 ? -(uint64_t)number : (uint64_t)number;
 
-    *--at = '\0';
     do
         *--at = (char)('0' + rest % 10);
     while ((rest /= 10) > 0);
     if (number < 0)
         *--at = '-';
-    json_put_literal(b, at);
+    json_put_raw(b, at, (size_t)(digits + sizeof(digits) - at));
 }
 
 void json_put_flag(struct buffer *b, bool flag)
@@ -99,8 +159,53 @@ void json_put_null(struct buffer *b)
 
 void json_put_base64(struct buffer *b, const void *data, size_t size)
 {
-    put_comma(b);
-    buffer_append(b, "\"", 1);
+    json_begin(b, '"');
     base64_append(b, data, size);
     buffer_append(b, "\"", 1);
+}
+
+static void append_json_line_break(struct buffer *b, size_t depth)
+{
+    if (buffer_reserve(b, 1 + 2 * depth) < 0)
+        return;
+    b->data[b->size] = '\n';
+    memset(b->data + b->size + 1, ' ', 2 * depth);
+    b->size += 1 + 2 * depth;
+}
+
+/* Returns the number of bytes of the string at `json`, with its quotes. */
+static size_t json_string_size(const char *json, size_t size)
+{
+    size_t at = 1;
+    while (at < size && json[at] != '"')
+        at += json[at] == '\\' ? 2 : 1;
+    return MIN(at + 1, size);
+}
+
+static void append_indented_json(struct buffer *b, const char *json, size_t size)
+{
+    for (size_t at = 0, depth = 0, length; at < size; at += length) {
+        const char c = json[at];
+        const bool opens = c == '{' || c == '[';
+        const bool is_empty = opens && at + 1 < size && json[at + 1] == (c == '{' ? '}' : ']');
+        length = c == '"' ? json_string_size(json + at, size - at) : is_empty ? 2 : 1;
+        if ((c == '}' || c == ']') && depth > 0)
+            append_json_line_break(b, --depth);
+        if (c == '"')
+            quote_append_for_terminal(b, json + at, length, "");
+        else
+            buffer_append(b, json + at, length);
+        if (c == ':')
+            buffer_append(b, " ", 1);
+        else if (c == ',' || (opens && !is_empty))
+            append_json_line_break(b, depth += opens);
+    }
+}
+
+void json_append_printable(struct buffer *b, const void *json, size_t size, bool indents)
+{
+    if (indents)
+        append_indented_json(b, json, size);
+    else
+        quote_append_for_terminal(b, json, size, "\n");
 }

@@ -41,37 +41,64 @@ static bool is_control_character(uint32_t c)
            (c >= 0x2028 && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
 }
 
-static size_t printable_ascii_length(const char *text)
+/* An addition or subtraction sets the top bit of a byte that is too large or too small, so eight
+ * bytes are tested at once. */
+static size_t printable_ascii_length(const char *text, size_t size)
 {
-    size_t length = 0;
-    while (text[length] >= ' ' && text[length] < 0x7f)
-        length++;
-    return length;
+    const uint64_t ones = 0x0101010101010101u;
+    size_t at = 0;
+    for (uint64_t word; size - at >= sizeof(word); at += sizeof(word)) {
+        memcpy(&word, text + at, sizeof(word));
+        if ((word | (word + ones) | (word - ones * ' ')) & ones * 0x80)
+            break;
+    }
+    while (at < size && text[at] >= ' ' && text[at] < 0x7f)
+        at++;
+    return at;
 }
 
-size_t quote_for_terminal(char *out, size_t size, const char *text, const char *keep)
+static void put_for_terminal(struct quoted *q, const char *text, const char *end, const char *keep)
 {
-    struct quoted q = begin_quoted(out, size);
-    for (const char *end = text + strlen(text); text < end;) {
+    while (text < end) {
         char escape[16];
         uint32_t c = 0;
-        const size_t plain = printable_ascii_length(text);
-        const size_t fitting = q.length < size ? MIN(plain, size - q.length - 1) : 0;
-        put_quoted(&q, text, fitting);
-        q.length += plain - fitting;
+        const size_t plain = printable_ascii_length(text, (size_t)(end - text));
+        const size_t fitting = q->length < q->size ? MIN(plain, q->size - q->length - 1) : 0;
+        put_quoted(q, text, fitting);
+        q->length += plain - fitting;
         text += plain;
         if (text == end)
             break;
         const size_t length = utf8_decode(text, (size_t)(end - text), &c);
         if (length == 0)
-            put_quoted(&q, escape, (size_t)sprintf(escape, "\\x%02x", (unsigned char)*text));
-        else if (is_control_character(c) && !strchr(keep, *text))
-            put_quoted(&q, escape, (size_t)sprintf(escape, "\\u%04x", (unsigned)c));
+            put_quoted(q, escape, (size_t)sprintf(escape, "\\x%02x", (unsigned char)*text));
+        else if (is_control_character(c) && (c == 0 || !strchr(keep, *text)))
+            put_quoted(q, escape, (size_t)sprintf(escape, "\\u%04x", (unsigned)c));
         else
-            put_quoted(&q, text, length);
+            put_quoted(q, text, length);
         text += length > 0 ? length : 1;
     }
+}
+
+size_t quote_for_terminal(char *out, size_t size, const char *text, const char *keep)
+{
+    struct quoted q = begin_quoted(out, size);
+    put_for_terminal(&q, text, text + strlen(text), keep);
     return q.length;
+}
+
+void quote_append_for_terminal(struct buffer *b, const char *text, size_t size, const char *keep)
+{
+    /* The second round has room for the escapes that the first has counted. */
+    for (size_t needed = size; buffer_reserve(b, needed + 1) == 0;) {
+        struct quoted q = {.out = (char *)b->data + b->size, .size = b->capacity - b->size};
+        put_for_terminal(&q, text, text + size, keep);
+        needed = q.length;
+        if (needed < q.size) {
+            b->size += needed;
+            return;
+        }
+    }
 }
 
 /* Makes the shell's printf produce the bytes. */

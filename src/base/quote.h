@@ -4,6 +4,8 @@
 
 #include <stddef.h>
 
+struct buffer;
+
 /* Other users choose names and values, a terminal obeys control characters, and people paste the
  * commands that we suggest. So all text for a terminal or a log passes quote_for_terminal(), and
  * each variable word of a command passes quote_for_shell(). Both work as snprintf() does: they
@@ -12,6 +14,8 @@
 /* Writes control characters as JSON does, except those in `keep`, and bytes that are not UTF-8 as
  * \xNN. */
 size_t quote_for_terminal(char *out, size_t size, const char *text, const char *keep);
+/* Appends `size` bytes in the same way, without a NUL. */
+void quote_append_for_terminal(struct buffer *b, const char *text, size_t size, const char *keep);
 
 enum quote_style {
     QUOTE_ALWAYS, /* 'my disk' */

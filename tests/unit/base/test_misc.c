@@ -225,6 +225,30 @@ static void test_json_is_written(void **state)
     assert_true(buffer_failed(&b));
 }
 
+static void test_json_for_users_is_written(void **state)
+{
+    _cleanup_(buffer_fini) struct buffer b = {0}, shown = {0};
+    (void)state;
+    json_begin(&b, '{');
+    json_put_key(&b, "a long\"key:{");
+    json_begin(&b, '[');
+    json_put_string(&b, "eight by\\/\b\f\n\r\t\x1f\x7f\xc2\x9b\xc3\xa4");
+    json_put_string_bytes(&b, "a\0b", 2);
+    json_put_string(&b, NULL);
+    json_put_raw(&b, "{}", 2);
+    json_end(&b, ']');
+    json_end(&b, '}');
+    json_append_printable(&shown, b.data, b.size, true);
+    json_append_printable(&shown, "\"\x7f\"\n", 4, false);
+    json_put_number(&shown, 1);
+    buffer_append_zero(&shown, 1);
+    assert_false(buffer_failed(&b) || buffer_failed(&shown));
+    assert_string_equal((char *)shown.data,
+                        "{\n  \"a long\\\"key:{\": [\n"
+                        "    \"eight by\\\\/\\b\\f\\n\\r\\t\\u001F\\u007f\\u009b\xc3\xa4\",\n"
+                        "    \"a\\u0000\",\n    null,\n    {}\n  ]\n}\"\\u007f\"\n1");
+}
+
 static void test_buffer_and_reader_agree(void **state)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
@@ -553,6 +577,7 @@ int main(void)
         cmocka_unit_test(test_ids_are_random_version_4),
         cmocka_unit_test(test_base64),
         cmocka_unit_test(test_json_is_written),
+        cmocka_unit_test(test_json_for_users_is_written),
         cmocka_unit_test(test_buffer_and_reader_agree),
         cmocka_unit_test(test_log),
         cmocka_unit_test(test_stalled_pipe),
