@@ -250,6 +250,75 @@ typedef struct CLUSPORT_POSITION {
  * ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITION *pPosition);
 
+/* ---- reading objects ---- */
+
+/* The parts of an object. One that does not apply is "", which is also the empty list. Numbers are
+ * decimal. */
+typedef enum CLUSPORT_PART {
+    ClusportPartName = 1,
+    ClusportPartId = 2,
+    ClusportPartState = 3,    /* "Online", "Up", ... */
+    ClusportPartOwner = 4,    /* name of the node of a group, resource or interface */
+    ClusportPartGroup = 5,    /* name of a resource's group, or of an interface's network */
+    ClusportPartType = 6,     /* a resource's type */
+    ClusportPartDetail = 7,   /* as pszDetail of a notification; the cluster's is its warning */
+    ClusportPartRealType = 8, /* the type with which a resource was created */
+    ClusportPartPersistentState = 9,
+    ClusportPartStatusInformation = 10, /* of a resource: CLUSPORT_STATUS_* */
+    ClusportPartLastCheck = 11,
+    ClusportPartExpression = 12, /* a resource's dependencies, if they have an "or" */
+    /* The following parts are lists: strings one after the other, and then an empty one. */
+    ClusportPartResources = 32, /* names of a group's resources */
+    /* names of the resources that a resource depends on, or of the groups before a group */
+    ClusportPartProviders = 33,
+    ClusportPartProviderSets = 34, /* names of the sets of groups that start before a group */
+    /* In these lists a property is "FORMAT:NAME", with its CLUSTER_PROPERTY_FORMAT, and then
+     * "=VALUE", which a MULTI_SZ has once for each item. Bytes and a FILETIME are hexadecimal.
+     * Secrets are hidden from the same users as in the control codes. */
+    ClusportPartCommon = 35,
+    ClusportPartReadOnly = 36,
+    ClusportPartPrivate = 37,
+    /* the common properties of a group or resource that differ from their defaults, except for
+     * Type, PersistentState and DefaultOwner */
+    ClusportPartSettings = 38,
+} CLUSPORT_PART;
+
+#define CLUSPORT_TYPE_BIT(type) (1u << (type)) /* of a CLUSTER_OBJECT_TYPE */
+
+typedef struct CLUSPORT_QUERY {
+    DWORD cbSize;
+    DWORD dwTypes; /* CLUSPORT_TYPE_BIT() of each type, from CLUSTER to NODE */
+    /* Only the object with this name or id, or NULL for all. That costs the same in a cluster of
+     * any size. */
+    const char *pszName;
+    const struct CLUSPORT_SELECTION *pSelection; /* or NULL */
+    const DWORD *pdwParts; /* CLUSPORT_PART, in the order in which the answer has them */
+    DWORD cParts;          /* 1 to 32 */
+} CLUSPORT_QUERY;
+
+/* The objects come by type: the cluster, nodes, networks, interfaces, resource types, groups and
+ * resources. Within a type the oldest is the first. */
+typedef struct CLUSPORT_OBJECTS {
+    DWORD cbSize;
+    BOOL fQuorate; /* without quorum the states are the last known ones */
+    ULONGLONG ullRevision;
+    DWORD cObjects;
+    DWORD cOfType[15];            /* the number of objects of each CLUSTER_OBJECT_TYPE */
+    const char *const *ppszParts; /* part k of object i is ppszParts[i * cParts + k] */
+    const char *pTexts;           /* the same strings in one block, in this order, with NULs */
+    SIZE_T cbTexts;
+} CLUSPORT_OBJECTS;
+
+/* Reads the named parts of many objects, or of one, all at one revision. It is no error if no
+ * object matches. A service of 1.7.0 is asked for each object's parts after ClusportPartDetail
+ * separately, so those may be newer.
+ *   ppObjects  out: the answer, which the caller frees with LocalFree()
+ * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a pointer is NULL, cbSize is wrong, or a type or
+ * part is unknown), ERROR_NOT_ENOUGH_MEMORY, ERROR_RETRY (the answer has more than 32 MiB, and the
+ * cluster kept changing while it was read), or the service's error. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery,
+                                                  CLUSPORT_OBJECTS **ppObjects);
+
 /* ---- resources ---- */
 
 /* This code of ClusterResourceControl() returns the time limits that apply, as three DWORDs of
