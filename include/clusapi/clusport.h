@@ -70,6 +70,21 @@ typedef struct CLUSPORT_KIND {
  * ERROR_INVALID_PARAMETER (pKind is NULL). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportEnumKinds(DWORD dwIndex, CLUSPORT_KIND *pKind);
 
+/* ---- selections ---- */
+
+/* A selection says which objects a program wants. Each list ends with NULL, or is NULL if it is not
+ * given. An object is selected if each list that is given has an entry that matches it, so an empty
+ * list selects nothing. An entry is a name, an id, or a pattern of names in which "*" stands for
+ * any text. No other character is special, and case is ignored. The lists may have 1 MB together,
+ * and their patterns 16 KB. */
+typedef struct CLUSPORT_SELECTION {
+    DWORD cbSize;
+    /* "TYPE" or "TYPE/ENTRY", with a pszObject of ClusportEnumKinds(): "node", "resource/web-*" */
+    const char *const *ppszObjects;
+    const char *const *ppszGroups; /* these groups and their resources, and no other objects */
+    const char *const *ppszTypes;  /* these resource types and their resources, and no others */
+} CLUSPORT_SELECTION;
+
 /* ---- ports ---- */
 
 typedef struct CLUSPORT_FILTER {
@@ -85,6 +100,11 @@ typedef struct CLUSPORT_FILTER {
      * on its handle. */
     HANDLE hObject;
     DWORD_PTR dwKey; /* key that each notification returns */
+    /* The filter matches only changes of these objects, or of all if it is NULL. The call copies
+     * it. Each change is judged by the names of its time, so objects that are gone by now match
+     * too. A group of ppszGroups is selected from the time that it has the name, and stays so in
+     * this port when it is renamed. See pszSelection for other renames, and for moves. */
+    const CLUSPORT_SELECTION *pSelection;
 } CLUSPORT_FILTER;
 
 /* With this value of fSnapshot a port does not wait for the present states, and may deliver the
@@ -222,6 +242,11 @@ typedef struct CLUSPORT_NOTIFICATION {
     DWORD dwFailureResult;           /* the agent's exit code, as in OCF */
     DWORD dwFailureExitCode;         /* the application's exit code */
     DWORD dwFailureSignal;           /* the signal that has ended the application */
+    /* This is "entered" or "left" for a rename or move that takes the object into the filter's
+     * selection or out of it, and otherwise "". A group that enters brings its resources along.
+     * Such a change comes whatever its kind, if the filter has kinds for these objects, unless that
+     * is only their "added" or only their "deleted". */
+    const char *pszSelection;
 } CLUSPORT_NOTIFICATION;
 
 /* Waits for the next notification of a port of any version. On a port of clusapi.h it returns the

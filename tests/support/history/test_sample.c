@@ -86,8 +86,8 @@ static void drain_own(HCHANGE port)
 
 static HCHANGE own_port(const CLUSPORT_OPTIONS *options)
 {
-    const CLUSPORT_FILTER filters[] = {{sizeof(CLUSPORT_FILTER), "*", NULL, 5},
-                                       {sizeof(CLUSPORT_FILTER), "group.*", NULL, 6}};
+    const CLUSPORT_FILTER filters[] = {{sizeof(CLUSPORT_FILTER), "*", NULL, 5, NULL},
+                                       {sizeof(CLUSPORT_FILTER), "group.*", NULL, 6, NULL}};
     HCHANGE port = NULL;
     assert_int_equal(ClusportCreatePort(cluster, filters, 2, options, &port), ERROR_SUCCESS);
     return port;
