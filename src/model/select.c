@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/select.h"
+
+#include <stdlib.h>
+
+#include "model/disk.h"
+#include "model/internal.h"
+
+struct search {
+    const struct model *m;
+    const struct selection *selection;
+    enum object_type type;
+    struct pointer_list *found;
+    int result; /* the first failure */
+};
+
+bool model_is_selected(const struct model *m, const struct selection *s, const struct object *o)
+{
+    if (!s)
+        return true;
+    struct selection_object facts = {.type = o->type, .id = o->id, .name = o->name};
+    if (o->type == OBJECT_RESOURCE) {
+        const struct resource *r = (const struct resource *)o;
+        facts.group_id = r->group->o.id;
+        facts.group_name = r->group->o.name;
+        facts.type_name = resource_shown_type(m, r)->o.name;
+    }
+    return selection_matches(s, &facts);
+}
+
+static void search_try_object(struct search *s, struct object *o)
+{
+    if (s->result == 0 && model_is_selected(s->m, s->selection, o))
+        s->result = list_append(s->found, o);
+}
+
+/* Tries an object that was looked up, or the resources of a group when those are wanted. */
+static void search_try_named(struct search *s, struct object *o)
+{
+    if (o->type == s->type) {
+        search_try_object(s, o);
+        return;
+    }
+    const struct pointer_list *resources = &((struct group *)o)->resources;
+    for (size_t i = 0; i < resources->count; i++)
+        search_try_object(s, resources->items[i]);
+}
+
+static int compare_by_creation(const void *a, const void *b)
+{
+    const struct object *x = *(void *const *)a, *y = *(void *const *)b;
+    return x->created < y->created ? -1 : x->created > y->created;
+}
+
+static void search_by_names(struct search *s, const struct map *names, enum object_type named_type)
+{
+    for (struct map_entry *e = map_first(names); e; e = map_next(names, e)) {
+        struct object *with_id = map_get(s->m->by_id[named_type], e->key);
+        struct object *with_name = map_get(s->m->by_name[named_type], e->key);
+        if (with_id)
+            search_try_named(s, with_id);
+        if (with_name && !map_get(names, with_name->id)) /* or else its id finds it */
+            search_try_named(s, with_name);
+    }
+    if (s->found->count > 1)
+        qsort(s->found->items, s->found->count, sizeof(void *), compare_by_creation);
+}
+
+int model_select(const struct model *m, const struct selection *selection, enum object_type type,
+                 struct pointer_list *ret)
+{
+    struct search s = {.m = m, .selection = selection, .type = type, .found = ret};
+    if (type == OBJECT_CLUSTER && m->cluster)
+        search_try_object(&s, &m->cluster->o);
+    if (change_added_kind(type) == CHANGE_NONE || !selection_admits_type(selection, type))
+        return s.result;
+    const struct map *objects = selection_exact_objects(selection, type);
+    const struct map *groups = selection_exact_groups(selection);
+    if (objects)
+        search_by_names(&s, objects, type);
+    else if (groups)
+        search_by_names(&s, groups, OBJECT_GROUP);
+    else
+        for (struct map_entry *e = map_first(m->by_id[type]); e; e = map_next(m->by_id[type], e))
+            search_try_object(&s, e->value);
+    return s.result;
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef MODEL_SELECT_H
+#define MODEL_SELECT_H
+
+#include "change/selection.h"
+#include "model/model.h"
+
+/* Finds the objects that a selection names. NULL is the selection of all objects. */
+
+bool model_is_selected(const struct model *m, const struct selection *s, const struct object *o);
+/* Fills an empty list with the selected objects of one type, in the order of their creation. Exact
+ * names and ids, of objects or of groups, are looked up. The registry has no objects here. Returns
+ * 0 or -ENOMEM. */
+int model_select(const struct model *m, const struct selection *s, enum object_type type,
+                 struct pointer_list *ret);
+
+#endif
