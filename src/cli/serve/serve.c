@@ -5,13 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/prctl.h>
 
 #include <jansson.h>
 
 #include "base/macro.h"
 #include "cli/cli.h"
-#include "cli/commands.h"
+#include "cli/invocation.h"
 #include "cli/options.h"
+#include "cli/serve/command.h"
 #include "cli/serve/connections.h"
 #include "cli/serve/listener.h"
 #include "cli/serve/local_user.h"
@@ -20,15 +22,14 @@
 #include "cli/serve/shared_names.h"
 #include "cli/serve/stream.h"
 #include "cli/serve/tls.h"
+#include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 
-/* `clusport serve` is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client
+/* clusport-serve is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client
  * that only reads. Each connection has a thread. Its request goes from listener.c to routes.c, and
  * from there to documents.c or events.c. */
 
-/* No exporter has this port in Prometheus' list of default ports. */
-#define DEFAULT_LISTEN "127.0.0.1:12587"
 #define MAX_LISTENERS 8
 
 struct serve_arguments {
@@ -143,31 +144,17 @@ static int verb_serve(struct cli *cli, int argc, char **argv)
     return exit_code;
 }
 
-const struct command command_serve = {
-    .name = "serve",
-    .arguments = "[--listen ADDRESS:PORT | --listen PATH]...\n"
-                 "                      [--tls-cert FILE --tls-key FILE] [--client-ca FILE]\n"
-                 "                      [--passwords FILE] [--allow USER]...",
-    .summary = "serve a web page, an HTTP API and Prometheus metrics",
-    .help = "On loopback it answers root, its own user, and the groups clusport-read and\n"
-            "clusport-admin. ON OTHER ADDRESSES ANYONE WHO CAN CONNECT CAN READ THE CLUSTER,\n"
-            "unless --passwords or --client-ca is given. It cannot change the cluster.\n"
-            "\n"
-            "--listen     where to listen (default: " DEFAULT_LISTEN "); may be repeated. PATH\n"
-            "             is a socket for programs of the same user or group\n"
-            "--allow      on loopback, also answer this USER, UID or @GROUP, or `all`\n"
-            "--tls-cert   the server's certificate and its chain, as PEM\n"
-            "--tls-key    the key of that certificate\n"
-            "--client-ca  require a client certificate signed by a CA in this file\n"
-            "--passwords  require a password; the file has USER:HASH lines, as\n"
-            "             `htpasswd -B` writes them\n"
-            "Changes to these files apply without a restart.\n"
-            "\n"
-            "/         a page that shows the cluster\n"
-            "/api/v1/  status, check, incidents and events for programs; openapi.json\n"
-            "          describes them\n"
-            "/status   the output of `clusport status --format json`\n"
-            "/metrics  metrics for Prometheus\n"
-            "If the cluster service does not answer, the server waits for it.",
-    .run = verb_serve,
-};
+int main(int argc, char **argv)
+{
+    static const struct command serve = {.name = "serve"};
+    static struct cli cli = {.command = &serve};
+    prctl(PR_SET_NAME, "clusport"); /* `clusport ports` and `ps` show what the user has typed */
+    invocation_begin(&cli);
+    int exit_code = take_global_options(&cli, &argc, argv);
+    const int at = argc > 1 && strcmp(argv[1], "--") == 0 ? 2 : 1;
+    if (exit_code < 0 || (exit_code == 0 && (at >= argc || strcmp(argv[at], serve.name) != 0)))
+        return cli_usage(&cli, "start this program as `clusport serve`");
+    if (exit_code == 0)
+        exit_code = cli_choose_cluster(&cli);
+    return exit_code ? exit_code : invocation_end(&cli, verb_serve(&cli, argc - at, argv + at));
+}

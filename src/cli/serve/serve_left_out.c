@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MIT */
-/* Replaces serve.c in a build without libmicrohttpd. */
+/* Replaces command.c in a build without libmicrohttpd. */
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/text/diagnostics.h"

@@ -89,14 +89,6 @@ const char *find_path_without_from(const struct cli *cli, int argc, char **argv)
 
 /* ---- the two programs ---- */
 
-static char *find_replay_program(const char *source_folder, const char *name)
-{
-    _cleanup_free_ char *built = formatted_text("../%s/%s", source_folder, name),
-                        *moved = formatted_text("../libexec/clusport/%s", name),
-                        *installed = join_two(OWN_PROGRAMS, "/", name);
-    return find_own_program((const char *[]){built, moved, installed, NULL});
-}
-
 #define MAX_REPLAY_OPTIONS 12
 #define REPLAY_NUMBER_SIZE 32
 
@@ -194,8 +186,8 @@ static void extend_path_by_sbin(void)
 
 static int reconstruct_cluster(const struct cli *cli, const struct from_selection *selection)
 {
-    _cleanup_free_ char *replay = find_replay_program("replay", "clusport-replay"),
-                        *server = find_replay_program("service", "clusport-replayd");
+    _cleanup_free_ char *replay = find_helper_program("replay", "clusport-replay"),
+                        *server = find_helper_program("service", "clusport-replayd");
     if (!replay || !server)
         return cli_fail(cli, 0,
                         "--from needs %s/clusport-replay%s; install the package clusport-replay, "
@@ -230,7 +222,7 @@ int cli_open_selection(struct cli *cli, const struct from_selection *selection)
 
 json_t *ask_for_own_logs(const json_t *incident)
 {
-    _cleanup_free_ char *replay = find_replay_program("replay", "clusport-replay");
+    _cleanup_free_ char *replay = find_helper_program("replay", "clusport-replay");
     if (!replay)
         return json_pack("{s:s}", "note",
                          "To have the lines quoted, install the package clusport-replay.");

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/macro.h"
+#include "base/paths.h"
 #include "cli/text/text.h"
 
 char *find_own_program(const char *const places[])
@@ -22,4 +23,12 @@ char *find_own_program(const char *const places[])
         free(path);
     }
     return NULL;
+}
+
+char *find_helper_program(const char *source_folder, const char *name)
+{
+    _cleanup_free_ char *built = formatted_text("../%s/%s", source_folder, name),
+                        *moved = formatted_text("../libexec/clusport/%s", name),
+                        *installed = join_two(OWN_PROGRAMS, "/", name);
+    return find_own_program((const char *[]){built, moved, installed, NULL});
 }

@@ -13,7 +13,7 @@ import subprocess
 import time
 
 from commands import CommandTest
-from files import write
+from files import read, write
 from gateway import Gateway, next_event
 from handles import Handles
 from harness import LIMIT, SOURCE, main, until
@@ -59,6 +59,13 @@ class Serve(CommandTest):
         self.dummy("status-r")
         status, text = Gateway(self).get("/status")
         self.assertEqual((status, json.loads(text)), (200, self.json("status")))
+
+    def test_only_the_server_loads_the_libraries_of_the_web(self):
+        server, watch = Gateway(self).process, self.spawn("watch")
+        self.await_port(server)
+        self.await_port(watch)
+        self.assertEqual({port["program"] for port in self.json("ports")["ports"]}, {"clusport"})
+        self.assertNotRegex(read(f"/proc/{watch.pid}/maps"), "libmicrohttpd|libgnutls")
 
     def test_requests_close_their_handles(self):
         handles = Handles(self)
