@@ -14,7 +14,7 @@ the cluster and its watches again; those of the parent continue undisturbed.
 A NUL in a string raises ValueError.
 """
 
-from . import _events
+from . import _events, _words
 from ._answers import Forecast, Gap, GroupForecast, GroupHealth, Incident, Obstacle, Outage, Step
 from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
@@ -32,3 +32,8 @@ __all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "
            "Step", "Timeout", "Value", "Watch", "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new
+Kind = _words.Kind  # the type of Event.kind
+State = _words.State  # the type of Info.state
+ResourceState = _words.ResourceState
+GroupState = _words.GroupState
+NodeState = _words.NodeState

@@ -12,6 +12,7 @@ from . import _api, _values
 from ._api import lib
 from ._errors import printable
 from ._values import Value
+from ._words import Kind
 
 STATES: dict[str, dict[int, str]] = {
     "resource": {1: "Initializing", 2: "Online", 3: "Offline", 4: "Failed", 128: "Pending", 129: "OnlinePending",
@@ -66,7 +67,7 @@ class Event:
 
     __module__ = "clusport"  # pickles hold this name
 
-    kind: str  #: "resource.state", ...: see kinds()
+    kind: Kind  #: "resource.state", ...: see kinds()
     name: str  #: the object's name after the change, or the path of a registry key
     id: str
     type: str  #: a resource's type

@@ -9,6 +9,7 @@ import select
 import threading
 import time
 import weakref
+from collections import deque
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
 from ctypes import byref, c_int, c_uint64, c_void_p, sizeof
@@ -67,6 +68,7 @@ def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple
 
 _STORED_STEP, _STORED_PATIENCE = 0.02, 30  # seconds: step and limit of the wait for events from the disk
 _SAVE_STEP = 1  # seconds between two updates of a position file while no event matches
+_BURST_PAUSE, _LONGEST_BURST = 0.2, 2  # seconds, as for `clusport watch --batch`
 _LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
 
 _watches: weakref.WeakSet[Watch] = weakref.WeakSet()
@@ -96,6 +98,8 @@ class Watch(Iterator[Event]):
         self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
+        self._fetched: deque[tuple[Event, Optional[Position]]] = deque()  # the program has not got these yet
+        self._first_fetch = self._last_fetch = 0.0  # when the first and the last of them came
         self._position: Optional[Position] = None
         self._unsaved: Optional[Event] = None  # the returned event, until it counts as handled
         self._asks_for_currency = "port." in filter
@@ -110,7 +114,7 @@ class Watch(Iterator[Event]):
                 if saved := self._file.claim(initial):
                     since, initial = saved, False
             self._open(cluster, filter, objects, since, initial)
-            self._note_position()
+            self._position = self._read_position()
             self.save()
         except BaseException:
             self.close()
@@ -155,13 +159,12 @@ class Watch(Iterator[Event]):
         watch begins with a snapshot."""
         return self._position
 
-    def _note_position(self, delivered: int = 0) -> None:
+    def _read_position(self, delivered: int = 0) -> Optional[Position]:
         now = _api.Position(size=sizeof(_api.Position))
-        if self._must_start_over:
-            self._position = None
-        elif lib.ClusportGetPosition(self._port, byref(now)) == 0:
-            # The port stays before a delivered change until it has tried the filters of the other objects.
-            self._position = Position(max(now.revision, delivered), now.history.decode())
+        if self._must_start_over or lib.ClusportGetPosition(self._port, byref(now)) != 0:
+            return self._position
+        # The port stays before a delivered change until it has tried the filters of the other objects.
+        return Position(max(now.revision, delivered), now.history.decode())
 
     def save(self) -> None:
         """Records in the position file that the last event is handled. Call it before you leave a loop early, or the next
@@ -240,19 +243,13 @@ class Watch(Iterator[Event]):
             if self._closed:
                 self._release()
 
-    def _take(self) -> Optional[Event]:
-        """Returns the next event, if there is one. All earlier ones count as handled."""
-        if self._pid != os.getpid():
-            raise Error("cannot continue watching", _api.ERROR_INVALID_HANDLE,
-                        "the watch belongs to the parent process; open a new one after fork()")
-        self.save()
+    def _fetch(self) -> bool:
+        """Returns whether the port had events."""
         while True:
             code, n = _api.next_notification(self._port)
             if n is None:
                 check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT)
-                self._note_position()
-                self.save()
-                return None
+                return False
             try:
                 if n.contents.kind in (b"group.deleted", b"node.deleted"):
                     self._names.pop(n.contents.id, None)
@@ -261,15 +258,32 @@ class Watch(Iterator[Event]):
                 elif n.contents.id and n.contents.object in (b"group", b"node"):
                     self._names[n.contents.id] = n.contents.name
                 if n.contents.key != _NAMES_KEY or not n.contents.revision:
-                    event = to_event(n.contents, self._names)
-                    self._must_start_over |= self._starts_over_at_loss and event.kind == "port.lost"
-                    self._note_position(n.contents.revision)
-                    self._unsaved = event
-                    if self._must_start_over:  # the program may leave its loop without save()
-                        self.save()
-                    return event
+                    self._last_fetch = time.monotonic()
+                    if not self._fetched:
+                        self._first_fetch = self._last_fetch
+                    self._fetched.append((to_event(n.contents, self._names), self._read_position(n.contents.revision)))
+                    return True
             finally:
                 lib.ClusportFreeNotification(n)
+
+    def _take(self, count: int) -> list[Event]:
+        """Hands fetched events to the program."""
+        events = []
+        while self._fetched and count and not self._closed:
+            event, self._position = self._fetched.popleft()
+            events.append(event)
+            count -= 1
+            self._unsaved = event
+            self._must_start_over |= self._starts_over_at_loss and event.kind == "port.lost"
+            if self._must_start_over:  # the program may leave its loop without save()
+                self._position = None
+                self.save()
+        return events
+
+    def _check_process(self) -> None:
+        if self._pid != os.getpid():
+            raise Error("cannot continue watching", _api.ERROR_INVALID_HANDLE,
+                        "the watch belongs to the parent process; open a new one after fork()")
 
     def _is_behind(self) -> bool:
         """Returns whether stored events are still to come. A timeout must not skip them."""
@@ -279,28 +293,61 @@ class Watch(Iterator[Event]):
             self._head.value = 0
         return self._head.value > 0
 
-    def _wait_step(self, end: Optional[float]) -> Optional[float]:
-        """Returns the longest time to wait before the next _take(), or None if the timeout has expired."""
-        left = _LONGEST_WAIT if end is None else end - time.monotonic()
-        if left <= 0:
-            return _STORED_STEP if self._is_behind() else None
-        return min(left, _SAVE_STEP if self._file else _LONGEST_WAIT)
+    def _waits_for_event(self, timeout: Optional[float]) -> Iterator[float]:
+        """Yields the longest times to wait for the port, until an event is fetched or none comes.
+        All events that the program has got count as handled."""
+        end = None if timeout is None else time.monotonic() + timeout
+        while not self._closed:
+            self._check_process()
+            self.save()
+            if self._fetched or self._fetch():
+                return
+            self._position = self._read_position()
+            self.save()
+            left = _LONGEST_WAIT if end is None else end - time.monotonic()
+            if left <= 0 and not self._is_behind():
+                return
+            yield min(left, _SAVE_STEP if self._file else _LONGEST_WAIT) if left > 0 else _STORED_STEP
+
+    def _waits_for_burst(self) -> Iterator[float]:
+        """Yields such times until a whole burst is fetched. A notice about the port ends it."""
+        yield from self._waits_for_event(self._timeout)
+        while not self._closed and self._fetched and not self._fetched[-1][0].kind.startswith("port."):
+            self._check_process()
+            has_more = self._fetch()
+            left = min(self._last_fetch + _BURST_PAUSE, self._first_fetch + _LONGEST_BURST) - time.monotonic()
+            if left <= 0:
+                return
+            yield 0 if has_more else left
+
+    def _wait(self, times: Iterator[float]) -> None:
+        """The wait is here and not in the library, so that Python handles signals at once. gevent
+        has a cooperative poll(), but no epoll()."""
+        for seconds in times:
+            poll = select.poll()
+            for fd in self._awaited:
+                poll.register(fd, select.POLLIN)
+            poll.poll(seconds * 1000)
 
     def next(self, timeout: Optional[float] = None) -> Optional[Event]:
         """Returns the next event, or None after `timeout` seconds or after close(). Stored events never time out."""
-        end = None if timeout is None else time.monotonic() + timeout
         with self._reading():
-            while not self._closed:
-                event = self._take()
-                if event or (step := self._wait_step(end)) is None:
-                    return event
-                # The wait is here and not in the library, so that Python handles signals at once. gevent has a cooperative
-                # poll(), but no epoll().
-                poll = select.poll()
-                for fd in self._awaited:
-                    poll.register(fd, select.POLLIN)
-                poll.poll(step * 1000)
-        return None
+            self._wait(self._waits_for_event(timeout))
+            return next(iter(self._take(1)), None)
+
+    def batches(self) -> Iterator[list[Event]]:
+        """Returns the events as lists, one for each burst. A burst ends after 0.2 seconds without
+        an event, at the latest 2 seconds after its first one, and with an event "port.*". A batch
+        counts as handled when the program asks for the next one or calls save()."""
+        return iter(self._next_batch, [])
+
+    def _next_batch(self) -> list[Event]:
+        with self._reading():
+            self._wait(self._waits_for_burst())
+            batch = self._take(len(self._fetched))
+        if not batch:
+            self._check_end_of_loop()
+        return batch
 
     def _check_end_of_loop(self) -> None:
         """A loop that ended before its initial events would look like an empty cluster."""
@@ -351,33 +398,59 @@ class AsyncWatch(AsyncIterator[Event]):
         """Ends the loop over the events. Any thread may call it."""
         self._events.close()
 
-    async def __anext__(self) -> Event:
+    async def _wait(self, times: Iterator[float]) -> None:
         loop, events = asyncio.get_running_loop(), self._events
-        await asyncio.sleep(0)  # other tasks have their turn, however many events there are
-        end = None if events._timeout is None else time.monotonic() + events._timeout
-        with events._reading(blocking=False):
-            while not events._closed:
-                event = events._take()
-                if event:
-                    return event
-                if (step := events._wait_step(end)) is None:
-                    break
-                ready = asyncio.Event()
-                timer = loop.call_later(step, ready.set)
-                try:
+        for seconds in times:
+            ready = asyncio.Event()
+            timer = loop.call_later(seconds, ready.set)
+            try:
+                for fd in events._awaited:
+                    loop.add_reader(fd, ready.set)
+                await ready.wait()
+            finally:
+                timer.cancel()
+                if events._pid == os.getpid():  # a forked child shares the loop's epoll set with its parent
                     for fd in events._awaited:
-                        loop.add_reader(fd, ready.set)
-                    await ready.wait()
-                finally:
-                    timer.cancel()
-                    if events._pid == os.getpid():  # a forked child shares the loop's epoll set with its parent
-                        for fd in events._awaited:
-                            loop.remove_reader(fd)
-        events._check_end_of_loop()
-        raise StopAsyncIteration
+                        loop.remove_reader(fd)
+
+    async def next(self, timeout: Optional[float] = None) -> Optional[Event]:
+        """Works like Watch.next(). A task that is cancelled here loses no event."""
+        await asyncio.sleep(0)  # other tasks have their turn, however many events there are
+        with self._events._reading(blocking=False):
+            await self._wait(self._events._waits_for_event(timeout))
+            return next(iter(self._events._take(1)), None)
+
+    def batches(self) -> AsyncIterator[list[Event]]:
+        """Works like Watch.batches(). A task that is cancelled here loses no event."""
+        return _AsyncBatches(self)
+
+    async def __anext__(self) -> Event:
+        event = await self.next(self._events._timeout)
+        if event is None:
+            self._events._check_end_of_loop()
+            raise StopAsyncIteration
+        return event
 
     async def __aenter__(self) -> AsyncWatch:
         return self
 
     async def __aexit__(self, *error: object) -> None:
         self._events.__exit__(*error)
+
+
+class _AsyncBatches(AsyncIterator[list[Event]]):
+    """It is no generator, because a cancelled task would end that."""
+
+    def __init__(self, watch: AsyncWatch) -> None:
+        self._watch = watch
+
+    async def __anext__(self) -> list[Event]:
+        events = self._watch._events
+        await asyncio.sleep(0)
+        with events._reading(blocking=False):
+            await self._watch._wait(events._waits_for_burst())
+            batch = events._take(len(events._fetched))
+        if not batch:
+            events._check_end_of_loop()
+            raise StopAsyncIteration
+        return batch

@@ -1,0 +1,95 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MIT
+"""Events that a watch has fetched and the program has not got yet: batches, and their positions."""
+
+import asyncio
+import itertools
+import pathlib
+import threading
+from unittest import mock
+
+import clusport
+from commands import CliTest
+from harness import LIMIT, main
+
+
+def values(events):
+    return [event.new if event.revision else event.kind for event in events]
+
+
+class Batches(CliTest):
+    def setUp(self):
+        self.service = self.new_service()
+        self.service.start()
+        self.file = pathlib.Path(self.service.folder, "position")
+        self.cluster = clusport.Cluster()
+        self.addCleanup(self.cluster.close)
+
+    def change(self, *numbers):
+        for number in numbers:
+            self.cluster.set_value("", "n", number)
+
+    def watch(self, filter="registry.value", **options):
+        events = self.cluster.watch(filter, **options)
+        self.addCleanup(events.close)
+        return events
+
+    def test_a_batch_comes_again_until_it_is_handled(self):
+        self.watch(position=self.file).close()
+        self.change(1, 2, 3)
+        for _ in range(2):
+            with self.watch(position=self.file) as events:
+                batch = next(events.batches())
+                self.assertEqual((values(batch), events.position.revision), ([1, 2, 3], batch[-1].revision))
+        with self.watch(position=self.file, timeout=0) as events:
+            batches = events.batches()
+            self.assertEqual(values(next(batches)), [1, 2, 3])
+            self.change(4, 5)
+            self.assertEqual(values(next(batches)), [4, 5])
+        for expected in [[4, 5]], []:
+            with self.watch(position=self.file, timeout=0) as events:
+                self.assertEqual([values(batch) for batch in events.batches()], expected)
+
+    def test_a_stream_without_pauses_comes_in_batches(self):
+        def write():
+            for number in itertools.takewhile(lambda _: not has_ended.wait(0.005), itertools.count()):
+                self.change(number)
+
+        has_ended, batches = threading.Event(), self.watch().batches()
+        writer = threading.Thread(target=write)
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(has_ended.set)
+        with mock.patch.multiple("clusport._watch", _BURST_PAUSE=10 * LIMIT, _LONGEST_BURST=0.1):
+            seen = values(next(batches) + next(batches))
+        self.assertEqual(seen, list(range(len(seen))))
+
+    def test_a_cancelled_task_loses_no_event(self):
+        async def scenario():
+            async with clusport.watch_async("registry.value", position=self.file) as events:
+                self.assertIsNone(await events.next(0.01))
+                before, batches = (events.position, self.file.read_text()), events.batches()
+                self.change(1, 2, 3)
+                with mock.patch.multiple("clusport._watch", _BURST_PAUSE=LIMIT, _LONGEST_BURST=LIMIT):
+                    with self.assertRaises(asyncio.TimeoutError):
+                        await asyncio.wait_for(batches.__anext__(), 0.05)
+                events.save()
+                self.assertEqual((events.position, self.file.read_text()), before)
+                first = await events.next(0)
+                self.assertEqual((first.new, events.position.revision), (1, first.revision))
+                self.assertEqual(values(await batches.__anext__()), [2, 3])
+                events.close()
+                self.assertEqual([batch async for batch in batches], [])
+
+        asyncio.run(scenario())
+
+    def test_a_notice_ends_a_batch(self):
+        batches = self.watch("registry.value,port.*").batches()
+        with mock.patch.multiple("clusport._watch", _BURST_PAUSE=100 * LIMIT, _LONGEST_BURST=100 * LIMIT):
+            self.assertEqual(values(next(batches)), ["port.current"])
+            self.service.kill()
+            self.assertEqual(values(next(batches)), ["port.stale"])
+
+
+if __name__ == "__main__":
+    main()
