@@ -47,6 +47,9 @@ struct property_table {
 
 void property_table_fini(struct property_table *t);
 const struct property *property_find(const struct property_table *t, const char *name);
+/* Finds the property with the name of `other`, which is in a table and so has its hash. */
+const struct property *property_find_same(const struct property_table *t,
+                                          const struct property *other);
 /* Copies a property into the table, in place of one with the same name (ignoring case). Returns 0
  * or -ENOMEM. */
 int property_set(struct property_table *t, const struct property *p);

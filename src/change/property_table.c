@@ -58,6 +58,12 @@ const struct property *property_find(const struct property_table *t, const char 
     return property_find_writable(t, name);
 }
 
+const struct property *property_find_same(const struct property_table *t,
+                                          const struct property *other)
+{
+    return property_find_hashed(t, other->name, other->hash);
+}
+
 static int property_table_reserve(struct property_table *t)
 {
     return ARRAY_RESERVE(t->items, t->capacity, t->count + 1) ? 0 : -ENOMEM;

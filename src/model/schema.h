@@ -43,5 +43,9 @@ struct property property_effective_common(const struct object *o, const struct p
 const struct property_table *object_private_schema(const struct object *o); /* or NULL */
 /* Returns a private property or its default, or NULL if it is neither set nor in the schema. */
 const struct property *property_effective_private(const struct object *o, const char *name);
+/* Visits the private properties, including defaults, until the result is not 0. Returns that. */
+typedef int property_visitor(const struct property *p, void *context);
+int property_visit_private(const struct object *o, property_visitor *visit, void *context);
+uint64_t resource_status_bits(const struct resource *r); /* its StatusInformation */
 
 #endif

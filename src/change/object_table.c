@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MIT */
+#include "change/object_table.h"
+
+#include <errno.h>
+
+#include "base/text.h"
+
+const enum object_type object_table_order[OBJECT_TABLE_TYPES] = {
+    OBJECT_CLUSTER,       OBJECT_NODE,  OBJECT_NETWORK, OBJECT_NETWORK_INTERFACE,
+    OBJECT_RESOURCE_TYPE, OBJECT_GROUP, OBJECT_RESOURCE};
+
+bool object_query_is_valid(const struct object_query *q)
+{
+    uint32_t unknown_types = q->types;
+    uint64_t seen = 0;
+    for (size_t i = 0; i < OBJECT_TABLE_TYPES; i++)
+        unknown_types &= ~(1u << object_table_order[i]);
+    for (size_t i = 0; i < q->part_count; i++) {
+        const unsigned part = q->parts[i];
+        const bool exists = (part >= PART_NAME && part < PART_STRING_END) ||
+                            (part >= PART_FIRST_LIST && part < PART_LIST_END);
+        if (!exists || (seen >> part & 1))
+            return false;
+        seen |= (uint64_t)1 << part;
+    }
+    return seen != 0 && unknown_types == 0;
+}
+
+bool object_query_has_name(const struct object_query *q, const char *id, const char *name)
+{
+    return text_equal(q->name, id) || text_equal(q->name, name);
+}
+
+/* ---- writing ---- */
+
+static void append_decimal(struct buffer *out, uint64_t number, char after)
+{
+    char digits[24], *end = digits + sizeof(digits), *at = end;
+    *--at = after;
+    do
+        *--at = (char)('0' + number % 10);
+    while ((number /= 10) > 0);
+    buffer_append(out, at, (size_t)(end - at));
+}
+
+void object_table_put_number(struct buffer *out, uint64_t number)
+{
+    append_decimal(out, number, '\0');
+}
+
+static void put_hexadecimal_value(struct buffer *out, const uint8_t *bytes, size_t size)
+{
+    static const char digits[] = "0123456789abcdef";
+    buffer_append(out, "=", 1);
+    for (size_t i = 0; i < size; i++)
+        buffer_append(out, (char[]){digits[bytes[i] >> 4], digits[bytes[i] & 15]}, 2);
+    buffer_append(out, "", 1);
+}
+
+static void put_string_value(struct buffer *out, const char *text)
+{
+    buffer_append(out, "=", 1);
+    object_table_put_text(out, text);
+}
+
+static void put_number_value(struct buffer *out, uint64_t number, bool is_signed)
+{
+    const bool is_negative = is_signed && number >> 63;
+    buffer_append(out, "=-", 1 + is_negative);
+    object_table_put_number(out, is_negative ? -number : number);
+}
+
+void object_table_put_property(struct buffer *out, const struct property *p)
+{
+    const char *texts = p->data;
+    append_decimal(out, p->format, ':');
+    object_table_put_text(out, p->name);
+    switch (p->format) {
+    case PROPERTY_SZ:
+    case PROPERTY_EXPAND_SZ:
+    case PROPERTY_EXPANDED_SZ:
+        put_string_value(out, texts);
+        break;
+    case PROPERTY_MULTI_SZ:
+        for (size_t at = 0; at < p->size && texts[at]; at += strlen(texts + at) + 1)
+            put_string_value(out, texts + at);
+        break;
+    case PROPERTY_DWORD:
+    case PROPERTY_WORD:
+    case PROPERTY_ULARGE_INTEGER:
+        put_number_value(out, p->number, false);
+        break;
+    case PROPERTY_LONG:
+    case PROPERTY_LARGE_INTEGER:
+        put_number_value(out, p->number, true);
+        break;
+    case PROPERTY_FILETIME:
+        put_hexadecimal_value(out, (const uint8_t *)&(uint64_t){htole64(p->number)}, 8);
+        break;
+    case PROPERTY_BINARY:
+    case PROPERTY_SECURITY_DESCRIPTOR:
+        put_hexadecimal_value(out, p->data, p->size);
+        break;
+    }
+}
+
+bool object_table_is_blank(const struct property *p)
+{
+    const bool has_bytes =
+        p->format == PROPERTY_BINARY || p->format == PROPERTY_SECURITY_DESCRIPTOR;
+    return p->number == 0 && (p->size == 0 || (!has_bytes && !*(const char *)p->data));
+}
+
+/* ---- reading: the last byte is a NUL, so each string has an end ---- */
+
+/* Returns the empty string that ends the list, or `end`. */
+static const char *skip_listed_names(const char *at, const char *end)
+{
+    while (at < end && *at)
+        at += strlen(at) + 1;
+    return at;
+}
+
+/* Works like skip_listed_names(), and also returns `end` if a property is malformed. */
+static const char *skip_listed_properties(const char *at, const char *end)
+{
+    while (at < end && *at) {
+        unsigned format = 0, values = 0;
+        for (; *at >= '0' && *at <= '9' && format <= PROPERTY_FILETIME; at++)
+            format = format * 10 + (unsigned)(*at - '0');
+        if (*at != ':' || format == 0 || format > PROPERTY_FILETIME)
+            return end;
+        for (at += strlen(at) + 1; at < end && *at == '='; at += strlen(at) + 1)
+            values++;
+        if (values != 1 && format != PROPERTY_MULTI_SZ)
+            return end;
+    }
+    return at;
+}
+
+int object_table_index(const struct object_query *q, size_t count, const char *texts, size_t size,
+                       const char **ret)
+{
+    const char *at = texts, *end = texts + size;
+    if ((size > 0 && end[-1]) || !text_is_utf8(texts, size))
+        return -EBADMSG;
+    for (size_t i = 0; i < count; i++)
+        for (size_t k = 0; k < q->part_count; k++) {
+            *ret++ = at;
+            if (q->parts[k] >= PART_COMMON)
+                at = skip_listed_properties(at, end);
+            else if (q->parts[k] >= PART_FIRST_LIST)
+                at = skip_listed_names(at, end);
+            if (at == end)
+                return -EBADMSG;
+            at += strlen(at) + 1;
+        }
+    return at == end ? 0 : -EBADMSG;
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CHANGE_OBJECT_TABLE_H
+#define CHANGE_OBJECT_TABLE_H
+
+#include "change/change.h"
+#include "change/property_list.h"
+
+/* The answer of ClusportReadObjects(). Its strings are the same on the wire as in the program, and
+ * clusport.h describes them. */
+
+/* The numbers are those of CLUSPORT_PART. */
+enum object_part {
+    PART_NAME = 1,
+    PART_ID,
+    PART_STATE,
+    PART_OWNER,
+    PART_GROUP,
+    PART_TYPE,
+    PART_DETAIL,
+    PART_REAL_TYPE,
+    PART_PERSISTENT_STATE,
+    PART_STATUS_INFORMATION,
+    PART_LAST_CHECK,
+    PART_EXPRESSION,
+    PART_STRING_END,
+    PART_FIRST_LIST = 32,
+    PART_RESOURCES = PART_FIRST_LIST,
+    PART_PROVIDERS,
+    PART_PROVIDER_SETS,
+    PART_COMMON,
+    PART_READ_ONLY,
+    PART_PRIVATE,
+    PART_SETTINGS,
+    PART_LIST_END,
+};
+
+struct object_query {
+    uint32_t types;       /* 1 << object_type for each type */
+    const char *name;     /* name or id of the only object, or "" */
+    const uint8_t *parts; /* enum object_part */
+    size_t part_count;
+};
+
+/* Returns whether the types and parts exist. There must be a part, and none may come twice. */
+bool object_query_is_valid(const struct object_query *q);
+/* Returns whether the query's name is one of these two. */
+bool object_query_has_name(const struct object_query *q, const char *id, const char *name);
+
+#define OBJECT_TABLE_TYPES 7
+extern const enum object_type object_table_order[OBJECT_TABLE_TYPES];
+
+/* The writers leave a failure in the buffer. An empty string ends a list. */
+static inline void object_table_put_text(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text) + 1);
+}
+void object_table_put_number(struct buffer *out, uint64_t number);
+void object_table_put_property(struct buffer *out, const struct property *p);
+
+/* Returns whether the property has no value, or the number 0. */
+bool object_table_is_blank(const struct property *p);
+
+/* Finds the parts of `count` objects, and checks all of the strings. `ret` has room for a pointer
+ * to each part. Returns 0 or -EBADMSG. */
+int object_table_index(const struct object_query *q, size_t count, const char *texts, size_t size,
+                       const char **ret);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/object_parts.h"
+
+#include "model/disk.h"
+#include "model/schema.h"
+
+struct part_writer {
+    const struct model *m;
+    const struct object *o;
+    const struct resource *resource; /* the same object, or NULL */
+    const struct group *group;
+    const struct netinterface *interface;
+    bool shows_secrets;
+    struct buffer *out;
+};
+
+/* ---- strings ---- */
+
+static const char *owner_part(const struct part_writer *w)
+{
+    const struct node *n = w->resource    ? resource_node(w->resource)
+                           : w->group     ? w->group->owner
+                           : w->interface ? w->interface->node
+                                          : NULL;
+    return n ? n->o.name : "";
+}
+
+static const char *group_part(const struct part_writer *w)
+{
+    return w->resource    ? w->resource->group->o.name
+           : w->interface ? w->interface->network->o.name
+                          : "";
+}
+
+static const char *persistent_state_part(const struct part_writer *w)
+{
+    if (!w->resource && !w->group)
+        return "";
+    return (w->resource ? w->resource->want_online : w->group->want_online) ? "1" : "0";
+}
+
+/* Takes a malloc'ed text, which is NULL if memory ran out. */
+static void put_owned_part(const struct part_writer *w, char *text)
+{
+    w->out->failed |= !text;
+    object_table_put_text(w->out, text_or_empty(text));
+    free(text);
+}
+
+/* ---- lists ---- */
+
+static void put_names_part(const struct part_writer *w, const struct pointer_list *objects)
+{
+    for (size_t i = 0; i < objects->count; i++)
+        object_table_put_text(w->out, ((const struct object *)objects->items[i])->name);
+}
+
+static void put_start_order_part(const struct part_writer *w, bool are_sets)
+{
+    const struct property *ids = group_starts_after(w->group);
+    for (const char *id = NULL; (id = id_list_next(ids, id));) {
+        const struct group *g = are_sets ? NULL : model_group(w->m, id);
+        const struct group_set *s = are_sets ? model_group_set(w->m, id) : NULL;
+        if (g || s)
+            object_table_put_text(w->out, g ? g->o.name : s->name);
+    }
+}
+
+static int put_shown_property(const struct property *p, void *context)
+{
+    const struct part_writer *w = context;
+    if (w->shows_secrets) {
+        object_table_put_property(w->out, p);
+        return 0;
+    }
+    _cleanup_(property_table_fini) struct property_table copy = {0};
+    w->out->failed |= property_set(&copy, p) < 0;
+    model_blank_secrets(w->o, &copy);
+    if (copy.count > 0)
+        object_table_put_property(w->out, copy.items);
+    return 0;
+}
+
+static void put_scope_part(struct part_writer *w, enum property_scope scope)
+{
+    _cleanup_(property_table_fini) struct property_table t = {0};
+    w->out->failed |= model_properties(w->m, w->o, scope, &t) < 0;
+    for (size_t i = 0; i < t.count; i++)
+        put_shown_property(&t.items[i], w);
+}
+
+static bool is_own_setting(const struct object *o, const struct property_schema *s,
+                           const struct property *p)
+{
+    if (s->read_only || strcmp(s->name, "DefaultOwner") == 0 ||
+        strcmp(s->name, RESOURCE_TYPE_NAME) == 0)
+        return false;
+    const struct property usual = property_default_common(o, s);
+    return object_table_is_blank(&usual) ? !object_table_is_blank(p) : !property_equal(p, &usual);
+}
+
+/* Keeps the order of the schema. Most objects have set none of its properties, or a few. */
+static void put_settings_part(struct part_writer *w)
+{
+    const struct property_table *set = &w->o->common;
+    for (const struct property_schema *s = schema_common(w->o->type); set->count && s->name; s++)
+        for (size_t i = 0; i < set->count; i++) {
+            if (!text_equal(set->items[i].name, s->name))
+                continue;
+            struct property p = set->items[i];
+            p.name = (char *)s->name;
+            if (is_own_setting(w->o, s, &p))
+                put_shown_property(&p, w);
+        }
+}
+
+/* ---- all parts ---- */
+
+static void put_listed_part(struct part_writer *w, enum object_part part)
+{
+    if (part == PART_RESOURCES && w->group)
+        put_names_part(w, &w->group->resources);
+    else if (part == PART_PROVIDERS && w->resource)
+        put_names_part(w, &w->resource->providers);
+    else if ((part == PART_PROVIDERS || part == PART_PROVIDER_SETS) && w->group)
+        put_start_order_part(w, part == PART_PROVIDER_SETS);
+    else if (part == PART_COMMON)
+        put_scope_part(w, PROPERTIES_COMMON);
+    else if (part == PART_READ_ONLY)
+        put_scope_part(w, PROPERTIES_COMMON_READ_ONLY);
+    else if (part == PART_PRIVATE)
+        property_visit_private(w->o, put_shown_property, w);
+    else if (part == PART_SETTINGS && (w->group || w->resource))
+        put_settings_part(w);
+    object_table_put_text(w->out, "");
+}
+
+/* Returns "" for a part that does not apply. */
+static const char *stored_part(const struct part_writer *w, enum object_part part)
+{
+    const struct resource *r = w->resource;
+    switch (part) {
+    case PART_NAME:
+        return w->o->name;
+    case PART_ID:
+        return w->o->id;
+    case PART_STATE:
+        return w->o->state == NO_STATE ? ""
+                                       : object_state_name(w->o->type, object_shown_state(w->o));
+    case PART_OWNER:
+        return owner_part(w);
+    case PART_GROUP:
+        return group_part(w);
+    case PART_TYPE:
+        return r ? resource_shown_type(w->m, r)->o.name : "";
+    case PART_REAL_TYPE:
+        return r ? r->resource_type->o.name : "";
+    case PART_PERSISTENT_STATE:
+        return persistent_state_part(w);
+    default:
+        return "";
+    }
+}
+
+static void put_object_part(struct part_writer *w, enum object_part part)
+{
+    const struct resource *r = w->resource;
+    if (part >= PART_FIRST_LIST)
+        put_listed_part(w, part);
+    else if (part == PART_DETAIL)
+        put_owned_part(w, object_status(w->m, w->o));
+    else if (part == PART_STATUS_INFORMATION && r)
+        object_table_put_number(w->out, resource_status_bits(r));
+    else if (part == PART_LAST_CHECK && r && r->checked_ns)
+        object_table_put_number(w->out, (uint64_t)r->checked_ns / 1000000);
+    else if (part == PART_EXPRESSION && r && r->alternatives.count > 0)
+        put_owned_part(w, dependency_expression(r));
+    else
+        object_table_put_text(w->out, stored_part(w, part));
+}
+
+void model_put_parts(const struct model *m, const struct object *o, const struct object_query *q,
+                     bool shows_secrets, struct buffer *out)
+{
+    struct part_writer w = {
+        .m = m,
+        .o = o,
+        .resource = o->type == OBJECT_RESOURCE ? (const struct resource *)o : NULL,
+        .group = o->type == OBJECT_GROUP ? (const struct group *)o : NULL,
+        .interface = o->type == OBJECT_NETWORK_INTERFACE ? (const struct netinterface *)o : NULL,
+        .shows_secrets = shows_secrets,
+        .out = out};
+    for (size_t i = 0; i < q->part_count; i++)
+        put_object_part(&w, q->parts[i]);
+}
