@@ -17,8 +17,8 @@ void invocation_begin(struct cli *cli)
     signals_reset_inherited(NULL);
     signals_let_end_process_1();
     /* The locale gives only the widths of characters. Text is UTF-8 without it too. */
-    if (!setlocale(LC_ALL, "C.UTF-8"))
-        setlocale(LC_ALL, "");
+    if (!setlocale(LC_CTYPE, "C.UTF-8"))
+        setlocale(LC_CTYPE, "");
     cli->color = isatty(STDOUT_FILENO) && !getenv("NO_COLOR");
 }
 

@@ -255,7 +255,7 @@ int main(int argc, char **argv)
     if (*argv[argc - 1] && strchr(argv[argc - 1], '\0')[-1] == '\r')
         cli_note(&cli, "warning: the last argument ends with a carriage return; in a script with "
                        "Windows line ends, end each line with \" #\"");
-    /* The server chooses the cluster itself, because ssh's forwarding would end with this program. */
+    /* The server chooses the cluster itself, because ssh's forwarding ends at an exec. */
     if (cli.command == &command_serve)
         return cli.command->run(&cli, given_count, given);
     r = cli_choose_cluster(&cli);
