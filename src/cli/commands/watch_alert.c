@@ -63,13 +63,15 @@ static void track_node_state(struct alert *a, const json_t *event)
         json_object_del(a->lost, json_text_field(event, "name"));
 }
 
-void alert_read_event(struct alert *a, const json_t *event)
+void alert_read_event(struct alert *a, json_t *event)
 {
     const char *kind = json_text_field(event, "kind");
     a->online = a->online ? a->online : or_exit(json_object());
     a->lost = a->lost ? a->lost : or_exit(json_object());
     json_decref(a->node);
     a->node = or_exit(json_string(json_text_field(event, "owner")));
+    json_decref(a->event);
+    a->event = json_incref(event);
     a->task = NULL;
     if (strcmp(kind, "node.state") == 0)
         track_node_state(a, event);
@@ -86,6 +88,7 @@ void alert_fini(struct alert *a)
 {
     json_decref(a->online);
     json_decref(a->lost);
+    json_decref(a->event);
     json_decref(a->node);
     *a = (struct alert){0};
 }

@@ -14,11 +14,12 @@ struct alert {
     json_t *online;         /* maps the ids of online resources to the names of their nodes */
     json_t *lost;           /* its keys are the names of the nodes that are down */
     const char *task;       /* "start" and so on; NULL if no operation has ended */
+    json_t *event;          /* the last one, to which `task` may belong */
     json_t *node;           /* name of the node where the operation ran */
     bool is_single_machine; /* set by the owner */
 };
 
-void alert_read_event(struct alert *a, const json_t *event); /* must see every event, in order */
+void alert_read_event(struct alert *a, json_t *event); /* must see every event, in order */
 /* Sets CRM_alert_* for the event that was read last. If Pacemaker has no alert for the event, it
  * sets none, and alert agents do nothing. The user sets CRM_alert_recipient. */
 void alert_set_variables(const struct alert *a, const json_t *event);

@@ -99,6 +99,7 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
         {"CLUSPORT_OLD", "old"},
         {"CLUSPORT_NEW", "new"},
         {"CLUSPORT_DETAIL", "detail"},
+        {"CLUSPORT_SELECTION", "selection"},
         {"CLUSPORT_TIME", "time"},
         {"CLUSPORT_REVISION", "revision"},
         {"CLUSPORT_CLUSTER_NAME", "cluster"},
@@ -108,7 +109,8 @@ static void set_hook_environment(const struct hook *h, const json_t *event)
     setenv_json("CLUSPORT_REASON", json_object_get(json_object_get(event, "actor"), "reason"));
     setenv_json("CLUSPORT_USER", json_object_get(json_object_get(event, "actor"), "user"));
     set_fact_variables(event);
-    alert_set_variables(&h->alert, event);
+    if (event)
+        alert_set_variables(&h->alert, event);
 }
 
 /* ---- processes ---- */
@@ -133,7 +135,7 @@ static pid_t hook_spawn(const struct hook *h, int input, int output, const json_
     dup2(input, STDIN_FILENO);
     if (output >= 0)
         dup2(output, STDOUT_FILENO);
-    if (event)
+    if (!h->is_pipe)
         set_hook_environment(h, event);
     execl("/bin/sh", "sh", "-c", h->command, (char *)NULL);
     fprintf(stderr, "clusport: /bin/sh: %s\n", strerror(errno));
@@ -159,35 +161,55 @@ static void hook_terminate(pid_t pid, int *ret_status)
     waitpid(pid, ret_status, 0);
 }
 
-/* ---- a process for each event ---- */
+/* ---- the events of one run ---- */
 
-/* Returns a file in memory with the text. Unlike a pipe, it does not block the writer if the hook
+/* Returns the last event, or NULL if there is none. */
+static json_t *parse_last_event(const char *lines)
+{
+    const char *before = strrchr(lines, '\n');
+    return *lines ? or_exit(json_loads(before ? before + 1 : lines, JSON_ALLOW_NUL, NULL)) : NULL;
+}
+
+/* Returns a malloc'ed text such as "resource.state web (revision 17)". */
+static char *event_summary(const char *lines)
+{
+    json_auto_t *event = parse_last_event(lines);
+    if (!event)
+        return or_exit(strdup("the empty state"));
+    return formatted_text("%s%s %s (revision %lld)",
+                          strchr(lines, '\n') ? "the batch that ends with " : "",
+                          json_text_field(event, "kind"), json_text_field(event, "name"),
+                          (long long)json_number_field(event, "revision"));
+}
+
+static void show_events_to_alert(struct alert *a, const char *lines)
+{
+    while (*lines) {
+        const size_t size = strcspn(lines, "\n");
+        json_auto_t *event = or_exit(json_loadb(lines, size, JSON_ALLOW_NUL, NULL));
+        alert_read_event(a, event);
+        lines += size + (lines[size] == '\n');
+    }
+}
+
+/* ---- a process for each event or batch ---- */
+
+/* Returns a file in memory with the lines. Unlike a pipe, it does not block the writer if the hook
  * does not read it. */
-static int memory_file_with(const char *text)
+static int memory_file_with(const char *lines)
 {
     int fd = memfd_create("event", MFD_CLOEXEC);
-    size_t size = strlen(text);
-    if (fd < 0 || write(fd, text, size) != (ssize_t)size || write(fd, "\n", 1) != 1 ||
-        lseek(fd, 0, SEEK_SET) < 0)
+    size_t size = strlen(lines);
+    if (fd < 0 || write(fd, lines, size) != (ssize_t)size ||
+        (size > 0 && write(fd, "\n", 1) != 1) || lseek(fd, 0, SEEK_SET) < 0)
         or_exit(NULL);
     return fd;
 }
 
-/* Returns a malloc'ed text such as "resource.state web (revision 17)". */
-static char *event_summary(const json_t *event)
-{
-    char *text;
-    if (asprintf(&text, "%s %s (revision %lld)", json_text_field(event, "kind"),
-                 json_text_field(event, "name"),
-                 (long long)json_integer_value(json_object_get(event, "revision"))) < 0)
-        text = NULL;
-    return or_exit(text);
-}
-
 /* Reports how the hook ended. The watch continues with the next event. */
-static void report_hook_exit(struct cli *cli, const struct hook *h, const json_t *event, int status)
+static void report_hook_exit(struct cli *cli, const struct hook *h, const char *lines, int status)
 {
-    char *summary = event_summary(event), *format = describe_script_format(h->command);
+    char *summary = event_summary(lines), *format = describe_script_format(h->command);
     cli_fail(cli, 0, "'%s' ended with %s %d at %s%s%s", h->command,
              WIFEXITED(status) ? "exit code" : "signal",
              WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), summary,
@@ -208,12 +230,12 @@ static int report_unusable_hook(struct cli *cli, const struct hook *h)
 
 /* Sets the delay before the next attempt, or gives the event up. The last attempt is at the end of
  * the time of --retry. The short delays after the first are not reported. */
-static void plan_next_attempt(struct cli *cli, const struct hook *h, const json_t *event,
+static void plan_next_attempt(struct cli *cli, const struct hook *h, const char *lines,
                               struct hook_attempts *attempts)
 {
     const DWORD left_ms = deadline_left(&attempts->give_up);
     const DWORD doubled_ms = FIRST_DELAY_MS << MIN(attempts->count - 1, 16u);
-    char *summary = event_summary(event), *duration = duration_text(h->retry_ms);
+    char *summary = event_summary(lines), *duration = duration_text(h->retry_ms);
     const bool is_bounded = h->retry_ms != INFINITE;
     const bool follows_longest_delay = doubled_ms / 2 >= LONGEST_DELAY_MS;
     attempts->delay_ms = MIN(MIN(doubled_ms, LONGEST_DELAY_MS), left_ms);
@@ -232,15 +254,16 @@ static void plan_next_attempt(struct cli *cli, const struct hook *h, const json_
     free(summary);
 }
 
-static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, const char *text,
+static int hook_run_exec(struct cli *cli, struct hook *h, const char *lines,
                          struct hook_attempts *attempts)
 {
-    int input = memory_file_with(text), status = 0;
+    int input = memory_file_with(lines), status = 0;
     attempts->delay_ms = 0;
     if (attempts->count++ == 0) {
         attempts->give_up = deadline_after(h->retry_ms);
-        alert_read_event(&h->alert, event);
+        show_events_to_alert(&h->alert, lines);
     }
+    json_auto_t *event = parse_last_event(lines);
     pid_t pid = hook_spawn(h, input, -1, event);
     close(input);
     if (pid < 0)
@@ -255,9 +278,9 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const json_t *event, c
     if ((code == 126 || code == 127) && command_lacks_program(h->command))
         return report_unusable_hook(cli, h);
     if (code == EX_TEMPFAIL && h->retry_ms > 0)
-        plan_next_attempt(cli, h, event, attempts);
+        plan_next_attempt(cli, h, lines, attempts);
     else if (status != 0)
-        report_hook_exit(cli, h, event, status);
+        report_hook_exit(cli, h, lines, status);
     return EXIT_DONE;
 }
 
@@ -291,6 +314,7 @@ static bool hook_open_pipe(struct hook *h)
     close(from[1]);
     h->input = to[1];
     h->output = from[0];
+    h->answers = 0;
     fcntl(h->input, F_SETFL, O_NONBLOCK);
     if (h->pid > 0)
         return true;
@@ -299,58 +323,59 @@ static bool hook_open_pipe(struct hook *h)
     return false;
 }
 
-/* Writes the line, then reads one. Returns false if the process has ended or the time limit has
+/* Counts the lines that the process has printed. Returns false if it has closed its output. */
+static bool read_hook_answers(struct hook *h)
+{
+    char text[4096];
+    const ssize_t size = read(h->output, text, sizeof(text));
+    if (size <= 0)
+        return size < 0 && errno == EINTR;
+    for (const char *at = text; (at = memchr(at, '\n', (size_t)(text + size - at))); at++)
+        h->answers++;
+    return true;
+}
+
+/* Writes the line, and takes one as its answer. It reads meanwhile, because a process that repeats
+ * a long line would otherwise block. Returns false if the process has ended or the time limit has
  * expired. */
-static bool exchange_lines(const struct hook *h, const char *line)
+static bool exchange_lines(struct hook *h, const char *line)
 {
-    struct deadline deadline = deadline_after(h->limit_ms);
-    size_t left = strlen(line);
-    for (;;) {
-        struct pollfd p = {.fd = left ? h->input : h->output, .events = left ? POLLOUT : POLLIN};
-        int n = poll(&p, 1, (int)deadline_left(&deadline));
-        char byte;
-        if (n == 0)
+    const struct deadline deadline = deadline_after(h->limit_ms);
+    for (size_t left = strlen(line);;) {
+        const ssize_t written = left ? write(h->input, line, left) : 0;
+        if (written < 0 && errno != EAGAIN && errno != EINTR)
             return false;
-        if (n < 0)
-            continue;
-        ssize_t done = left ? write(h->input, line, left) : read(h->output, &byte, 1);
-        if (done == 0 || (done < 0 && errno != EAGAIN && errno != EINTR))
-            return false;
-        if (done > 0 && !left && byte == '\n')
+        line += MAX(written, 0);
+        left -= (size_t)MAX(written, 0);
+        if (left == 0 && h->answers > 0) {
+            h->answers--;
             return true;
-        if (done > 0 && left) {
-            line += done;
-            left -= (size_t)done;
         }
+        struct pollfd fds[] = {{.fd = h->output, .events = POLLIN},
+                               {.fd = h->input, .events = POLLOUT}};
+        const DWORD left_ms = deadline_left(&deadline);
+        if (left_ms == 0 || poll(fds, left ? 2 : 1, (int)left_ms) == 0)
+            return false;
+        if (fds[0].revents && !read_hook_answers(h))
+            return false;
     }
 }
 
-static int hook_run_pipe(struct cli *cli, struct hook *h, const json_t *event, const char *text)
+static int hook_run_pipe(struct cli *cli, struct hook *h, const char *event)
 {
-    char *line = join_two(text, "\n", ""), *summary = event_summary(event);
-    bool done = false;
-    for (int i = 0; i < TRIES && !done; i++) {
-        if (h->pid <= 0 && !hook_open_pipe(h))
-            break;
-        done = exchange_lines(h, line);
-        if (!done)
-            hook_end(h);
+    _cleanup_free_ char *line = join_two(event, "\n", "");
+    for (int i = 0; i < TRIES && (h->pid > 0 || hook_open_pipe(h)); i++) {
+        if (exchange_lines(h, line))
+            return EXIT_DONE;
+        hook_end(h);
     }
-    char *format = done ? NULL : describe_script_format(h->command);
-    int exit_code = done ? EXIT_DONE
-                         : cli_fail(cli, 0, "'%s' did not confirm %s; %s", h->command, summary,
-                                    format ? format : "it must print a line for each event");
-    free(format);
-    free(summary);
-    free(line);
-    return exit_code;
+    _cleanup_free_ char *summary = event_summary(event),
+                        *format = describe_script_format(h->command);
+    return cli_fail(cli, 0, "'%s' did not confirm %s; %s", h->command, summary,
+                    format ? format : "it must print a line for each event");
 }
 
-int hook_run(struct cli *cli, struct hook *h, const json_t *event, struct hook_attempts *attempts)
+int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts)
 {
-    char *text = or_exit(json_dumps(event, JSON_COMPACT));
-    int exit_code = h->is_pipe ? hook_run_pipe(cli, h, event, text)
-                               : hook_run_exec(cli, h, event, text, attempts);
-    free(text);
-    return exit_code;
+    return h->is_pipe ? hook_run_pipe(cli, h, lines) : hook_run_exec(cli, h, lines, attempts);
 }

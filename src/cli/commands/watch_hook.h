@@ -5,7 +5,6 @@
 #include <stdbool.h>
 
 #include <clusapi.h>
-#include <jansson.h>
 
 #include "cli/cli.h"
 #include "cli/commands/watch_alert.h"
@@ -19,6 +18,7 @@ struct hook {
     DWORD limit_ms;         /* time limit for one event */
     DWORD retry_ms;         /* time for which --exec repeats an event; may be INFINITE */
     int pid, input, output; /* process of --pipe and its pipes; pid is 0 if none runs */
+    uint64_t answers;       /* lines of that process that no event has taken yet */
     struct alert alert;
 };
 
@@ -30,10 +30,11 @@ struct hook_attempts {
     DWORD delay_ms; /* time until the next attempt; 0 if none follows */
 };
 
-/* Passes the event to the hook and waits for its answer. Returns EXIT_DONE even if the hook reports
- * a failure. The event then counts as handled, unless attempts->delay_ms asks for a retry. Any
- * other exit code means that the event was not handled and an error was printed. */
-int hook_run(struct cli *cli, struct hook *h, const json_t *event, struct hook_attempts *attempts);
+/* Passes an event's JSON to the hook and waits for its answer. For --exec `lines` may also have no
+ * event, or several with a newline between them. Returns EXIT_DONE even if the hook reports a
+ * failure. The events then count as handled, unless attempts->delay_ms asks for a retry. Any other
+ * exit code means that they were not handled and an error was printed. */
+int hook_run(struct cli *cli, struct hook *h, const char *lines, struct hook_attempts *attempts);
 void hook_end(struct hook *h); /* ends the process of --pipe */
 
 #endif

@@ -368,6 +368,14 @@ class Hooks(CommandTest):
         deaf = f"{sys.executable} -Sc 'import select; end = select.poll(); end.register(0, 0); end.poll()'"
         self.assertIn("did not confirm", self.refused(1, *watch, "--limit", "10ms", "--pipe", deaf))
 
+    def test_a_pipe_may_repeat_an_event_that_is_longer_than_both_pipes(self):
+        since = str(self.revision())
+        self.done("registry", "set", "", "longer", "\1" * 100000)
+        self.addCleanup(self.done, "registry", "delete", "", "longer")
+        watch = "watch", "--since", since, "--filter", "registry.value", "--count", "1"
+        self.done(*watch, "--pipe", f"tee {self.log}")
+        self.assertEqual(self.parse(read(self.log)), self.lines(*watch))
+
     def test_a_hook_hears_whether_it_is_current(self):
         watch = self.spawn("watch", "--initial", "--filter", "group.state", "--filter", "port.*", "--object", f"group/{self.group}",
                            "--exec", "echo $CLUSPORT_KIND $CLUSPORT_NEW $CRM_alert_kind")
