@@ -1,19 +1,33 @@
 /* SPDX-License-Identifier: MIT */
 #include "base/rfc3339.h"
 
-#include <stdio.h>
 #include <time.h>
 
 #include "base/clock.h"
 #include "base/macro.h"
 
+/* Writes a number with so many digits and the character after it, and returns the place behind
+ * them. strftime() would take longer than all the rest of an event. */
+static char *write_time_field(char *at, int number, int digits, char after)
+{
+    for (int i = digits; i-- > 0; number /= 10)
+        at[i] = (char)('0' + number % 10);
+    at[digits] = after;
+    return at + digits + 1;
+}
+
 static const char *write_rfc3339(int64_t ns, int decimals, int64_t unit_ns, char ret[RFC3339_SIZE])
 {
     const struct timespec t = timespec_from_ns(MAX(ns, 0));
     struct tm parts;
-    const size_t length =
-        strftime(ret, RFC3339_SIZE, "%Y-%m-%dT%H:%M:%S", gmtime_r(&t.tv_sec, &parts));
-    snprintf(ret + length, RFC3339_SIZE - length, ".%0*dZ", decimals, (int)(t.tv_nsec / unit_ns));
+    gmtime_r(&t.tv_sec, &parts);
+    char *at = write_time_field(ret, parts.tm_year + 1900, 4, '-');
+    at = write_time_field(at, parts.tm_mon + 1, 2, '-');
+    at = write_time_field(at, parts.tm_mday, 2, 'T');
+    at = write_time_field(at, parts.tm_hour, 2, ':');
+    at = write_time_field(at, parts.tm_min, 2, ':');
+    at = write_time_field(at, parts.tm_sec, 2, '.');
+    *write_time_field(at, (int)(t.tv_nsec / unit_ns), decimals, 'Z') = '\0';
     return ret;
 }
 

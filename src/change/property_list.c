@@ -313,3 +313,21 @@ int property_list_decode(const void *data, size_t size, struct property_table *r
     t = (struct property_table){0};
     return 0;
 }
+
+bool property_list_next(struct reader *list, struct listed_property *ret)
+{
+    struct list_entry name, value, further;
+    if (list->at == 0)
+        reader_u32(list); /* the count */
+    if (read_list_entry(list, &name) < 0 || name.syntax != SYNTAX_NAME ||
+        read_list_entry(list, &value) < 0 || value.syntax == SYNTAX_END)
+        return false;
+    while (read_list_entry(list, &further) == 0 && further.syntax != SYNTAX_END)
+        ;
+    *ret = (struct listed_property){.name = name.data,
+                                    .name_size = name.length,
+                                    .data = value.data,
+                                    .size = value.length,
+                                    .format = value.syntax & 0xFFFF};
+    return true;
+}

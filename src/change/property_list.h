@@ -83,6 +83,16 @@ int property_list_encode_one(const char *name, enum property_format format, cons
  * default; an empty number becomes such a BINARY. Returns 0, -EBADMSG, -ENOMEM, or -ENOBUFS if the
  * list is longer than size. */
 int property_list_decode(const void *data, size_t size, struct property_table *ret);
+/* A property within a list, with its name and value in their wire format. */
+struct listed_property {
+    const uint8_t *name, *data;
+    size_t name_size, size;
+    enum property_format format;
+};
+
+/* Reads the next property without copying it. `list` begins as a reader over the whole list.
+ * Returns false at its end, and at a malformed property. */
+bool property_list_next(struct reader *list, struct listed_property *ret);
 /* Appends a list with the format of each property as a WORD, which the *_FMTS control codes
  * return. */
 int property_formats_encode(const struct property_table *t, struct buffer *out);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "change/plain_value.h"
 #include "clusapi.h"
 #include "windows/wide.h"
 
@@ -104,27 +105,11 @@ enum shape registry_shape(uint32_t type)
 
 typedef int (*text_fn)(const uint8_t *data, size_t size, struct buffer *out);
 
-/* Converts all bytes, including NULs, and never fails because of its input. A registry value may
- * contain invalid text, and the value of one program must not prevent another program from reading
- * its events. An unpaired surrogate becomes U+FFFD, and an odd last byte becomes a WCHAR of its
- * own. */
+/* Converts all bytes, including NULs, and never fails because of its input. */
 static int text_from_wire(const uint8_t *data, size_t size, struct buffer *out)
 {
-    for (size_t at = 0; at + 1 < size; at += 2) {
-        uint32_t c = (uint32_t)data[at] | (uint32_t)data[at + 1] << 8;
-        if (c >= 0xd800 && c <= 0xdbff && at + 4 <= size) {
-            uint32_t low = (uint32_t)data[at + 2] | (uint32_t)data[at + 3] << 8;
-            if (low >= 0xdc00 && low <= 0xdfff) {
-                c = 0x10000 + ((c - 0xd800) << 10) + (low - 0xdc00);
-                at += 2;
-            }
-        }
-        if (c >= 0xd800 && c <= 0xdfff)
-            c = 0xfffd;
-        buffer_append_u32(out, c);
-    }
-    if (size % 2 != 0)
-        buffer_append_u32(out, data[size - 1]);
+    for (size_t at = 0; at < size;)
+        buffer_append_u32(out, next_wire_codepoint(data, size, &at));
     return buffer_failed(out) ? -ENOMEM : 0;
 }
 

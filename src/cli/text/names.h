@@ -15,7 +15,5 @@ const char *netinterface_state_name(DWORD state);
 /* Returns the name of a state for a kind of object ("resource", "group", ...), or "Unknown" if it
  * has no such state. */
 const char *state_name(const char *object, DWORD state);
-/* Returns the name of a CLUSTER_CHANGE flag, such as "RESOURCE_STATE", or NULL. */
-const char *flag_name(DWORD flag);
 
 #endif

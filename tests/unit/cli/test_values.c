@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "base/buffer.h"
+#include "base/flag_name.h"
 #include "base/macro.h"
 #include "capture.h"
 #include "cli/cli.h"

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: MIT */
+#include "event/names.h"
+
+#include <errno.h>
+
+#include "base/map.h"
+#include "event/event.h"
+
+void event_names_fini(struct event_names *t)
+{
+    for (struct map_entry *e = t->by_id ? map_first(t->by_id) : NULL; e; e = map_next(t->by_id, e))
+        free(e->value);
+    map_destroy(t->by_id);
+    free(t->cluster);
+    buffer_fini(&t->deleted);
+    *t = (struct event_names){0};
+}
+
+static bool has_names_of(const struct event_names *t, enum object_type type)
+{
+    return t->types & 1u << type;
+}
+
+static bool deletes_named_object(enum change_kind kind)
+{
+    return kind == CHANGE_NODE_DELETED || kind == CHANGE_GROUP_DELETED ||
+           kind == CHANGE_RESOURCE_DELETED;
+}
+
+bool event_names_need_kind(const struct event_names *t, enum change_kind kind)
+{
+    switch (kind) {
+    case CHANGE_CLUSTER_RENAME:
+    case CHANGE_NODE_ADDED:
+    case CHANGE_NODE_DELETED:
+    case CHANGE_NODE_COMMON_PROPERTY:
+    case CHANGE_GROUP_ADDED:
+    case CHANGE_GROUP_DELETED:
+    case CHANGE_GROUP_COMMON_PROPERTY:
+    case CHANGE_RESOURCE_ADDED:
+    case CHANGE_RESOURCE_DELETED:
+    case CHANGE_RESOURCE_COMMON_PROPERTY:
+        return has_names_of(t, change_kind_info(kind)->object);
+    default:
+        return false;
+    }
+}
+
+const char *event_names_find(const struct event_names *t, const char *id)
+{
+    return t->by_id && *id ? map_get(t->by_id, id) : NULL;
+}
+
+int event_names_set(struct event_names *t, enum object_type type, const char *id, const char *name)
+{
+    const char *known = type == OBJECT_CLUSTER ? t->cluster : event_names_find(t, id);
+    if (known && strcmp(known, name) == 0)
+        return 0;
+    _cleanup_free_ char *copy = strdup(name);
+    if (!copy || (!t->by_id && !(t->by_id = map_create())))
+        return -ENOMEM;
+    if (type == OBJECT_CLUSTER) {
+        free(t->cluster);
+        t->cluster = TAKE_PTR(copy);
+        return 0;
+    }
+    free(map_remove(t->by_id, id));
+    if (map_put(t->by_id, id, copy) < 0)
+        return -ENOMEM;
+    TAKE_PTR(copy);
+    return 0;
+}
+
+/* A deleted object keeps its name until the next transaction, because later events of the same one
+ * name it: its group loses it. */
+static void drop_deleted_names(struct event_names *t)
+{
+    const char *ids = (const char *)t->deleted.data;
+    for (size_t at = 0; at < t->deleted.size; at += strlen(ids + at) + 1)
+        free(map_remove(t->by_id, ids + at));
+    buffer_clear(&t->deleted);
+}
+
+int event_names_learn(struct event_names *t, const struct change *c)
+{
+    if (c->transaction != t->transaction)
+        drop_deleted_names(t);
+    t->transaction = c->transaction;
+    const enum object_type type = change_kind_info(c->kind)->object;
+    if (c->kind == CHANGE_CLUSTER_RENAME)
+        return event_names_set(t, type, c->object_id, c->name);
+    /* A report may come after the deletion of its object, whose name would then stay for ever. */
+    if (type == OBJECT_CLUSTER || !has_names_of(t, type) || !*c->object_id ||
+        event_is_report(c->kind))
+        return 0;
+    int r = event_names_set(t, type, c->object_id, c->name);
+    if (r == 0 && deletes_named_object(c->kind))
+        r = buffer_append(&t->deleted, c->object_id, strlen(c->object_id) + 1);
+    t->deleted.failed = false; /* the caller may try again */
+    return r;
+}
