@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/flag_name.h"
 #include "base/macro.h"
 #include "base/rfc3339.h"
 #include "cli/events/known_names.h"
