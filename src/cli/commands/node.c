@@ -49,7 +49,9 @@ static int verb_node_show(struct cli *cli, int argc, char **argv)
     _cleanup_object_ struct cli_object o = cli_object_open(cli, CLI_NODE, argv[1]);
     if (!o.handle)
         return EXIT_ERROR;
-    return print_object(cli, describe_node(o.node));
+    json_t *node = describe_node(o.node);
+    add_properties(node, "properties", o.node, CLUSCTL_NODE_GET_PRIVATE_PROPERTIES);
+    return print_object(cli, node);
 }
 
 /* Returns whether the drain has begun. On a single machine the groups stay where they are. */
