@@ -187,6 +187,11 @@ void incidents_commit(struct incidents *t);
 /* Returns the time at which the tracker needs a transaction, or INT64_MAX. */
 int64_t incidents_deadline(const struct incidents *t);
 
+/* Appends an incident.began for each open incident that the snapshot wants. Any node may call
+ * this. */
+struct snapshot;
+void snapshot_append_incidents(struct snapshot *s);
+
 /* Returns whether the node should send its record to the leader. Any node may call this. `run` is
  * the `run` field of the record. */
 bool incidents_want_record(const struct model *m, const char *node, int64_t run);

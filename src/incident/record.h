@@ -194,6 +194,8 @@ void incident_put_text(struct buffer *out, const char *name, const char *text);
 const char *blind_reason_name(enum blind_reason reason);
 void incident_pass(struct incident *i, enum incident_trigger trigger);
 bool incident_needs_cause(const struct incident *i);
+/* Returns whether incident.began has been sent, and incident.ended has not followed. */
+bool incident_is_announced(const struct incident *i);
 /* Converts the incident's times to this clock. The wall clock time `now_ns` is used only if the
  * incident was recorded with a different clock. */
 void incident_set_clock(struct incident *i, const struct incident_clock *clock, int64_t now_ns);

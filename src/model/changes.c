@@ -1,16 +1,8 @@
 /* SPDX-License-Identifier: MIT */
 #include "model/internal.h"
 
+#include "change/snapshot_filter.h"
 #include "model/disk.h"
-
-static const enum change_kind added_kinds[OBJECT_QUORUM + 1] = {
-    [OBJECT_GROUP] = CHANGE_GROUP_ADDED,
-    [OBJECT_RESOURCE] = CHANGE_RESOURCE_ADDED,
-    [OBJECT_RESOURCE_TYPE] = CHANGE_RESOURCE_TYPE_ADDED,
-    [OBJECT_NETWORK_INTERFACE] = CHANGE_NETINTERFACE_ADDED,
-    [OBJECT_NETWORK] = CHANGE_NETWORK_ADDED,
-    [OBJECT_NODE] = CHANGE_NODE_ADDED,
-};
 
 static const enum change_kind state_kinds[OBJECT_QUORUM + 1] = {
     [OBJECT_GROUP] = CHANGE_GROUP_STATE,
@@ -35,11 +27,6 @@ static const enum change_kind property_kinds[OBJECT_QUORUM + 1][2] = {
 enum change_kind change_property_kind(enum object_type type, enum property_scope scope)
 {
     return property_kinds[type][scope == PROPERTIES_PRIVATE];
-}
-
-enum change_kind change_added_kind(enum object_type type)
-{
-    return added_kinds[type];
 }
 
 struct change_value value_none(void)
@@ -172,7 +159,8 @@ void emit(struct model *m, enum change_kind kind, const struct object *o,
 {
     struct change c = {.kind = kind, .old_value = old_value, .new_value = new_value};
     change_describe(m, o, &c);
-    if (kind == state_kinds[o->type] || kind == added_kinds[o->type])
+    const bool is_added = o->type != OBJECT_CLUSTER && kind == snapshot_object_kind(o->type);
+    if (kind == state_kinds[o->type] || is_added)
         change_add_detail(o, &c);
     append_change_record(m, &c, reason);
 }

@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
 #include "model/internal.h"
 #include "model/size_limits.h"
 
@@ -47,12 +49,13 @@ void dependencies_fini(struct dependencies *d)
     list_fini(&d->alternatives);
 }
 
-static void append_dependent_ids(struct model *m, const struct resource *r, struct buffer *out)
+int resource_append_dependents(const struct resource *r, struct buffer *out)
 {
     for (size_t i = 0; i < r->dependents.count; i++) {
         const char *id = ((const struct resource *)r->dependents.items[i])->o.id;
-        check_result(m, buffer_append(out, id, strlen(id) + 1));
+        buffer_append(out, id, strlen(id) + 1);
     }
+    return buffer_failed(out) ? -ENOMEM : 0;
 }
 
 /* Adds r to the provider's dependents, or removes it. */
@@ -69,9 +72,9 @@ static void emit_dependents(struct model *m, struct resource *provider, struct r
 {
     _cleanup_(buffer_fini) struct buffer old_ids = {0};
     _cleanup_(buffer_fini) struct buffer new_ids = {0};
-    append_dependent_ids(m, provider, &new_ids);
+    check_result(m, resource_append_dependents(provider, &new_ids));
     toggle_dependent(m, provider, r);
-    append_dependent_ids(m, provider, &old_ids);
+    check_result(m, resource_append_dependents(provider, &old_ids));
     toggle_dependent(m, provider, r);
     if (!m->failed)
         emit(m, CHANGE_RESOURCE_DEPENDENTS, &provider->o,

@@ -98,7 +98,6 @@ const char *detail_property(enum object_type type); /* returns the property that
  * what a resource waits for and its last failure. The text is malloc'ed, or NULL if out of
  * memory. */
 char *object_status(const struct model *m, const struct object *o);
-enum change_kind change_added_kind(enum object_type type);
 enum change_kind change_property_kind(enum object_type type, enum property_scope scope);
 struct change_value value_none(void);
 struct change_value value_number(uint32_t n);
@@ -139,7 +138,14 @@ uint32_t expression_read(const struct model *m, expression_find *find, const cha
 /* reader.c */
 void reader_fini(struct cluster_reader *r);
 
+/* record.c */
+const char *role_name(bool is_promoted);
+
+/* resource.c: appends the ids of the possible owners, each with its NUL. Returns 0 or -ENOMEM. */
+int resource_append_owners(const struct model *m, const struct resource *r, struct buffer *out);
+
 /* dependency.c */
+int resource_append_dependents(const struct resource *r, struct buffer *out); /* as the owners */
 /* Returns 1 if `from` is `to` or depends on it, also indirectly; otherwise 0 or -ENOMEM. */
 int dependency_reaches(const struct resource *from, const struct resource *to);
 void dependency_unlink(struct model *m, struct resource *r, struct resource *provider);

@@ -93,16 +93,20 @@ void model_record_instance(struct model *m, const struct resource *r, bool is_in
     object_touch(m, &((struct resource *)r)->o);
 }
 
+const char *role_name(bool is_promoted)
+{
+    return is_promoted ? "Promoted" : "Unpromoted";
+}
+
 void model_record_role(struct model *m, const struct resource *r, bool is_promoted,
                        enum change_reason reason)
 {
-    static const char *const names[] = {"Unpromoted", "Promoted"};
     if (r->is_promoted == is_promoted)
         return;
     ((struct resource *)r)->is_promoted = is_promoted;
     object_touch(m, &((struct resource *)r)->o);
-    emit(m, CHANGE_RESOURCE_ROLE, &r->o, value_text(names[!is_promoted]),
-         value_text(names[is_promoted]), reason);
+    emit(m, CHANGE_RESOURCE_ROLE, &r->o, value_text(role_name(!is_promoted)),
+         value_text(role_name(is_promoted)), reason);
 }
 
 void model_record_owner(struct model *m, const struct group *g, const struct node *n)

@@ -264,14 +264,15 @@ bool resource_may_run_on(const struct resource *r, const struct node *n)
     return !id_list_has(property_find(&r->o.common, EXCLUDED), n->o.id);
 }
 
-static void append_owner_ids(struct model *m, const struct resource *r, struct buffer *out)
+int resource_append_owners(const struct model *m, const struct resource *r, struct buffer *out)
 {
     const struct map *nodes = m->by_id[OBJECT_NODE];
     for (struct map_entry *e = map_first(nodes); e; e = map_next(nodes, e)) {
         const struct node *n = e->value;
         if (resource_may_run_on(r, n))
-            check_result(m, buffer_append(out, n->o.id, strlen(n->o.id) + 1));
+            buffer_append(out, n->o.id, strlen(n->o.id) + 1);
     }
+    return buffer_failed(out) ? -ENOMEM : 0;
 }
 
 void model_record_excluded(struct model *m, const struct resource *r, const char *ids, size_t size)
@@ -284,12 +285,12 @@ void model_record_excluded(struct model *m, const struct resource *r, const char
         return;
     _cleanup_(buffer_fini) struct buffer old_owners = {0};
     _cleanup_(buffer_fini) struct buffer new_owners = {0};
-    append_owner_ids(m, r, &old_owners);
+    check_result(m, resource_append_owners(m, r, &old_owners));
     if (size > 0)
         check_result(m, property_set(&changed->o.common, &now));
     else
         property_remove(&changed->o.common, EXCLUDED);
-    append_owner_ids(m, r, &new_owners);
+    check_result(m, resource_append_owners(m, r, &new_owners));
     object_touch(m, &changed->o);
     if (!m->failed)
         emit(m, CHANGE_RESOURCE_POSSIBLE_OWNERS, &r->o,

@@ -10,6 +10,7 @@ struct search {
     const struct model *m;
     const struct selection *selection;
     enum object_type type;
+    bool is_by_groups_alone; /* the other lists of the selection do not count */
     struct pointer_list *found;
     int result; /* the first failure */
 };
@@ -30,7 +31,10 @@ bool model_is_selected(const struct model *m, const struct selection *s, const s
 
 static void search_try_object(struct search *s, struct object *o)
 {
-    if (s->result == 0 && model_is_selected(s->m, s->selection, o))
+    const bool matches = s->is_by_groups_alone
+                             ? selection_matches_group(s->selection, o->id, o->name)
+                             : model_is_selected(s->m, s->selection, o);
+    if (matches && s->result == 0)
         s->result = list_append(s->found, o);
 }
 
@@ -66,22 +70,38 @@ static void search_by_names(struct search *s, const struct map *names, enum obje
         qsort(s->found->items, s->found->count, sizeof(void *), compare_by_creation);
 }
 
+static int search_find_objects(struct search *s, const struct map *exact_objects)
+{
+    const struct map *all = s->m->by_id[s->type];
+    const struct map *exact_groups = selection_exact_groups(s->selection);
+    if (exact_objects)
+        search_by_names(s, exact_objects, s->type);
+    else if (exact_groups)
+        search_by_names(s, exact_groups, OBJECT_GROUP);
+    else
+        for (struct map_entry *e = map_first(all); e; e = map_next(all, e))
+            search_try_object(s, e->value);
+    return s->result;
+}
+
 int model_select(const struct model *m, const struct selection *selection, enum object_type type,
                  struct pointer_list *ret)
 {
     struct search s = {.m = m, .selection = selection, .type = type, .found = ret};
     if (type == OBJECT_CLUSTER && m->cluster)
         search_try_object(&s, &m->cluster->o);
-    if (change_added_kind(type) == CHANGE_NONE || !selection_admits_type(selection, type))
+    if (!m->by_id[type] || !selection_admits_type(selection, type))
         return s.result;
-    const struct map *objects = selection_exact_objects(selection, type);
-    const struct map *groups = selection_exact_groups(selection);
-    if (objects)
-        search_by_names(&s, objects, type);
-    else if (groups)
-        search_by_names(&s, groups, OBJECT_GROUP);
-    else
-        for (struct map_entry *e = map_first(m->by_id[type]); e; e = map_next(m->by_id[type], e))
-            search_try_object(&s, e->value);
-    return s.result;
+    return search_find_objects(&s, selection_exact_objects(selection, type));
+}
+
+int model_select_groups(const struct model *m, const struct selection *selection,
+                        struct pointer_list *ret)
+{
+    struct search s = {.m = m,
+                       .selection = selection,
+                       .type = OBJECT_GROUP,
+                       .is_by_groups_alone = true,
+                       .found = ret};
+    return selection_has_groups(selection) ? search_find_objects(&s, NULL) : 0;
 }

@@ -13,5 +13,8 @@ bool model_is_selected(const struct model *m, const struct selection *s, const s
  * 0 or -ENOMEM. */
 int model_select(const struct model *m, const struct selection *s, enum object_type type,
                  struct pointer_list *ret);
+/* Works likewise for the groups in the selection's list of groups, whatever its other lists say.
+ * Finds none if that list is not given. */
+int model_select_groups(const struct model *m, const struct selection *s, struct pointer_list *ret);
 
 #endif

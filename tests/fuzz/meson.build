@@ -14,6 +14,7 @@ fuzz_targets = {
   'type': [engine_dep, fuzz_fixture],
   'objects': [engine_dep, fuzz_fixture],
   'follow': [engine_dep, fuzz_fixture],
+  'snapshot_filter': [engine_dep, fuzz_fixture],
   'incident': [engine_dep, []],
   'node_record': [engine_dep, []],
   'port_table': [port_dep, []],

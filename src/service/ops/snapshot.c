@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MIT */
+#include "model/snapshot.h"
+
+#include <errno.h>
+
+#include "incident/incident.h"
+#include "service/request.h"
+
+static uint32_t put_snapshot(const struct request *r, bool has_registry, int64_t *ret_revision,
+                             struct rpc_bytes *ret)
+{
+    const struct model *m = request_model(r);
+    _cleanup_(buffer_fini) struct buffer objects = {0};
+    size_t count;
+    const int error = has_registry ? model_snapshot(m, &objects, &count)
+                                   : model_snapshot_objects(m, &objects, &count);
+    if (error < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    *ret_revision = (int64_t)model_revision(m);
+    return request_set_bytes(r, objects.data, objects.size, ret);
+}
+
+PRIVATE_OPERATION(Snapshot)
+{
+    return put_snapshot(r, true, &a->revision, &a->objects);
+}
+
+PRIVATE_OPERATION(SnapshotOfObjects)
+{
+    return put_snapshot(r, false, &a->revision, &a->objects);
+}
+
+PRIVATE_OPERATION(SnapshotForFilters)
+{
+    _cleanup_(snapshot_filters_fini) struct snapshot_filters filters = {0};
+    _cleanup_(buffer_fini) struct buffer records = {0};
+    const int error = snapshot_filters_decode(a->filters.data, a->filters.size, &filters);
+    if (error < 0)
+        return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
+    struct snapshot s = {.m = request_model(r),
+                         .filters = filters.items,
+                         .filter_count = filters.count,
+                         .out = &records,
+                         .max_size = RPC_MAX_BYTES};
+    snapshot_append_model(&s);
+    snapshot_append_risks(&s);
+    snapshot_append_incidents(&s);
+    if (s.result == -EMSGSIZE) {
+        request_explain(r, "the snapshot has more than %u MiB; ask for fewer kinds or objects",
+                        RPC_MAX_BYTES >> 20);
+        return ERR_NOT_ENOUGH_QUOTA;
+    }
+    if (s.result < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    a->revision = (int64_t)model_revision(s.m);
+    return request_set_bytes(r, records.data, records.size, &a->records);
+}
