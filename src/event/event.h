@@ -80,6 +80,7 @@ bool event_is_by_local_user(const struct change *c);
 #define EVENT_NODE_ID_SIZE sizeof("4294967295")
 
 /* These describe the failure of a change that has one. The id is "" if it is unknown. */
+void event_put_failure(struct buffer *out, const struct change *c, const struct event_names *names);
 const char *event_failure_outcome(const struct change *c);
 const char *event_failure_node_id(const struct change *c, char room[EVENT_NODE_ID_SIZE]);
 

@@ -84,12 +84,10 @@ static void put_event_facts(struct buffer *out, const struct change_value *v)
     json_end(out, '}');
 }
 
-static void put_event_failure(struct buffer *out, const struct change *c,
-                              const struct event_names *names)
+void event_put_failure(struct buffer *out, const struct change *c, const struct event_names *names)
 {
     const struct failure *f = &c->failure.facts;
     char id[EVENT_NODE_ID_SIZE];
-    json_key(out, "failure");
     json_begin(out, '{');
     put_member_unless_empty(out, "operation", failure_operation_name(f->operation));
     put_string_member(out, "outcome", event_failure_outcome(c));
@@ -148,8 +146,10 @@ void event_put_json(struct buffer *out, const struct event *e)
         json_key(out, "detail");
         json_put_string_bytes(out, c->detail, strnlen(c->detail, c->detail_size));
     }
-    if (c->failure.facts.outcome != FAILURE_ABSENT)
-        put_event_failure(out, c, e->names);
+    if (c->failure.facts.outcome != FAILURE_ABSENT) {
+        json_key(out, "failure");
+        event_put_failure(out, c, e->names);
+    }
     if (c->revision && !c->initial)
         put_event_actor(out, &c->actor, e->user);
     if (n->lost_first && !n->new_history)
