@@ -12,13 +12,13 @@
 
 #include <clusapi.h>
 
+#include "base/json_write.h"
+#include "base/quote.h"
+#include "base/text.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 #include "cli/text/times.h"
 #include "cli/text/unbroken.h"
-#include "cli/text/utf8.h"
-
-#define ROOM_FOR_TEXT 30 /* with fewer columns left, a row's last cell wraps to the left edge */
 
 static void print_json(const json_t *j, size_t flags)
 {
@@ -33,42 +33,31 @@ int flush_output(void)
     return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_DONE : EXIT_ERROR;
 }
 
+static void append_cell_value(struct buffer *out, const json_t *j)
+{
+    for (size_t i = 0; i < json_array_size(j); i++) {
+        buffer_append(out, ", ", i > 0 ? 2 : 0);
+        append_cell_value(out, json_array_get(j, i));
+    }
+    if (json_is_array(j))
+        return;
+    _cleanup_free_ char *dumped = NULL;
+    const char *text = json_string_value(j);
+    if (!j || json_is_null(j))
+        text = "-";
+    else if (json_is_boolean(j))
+        text = json_is_true(j) ? "yes" : "no";
+    else if (!text)
+        text = dumped = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY));
+    quote_append_for_terminal(out, text, strlen(text), "");
+}
+
 /* Returns a value as a malloc'ed text for a table cell or a `key: value` line. */
 static char *cell_text(const json_t *j)
 {
-    char text[32];
-    if (!j)
-        return or_exit(strdup("-"));
-    switch (json_typeof(j)) {
-    case JSON_STRING:
-        return escape_controls(json_string_value(j), "");
-    case JSON_INTEGER:
-        snprintf(text, sizeof(text), "%lld", (long long)json_integer_value(j));
-        return or_exit(strdup(text));
-    case JSON_TRUE:
-        return or_exit(strdup("yes"));
-    case JSON_FALSE:
-        return or_exit(strdup("no"));
-    case JSON_NULL:
-        return or_exit(strdup("-"));
-    case JSON_ARRAY: {
-        char *all = or_exit(strdup(""));
-        for (size_t i = 0; i < json_array_size(j); i++) {
-            char *one = cell_text(json_array_get(j, i));
-            char *longer = join_two(all, i ? ", " : "", one);
-            free(one);
-            free(all);
-            all = longer;
-        }
-        return all;
-    }
-    default: {
-        char *dumped = or_exit(json_dumps(j, JSON_COMPACT | JSON_ENCODE_ANY));
-        char *safe = escape_controls(dumped, "");
-        free(dumped);
-        return safe;
-    }
-    }
+    struct buffer text = {0};
+    append_cell_value(&text, j);
+    return or_exit(buffer_append(&text, "", 1) == 0 ? text.data : NULL);
 }
 
 #define DIGITS "_digits" /* suffix of the field that has a 64-bit number as text */
@@ -102,16 +91,13 @@ int character_width(wchar_t c)
 
 int text_width(const char *text)
 {
-    size_t ascii = 0;
-    while (text[ascii] > 0 && text[ascii] < 0x7f)
-        ascii++;
-    if (!text[ascii])
-        return (int)ascii;
-    WCHAR *w = wide_from_text(text);
     int width = 0;
-    for (size_t i = 0; w[i]; i++)
-        width += character_width(w[i]);
-    free(w);
+    for (size_t used; *text; text += MAX(used, (size_t)1)) {
+        uint32_t c = 0;
+        const bool is_ascii = (uint8_t)*text < 0x7f;
+        used = is_ascii ? 1 : utf8_decode(text, strnlen(text, 4), &c);
+        width += is_ascii || used == 0 ? 1 : character_width((wchar_t)c);
+    }
     return width;
 }
 
@@ -130,6 +116,10 @@ int print_wrapped(const char *text, int column, int indent)
 {
     const int end = terminal_width();
     const size_t length = strlen(text);
+    if (end == INT_MAX) {
+        fputs(text, stdout);
+        return column + text_width(text);
+    }
     for (size_t at = 0; at <= length;) {
         const bool first = at == 0;
         char *word = or_exit(strndup(text + at, unbroken_length(text, at)));
@@ -197,70 +187,45 @@ const char *color_of_state(const struct cli *cli, const char *state)
     return "";
 }
 
-static bool is_cell_empty(const json_t *row, const struct column *column)
+struct buffer begin_json_list(const char *key)
 {
-    char *text = field_text(row, column->key);
-    bool empty = !*text;
-    free(text);
-    return empty;
+    struct buffer json = {0};
+    json_begin(&json, '{');
+    json_key(&json, "version");
+    json_put_number(&json, 1);
+    json_key(&json, key);
+    json_begin(&json, '[');
+    return json;
 }
 
-/* Prints a row up to its last cell that is not empty. */
-static void print_row(const struct cli *cli, const json_t *row, const struct column *columns,
-                      const int *widths, size_t count)
+int print_json_list(struct buffer *json)
 {
-    int column = 0;
-    while (count > 1 && is_cell_empty(row, &columns[count - 1]))
-        count--;
-    for (size_t c = 0; c < count; c++) {
-        char *text = field_text(row, columns[c].key);
-        const char *color = strcmp(columns[c].key, "state") == 0 ? color_of_state(cli, text) : "";
-        bool is_last = c + 1 == count;
-        fputs(color, stdout);
-        if (is_last)
-            print_wrapped(text, column, terminal_width() - column > ROOM_FOR_TEXT ? column : 4);
-        else
-            print_padded(text, widths[c]);
-        fputs(*color ? COLOR_END(cli) : "", stdout);
-        fputs(is_last ? "\n" : "  ", stdout);
-        column += widths[c] + 2;
-        free(text);
-    }
-}
-
-/* Prints the table, without the last column if that is empty in all rows. */
-static void print_table(const struct cli *cli, const json_t *array, const struct column *columns)
-{
-    int widths[16] = {0};
-    json_t *titles = or_exit(json_object()), *row;
-    size_t count = 0, i;
-    for (; columns[count].title; count++) {
-        json_object_set_new(titles, columns[count].key, json_string(columns[count].title));
-        widths[count] = widest_field(array, columns[count].key, columns[count].title);
-    }
-    bool last_is_empty = json_array_size(array) > 0;
-    json_array_foreach (array, i, row) {
-        last_is_empty = last_is_empty && is_cell_empty(row, &columns[count - 1]);
-    }
-    if (last_is_empty)
-        count--;
-    print_row(cli, titles, columns, widths, count);
-    json_array_foreach (array, i, row)
-        print_row(cli, row, columns, widths, count);
-    json_decref(titles);
+    _cleanup_(buffer_fini) struct buffer out = {0};
+    json_end(json, ']');
+    json_end(json, '}');
+    or_exit(buffer_failed(json) ? NULL : json);
+    json_append_printable(&out, json->data, json->size, true);
+    or_exit(buffer_append(&out, "\n", 1) == 0 ? &out : NULL);
+    fwrite(out.data, 1, out.size, stdout);
+    buffer_fini(json);
+    return flush_output();
 }
 
 int print_list(struct cli *cli, const char *key, json_t *array, const struct column *columns)
 {
+    json_auto_t *whole = or_exit(json_pack("{s:i, s:o}", "version", 1, key, array));
     if (cli->json) {
-        json_t *whole = or_exit(json_pack("{s:i, s:o}", "version", 1, key, array));
         print_json(whole, JSON_INDENT(2));
-        json_decref(whole);
-    } else {
-        print_table(cli, array, columns);
-        json_decref(array);
+        return flush_output();
     }
-    return flush_output();
+    struct table t;
+    table_begin(&t, columns);
+    for (size_t i = 0; i < json_array_size(array); i++)
+        for (const struct column *c = columns; c->title; c++) {
+            _cleanup_free_ char *text = field_text(json_array_get(array, i), c->key);
+            table_add(&t, text);
+        }
+    return table_print(cli, &t);
 }
 
 /* Prints `key: value` lines. `digits` has the object's 64-bit numbers as texts, or is NULL. Common

@@ -5,14 +5,15 @@
 #include <jansson.h>
 
 #include "cli/cli.h"
+#include "cli/text/table.h"
 
-struct column {
-    const char *title;
-    const char *key; /* key in the JSON object of a row */
-};
 /* Prints an array of objects as a table, or as {"version": 1, key: array}, and releases it. Returns
  * an exit code. */
 int print_list(struct cli *cli, const char *key, json_t *array, const struct column *columns);
+/* These write the same JSON without a tree. The caller appends the rows between the two calls, with
+ * base/json_write.h. The second releases the buffer, and returns an exit code. */
+struct buffer begin_json_list(const char *key);
+int print_json_list(struct buffer *json);
 /* Prints an object as `key: value` lines or as JSON, and releases it. Returns an exit code. */
 int print_object(struct cli *cli, json_t *object);
 /* Prints an object as one line of JSON, flushes it, and releases the object. Returns an exit

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/objects/parts.h"
+
+#include <stdlib.h>
+
+CLUSPORT_OBJECTS *read_object_parts(HCLUSTER cluster, CLUSPORT_QUERY query)
+{
+    CLUSPORT_OBJECTS *objects = NULL;
+    query.cbSize = sizeof(query);
+    SetLastError(ClusportReadObjects(cluster, &query, &objects));
+    return objects;
+}
+
+static enum listed_kind kind_of_format(DWORD format)
+{
+    switch (format) {
+    case CLUSPROP_FORMAT_SZ:
+    case CLUSPROP_FORMAT_EXPAND_SZ:
+    case CLUSPROP_FORMAT_EXPANDED_SZ:
+        return LISTED_TEXT;
+    case CLUSPROP_FORMAT_MULTI_SZ:
+        return LISTED_LIST;
+    case CLUSPROP_FORMAT_DWORD:
+    case CLUSPROP_FORMAT_WORD:
+    case CLUSPROP_FORMAT_LONG:
+    case CLUSPROP_FORMAT_ULARGE_INTEGER:
+    case CLUSPROP_FORMAT_LARGE_INTEGER:
+        return LISTED_NUMBER;
+    default:
+        return LISTED_BYTES;
+    }
+}
+
+bool next_listed_property(const char **list, struct listed_property *ret)
+{
+    const char *at = *list;
+    DWORD format = 0;
+    if (!*at)
+        return false;
+    for (; *at != ':'; at++)
+        format = format * 10 + (DWORD)(*at - '0');
+    const char *items = next_listed(at);
+    *ret = (struct listed_property){.name = at + 1,
+                                    .format = format,
+                                    .kind = kind_of_format(format),
+                                    .value = *items == '=' ? items + 1 : "",
+                                    .items = items};
+    for (*list = items; **list == '=';)
+        *list = next_listed(*list);
+    return true;
+}
+
+int64_t listed_number(const struct listed_property *p)
+{
+    return (int64_t)strtoull(p->value, NULL, 10); /* this accepts a minus sign too */
+}
