@@ -58,6 +58,9 @@ DWORD api_copy_two_texts(const char *first, LPWSTR first_buffer, LPDWORD first_c
 DWORD api_control(const void *handle, enum lib_handle_kind kind, LPCWSTR type_name,
                   const void *host_node, DWORD code, const void *in, DWORD in_size, void *out,
                   DWORD out_size, DWORD *ret_size);
+/* Runs a control code without input, and returns the answer in the form of the wire. */
+DWORD api_read_control(struct api_object *o, const char *type_name, DWORD code,
+                       struct rpc_arena *arena, struct rpc_bytes *ret);
 /* Appends the caller's property list, which may have no bytes, in the form of the wire. */
 DWORD api_property_list(const void *list, DWORD size, struct buffer *out);
 

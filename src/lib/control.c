@@ -83,6 +83,15 @@ static uint32_t call_for_all(struct control_request *q, uint32_t capacity, struc
     return ERR_MORE_DATA;
 }
 
+DWORD api_read_control(struct api_object *o, const char *type_name, DWORD code,
+                       struct rpc_arena *arena, struct rpc_bytes *ret)
+{
+    struct control_request q = {.object = o, .type_name = (char *)type_name, .fields.code = code};
+    const uint32_t error = call_for_all(&q, 0, arena);
+    *ret = q.fields.output;
+    return error;
+}
+
 /* ---- the caller's buffers ---- */
 
 static uint32_t error_of_control_input(enum shape shape, int r)

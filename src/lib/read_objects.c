@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MIT */
+#include "lib/read_objects.h"
+
+#include "base/error.h"
+#include "base/text.h"
+#include "lib/api.h"
+#include "lib/given_selection.h"
+
+#define MAX_PARTS 32
+#define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
+
+_Static_assert(ClusportPartExpression + 1 == PART_STRING_END &&
+                   ClusportPartSettings + 1 == PART_LIST_END,
+               "the parts have the numbers of the API");
+
+/* Each object has at least one byte, so the counts cannot claim more memory than the page has. */
+static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct objects_answer *answer,
+                                    uint32_t *ret_count)
+{
+    struct reader in = reader_over(table->data, table->size);
+    uint64_t count = 0;
+    for (size_t i = 0; i < OBJECT_TABLE_TYPES; i++) {
+        const uint32_t of_type = reader_u32(&in);
+        answer->counts[object_table_order[i]] += of_type;
+        count += of_type;
+    }
+    if (in.failed || count > reader_left(&in))
+        return ERR_INVALID_DATA;
+    *ret_count = (uint32_t)count;
+    return buffer_append(&answer->texts, in.data + in.at, reader_left(&in)) < 0
+               ? ERR_NOT_ENOUGH_MEMORY
+               : ERR_SUCCESS;
+}
+
+/* Returns ERROR_RETRY if the cluster or the connection has changed between two pages. */
+static uint32_t read_pages_of_objects(struct session *s, struct private_ReadObjects asked,
+                                      struct objects_answer *ret)
+{
+    buffer_clear(&ret->texts);
+    *ret = (struct objects_answer){.has_quorum = true, .texts = ret->texts};
+    if (buffer_append_zero(&ret->texts, sizeof(CLUSPORT_OBJECTS)) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    for (uint64_t previous = 0, generation = 0;; previous = generation) {
+        _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+        struct private_ReadObjects a = asked;
+        uint32_t count = 0;
+        uint32_t error = session_call(s, &(struct session_call){.interface = &rpc_private,
+                                                                .op = &private_op_ReadObjects,
+                                                                .args = &a,
+                                                                .arena = &arena,
+                                                                .ret_generation = &generation});
+        if (error == 0 && asked.skipped > 0 &&
+            (generation != previous || (uint64_t)a.revision != ret->revision))
+            return ERR_RETRY;
+        if (error == 0)
+            error = add_page_of_objects(&a.table, ret, &count);
+        ret->revision = (uint64_t)a.revision;
+        ret->has_quorum &= a.quorate != 0;
+        if (error != 0 || !a.has_more)
+            return error;
+        if (count == 0 || count > RPC_MAX_ENTRIES - asked.skipped)
+            return ERR_INVALID_DATA;
+        asked.skipped += count;
+    }
+}
+
+static uint32_t read_queried_objects(struct api_object *cluster, const struct object_query *q,
+                                     const struct selection *selection, struct objects_answer *ret)
+{
+    _cleanup_(buffer_fini) struct buffer wire = {0};
+    if (selection_encode(selection, &wire) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const struct private_ReadObjects asked = {
+        .types = q->types,
+        .name = (char *)q->name,
+        .selection = {.data = wire.data, .size = (uint32_t)wire.size},
+        .parts = {.data = (void *)q->parts, .size = (uint32_t)q->part_count}};
+    uint32_t error = ERR_RETRY;
+    for (unsigned i = 0; i < MAX_READS && error == ERR_RETRY; i++)
+        error = read_pages_of_objects(cluster->session, asked, ret);
+    return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE /* 1.7.0 lacks it */
+               ? read_objects_one_by_one(cluster, q, selection, ret)
+               : error;
+}
+
+/* The buffer becomes the caller's memory. It has a place for the struct, the strings, and then the
+ * pointers. */
+static uint32_t hand_over_objects(const struct object_query *q, struct objects_answer *answer,
+                                  CLUSPORT_OBJECTS **ret)
+{
+    CLUSPORT_OBJECTS head = {.cbSize = sizeof(head),
+                             .fQuorate = answer->has_quorum,
+                             .ullRevision = answer->revision,
+                             .cbTexts = answer->texts.size - sizeof(head)};
+    struct buffer *b = &answer->texts;
+    for (size_t type = 0; type < ARRAY_SIZE(answer->counts); type++)
+        head.cObjects += head.cOfType[type] = answer->counts[type];
+    if (head.cObjects > head.cbTexts / q->part_count)
+        return ERR_INVALID_DATA;
+    if (buffer_align(b, sizeof(char *)) < 0 ||
+        buffer_reserve(b, head.cObjects * q->part_count * sizeof(char *)) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    const char **parts = (void *)(b->data + b->size);
+    head.pTexts = (const char *)b->data + sizeof(head);
+    head.ppszParts = parts;
+    if (object_table_index(q, head.cObjects, head.pTexts, head.cbTexts, parts) < 0)
+        return ERR_INVALID_DATA;
+    memcpy(b->data, &head, sizeof(head));
+    *ret = (void *)buffer_take(b, &(size_t){0});
+    return ERR_SUCCESS;
+}
+
+static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_PARTS],
+                              struct object_query *ret)
+{
+    if (!given || given->cbSize < sizeof(*given) || !given->pdwParts || given->cParts > MAX_PARTS)
+        return false;
+    for (size_t i = 0; i < given->cParts; i++)
+        parts[i] = (uint8_t)MIN(given->pdwParts[i], (DWORD)UINT8_MAX);
+    *ret = (struct object_query){.types = given->dwTypes,
+                                 .name = given->pszName ? given->pszName : "",
+                                 .parts = parts,
+                                 .part_count = given->cParts};
+    if (!object_query_is_valid(ret) || !text_is_utf8(ret->name, strlen(ret->name)))
+        return false;
+    /* No object has such a name, and the wire cannot carry it. */
+    if (given->pszName && (!*ret->name || strlen(ret->name) >= RPC_MAX_STRING_UNITS))
+        *ret = (struct object_query){.name = "", .parts = parts, .part_count = given->cParts};
+    return true;
+}
+
+uint32_t read_objects(struct api_object *cluster, const CLUSPORT_QUERY *given,
+                      CLUSPORT_OBJECTS **ret)
+{
+    _cleanup_(selection_destroyp) struct selection *selection = NULL;
+    struct objects_answer answer = {0};
+    struct object_query q;
+    uint8_t parts[MAX_PARTS];
+    if (!ret || !take_object_query(given, parts, &q))
+        return ERR_INVALID_PARAMETER;
+    uint32_t error = selection_from_program(given->pSelection, &selection);
+    if (error == 0)
+        error = read_queried_objects(cluster, &q, selection, &answer);
+    if (error == 0)
+        error = hand_over_objects(&q, &answer, ret);
+    buffer_fini(&answer.texts);
+    return error;
+}
+
+DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery,
+                                 CLUSPORT_OBJECTS **ppObjects)
+{
+    API_CALL;
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
+    return cluster ? read_objects(cluster, pQuery, ppObjects) : ERR_INVALID_HANDLE;
+}
