@@ -36,9 +36,8 @@ static int find_process_stop(const char *ocf_path, const char *scratch, const ch
         .scratch = strdup(scratch),
         .resource_id = strdup(resource_id),
         .agent = strdup(d->agent + strlen("ocf:")),
-        .taken = calloc(1, sizeof(pid_t)),
         .pidfd = -1};
-    int r = s.ocf_path && s.scratch && s.resource_id && s.agent && s.taken ? 0 : -ENOMEM;
+    int r = s.ocf_path && s.scratch && s.resource_id && s.agent ? 0 : -ENOMEM;
 
     for (size_t i = 0; i < d->parameters.count && r == 0; i++)
         r = parameters_add(&s.parameters, d->parameters.items[i].name,

@@ -24,6 +24,8 @@
  * each start, but it wakes the service for every process of the machine, and needs rights that
  * containers lack.
  *
+ * Steps 3 to 5 need a list of all processes, so many searches take them together.
+ *
  * All of this can block on a disk, so it runs on a thread. */
 
 struct process_search {
@@ -34,7 +36,7 @@ struct process_search {
     struct parameters defaults;
     bool has_defaults;
     int64_t start_began, start_ended; /* seconds since 1970; 0 to read them by start_note.h */
-    pid_t *taken; /* processes of other resources, which step 5 skips; ends with 0 */
+    struct process_search *next;      /* for process_search_together() */
 
     /* The search sets these. Without a process pidfd is -1, and pid is 0 or that of an ended
      * process which a pid file names. */
@@ -43,19 +45,15 @@ struct process_search {
     char *pid_file;   /* the program's pid file; NULL if unknown */
     char *stale_file; /* the first pid file that names an ended process, or NULL */
     bool is_guess;    /* step 5 has found the process */
+    bool is_outdated; /* a listed process has ended meanwhile, and may have left a successor */
 };
 
-void process_search_run(struct process_search *s);
+/* Takes steps 1 and 2. Returns whether the search has ended. */
+bool process_search_alone(struct process_search *s);
+/* Takes the other steps for a chain of searches, with one list that it reads now. Step 5 skips the
+ * processes in `taken`, which ends with 0. Returns the length of the list. */
+size_t process_search_together(struct process_search *first, const pid_t *taken);
+void process_search_run(struct process_search *s); /* takes all steps */
 void process_search_fini(struct process_search *s);
-
-enum pid_file_state {
-    PID_FILE_GONE,  /* the file is missing, or names no process yet */
-    PID_FILE_ENDED, /* names a process that has ended */
-    PID_FILE_RUNS,
-};
-
-/* Opens the process that a pid file names. Sets *ret_pid also if the process has ended, and to 0 if
- * the file names none. */
-enum pid_file_state pid_file_open(const char *path, pid_t *ret_pid, int *ret_pidfd);
 
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "agent/pid_file.h"
 #include "agent/process_find.h"
 #include "base/macro.h"
 #include "base/process_end.h"
@@ -19,6 +20,14 @@
 #define END_PATIENCE_S 1
 #define MAX_LOOKS 4 /* threads, so that a disk that does not answer delays no others */
 
+/* Searches that need the list of all processes wait for the next round, which reads it once for
+ * them all. So no list is older than its search. Each listed process delays later rounds by about
+ * ten times its cost, so that a stream of starts does not get a list for each. Rounds may be ahead
+ * of that pace by the allowance, so that a few starts do not wait. */
+#define ROUND_US_PER_PROCESS 200
+#define ROUND_ALLOWANCE_US 500000
+#define ROUND_ACCURACY_US 1000
+
 enum process_state {
     PROCESS_UNKNOWN, /* to WATCHED when one is found */
     PROCESS_WATCHED, /* to ENDED */
@@ -32,6 +41,10 @@ struct process_watcher {
     const struct watch_options *options;
     struct watched_process *first;   /* those in PROCESS_WATCHED */
     struct worker *searches, *looks; /* a search can take long, and a look must not wait for it */
+    struct process_search *waiting, **waiting_end; /* for the next round; each is in a job */
+    sd_event_source *next_round;
+    uint64_t paced_until_us;
+    bool is_in_round;
 };
 
 struct watched_process {
@@ -61,9 +74,23 @@ struct process_job {
     struct worker_job work;
     struct watched_process *owner; /* NULL if the answer is no longer needed */
     struct process_search search;
+    bool needs_round;
     char *pid_file; /* the file to read */
     enum pid_file_state pid_file_state;
 };
+
+struct search_round {
+    struct worker_job work;
+    struct process_watcher *watcher;
+    struct process_search *searches;
+    size_t listed;
+    pid_t taken[]; /* the watched processes, and 0 */
+};
+
+static struct process_job *job_of_search(struct process_search *s)
+{
+    return container_of(s, struct process_job, search);
+}
 
 static void process_job_free(struct process_job *j)
 {
@@ -256,7 +283,8 @@ static int on_moment_passed(sd_event_source *source, uint64_t usec, void *userda
 
 static void run_process_search(struct worker_job *work)
 {
-    process_search_run(&container_of(work, struct process_job, work)->search);
+    struct process_job *j = container_of(work, struct process_job, work);
+    j->needs_round = !process_search_alone(&j->search);
 }
 
 /* Keeps the defaults of the agent's metadata for the next search. */
@@ -293,9 +321,8 @@ static void repeat_search_later(struct watched_process *p, struct process_job *j
     set_process_timer(p, p->repeat_us);
 }
 
-static void finish_process_search(struct worker_job *work)
+static void finish_process_search(struct process_job *j)
 {
-    struct process_job *j = container_of(work, struct process_job, work);
     struct watched_process *p = j->owner;
     struct process_search *s = &j->search;
 
@@ -306,7 +333,7 @@ static void finish_process_search(struct worker_job *work)
     }
     if (p && s->is_guess && has_observer(p))
         p = NULL; /* the end of an unrelated process must not be reported as a crash */
-    if (p && s->is_guess && is_watched_for_another(p, s->pid)) {
+    if (p && (s->is_outdated || (s->is_guess && is_watched_for_another(p, s->pid)))) {
         start_process_search(p, s->agent, &s->parameters);
     } else if (p && s->pidfd >= 0) {
         begin_to_watch(p, s->pid, &s->pidfd);
@@ -327,26 +354,118 @@ static void finish_process_search(struct worker_job *work)
     process_job_free(j);
 }
 
+/* ---- rounds of searches ---- */
+
+static void plan_search_round(struct process_watcher *w);
+
+static void finish_process_searches(struct process_search *first)
+{
+    while (first) {
+        struct process_job *j = job_of_search(first);
+        first = first->next;
+        finish_process_search(j);
+    }
+}
+
+static void run_search_round(struct worker_job *work)
+{
+    struct search_round *r = container_of(work, struct search_round, work);
+    r->listed = process_search_together(r->searches, r->taken);
+}
+
+static void finish_search_round(struct worker_job *work)
+{
+    _cleanup_free_ struct search_round *r = container_of(work, struct search_round, work);
+    struct process_watcher *w = r->watcher;
+
+    w->paced_until_us += r->listed * ROUND_US_PER_PROCESS;
+    w->is_in_round = false;
+    finish_process_searches(r->searches);
+    plan_search_round(w);
+}
+
+/* Frees the searches that are no longer needed, because they could take another one's guess. */
+static struct process_search *take_waiting_searches(struct process_watcher *w)
+{
+    for (struct process_search **at = &w->waiting; *at;) {
+        struct process_job *j = job_of_search(*at);
+        if (j->owner) {
+            at = &j->search.next;
+            continue;
+        }
+        *at = j->search.next;
+        process_job_free(j);
+    }
+    w->waiting_end = &w->waiting;
+    return TAKE_PTR(w->waiting);
+}
+
+static void begin_search_round(struct process_watcher *w)
+{
+    struct process_search *searches = take_waiting_searches(w);
+    size_t count = 0;
+
+    for (const struct watched_process *p = w->first; p; p = p->next)
+        count++;
+    struct search_round *r = searches ? calloc(1, sizeof(*r) + (count + 1) * sizeof(pid_t)) : NULL;
+    if (!r) {
+        finish_process_searches(searches); /* a later check tries again */
+        return;
+    }
+    r->work = (struct worker_job){.run = run_search_round, .done = finish_search_round};
+    r->watcher = w;
+    r->searches = searches;
+    for (const struct watched_process *p = w->first; p; p = p->next)
+        r->taken[--count] = p->pid;
+    w->is_in_round = true;
+    worker_submit(w->searches, &r->work);
+}
+
+static void plan_search_round(struct process_watcher *w)
+{
+    uint64_t now_us = 0;
+
+    if (w->is_in_round || !w->waiting)
+        return;
+    sd_event_now(w->options->loop, CLOCK_MONOTONIC, &now_us);
+    w->paced_until_us = MAX(w->paced_until_us, now_us);
+    if (w->paced_until_us <= now_us + ROUND_ALLOWANCE_US) {
+        begin_search_round(w);
+        return;
+    }
+    sd_event_source_set_time(w->next_round, w->paced_until_us - ROUND_ALLOWANCE_US);
+    sd_event_source_set_enabled(w->next_round, SD_EVENT_ONESHOT);
+}
+
+static int on_search_round_due(_unused_ sd_event_source *source, _unused_ uint64_t usec,
+                               void *watcher)
+{
+    plan_search_round(watcher);
+    return 0;
+}
+
+/* ---- the beginning of a search ---- */
+
+static void continue_process_search(struct worker_job *work)
+{
+    struct process_job *j = container_of(work, struct process_job, work);
+
+    if (!j->owner || !j->needs_round) {
+        finish_process_search(j);
+        return;
+    }
+    struct process_watcher *w = j->owner->watcher;
+    *w->waiting_end = &j->search;
+    w->waiting_end = &j->search.next;
+    plan_search_round(w);
+}
+
 static int copy_parameters(const struct parameters *from, struct parameters *to)
 {
     for (size_t i = 0; from && i < from->count; i++)
         if (parameters_add(to, from->items[i].name, from->items[i].value) < 0)
             return -ENOMEM;
     return 0;
-}
-
-static pid_t *list_taken_pids(const struct watched_process *p)
-{
-    size_t count = 0;
-
-    for (const struct watched_process *other = p->watcher->first; other; other = other->next)
-        count++;
-    pid_t *taken = calloc(count + 1, sizeof(*taken));
-    count = 0;
-    for (const struct watched_process *other = taken ? p->watcher->first : NULL; other;
-         other = other->next)
-        taken[count++] = other->pid;
-    return taken;
 }
 
 static void start_process_search(struct watched_process *p, const char *agent,
@@ -362,16 +481,15 @@ static void start_process_search(struct watched_process *p, const char *agent,
     s->scratch = strdup(o->scratch);
     s->resource_id = strdup(p->resource_id);
     s->agent = strdup(agent);
-    s->taken = list_taken_pids(p);
     s->start_began = p->start_began;
     s->start_ended = p->start_ended;
-    if (!s->ocf_path || !s->scratch || !s->resource_id || !s->agent || !s->taken ||
+    if (!s->ocf_path || !s->scratch || !s->resource_id || !s->agent ||
         copy_parameters(parameters, &s->parameters) < 0) {
         process_job_free(j);
         return;
     }
     take_defaults(p, s);
-    j->work = (struct worker_job){.run = run_process_search, .done = finish_process_search};
+    j->work = (struct worker_job){.run = run_process_search, .done = continue_process_search};
     p->job = j;
     worker_submit(p->watcher->searches, &j->work);
 }
@@ -462,7 +580,11 @@ struct process_watcher *process_watcher_create(const struct watch_options *o)
     if (!w)
         return NULL;
     w->options = o;
-    if (worker_create(o->loop, "find-process", 1, &w->searches) >= 0 &&
+    w->waiting_end = &w->waiting;
+    if (sd_event_add_time(o->loop, &w->next_round, CLOCK_MONOTONIC, 0, ROUND_ACCURACY_US,
+                          on_search_round_due, w) >= 0 &&
+        sd_event_source_set_enabled(w->next_round, SD_EVENT_OFF) >= 0 &&
+        worker_create(o->loop, "find-process", 1, &w->searches) >= 0 &&
         worker_create(o->loop, "read-pid-file", MAX_LOOKS, &w->looks) >= 0)
         return w;
     process_watcher_destroy(w);
@@ -474,6 +596,8 @@ void process_watcher_destroy(struct process_watcher *w)
     if (!w)
         return;
     PRE(!w->first);
+    finish_process_searches(take_waiting_searches(w));
+    sd_event_source_disable_unref(w->next_round);
     if (w->searches)
         worker_abandon(w->searches, END_PATIENCE_S);
     if (w->looks)

@@ -8,13 +8,15 @@ foreach name, more : {
   'prerequisite': [],
   'runner': [frozen_clock_dep, log_record_dep, no_memory_dep],
   'scratch': [log_record_dep, declare_dependency(link_args: '-Wl,--wrap=disk_writes_in_place')],
-  'search': [],
+  'search': [no_memory_dep,
+    declare_dependency(link_args: '-Wl,--wrap=proc_read_stat,--wrap=opendir')],
   'systemd': [frozen_clock_dep, log_record_dep, declare_dependency(sources: 'systemd_fixture.c')],
   'texts': [log_record_dep, no_memory_dep],
   'unit_course': [],
   'watch': [],
   'watch_steps': [frozen_clock_dep, no_memory_dep,
-    declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_run')],
+    declare_dependency(link_args: '-Wl,--wrap=worker_submit,--wrap=process_search_alone,'
+      + '--wrap=process_search_together')],
 }
   test('agent-' + name,
     executable('test_agent_' + name, 'test_' + name + '.c', link_whole: agent_fixture,

@@ -22,7 +22,7 @@
 static struct {
     struct agent_fixture *f;
     struct watch *watch;
-    struct worker_job *jobs[4];
+    struct worker_job *jobs[8];
     size_t job_count;
     char pid_file[128], what[64];
     unsigned checks;
@@ -30,9 +30,12 @@ static struct {
     size_t child_count;
     struct search_result {
         pid_t pid;
-        bool has_pid_file, is_guess;
+        bool has_pid_file, is_guess, is_outdated;
     } result;
     char search[200]; /* describes what the last search was given */
+    bool needs_list;  /* no pid file helps the searches */
+    size_t listed;    /* processes of the machine */
+    size_t lists, searches_in_lists, taken;
 } the;
 
 WRAP(void, worker_submit, struct worker *w, struct worker_job *job)
@@ -41,22 +44,37 @@ WRAP(void, worker_submit, struct worker *w, struct worker_job *job)
     the.jobs[the.job_count++] = job;
 }
 
-WRAP(void, process_search_run, struct process_search *s)
+static void give_result(struct process_search *s)
 {
-    size_t taken = 0;
-    while (s->taken[taken])
-        assert_int_equal(kill(s->taken[taken++], 0), 0);
-    assert_string_equal(s->scratch, the.f->folder);
-    assert_string_equal(s->ocf_path, "agents");
-    snprintf(the.search, sizeof(the.search), "%s %s port=%s from %d to %d, %zu taken, %zu defaults",
-             s->resource_id, s->agent, parameters_find(&s->parameters, "port"), (int)s->start_began,
-             (int)s->start_ended, taken, s->has_defaults ? s->defaults.count : 0);
-    s->has_defaults = true;
-    parameters_add(&s->defaults, "a", "b");
     s->pid = the.result.pid;
     s->pidfd = s->pid ? pidfd_open(s->pid, 0) : -1;
     s->pid_file = the.result.has_pid_file ? strdup(the.pid_file) : NULL;
     s->is_guess = the.result.is_guess;
+    s->is_outdated = the.result.is_outdated;
+}
+
+WRAP(bool, process_search_alone, struct process_search *s)
+{
+    assert_string_equal(s->scratch, the.f->folder);
+    assert_string_equal(s->ocf_path, "agents");
+    snprintf(the.search, sizeof(the.search), "%s %s port=%s from %d to %d, %zu defaults",
+             s->resource_id, s->agent, parameters_find(&s->parameters, "port"), (int)s->start_began,
+             (int)s->start_ended, s->has_defaults ? s->defaults.count : 0);
+    s->has_defaults = true;
+    parameters_add(&s->defaults, "a", "b");
+    if (!the.needs_list)
+        give_result(s);
+    return !the.needs_list;
+}
+
+WRAP(size_t, process_search_together, struct process_search *first, const pid_t *taken)
+{
+    for (the.taken = 0; taken[the.taken]; the.taken++)
+        assert_int_equal(kill(taken[the.taken], 0), 0);
+    the.lists++;
+    for (struct process_search *s = first; s; s = s->next, the.searches_in_lists++)
+        give_result(s);
+    return the.listed;
 }
 
 static void run_job(void)
@@ -67,6 +85,12 @@ static void run_job(void)
     job->run(job);
     job->done(job);
     take_events(the.f);
+}
+
+static void run_all_jobs(void)
+{
+    while (the.job_count > 0)
+        run_job();
 }
 
 static void on_check(void *context, const char *resource_id, const char *what)
@@ -166,10 +190,9 @@ static void test_searches_become_rare(void **state)
                 continue;
             report_running("r", "ocf:own:a", 0);
             run_job();
-            assert_string_equal(the.search,
-                                i + round == 1
-                                    ? "r own:a port=80 from 100 to 105, 0 taken, 0 defaults"
-                                    : "r own:a port=80 from 100 to 105, 0 taken, 1 defaults");
+            assert_string_equal(the.search, i + round == 1
+                                                ? "r own:a port=80 from 100 to 105, 0 defaults"
+                                                : "r own:a port=80 from 100 to 105, 1 defaults");
         }
         const pid_t pid = watch_new_process("r", false);
         report_running("r", "ocf:own:a", 0);
@@ -250,15 +273,93 @@ static void test_process_of_another_resource_is_no_guess(void **state)
     the.result.is_guess = false; /* two resources may have the same pid file */
     run_job();
     the.result = (struct search_result){.pid = start_process(), .is_guess = true};
-    run_job();
-    assert_string_equal(the.search, "b own:b port=80 from 0 to 0, 1 taken, 1 defaults");
+    the.needs_list = true;
+    run_all_jobs();
+    assert_string_equal(the.search, "b own:b port=80 from 0 to 0, 1 defaults");
+    assert_int_equal(the.taken, 2);
     assert_watched("a", shared);
     assert_watched("b", the.result.pid);
     assert_watched("c", shared);
     watch_end(the.watch, "b");
     watch_end(the.watch, "a");
-    watch_new_process("d", false);
-    assert_non_null(strstr(the.search, "1 taken"));
+    report_running("d", "ocf:own:d", 0);
+    run_all_jobs();
+    assert_int_equal(the.taken, 1);
+}
+
+/* A list that is being read may lack the process of a later start. */
+static void test_list_is_never_older_than_its_search(void **state)
+{
+    (void)state;
+    the.needs_list = true;
+    report_running("early", "ocf:own:a", 0);
+    report_running("late", "ocf:own:a", 0);
+    report_running("stopped", "ocf:own:a", 0);
+    report_running("last", "ocf:own:a", 0);
+    for (int i = 0; i < 4; i++)
+        run_job();
+    watch_end(the.watch, "stopped");
+    run_job();
+    assert_true(the.lists == 1 && the.searches_in_lists == 1);
+    the.result.pid = start_process();
+    run_all_jobs();
+    assert_true(the.lists == 2 && the.searches_in_lists == 3);
+    assert_watched("early", 0);
+    assert_watched("late", the.result.pid);
+    assert_watched("last", the.result.pid);
+}
+
+static void test_outdated_list_is_read_again(void **state)
+{
+    (void)state;
+    the.needs_list = the.result.is_outdated = true;
+    report_running("r", "ocf:own:a", 0);
+    run_job();
+    run_job();
+    the.result = (struct search_result){.pid = start_process()};
+    run_all_jobs();
+    assert_watched("r", the.result.pid);
+}
+
+/* Starts a daemon every 5 ms. Returns the number of processes in all lists together. */
+static size_t count_listed_processes(size_t daemons)
+{
+    size_t sum = 0, ended = 0;
+    char id[32];
+    the.searches_in_lists = 0;
+    for (size_t i = 0; the.searches_in_lists < daemons; i++) {
+        snprintf(id, sizeof(id), "%zu", i);
+        assert_in_range(i, 0, 2 * daemons);
+        the.lists = 0;
+        the.listed = 100 + MIN(i, daemons);
+        if (i < daemons)
+            report_running(id, "ocf:own:a", 0);
+        run_all_jobs();
+        if (i < 10)
+            assert_int_equal(the.searches_in_lists, i + 1); /* a few starts do not wait */
+        clock_run_ms(5);
+        run_all_jobs();
+        sum += the.lists * the.listed;
+        while (ended < the.searches_in_lists) { /* the frozen clock has only so many timers */
+            snprintf(id, sizeof(id), "%zu", ended++);
+            watch_end(the.watch, id);
+        }
+    }
+    clock_run_ms(60000);
+    return sum;
+}
+
+static void test_lists_grow_no_faster_than_the_starts(void **state)
+{
+    (void)state;
+    the.needs_list = true;
+    const size_t few = count_listed_processes(200), many = count_listed_processes(2000);
+    assert_in_range(many, few, 10 * few);
+    the.listed = 10000;
+    for (int i = 0; i < 2; i++) { /* the watch ends while the last search waits */
+        report_running((char[]){(char)('a' + i), 0}, "ocf:own:a", 0);
+        run_all_jobs();
+    }
 }
 
 /* A later check renews a watch that could not begin. An end is reported even if its pid file cannot be read. */
@@ -390,6 +491,9 @@ int main(void)
         CASE(test_pid_file_that_names_an_ended_process),
         CASE(test_pid_file_on_a_disk_that_hangs),
         CASE(test_process_of_another_resource_is_no_guess),
+        CASE(test_list_is_never_older_than_its_search),
+        CASE(test_outdated_list_is_read_again),
+        CASE(test_lists_grow_no_faster_than_the_starts),
         CASE(test_mount_is_watched_by_the_name_that_the_kernel_lists),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
