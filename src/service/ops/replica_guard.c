@@ -57,6 +57,8 @@ static bool has_failed_member(const struct group *g)
 static bool has_primary_at_stake(const struct model *m, const struct model_command *in)
 {
     const struct map *all = model_objects(m, OBJECT_RESOURCE);
+    if (!model_cluster(m) || !model_cluster(m)->is_mirror) /* only Pacemaker has primaries */
+        return false;
     for (struct map_entry *e = map_first(all); e; e = map_next(all, e)) {
         const struct resource *r = e->value;
         if (r->is_promoted ||
