@@ -4,8 +4,7 @@
  * "Physical Disk" online. Ctrl-C ends it.
  *
  * The port delivers each event once, also across restarts of the service and changes of the leader.
- * To include the disks that pcs or crmsh add, run `clusport cluster set ShowPhysicalDisks=true`
- * once. */
+ * The disks that pcs or crmsh add count too, by the cluster's property ShowPhysicalDisks. */
 #include <stdio.h>
 #include <stdlib.h>
 

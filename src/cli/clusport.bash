@@ -41,8 +41,9 @@ _clusport_types() { # prints the defined types and the installed agents
     } | sort -u # an agent that is in use is a type too
 }
 
-_clusport_type_of() { # RESOURCE: prints its type
-    _clusport_ask resource show "$1" --format json | sed -n 's/^  "type": "\(.*\)",\{0,1\}$/\1/p'
+_clusport_type_of() { # RESOURCE: prints the type that has its properties
+    _clusport_ask resource show "$1" --format json |
+        sed -n 's/^  "\(real_\)\{0,1\}type": "\(.*\)",\{0,1\}$/\2/p' | tail -n 1
 }
 
 _clusport_properties() { # TYPE SUFFIX: prints its properties, each with the suffix

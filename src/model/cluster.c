@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include <errno.h>
 
+#include "model/disk.h"
 #include "model/schema.h"
 
 #define CORE_GROUP "Cluster Group"
@@ -49,10 +50,14 @@ uint32_t handle_form_cluster(struct model *m, const struct model_command *in)
         return ERR_NOT_ENOUGH_MEMORY;
     m->cluster = c;
     c->quorum_resource_id = text_copy(m, "");
+    /* This is stored, and no default, so that older clusters keep their view and all releases
+     * agree on it. The cluster begins with it, so it is no change. */
+    if (in->number & FORM_SHOWING_DISKS)
+        check_result(m, property_set_text(&c->o.private_, SHOW_PHYSICAL_DISKS, "true"));
     object_touch(m, &c->o);
     emit(m, CHANGE_CLUSTER_RENAME, &c->o, value_none(), value_text(c->o.name), REASON_NONE);
     create_registry_root(m);
-    c->is_mirror = in->number == FORM_AS_MIRROR;
+    c->is_mirror = in->number & FORM_AS_MIRROR;
     if (c->is_mirror)
         return ERR_SUCCESS;
     _cleanup_free_ char *core_id = derive_core_group_id(m, in->new_id);

@@ -5,8 +5,8 @@
 #include "model/model.h"
 
 /* A resource of ocf:heartbeat:Filesystem on a block device is a disk. It has the storage class, and
- * on request programs see it as a "Physical Disk". Its real type still decides about its agent and
- * its properties.
+ * with ShowPhysicalDisks programs see it as a "Physical Disk". Its real type still decides about
+ * its agent and its properties.
  *
  * Only the configuration counts, so all nodes agree, also those that lack the device. */
 

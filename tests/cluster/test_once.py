@@ -193,7 +193,6 @@ class Faults(UnderLoad):
         faults = [self.kill_service, self.delay_write, self.kill_adapter, self.stop_service, self.pause_service, self.hang_service,
                   self.hang_adapter]
         rounds = int(os.environ.get("CLUSPORT_ROUNDS", 100 if is_long else 4))
-        self.clusport("node1", "cluster", "set", "ShowPhysicalDisks=true")
         self.configure("constraints", '<rsc_location id="no-disks" rsc-pattern="^added" resource-discovery="never"><rule id="nowhere" '
                        'score="-INFINITY"><expression id="any" attribute="#uname" operation="defined"/></rule></rsc_location>')
         loop = self.spawn(self.nodes, f"{BUILD}/examples/physical_disk", stderr=subprocess.DEVNULL)

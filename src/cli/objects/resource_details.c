@@ -67,6 +67,8 @@ json_t *resource_details(struct cli *cli, const char *name)
     json_t *j = describe_resource(resource, name);
     json_object_set_new(j, "name", ask_text(resource, CLUSCTL_RESOURCE_GET_NAME));
     json_t *status = ask_properties(resource, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
+    if (json_object_get(status, "RealType"))
+        json_object_set(j, "real_type", json_object_get(status, "RealType"));
     json_object_set(j, "detail", json_object_get(status, "ResourceSpecificStatus"));
     json_object_set_new(j, "needs_restart", json_boolean(resource_awaits_restart(resource)));
     json_object_set_new(j, "watched", describe_watched(resource));

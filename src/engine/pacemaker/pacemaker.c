@@ -47,7 +47,7 @@ static void form_reported_cluster(struct pacemaker *p, const json_t *line)
     apply_observation(p, &(struct model_command){.kind = COMMAND_FORM_CLUSTER,
                                                  .new_id = id,
                                                  .name = *name ? name : p->options->cluster_name,
-                                                 .number = FORM_AS_MIRROR});
+                                                 .number = FORM_AS_MIRROR | FORM_SHOWING_DISKS});
     if (types_report(p->options, apply_observation, p) < 0)
         log_error("types_not_read");
 }

@@ -43,7 +43,8 @@ class Changes(CliTest):
         self.assertEqual(self.values("RestartDelay", "first"), (None, 7))
         self.done("cluster", "set", "AddEvictDelay=5", "WatchResources=all")
         shown = self.json("cluster", "show")
-        self.assertEqual((shown["common"]["AddEvictDelay"], shown["properties"]), (5, {"WatchResources": "all"}))
+        self.assertEqual((shown["common"]["AddEvictDelay"], shown["properties"]),
+                         (5, {"ShowPhysicalDisks": "true", "WatchResources": "all"}))
 
     def test_private_names_keep_their_meaning(self):
         self.done("resource", "set", "app", "--unchecked", "RestartDelay=own")

@@ -472,6 +472,8 @@ class CommandLine(CommandTest):
         self.assertEqual(self.completions("resource", "unset", "complete\\ me", "Pend"), ["PendingTimeout"])
         self.assertEqual(self.completions("resource", "create", "x", "--type", "Physical\\ Disk", "Pend"), ["PendingTimeout="])
         self.assertEqual(self.completions("group", "set", self.group, "Prio"), ["Priority="])
+        self.resource("shown", "ocf:heartbeat:Filesystem", "--unchecked", "device=/dev/none")
+        self.assertEqual(self.completions("resource", "set", "shown", "dev"), ["device="])
 
     def test_control_characters(self):
         evil = "\x1b]0;owned\x07\x9b31m\x7f'\r"

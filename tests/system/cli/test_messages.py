@@ -341,7 +341,8 @@ class Messages(CliTest):
             self.assertEqual(self.json("status")["watch_resources"], value)
             self.assertIn(line, self.done("status").splitlines()[2])
         self.do("cluster unset WatchResources")
-        self.assertEqual((self.json("cluster", "show")["properties"], self.done("status").splitlines()[2]), ({}, ""))
+        self.assertEqual((self.json("cluster", "show")["properties"], self.done("status").splitlines()[2]),
+                         ({"ShowPhysicalDisks": "true"}, ""))
 
     def test_formats_of_properties(self):
         create = "resource", "create", "f", "--group", "g", "--type", "Formats"
@@ -521,7 +522,8 @@ class Messages(CliTest):
         self.assertIn("RestartPeriod=5 is 5 ms", outcome("resource", "set", "f", "--common", "Description=5", "RestartPeriod=5")[2])
         self.do("resource unset f Count Signed", "cluster set WatchResources=", "resource create on --group g " + DUMMY, "cluster set WatchResources=on")
         shown = self.show("f")["properties"]
-        self.assertEqual((shown["Count"], shown["Signed"], self.json("cluster", "show")["properties"]), (0, 0, {"WatchResources": "on"}))
+        self.assertEqual((shown["Count"], shown["Signed"], self.json("cluster", "show")["properties"]),
+                         (0, 0, {"ShowPhysicalDisks": "true", "WatchResources": "on"}))
         self.assertIn("needs Pin=VALUE", self.refused(2, *"resource create x --group g --type Formats Count=1".split()))
         self.assertIn("cannot set value", self.refused(1, "registry", "set", "k", "n" * 16384, "1"))
         self.assertIn("cannot create key", self.refused(1, "registry", "create", "k" * 300))

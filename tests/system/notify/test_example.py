@@ -116,7 +116,6 @@ class Examples(CommandTest):
         self.assertEqual(program.wait(LIMIT), 0)
 
     def test_filesystem_that_is_added_before_a_crash(self):
-        self.done("cluster", "set", "ShowPhysicalDisks=true")
         program = start_disk_example(self)
         for name in "first", "second":
             program.send_signal(signal.SIGSTOP)
@@ -132,6 +131,10 @@ class Examples(CommandTest):
         self.refused(2, "cluster", "set", "ShowPhysicalDisks=maybe")
         self.done("cluster", "unset", "ShowPhysicalDisks")
         self.assertEqual(self.show("first")["type"], FILESYSTEM)
+        self.service.restart()  # as in a cluster of release 1.7: a start does not add the property
+        self.assertEqual(self.show("first")["type"], FILESYSTEM)
+        self.done("cluster", "set", "ShowPhysicalDisks=true")
+        self.assertEqual(self.show("first")["type"], "Physical Disk")
 
 
 class Loop(CliTest):

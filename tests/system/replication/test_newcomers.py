@@ -3,6 +3,7 @@
 """Nodes bring other journals into a cluster of real services: test_newcomers.py BUILD"""
 
 import glob
+import json
 import os
 import shutil
 
@@ -59,6 +60,21 @@ class ThreeNodes(NewcomerTest):
         done = first.run("backup", "--restore", "--force", backup)
         self.assertEqual(done.returncode, 0, done.stderr)
         self.expect_joins(others, "stock")
+
+    def test_only_a_new_cluster_begins_to_show_physical_disks(self):
+        def settings():
+            return [json.loads(node.run("cluster", "show", "--format", "json").stdout)["properties"]
+                    for node in self.nodes]
+
+        self.start_all()
+        self.assertEqual(settings(), [{"ShowPhysicalDisks": "true"}] * 3)
+        self.nodes[0].run("cluster", "unset", "ShowPhysicalDisks", check=True)  # as in release 1.7
+        self.compare_journals()
+        for node in self.nodes:
+            node.stop()
+        shutil.rmtree(self.nodes[0].state)
+        self.start_all()
+        self.assertEqual(settings(), [{}] * 3)
 
     def test_new_nodes_start_before_the_only_old_one(self):
         first, *others = self.nodes
