@@ -23,6 +23,14 @@ static inline void kind_set_add(struct kind_set *set, enum change_kind kind)
     set->words[kind / 64] |= 1ull << kind % 64;
 }
 
+/* Removes a kind, and returns whether the set had it. */
+static inline bool kind_set_take(struct kind_set *set, enum change_kind kind)
+{
+    const bool had = kind_set_has(set, kind);
+    set->words[kind / 64] &= ~(1ull << kind % 64);
+    return had;
+}
+
 void kind_set_unite(struct kind_set *set, const struct kind_set *other);
 struct kind_set kind_set_of_type(const struct kind_set *set, enum object_type type);
 bool kind_set_is_empty(const struct kind_set *set);

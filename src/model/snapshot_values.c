@@ -57,13 +57,13 @@ static void append_present_properties(struct snapshot *s, const struct object *o
 {
     _cleanup_(property_table_fini) struct property_table values = {0};
     snapshot_check(s, model_properties(s->m, o, scope, &values));
+    model_blank_secrets(o, &values);
     if (scope == PROPERTIES_COMMON) {
         property_remove(&values, PERSISTENT_STATE);
         if (!property_find(&o->common, "DefaultOwner")) /* it follows the owner until it is set */
             property_remove(&values, "DefaultOwner");
         snapshot_check(s, add_announced_read_only(s->m, o, &values));
     }
-    model_blank_secrets(o, &values);
     snapshot_append_table(s, o, (struct change){.kind = change_property_kind(o->type, scope)},
                           &values);
 }
