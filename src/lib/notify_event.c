@@ -129,7 +129,7 @@ uint32_t notify_event_get(struct notify_port *p, int *ret_fd, HANDLE *ret_handle
 /* ---- the event-fd thread ---- */
 
 /* Updates the descriptors of all ports of a session, and returns the bits that the thread has to
- * wait for. *ret_until_ns is the end of the first lease, or INT64_MAX. */
+ * wait for. *ret_until_ns is the first end of a lease or of a close's wait, or INT64_MAX. */
 static uint32_t update_port_events(const struct notify_session *ns, int64_t *ret_until_ns)
 {
     uint32_t bits = 0;
@@ -140,6 +140,8 @@ static uint32_t update_port_events(const struct notify_session *ns, int64_t *ret
         if (p->event && p->session == ns) {
             const int64_t lease_end_ns = notify_lease_end_ns_locked(p);
             *ret_until_ns = MIN(*ret_until_ns, lease_end_ns);
+            if (p->close_due_ns > clock_now_ns(CLOCK_MONOTONIC))
+                *ret_until_ns = MIN(*ret_until_ns, p->close_due_ns);
             if (!p->event->set)
                 notify_event_update_locked(p);
             bits |= p->port->wake_bits;

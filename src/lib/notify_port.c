@@ -279,6 +279,8 @@ static uint32_t notify_port_fetch_journal(struct port_reader *r, uint64_t from, 
                                     .history = p->history,
                                     .max_bytes = PORT_READER_JOURNAL_CHUNK,
                                     .done = notify_port_journal_fetched};
+    if (p->close_due_ns && from != r->fetched_from)
+        notify_close_postpone_locked(p);
     f->number = number;
     f->port = p;
     handle_ref(&p->handle);
@@ -397,7 +399,7 @@ uint32_t notify_port_register(struct notify_port *p, struct api_object *o,
     /* If the handle was closed in the meantime, that close did not find the registrations. */
     struct api_object *open = object_acquire(o->api_handle, LIB_HANDLE_ANY);
     if (!open)
-        notify_handle_closed(o->api_handle);
+        notify_handle_closed(o->api_handle, !o->cluster);
     object_unref(open);
     return 0;
 }
@@ -417,7 +419,8 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
         port_reader_retry(r);
     /* A handle was closed, and the revision of that is not known yet. It may have come before the
      * changes that the feed does not have yet. */
-    r->published_only = p->port->unresolved_count > 0;
+    const bool is_close_due = p->close_due_ns && p->close_due_ns <= clock_now_ns(CLOCK_MONOTONIC);
+    r->published_only = p->port->unresolved_count > 0 && !is_close_due;
     port_set_quorum(p->port, feed_has_quorum(r->feed));
     /* Without quorum the program could not read the states that its events were about. Without
      * a connection it still cannot, and RECONNECT comes with the next one. */
@@ -428,6 +431,8 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
         p->port->is_in_doubt = notify_rollback_has_doubt_locked(p);
     }
     enum port_result result = port_peek(p->port, &r->source, ret);
+    if (is_close_due && result != PORT_NOTIFICATION && notify_close_give_up_locked(p))
+        result = port_peek(p->port, &r->source, ret);
     *ret_error = r->error == ERR_RPC_S_SERVER_UNAVAILABLE ? 0 : r->error;
     return result;
 }
@@ -477,6 +482,8 @@ uint32_t notify_port_wait_and_lock(struct notify_port *p, DWORD milliseconds,
                               ? INT64_MAX
                               : clock_now_ns(CLOCK_MONOTONIC) + milliseconds * 1000000ll;
         int64_t until_ns = MIN(deadline_ns, lease_end_ns);
+        if (p->close_due_ns)
+            until_ns = MIN(until_ns, p->close_due_ns);
         if (result == PORT_UNAVAILABLE)
             until_ns = MIN(until_ns, clock_now_ns(CLOCK_MONOTONIC) + RETRY_NS);
         const struct timespec until = {until_ns / 1000000000, until_ns % 1000000000};

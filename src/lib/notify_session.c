@@ -10,7 +10,7 @@
 #include "rpc/rpc_interface.h"
 
 /* The common data of the ports of a session, and the events that concern all of them: the
- * connection is lost or restored, or the program closes a handle. */
+ * connection is lost or restored. */
 
 static pthread_mutex_t sessions_lock = PTHREAD_MUTEX_INITIALIZER;
 static struct notify_session *first_session;
@@ -202,55 +202,4 @@ void notify_session_unref(struct notify_session *ns)
     port_table_destroy(ns->table);
     session_unref(ns->session);
     free(ns);
-}
-
-/* ---- a handle is closed ---- */
-
-/* Returns whether the port has not switched to the current connection yet, or there is none. */
-static bool notify_port_is_behind_locked(const struct notify_port *p)
-{
-    return session_generation(p->session->session) != p->generation;
-}
-
-static bool notify_port_has_owner_locked(const struct notify_port *p, uint64_t owner)
-{
-    return p->state == NOTIFY_BOUND && port_has_owner(p->port, owner);
-}
-
-void notify_handle_closed(const void *handle)
-{
-    const uint64_t owner = lib_handle_number(handle);
-    /* Must be earlier than the start of a service that is found below. */
-    const int64_t closed_ns = clock_now_ns(CLOCK_MONOTONIC);
-
-    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
-        _cleanup_(notify_session_unrefp) struct notify_session *ns = NULL;
-        _cleanup_(feed_unrefp) struct feed *feed = NULL;
-        uint64_t generation;
-        bool changed = false;
-
-        pthread_mutex_lock(&p->lock);
-        if (notify_port_has_owner_locked(p, owner) &&
-            (notify_port_is_behind_locked(p) || session_copies_feed(p->session->session))) {
-            /* The registrations end after all changes so far, so the port needs the complete feed
-             * of the current service. One attempt must be sufficient. */
-            ns = notify_session_ref(p->session);
-            pthread_mutex_unlock(&p->lock);
-            changed = session_feed_now(ns->session, &feed, &generation) == 0;
-            pthread_mutex_lock(&p->lock);
-            changed &= p->state == NOTIFY_BOUND;
-            if (changed)
-                notify_port_switch_feed_locked(p, feed, generation);
-        }
-        if (notify_port_has_owner_locked(p, owner)) {
-            changed = true;
-            if (notify_port_is_behind_locked(p))
-                port_handle_closed_disconnected(p->port, owner, closed_ns);
-            else
-                port_handle_closed(p->port, owner, port_reader_end(&p->reader));
-        }
-        if (changed)
-            notify_port_changed_locked(p);
-        pthread_mutex_unlock(&p->lock);
-    }
 }

@@ -243,7 +243,7 @@ uint32_t object_close(const void *handle, enum lib_handle_kind kind)
         object_list_remove(o);
     else
         close_objects_of_cluster(o);
-    notify_handle_closed(handle);
+    notify_handle_closed(handle, !o->cluster);
     handle_unref(h);
     return 0;
 }

@@ -73,9 +73,9 @@ void object_close_context(struct api_object *cluster, enum lib_handle_kind kind,
  * objects opened through it, without notifications. */
 uint32_t object_close(const void *handle, enum lib_handle_kind kind);
 
-/* Tells the notification ports that the program has closed this handle. notify_session.c implements
+/* Tells the notification ports that the program has closed this handle. notify_close.c implements
  * it. The caller holds no lock. */
-void notify_handle_closed(const void *handle);
+void notify_handle_closed(const void *handle, bool is_cluster);
 
 /* ---- calls ---- */
 

@@ -105,7 +105,7 @@ static bool must_report_loss(const struct port *p, size_t *ret_registration)
     for (size_t i = p->next_registration; i < p->registration_count; i++) {
         const struct registration *r = p->registrations[i];
         if (!registration_asks_for_lost(r, p->version) || r->from > p->lost_last ||
-            r->until <= p->lost_first)
+            (r->until <= p->lost_first && !r->is_cut))
             continue;
         *ret_registration = i;
         return true;

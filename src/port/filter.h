@@ -30,6 +30,7 @@ struct registration {
     int64_t closed_ns;     /* time of the close, for PORT_UNRESOLVED */
     uint32_t close_serial; /* number of HANDLE_CLOSE among the synthetic events */
     bool subtree;          /* includes the registry keys below */
+    bool is_cut;           /* ended by port_cut_closes(), so the loss at `until` is its own */
     uint8_t pending;       /* undelivered synthetic events */
     uint8_t repeated;      /* those of them that correct an outdated one, and come at once */
 };

@@ -246,6 +246,43 @@ void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_
     port_remove_ended(p);
 }
 
+bool port_limit_close(struct port *p, uint64_t owner)
+{
+    for (size_t i = 0; i < p->registration_count; i++) {
+        const struct registration *r = p->registrations[i];
+        if (r->owner == owner && r->pending & SYNTHETIC_HANDLE_CLOSE) {
+            p->limited_close = MAX(p->limited_close, r->close_serial);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool port_cut_closes(struct port *p, uint64_t next_revision)
+{
+    uint64_t end = 0;
+
+    PRE(p->next_registration == 0 && p->lost_first == 0);
+    for (size_t i = 0; i < p->registration_count; i++) {
+        struct registration *r = p->registrations[i];
+        if (r->until == PORT_OPEN || r->until <= p->revision || r->close_serial > p->limited_close)
+            continue;
+        /* Without the service it is unknown whether there was a further change. */
+        end =
+            MAX(end, r->until != PORT_UNRESOLVED ? r->until : MAX(next_revision, p->revision) + 1);
+        p->unresolved_count -= r->until == PORT_UNRESOLVED;
+        p->pending_count -= (size_t)__builtin_popcount(r->pending & ~SYNTHETIC_HANDLE_CLOSE);
+        r->pending &= SYNTHETIC_HANDLE_CLOSE; /* nothing may follow it */
+        r->until = p->revision;
+        r->is_cut = true;
+    }
+    if (end == 0)
+        return false;
+    p->lost_first = p->revision;
+    p->lost_last = end - 1;
+    return true;
+}
+
 /* Adds an event of the whole port for each registration that asks for it. While one is still
  * pending, the event stays where it is: later it would come after the HANDLE_CLOSE of a
  * registration that ended since. */

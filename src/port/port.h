@@ -82,9 +82,10 @@ struct port {
         uint64_t revision;
         uint32_t serial;
     } cluster_lost, reconnected, quorum_changed;
-    uint32_t serial;  /* number of the last synthetic event */
-    bool quorum_lost; /* the last value of port_set_quorum() */
-    bool is_cut_off;  /* the connection was given up, and is not restored yet */
+    uint32_t serial;        /* number of the last synthetic event */
+    uint32_t limited_close; /* number of the last close of port_limit_close() */
+    bool quorum_lost;       /* the last value of port_set_quorum() */
+    bool is_cut_off;        /* the connection was given up, and is not restored yet */
 
     unsigned wanted_currency; /* bits of port_currency of all registrations */
     enum port_currency told;  /* the last of these events, or 0 */
@@ -172,6 +173,13 @@ void port_handle_closed_disconnected(struct port *p, uint64_t owner, int64_t clo
  * that no change is missing. */
 void port_resolve_closes(struct port *p, int64_t began_ns, uint64_t incarnation_revision,
                          uint64_t next_revision);
+/* Returns whether a HANDLE_CLOSE of this closed handle is undelivered. port_cut_closes() then
+ * applies to it, and to all earlier closes. */
+bool port_limit_close(struct port *p, uint64_t owner);
+/* Ends those registrations where the port is, after port_peek() has found nothing. Their missing
+ * changes are reported as lost, as far as they are known before next_revision. The position stays,
+ * so other registrations still get them. Returns whether any close was waiting. */
+bool port_cut_closes(struct port *p, uint64_t next_revision);
 /* These add RECONNECT when a lost connection is restored, or CLUSTER_STATE when it is given up, for
  * each registration that asks for the event. An event that is still pending is not doubled. But if
  * the last one that is delivered is no longer true, the other follows again. */

@@ -28,7 +28,8 @@
  *
  * A registration ends in two steps. When its handle is closed, `until` is set to the current end of
  * the history. It is removed when the port has passed that revision and HANDLE_CLOSE is delivered.
- * While disconnected the end of the history is unknown, and `until` is PORT_UNRESOLVED.
+ * While disconnected the end of the history is unknown, and `until` is PORT_UNRESOLVED. If the
+ * changes before `until` do not come, port_cut_closes() lowers it to `revision`, behind a loss.
  *
  * A pending QUORUM_STATE means that the last state that the registration got is outdated. So when
  * quorum changes back, the event is cancelled. If the program has peeked at it, it stays, and says

@@ -400,6 +400,93 @@ static int small_memory(void **state)
     return 0;
 }
 
+/* ---- the close of a cluster handle, by which programs end their loop ---- */
+
+#define CLOSE CLUSTER_CHANGE_HANDLE_CLOSE
+
+static HCHANGE watch_own(HCLUSTER *ret_cluster, DWORD flags)
+{
+    *ret_cluster = OpenCluster(NULL);
+    HCHANGE port = CreateClusterNotifyPort(INVALID_HANDLE_VALUE, *ret_cluster, flags, 1);
+    assert_non_null(port);
+    return port;
+}
+
+static void expect_loss_and_close(HCHANGE port)
+{
+    assert_int_equal(ends(waits, port), ERROR_INVALID_DATA);
+    expect_event(port, CLOSE, 1, L"testcluster");
+}
+
+static void test_close_without_service(void **state)
+{
+    HCLUSTER own_cluster;
+    HCHANGE port = watch_own(&own_cluster, CLUSTER_CHANGE_GROUP_ADDED | CLOSE);
+
+    assert_ptr_equal(CreateClusterNotifyPort(port, cluster, CLUSTER_CHANGE_GROUP_DELETED, 2), port);
+    HGROUP group = make_group(L"Before");
+    service_kill(service);
+    assert_int_equal(ends(closes_cluster, own_cluster), ERROR_SUCCESS);
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"Before");
+    expect_loss_and_close(port);
+    /* The other registration goes on, and the closed one does not. */
+    service_again(service);
+    remove_group(group);
+    remove_group(make_group(L"After"));
+    expect_event(port, CLUSTER_CHANGE_GROUP_DELETED, 2, L"Before");
+    expect_event(port, CLUSTER_CHANGE_GROUP_DELETED, 2, L"After");
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static void test_close_while_the_journal_is_needed(void **state)
+{
+    HCLUSTER own_cluster;
+    HCHANGE port = watch_own(&own_cluster, FLAGS | CLOSE);
+    int fd;
+
+    change_values();
+    stop();
+    assert_ok(ClusportGetFd(port, &fd));
+    assert_ok(ends(closes_cluster, own_cluster));
+    assert_true(is_readable(fd, 20000));
+    assert_int_equal(ends(does_not_wait, port), ERROR_INVALID_DATA);
+    expect_event(port, CLOSE, 1, L"testcluster");
+    go_on();
+    expect_nothing(port);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+static void test_close_with_a_silent_successor(void **state)
+{
+    HCLUSTER own_cluster;
+    HCHANGE port = watch_own(&own_cluster, FLAGS | CLOSE);
+
+    service_kill(service);
+    int fd = listen_at(service_socket(service), 64);
+    assert_ok(ends(closes_cluster, own_cluster));
+    expect_loss_and_close(port);
+    close(fd);
+    unlink(service_socket(service));
+    service_again(service);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
+/* The limit is for the service, and not for a program that takes its time. */
+static void test_slow_reader_loses_nothing_after_the_close(void **state)
+{
+    HCLUSTER own_cluster;
+    HCHANGE port = watch_own(&own_cluster, CLUSTER_CHANGE_GROUP_ADDED | CLOSE);
+    HCHANGE idle = watch(CLUSTER_CHANGE_NODE_DELETED, 1);
+
+    remove_group(make_group(L"On disk"));
+    change_values();
+    assert_true(CloseCluster(own_cluster));
+    assert_int_equal(take_event(idle, 2100), WAIT_TIMEOUT);
+    expect_event(port, CLUSTER_CHANGE_GROUP_ADDED, 1, L"On disk");
+    expect_event(port, CLOSE, 1, L"testcluster");
+    assert_true(CloseClusterNotifyPort(port));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -412,6 +499,10 @@ int main(void)
         CLUSTER_TEST(test_many_threads_and_a_silent_successor),
         CLUSTER_TEST(test_many_handles),
         CLUSTER_TEST(test_many_handles_and_a_silent_successor),
+        CLUSTER_TEST(test_close_without_service),
+        CLUSTER_TEST(test_close_while_the_journal_is_needed),
+        CLUSTER_TEST(test_close_with_a_silent_successor),
+        CLUSTER_TEST(test_slow_reader_loses_nothing_after_the_close),
     };
     return cmocka_run_group_tests(tests, small_memory, cluster_teardown);
 }
