@@ -3,7 +3,8 @@
  * Prints the changes of groups and resources, and stores its position in a file. The next run
  * resumes there, so it also prints what happened in between. The position is stored after an event
  * is handled: if the program is killed or the power fails, it may repeat that event, but skips
- * none.
+ * none. It is also stored in quiet times, because the changes that the filter skips move it too.
+ * An old position would fall out of the stored history, and the next run would report a loss.
  * Usage: resume FILE */
 #include <err.h>
 #include <errno.h>
@@ -17,6 +18,8 @@
 #include <windows.h>
 
 #include <clusport.h>
+
+#define QUIET_MS 1000
 
 static void exit_on_error(const char *function, DWORD error)
 {
@@ -42,13 +45,17 @@ static BOOL read_position_file(const char *path, CLUSPORT_POSITION *position)
 }
 
 /* Replaces the file atomically, so that a crash leaves either the old position or the new one. */
-static void write_position_file(const char *path, HCHANGE port)
+static void write_position_file(const char *path, HCHANGE port, CLUSPORT_POSITION *stored)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof position};
     const DWORD error = ClusportGetPosition(port, &position);
     if (error == ERROR_IO_PENDING) /* the port is still reporting a new history */
         return;
     exit_on_error("ClusportGetPosition", error);
+    if (position.ullRevision == stored->ullRevision &&
+        strcmp(position.szHistory, stored->szHistory) == 0)
+        return;
+    *stored = position;
 
     char temporary[4096];
     if (snprintf(temporary, sizeof temporary, "%s.XXXXXX", path) >= (int)sizeof temporary)
@@ -84,9 +91,12 @@ int main(int argc, char **argv)
     exit_on_error("ClusportCreatePort", ClusportCreatePort(cluster, &filter, 1, &options, &port));
 
     for (;;) {
-        write_position_file(argv[1], port);
+        write_position_file(argv[1], port, &stored);
         CLUSPORT_NOTIFICATION *event;
-        exit_on_error("ClusportGetNotification", ClusportGetNotification(port, INFINITE, &event));
+        const DWORD error = ClusportGetNotification(port, QUIET_MS, &event);
+        if (error == WAIT_TIMEOUT)
+            continue;
+        exit_on_error("ClusportGetNotification", error);
         if (strcmp(event->pszKind, "port.lost") == 0)
             wprintf(L"events were lost; read the cluster's state again\n");
         else
