@@ -254,9 +254,8 @@ int main(int argc, char **argv)
         puts("watching");
         fflush(stdout);
         if (getchar() == EOF) {
-            /* HANDLE_CLOSE comes after all earlier events, but not while the service is down. */
-            CloseCluster(w.cluster);
-            WaitForSingleObject(thread, 2000);
+            CloseCluster(w.cluster); /* HANDLE_CLOSE comes after all earlier events */
+            WaitForSingleObject(thread, INFINITE);
         }
         CloseClusterNotifyPort(w.port); /* a wait ends with ERROR_INVALID_HANDLE */
         WaitForSingleObject(thread, INFINITE);
