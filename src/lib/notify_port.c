@@ -417,6 +417,8 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
         return PORT_EMPTY;
     if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);
+    if (p->port->lacks_groups && (*ret_error = notify_selection_trace_locked(p)) != 0)
+        return PORT_UNAVAILABLE;
     /* A handle was closed, and the revision of that is not known yet. It may have come before the
      * changes that the feed does not have yet. */
     const bool is_close_due = p->close_due_ns && p->close_due_ns <= clock_now_ns(CLOCK_MONOTONIC);

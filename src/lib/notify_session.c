@@ -118,7 +118,8 @@ static bool check_ports_of_session(struct session *s)
     const bool has_no_doubts = notify_rollback_settle(s);
     const bool has_all_snapshots = notify_snapshots_supply(s);
     const bool has_no_leases = notify_leases_renew(s);
-    return has_no_doubts && has_all_snapshots && has_no_leases;
+    const bool has_all_groups = notify_groups_supply(s);
+    return has_no_doubts && has_all_snapshots && has_no_leases && has_all_groups;
 }
 
 uint32_t notify_session_check_ports(struct notify_session *ns)

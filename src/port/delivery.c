@@ -2,9 +2,11 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "base/text.h"
 #include "change/parameters.h"
 #include "port/filter.h"
 #include "port/port_internal.h"
+#include "port/selected.h"
 
 /* Finds a port's next notification, and moves past it. port_internal.h describes the order. */
 
@@ -22,6 +24,7 @@ static void port_set_lost(struct port *p, uint64_t next)
     p->lost_last = next - 1;
     p->lost += next - p->revision;
     p->has_gap = true;
+    p->lacks_groups = p->selecting && p->selecting->has_groups;
     port_set_revision(p, next);
 }
 
@@ -31,9 +34,14 @@ static void notification_of_change(const struct port *p, const struct registrati
 {
     const struct change *c = &ret->change;
     const struct change_kind_info *info = change_kind_info(c->kind);
+    static const char *const words[] = {[VERDICT_INSIDE] = "",
+                                        [VERDICT_OUTSIDE] = "",
+                                        [VERDICT_ENTERED] = "entered",
+                                        [VERDICT_LEFT] = "left"};
     bool all = p->version == PORT_CLUSPORT;
 
     ret->key = r->key;
+    ret->selection = words[r->verdict];
     ret->v1_flag = info->v1;
     ret->v2_type = info->v2_type;
     ret->v2_flag = info->v2_flag;
@@ -54,6 +62,7 @@ static void notification_of_event(const struct registration *r, uint32_t v1_flag
         .v1_flag = v1_flag,
         .v2_type = v2_type,
         .v2_flag = v2_flag,
+        .selection = "",
         .name = name,
         .object_id = "",
         .parent_id = "",
@@ -236,6 +245,28 @@ static int port_derive_values(struct port *p, const struct change *c, const char
     return 0;
 }
 
+/* Gives the registrations their verdicts on a change. Like port_derive_values(), it can fail only
+ * before any of them has got the change. Returns 0 or -errno. */
+static int port_judge_change(struct port *p, const struct change *c)
+{
+    if (p->selecting->judged == c->revision)
+        return 0;
+    _cleanup_(former_object_fini) struct former_object former = {0};
+    int result = former_object_init(&former, c);
+    for (size_t i = 0; i < p->registration_count && result >= 0; i++) {
+        struct registration *r = p->registrations[i];
+        result = r->selected ? selected_judge(r->selected, c, &former) : VERDICT_INSIDE;
+        const bool is_of_other_object = r->object_id && !text_equal(r->object_id, c->object_id);
+        r->verdict = result < 0 || (result > VERDICT_OUTSIDE && is_of_other_object)
+                         ? VERDICT_OUTSIDE
+                         : (enum port_verdict)result;
+    }
+    p->selecting->judged = c->revision;
+    if (p->selecting->trace.end > 0 && c->revision >= p->selecting->trace.end)
+        port_forget_trace(p);
+    return MIN(result, 0);
+}
+
 /* Peeks at the change in *ret for a registration. If `left` is not 0, the derived record that
  * begins so many bytes before the end of `values` takes its place. */
 static void peek_for_registration(struct port *p, size_t registration, size_t left,
@@ -273,7 +304,8 @@ static bool peek_change(struct port *p, const void *record, size_t size,
     }
     const int r = change_decode(record, size, &ret->change);
     const bool has_key = r == 0 && parameters_path(&ret->change, path);
-    if (r < 0 || (has_key && port_derive_values(p, &ret->change, path) < 0)) {
+    if (r < 0 || (has_key && port_derive_values(p, &ret->change, path) < 0) ||
+        (p->selecting && port_judge_change(p, &ret->change) < 0)) {
         port_set_lost(p, revision + 1);
         return false;
     }
@@ -281,7 +313,9 @@ static bool peek_change(struct port *p, const void *record, size_t size,
         const struct registration *each = p->registrations[i];
         const bool gets_values = has_key && p->values.size > 0 &&
                                  registration_matches_parameters(each, &ret->change, path);
-        if (!gets_values && !registration_matches(each, p->version, &ret->change))
+        if (each->verdict == VERDICT_INSIDE
+                ? !gets_values && !registration_matches(each, p->version, &ret->change)
+                : each->verdict == VERDICT_OUTSIDE)
             continue;
         peek_for_registration(p, i, gets_values ? p->values.size : 0, ret);
         return true;
@@ -294,8 +328,12 @@ static bool peek_change(struct port *p, const void *record, size_t size,
 static enum port_result peek_in_order(struct port *p, struct port_source *s,
                                       struct port_notification *ret, bool *ret_is_at_end)
 {
-    if (p->snapshot.size > 0 && peek_initial(p, ret))
-        return PORT_NOTIFICATION;
+    if (p->snapshot.size > 0) {
+        if (p->lacks_groups)
+            return PORT_UNAVAILABLE;
+        if (peek_initial(p, ret))
+            return PORT_NOTIFICATION;
+    }
 
     for (;;) {
         const void *record = NULL;
@@ -307,6 +345,8 @@ static enum port_result peek_in_order(struct port *p, struct port_source *s,
         if (p->pending_count > 0 && p->next_registration == 0 &&
             peek_synthetic(p, p->revision, SYNTHETIC_ALL, ret))
             return PORT_NOTIFICATION;
+        if (p->lacks_groups)
+            return PORT_UNAVAILABLE;
         switch (s->methods->next(s, p->revision, p->read_kinds, &record, &size, &next)) {
         case SOURCE_RECORD:
             if (peek_change(p, record, size, ret))

@@ -7,6 +7,7 @@
 #include "base/macro.h"
 #include "base/text.h"
 #include "change/parameters.h"
+#include "port/selected.h"
 
 /* The flags of version 1 that are valid for each type of handle. */
 static const struct {
@@ -188,17 +189,27 @@ bool registration_matches_parameters(const struct registration *r, const struct 
            registration_matches_key(r, path);
 }
 
+bool filter_has_type(const uint64_t *kinds, enum object_type type)
+{
+    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
+        if (filter_has_kind(kinds, kind) && change_kind_info(kind)->object == type)
+            return true;
+    return false;
+}
+
+bool registration_selects(const struct registration *r, const struct change *c)
+{
+    if (r->selected && !selected_has(r->selected, c))
+        return false;
+    if (change_kind_info(c->kind)->object == OBJECT_REGISTRY)
+        return registration_matches_key(r, c->name);
+    return !r->object_id || is_same_id(c->object_id, r->object_id);
+}
+
 bool registration_matches_initial(const struct registration *r, const struct change *c)
 {
-    enum object_type type = change_kind_info(c->kind)->object;
-    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++) {
-        if (!filter_has_kind(r->kinds, kind) || change_kind_info(kind)->object != type)
-            continue;
-        if (type == OBJECT_REGISTRY)
-            return registration_matches_key(r, c->name);
-        return !r->object_id || is_same_id(c->object_id, r->object_id);
-    }
-    return false;
+    return filter_has_type(r->kinds, change_kind_info(c->kind)->object) &&
+           registration_selects(r, c);
 }
 
 bool registration_asks_for(const struct registration *r, enum port_version version,

@@ -25,6 +25,8 @@ struct registration {
     unsigned currency; /* bits of port_currency */
     uint64_t key, owner, parent;
     char *object_id, *owner_name;
+    struct selected *selected; /* NULL without a selection */
+    enum port_verdict verdict; /* on the change at hand */
     /* Valid for revisions from <= r < until; `until` may be one of the two below. */
     uint64_t from, until;
     int64_t closed_ns;     /* time of the close, for PORT_UNRESOLVED */
@@ -59,6 +61,8 @@ bool registration_matches(const struct registration *r, enum port_version versio
 /* Returns whether it gets this change as changes of values. `path` is from parameters_path(). */
 bool registration_matches_parameters(const struct registration *r, const struct change *c,
                                      const char *path);
+/* Returns whether the object of a snapshot's record is one of the registration's. */
+bool registration_selects(const struct registration *r, const struct change *c);
 bool registration_matches_initial(const struct registration *r, const struct change *c);
 bool registration_asks_for(const struct registration *r, enum port_version version,
                            unsigned synthetic);
@@ -68,6 +72,8 @@ static inline bool filter_has_kind(const uint64_t *kinds, unsigned kind)
 {
     return kind < CHANGE_KIND_COUNT && (kinds[kind / 64] >> kind % 64 & 1);
 }
+
+bool filter_has_type(const uint64_t *kinds, enum object_type type); /* has a kind of that type */
 
 static inline void filter_add_kind(uint64_t *kinds, unsigned kind)
 {

@@ -10,6 +10,7 @@
 #include "feed/feed.h"
 #include "port/filter.h"
 #include "port/port_internal.h"
+#include "port/selected.h"
 
 /* Keeps a port's registrations, and notes the synthetic events that its owner reports. */
 
@@ -34,6 +35,7 @@ static void registration_free(struct registration *r)
 {
     free(r->object_id);
     free(r->owner_name);
+    selected_destroy(r->selected);
     free(r);
 }
 
@@ -47,6 +49,9 @@ void port_destroy(struct port *p)
     free(p->cluster_name);
     buffer_fini(&p->snapshot);
     buffer_fini(&p->values);
+    if (p->selecting)
+        port_forget_trace(p);
+    free(p->selecting);
     free(p);
 }
 
@@ -69,6 +74,9 @@ static int registration_create(const struct port_registration *wanted, enum port
         error = -ENOMEM;
     if (error == 0 && wanted->object_id && !(r->object_id = strdup(wanted->object_id)))
         error = -ENOMEM;
+    if (error == 0 && wanted->selection &&
+        !(r->selected = selected_create(wanted->selection, r->kinds)))
+        error = -ENOMEM;
     if (error < 0)
         registration_free(r);
     else
@@ -84,6 +92,11 @@ static void port_add_kinds(struct port *p, size_t first)
         for (size_t word = 0; word < PORT_KIND_WORDS; word++) {
             p->kinds[word] |= r->kinds[word];
             p->read_kinds[word] |= r->kinds[word] | r->parameter_kinds[word];
+        }
+        if (r->selected) {
+            selected_add_kinds(r->selected, p->read_kinds);
+            p->selecting->has_groups |= r->selected->groups != NULL;
+            p->lacks_groups = p->selecting->has_groups;
         }
         p->wanted_currency |= r->currency;
         /* Such a port must keep up with the changes that it skips, or they would overrun it. */
@@ -122,6 +135,10 @@ int port_add(struct port *p, const struct port_registration *registrations, size
 
     if (!ARRAY_RESERVE(p->registrations, p->registration_capacity, first + count))
         return -ENOMEM;
+    for (size_t i = 0; i < count; i++)
+        if (registrations[i].selection && !p->selecting &&
+            !(p->selecting = calloc(1, sizeof(*p->selecting))))
+            return -ENOMEM;
     for (size_t i = 0; i < count && r == 0; i++) {
         r = registration_create(&registrations[i], p->version,
                                 &p->registrations[p->registration_count]);
@@ -342,6 +359,11 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     p->new_history = true;
     p->has_gap = true;
     p->is_cut_off = false;
+    if (p->selecting) {
+        p->selecting->judged = 0;
+        p->lacks_groups = p->selecting->has_groups;
+        port_forget_trace(p);
+    }
     port_set_revision(p, next_revision);
 }
 

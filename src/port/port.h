@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "change/change.h"
+#include "change/selection.h"
 
 /* A notification port has registrations and a position, but no queue. It turns changes into
  * notifications. The library uses it, and the service for clients that cannot map the feed. Its
@@ -56,6 +57,9 @@ enum port_version { PORT_V1 = 1, PORT_V2 = 2, PORT_CLUSPORT = 3 };
  * and each goes to the first registration that asks for it. */
 enum port_currency { PORT_CURRENT = 1, PORT_STALE = 2 };
 
+/* What a change means to the selection of a registration. */
+enum port_verdict { VERDICT_INSIDE, VERDICT_OUTSIDE, VERDICT_ENTERED, VERDICT_LEFT };
+
 struct port {
     enum port_version version;
     bool report_lost; /* reports a lost range even if no registration asks for it */
@@ -86,6 +90,7 @@ struct port {
     uint32_t limited_close; /* number of the last close of port_limit_close() */
     bool quorum_lost;       /* the last value of port_set_quorum() */
     bool is_cut_off;        /* the connection was given up, and is not restored yet */
+    bool lacks_groups;      /* the selected groups at `revision` are unknown, so no record comes */
 
     unsigned wanted_currency; /* bits of port_currency of all registrations */
     enum port_currency told;  /* the last of these events, or 0 */
@@ -111,6 +116,8 @@ struct port {
     uint8_t peeked_event;
     enum port_currency peeked_currency;
 
+    struct port_selecting *selecting; /* NULL unless a registration has a selection */
+
     char *cluster_name;       /* the name in RECONNECT and CLUSTER_STATE */
     uint64_t delivered, lost; /* numbers of notifications and of lost changes */
 };
@@ -134,6 +141,7 @@ struct port_registration {
      * or NULL for all objects of the type. PORT_CLUSPORT uses only object_id. */
     enum object_type handle_type;
     const char *object_id;
+    const struct selection *selection; /* for the first port_add() of PORT_CLUSPORT, or NULL */
     uint64_t key;   /* chosen by the caller, and returned with each notification */
     uint64_t owner; /* the handle whose close ends the registration, or 0 */
     /* The handle through which `owner` was opened; its close ends the registration without an
@@ -156,6 +164,19 @@ void port_set_snapshot(struct port *p, struct buffer *records);
 /* Moves a port that has delivered nothing yet to next_revision, in whatever history. It has lost
  * nothing then. */
 void port_start_over(struct port *p, uint64_t next_revision);
+
+/* ---- trace.c: while a port `lacks_groups`, its owner finds them with these functions ---- */
+
+/* Returns whether port_set_groups() must come next. */
+bool port_needs_groups(const struct port *p);
+/* Copies the groups from a snapshot, which must have at least the selected ones, and must not be
+ * older than the port's position. Returns 0 or -ENOMEM. */
+int port_set_groups(struct port *p, const struct buffer *records, uint64_t next_revision);
+/* Reads the source up to that snapshot. Returns false if it has to wait for the source. Otherwise
+ * the port has its groups or needs a new snapshot, and the source must go back to the position. */
+bool port_trace_groups(struct port *p, struct port_source *s);
+/* Decodes the next readable record from offset *at on, and moves *at behind it. */
+bool port_next_record(const struct buffer *records, size_t *at, struct change *ret);
 
 /* ---- events outside the history ---- */
 
@@ -213,6 +234,7 @@ struct port_notification {
     uint32_t v1_flag;
     uint32_t v2_type;
     int64_t v2_flag;
+    const char *selection; /* "entered", "left" or "" */
     const char *name, *object_id, *parent_id, *type_name;
     struct change change; /* has the kind CHANGE_NONE for synthetic events and losses */
     /* For a synthetic QUORUM_STATE: whether quorum was lost or regained. */

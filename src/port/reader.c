@@ -193,6 +193,13 @@ void port_reader_retry(struct port_reader *r)
     r->error = 0;
 }
 
+void port_reader_rewind(struct port_reader *r)
+{
+    port_reader_drop_chunk(r);
+    r->state = FETCH_NONE;
+    r->continuation = 0;
+}
+
 uint64_t port_reader_end(const struct port_reader *r)
 {
     return MAX(feed_head_revision(r->feed) + 1, r->expected);
@@ -210,9 +217,8 @@ void port_reader_set_feed(struct port_reader *r, struct feed *feed)
 
 void port_reader_begin_history(struct port_reader *r, struct feed *feed)
 {
-    port_reader_drop_chunk(r);
-    r->state = FETCH_NONE;
+    port_reader_rewind(r);
     port_reader_set_feed(r, feed);
-    r->expected = r->continuation = 0;
+    r->expected = 0;
     r->is_paused = false;
 }

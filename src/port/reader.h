@@ -55,6 +55,8 @@ bool port_reader_fetched(struct port_reader *r, uint32_t number, uint32_t error,
                          struct buffer *records, uint64_t first_kept);
 /* Forgets a failed or unanswered fetch, so that the next port_peek() fetches again. */
 void port_reader_retry(struct port_reader *r);
+/* Drops the current chunk, so that earlier revisions or other kinds can be asked for. */
+void port_reader_rewind(struct port_reader *r);
 /* Continues with another feed of the same history, perhaps of a node that is behind. The current
  * chunk stays. */
 void port_reader_set_feed(struct port_reader *r, struct feed *feed);

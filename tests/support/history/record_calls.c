@@ -252,9 +252,15 @@ static void put_create(struct line *l, HCLUSTER cluster, const CLUSPORT_FILTER *
         char kinds[] = {'k', 'i', 'n', 'd', (char)('0' + i), '\0'};
         char object[] = {'o', 'b', 'j', (char)('0' + i), '\0'};
         char key[] = {'k', 'e', 'y', (char)('0' + i), '\0'};
-        put_plain(l, kinds, filters[i].pszKinds);
-        put_handle(l, object, filters[i].hObject);
-        put_number(l, key, filters[i].dwKey);
+        char selects[] = {'s', 'e', 'l', (char)('0' + i), '\0'};
+        CLUSPORT_FILTER f = {0};
+        memcpy(&f, (const char *)filters + (size_t)i * filters->cbSize,
+               filters->cbSize < sizeof(f) ? filters->cbSize : sizeof(f));
+        put_plain(l, kinds, f.pszKinds);
+        put_handle(l, object, f.hObject);
+        put_number(l, key, f.dwKey);
+        if (f.pSelection)
+            put_number(l, selects, 1);
     }
     if (options && options->fSince)
         put_number(l, "since", options->ullSince);

@@ -341,6 +341,9 @@ class History:
             r.kinds = {n for n, k in enumerate(KINDS) if k and any(
                 k.name == p or p.endswith("*") and k.name.startswith(p[:-1]) for p in patterns)}
             r.currency = {name for name in ("current", "stale") if "port." + name in patterns or "port.*" in patterns}
+            if c.a.get("sel%d" % i):  # it may skip any change, and get renames and moves besides
+                r.unsure = True
+                r.kinds |= {n for n, k in enumerate(KINDS) if k and k.name.endswith((".common-property", ".rename", ".owner-group"))}
             target = table.get(c.a.get("obj%d" % i))
             r.subtree = True
             if target:
@@ -427,7 +430,7 @@ class History:
             target = getattr(r, "target", None)
             if target and target.kind not in (CLUSTER, REGISTRY):
                 r.ids = self._ids_of(log, target)
-                r.unsure = len(r.ids) > 1  # the name went from one object to another while it was opened
+                r.unsure |= len(r.ids) > 1  # the name went from one object to another while it was opened
             if r.owner:
                 self._place_end(log, r)
                 r.names = self._names_of(log, r.owner, r.call)

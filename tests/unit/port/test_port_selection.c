@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: MIT */
+#include <fnmatch.h>
+
+#include "change/property_list.h"
+#include "history.h"
+#include "port/filter.h"
+#include "support/no_memory.h"
+#include "support/rounds.h"
+
+/* A port with a selection is compared with a model that knows the whole cluster at each revision.
+ * The port begins anywhere in a random history, and may lose parts of it. */
+
+#define LENGTH 120
+#define GROUPS 12
+#define RESOURCES 12
+#define COMMON(type) CHANGE_##type##_COMMON_PROPERTY
+
+static const char *const names[] = {"web", "Web2", "db", "shop"}, *const types[] = {"A", "B"};
+
+/* An object is absent without a name. Its number is its id, and is not used again. */
+struct world {
+    const char *groups[GROUPS];
+    struct {
+        const char *name, *type;
+        unsigned group;
+    } resources[RESOURCES];
+    unsigned group_count, resource_count;
+    enum change_kind kind; /* of the change that has led here */
+    unsigned object;
+};
+
+static struct world worlds[LENGTH + 1];
+static struct test_random dice;
+
+#define ONE_OF(array) ((array)[random_below(&dice, ARRAY_SIZE(array))])
+
+static const char *id_of(char letter, unsigned number)
+{
+    static char ids[2][GROUPS + RESOURCES][16];
+    char *id = ids[letter == 'r'][number];
+    snprintf(id, sizeof(ids[0][0]), "%c%u", letter, number);
+    return id;
+}
+
+static struct change describe(const struct world *w, enum change_kind kind, unsigned i)
+{
+    if (change_kind_info(kind)->object == OBJECT_GROUP)
+        return (struct change){.kind = kind, .object_id = id_of('g', i), .name = w->groups[i]};
+    return (struct change){.kind = kind,
+                           .object_id = id_of('r', i),
+                           .parent_id = id_of('g', w->resources[i].group),
+                           .name = w->resources[i].name,
+                           .type_name = w->resources[i].type};
+}
+
+/* Records a change, which `w` already shows unless it is a deletion. `old` is the value of the
+ * property, or without one the id of the former group. */
+static void record(struct world *w, enum change_kind kind, unsigned i, const char *property,
+                   const char *old)
+{
+    _cleanup_(property_table_fini) struct property_table table = {0};
+    _cleanup_(buffer_fini) struct buffer list = {0};
+    struct change c = describe(w, kind, i);
+    if (property) {
+        assert_int_equal(property_set_text(&table, property, old), 0);
+        assert_int_equal(property_list_encode(&table, &list), 0);
+        c.old_value = (struct change_value){VALUE_PROPERTIES, 0, list.data, list.size};
+    } else if (old) {
+        c.old_value = (struct change_value){VALUE_TEXT, 0, old, strlen(old)};
+    }
+    w->kind = kind;
+    w->object = i;
+    happen_as(c);
+}
+
+static bool is_empty_group(const struct world *w, unsigned g)
+{
+    for (unsigned r = 0; r < RESOURCES; r++)
+        if (w->resources[r].name && w->resources[r].group == g)
+            return false;
+    return true;
+}
+
+static void change_a_group(struct world *w, unsigned g, unsigned what)
+{
+    const char *old = w->groups[g], *name = ONE_OF(names);
+    if (what == 0 && w->group_count < GROUPS) {
+        w->groups[w->group_count] = name;
+        record(w, CHANGE_GROUP_ADDED, w->group_count++, NULL, NULL);
+    } else if (old && what == 1 && is_empty_group(w, g)) {
+        record(w, CHANGE_GROUP_DELETED, g, NULL, NULL);
+        w->groups[g] = NULL;
+    } else if (old && what == 2) {
+        w->groups[g] = name;
+        record(w, COMMON(GROUP), g, "Name", old);
+    } else if (old && what == 3) {
+        record(w, COMMON(GROUP), g, "Description", name);
+    } else if (old) {
+        record(w, CHANGE_GROUP_STATE, g, NULL, NULL);
+    }
+}
+
+static void change_a_resource(struct world *w, unsigned g, unsigned what)
+{
+    const unsigned i = what == 0 ? w->resource_count : random_below(&dice, RESOURCES);
+    const char *name = ONE_OF(names);
+    const char *type = ONE_OF(types);
+    if (i == RESOURCES || !w->groups[g] || (what > 0 && !w->resources[i].name))
+        return;
+    const typeof(w->resources[0]) old = w->resources[i];
+    w->resources[i].name = what == 0 || what == 1 ? name : old.name;
+    w->resources[i].type = what == 0 || what == 2 ? type : old.type;
+    w->resources[i].group = what == 0 || what == 3 ? g : old.group;
+    w->resource_count += what == 0;
+    if (what == 1 || what == 2)
+        record(w, COMMON(RESOURCE), i, what == 1 ? "Name" : "Type",
+               what == 1 ? old.name : old.type);
+    else if (what == 3)
+        record(w, CHANGE_RESOURCE_OWNER_GROUP, i, NULL, id_of('g', old.group));
+    else
+        record(w,
+               what == 0   ? CHANGE_RESOURCE_ADDED
+               : what == 4 ? CHANGE_RESOURCE_DELETED
+                           : CHANGE_RESOURCE_STATE,
+               i, NULL, NULL);
+    if (what == 4)
+        w->resources[i].name = NULL;
+}
+
+static void make_history(void)
+{
+    for (struct world w = {0}; history.last < LENGTH; worlds[history.last] = w) {
+        const unsigned g = random_below(&dice, MAX(w.group_count, 1u));
+        if (random_one_in(&dice, 3))
+            change_a_group(&w, g, random_below(&dice, 5));
+        else
+            change_a_resource(&w, g, random_below(&dice, 8));
+    }
+}
+
+static void append_snapshot(uint64_t revision, struct buffer *out)
+{
+    for (unsigned i = 0; i < GROUPS + RESOURCES; i++) {
+        struct change c = i < GROUPS
+                              ? describe(&worlds[revision], CHANGE_GROUP_ADDED, i)
+                              : describe(&worlds[revision], CHANGE_RESOURCE_ADDED, i - GROUPS);
+        c.initial = true;
+        c.revision = c.transaction = revision;
+        if (c.name)
+            assert_int_equal(change_encode(&c, out), 0);
+    }
+}
+
+/* ---- the model ---- */
+
+static struct wish {
+    const char *objects[2], *groups[2], *types[2];
+    uint64_t kinds[PORT_KIND_WORDS];
+    bool has_had_name[GROUPS];
+} wishes[2];
+
+static bool fits(const char *pattern, const char *name)
+{
+    return !pattern || fnmatch(pattern, name, FNM_CASEFOLD) == 0;
+}
+
+static void see_world(const struct world *w)
+{
+    for (struct wish *wish = wishes; wish < wishes + 2; wish++)
+        for (unsigned g = 0; g < GROUPS; g++)
+            wish->has_had_name[g] |= w->groups[g] && fits(wish->groups[0], w->groups[g]);
+}
+
+static bool is_wished(const struct wish *wish, const struct world *w, enum object_type type,
+                      unsigned i)
+{
+    char object[32];
+    const char *name = type == OBJECT_GROUP ? w->groups[i] : w->resources[i].name;
+    snprintf(object, sizeof(object), "%s/%s", object_type_name(type), name ? name : "");
+    if (!name || !fits(wish->objects[0], object))
+        return false;
+    if (type == OBJECT_GROUP)
+        return !wish->types[0] && wish->has_had_name[i];
+    return fits(wish->types[0], w->resources[i].type) && wish->has_had_name[w->resources[i].group];
+}
+
+static bool follows(const struct wish *wish, enum object_type type)
+{
+#define HAS(kind) filter_has_kind(wish->kinds, CHANGE_##kind)
+    if (type == OBJECT_GROUP)
+        return HAS(GROUP_STATE) || HAS(GROUP_COMMON_PROPERTY) ||
+               (HAS(GROUP_ADDED) && HAS(GROUP_DELETED));
+    return (!wish->objects[0] || *wish->objects[0] == 'r') &&
+           (HAS(RESOURCE_STATE) || HAS(RESOURCE_OWNER_GROUP) ||
+            (HAS(RESOURCE_ADDED) && HAS(RESOURCE_DELETED)));
+}
+
+/* Returns the word for a change, or NULL if the wish does not get it. */
+static const char *expected_word(const struct wish *before, const struct wish *wish,
+                                 uint64_t revision)
+{
+    const struct world *w = &worlds[revision];
+    const enum object_type type = change_kind_info(w->kind)->object;
+    const unsigned i = w->object;
+    const bool was_in = is_wished(before, w - 1, type, i), is_in = is_wished(wish, w, type, i);
+    const char *kind = change_kind_info(w->kind)->json;
+    if (strstr(kind, "added") || strstr(kind, "deleted"))
+        return (was_in || is_in) && filter_has_kind(wish->kinds, w->kind) ? "" : NULL;
+    if (was_in != is_in && follows(wish, type))
+        return is_in ? "entered" : "left";
+    if (type == OBJECT_GROUP && wish->has_had_name[i] && !before->has_had_name[i] &&
+        follows(wish, OBJECT_RESOURCE))
+        return "entered";
+    return is_in && filter_has_kind(wish->kinds, w->kind) ? "" : NULL;
+}
+
+/* ---- the comparison ---- */
+
+static void add_random_wishes(uint64_t from)
+{
+    static const char *const objects[] = {NULL, NULL, "resource/web*", "resource/db", "group/*b*"};
+    static const char *const groups[] = {NULL, "web", "WEB*", "*o*"};
+    static const char *const wished_types[] = {NULL, NULL, "a"};
+    static const enum change_kind kinds[] = {CHANGE_GROUP_ADDED,    CHANGE_GROUP_DELETED,
+                                             CHANGE_GROUP_STATE,    COMMON(GROUP),
+                                             CHANGE_RESOURCE_ADDED, CHANGE_RESOURCE_DELETED,
+                                             CHANGE_RESOURCE_STATE, CHANGE_RESOURCE_OWNER_GROUP};
+    struct selection *selections[2];
+    struct port_registration r[2];
+
+    for (unsigned i = 0; i < 2; i++) {
+        struct wish *w = &wishes[i];
+        *w = (struct wish){0};
+        w->objects[0] = ONE_OF(objects);
+        w->groups[0] = ONE_OF(groups);
+        w->types[0] = ONE_OF(wished_types);
+        for (uint32_t left = 1 + random_below(&dice, 4); left > 0; left--)
+            filter_add_kind(w->kinds, ONE_OF(kinds));
+        assert_int_equal(selection_create(*w->objects ? w->objects : NULL,
+                                          *w->groups ? w->groups : NULL,
+                                          *w->types ? w->types : NULL, &selections[i]),
+                         0);
+        r[i] = (struct port_registration){.key = i, .selection = selections[i], .from = from};
+        memcpy(r[i].kinds, w->kinds, sizeof(w->kinds));
+    }
+    assert_int_equal(port_add(port, r, 2), 0);
+    selection_destroy(selections[0]);
+    selection_destroy(selections[1]);
+}
+
+static unsigned failing_allocation;
+
+/* Acts as the port's owner. The service may be anywhere from the port's position on. */
+static enum port_result peek_with_groups(struct port_notification *ret)
+{
+    while (port->lacks_groups) {
+        _cleanup_(buffer_fini) struct buffer present = {0};
+        const uint64_t at = port->revision - 1;
+        const uint64_t now = MAX(history.kept, at + 1) - 1;
+        const uint64_t chosen = now + random_below(&dice, (uint32_t)(LENGTH - now + 1));
+        append_snapshot(chosen, &present);
+        history.fails = random_one_in(&dice, 3);
+        if (failing_allocation > 0)
+            fail_allocation(failing_allocation++);
+        if (!port_needs_groups(port) || port_set_groups(port, &present, chosen + 1) == 0)
+            port_trace_groups(port, &history.source);
+        allocation_has_failed();
+        history.fails = false;
+    }
+    return port_peek(port, &history.source, ret);
+}
+
+#define CHECK(condition)                                                                           \
+    do {                                                                                           \
+        if (!(condition))                                                                          \
+            fail_msg("seed %llu: %s", (unsigned long long)seed, #condition);                       \
+    } while (0)
+
+static unsigned crossings;
+
+static void compare_change(uint64_t seed, uint64_t revision)
+{
+    const struct wish before[] = {wishes[0], wishes[1]};
+    struct port_notification n;
+    see_world(&worlds[revision]);
+    for (unsigned i = 0; i < 2; i++) {
+        const char *word = expected_word(&before[i], &wishes[i], revision);
+        if (!word)
+            continue;
+        for (int again = 0; again < 2; again++) {
+            CHECK(peek_with_groups(&n) == PORT_NOTIFICATION);
+            CHECK(n.change.revision == revision && n.key == i && strcmp(n.selection, word) == 0);
+        }
+        port_consume(port);
+        crossings += *word != '\0';
+    }
+}
+
+static void compare_history(uint64_t seed)
+{
+    struct port_notification n;
+    dice = random_of(seed);
+    start_port(PORT_CLUSPORT);
+    make_history();
+    const uint64_t from = 1 + random_below(&dice, LENGTH);
+    add_random_wishes(from);
+    failing_allocation = random_one_in(&dice, 4);
+    see_world(&worlds[from - 1]);
+    for (uint64_t revision = from; revision <= LENGTH; revision++) {
+        compare_change(seed, revision);
+        if (port->revision != revision + 1 || revision + 10 > LENGTH || !random_one_in(&dice, 5))
+            continue;
+        history.kept = revision + 2 + random_below(&dice, 8);
+        CHECK(peek_with_groups(&n) == PORT_NOTIFICATION && n.lost_first == revision + 1);
+        port_consume(port);
+        revision = history.kept - 1;
+        see_world(&worlds[revision]);
+    }
+    CHECK(peek_with_groups(&n) == PORT_EMPTY);
+}
+
+static void a_port_agrees_with_the_model(_unused_ void **state)
+{
+    const uint64_t first = test_seed(1), rounds = test_rounds(2000, 200000);
+    for (uint64_t seed = first; seed < first + rounds; seed++)
+        compare_history(seed);
+    assert_true(rounds < 100 || crossings > rounds);
+}
+
+/* The node of the snapshot was ahead of the one that the port reads now. */
+static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ void **state)
+{
+    _cleanup_(selection_destroyp) struct selection *s = NULL;
+    start_port(PORT_CLUSPORT);
+    assert_int_equal(selection_create(NULL, (const char *[]){"web", NULL}, NULL, &s), 0);
+    add((struct port_registration){.kinds = {1ull << CHANGE_GROUP_STATE}, .selection = s});
+    happen(CHANGE_GROUP_STATE, "web");
+    expect_unavailable();
+    assert_int_equal(port_set_groups(port, &(struct buffer){0}, 5), 0);
+    assert_true(port_trace_groups(port, &history.source));
+    assert_true(port_needs_groups(port));
+    expect_unavailable();
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        PORT_TEST(a_port_agrees_with_the_model),
+        PORT_TEST(groups_that_the_source_does_not_reach_are_asked_for_again),
+    };
+    return cmocka_run_group_tests_name("port selection", tests, NULL, NULL);
+}
