@@ -74,7 +74,7 @@ _clusport() {
             target+=("${words[i]}")
             ;;
         --from) target=(--from); ((i++)) ;;
-        --host | --format | --state | --group | --node | --timeout | --reason | --since | --until) ((i++)) ;;
+        --host | --format | --state | --object | --group | --node | --timeout | --reason | --since | --until) ((i++)) ;;
         --type) ((i++)); type=${words[i]//\\/}; type=${type//[\"\']/} ;;
         --common) common=yes ;;
         -*) ;;
@@ -88,6 +88,12 @@ _clusport() {
     --format) choices=$'text\njson' ;;
     --socket | --state | --from) _filedir; return ;;
     --group) choices=$(_clusport_names group) ;;
+    --object)
+        case $cur in
+        resource/* | group/* | node/* | network/*) choices=$(_clusport_names "${cur%%/*}" | sed "s,^,${cur%%/*}/,") ;;
+        *) choices=$(clusport watch --kinds 2>/dev/null | cut -d. -f1 | sort -u) ;;
+        esac
+        ;;
     --node | --to) choices=$(_clusport_names node) ;;
     --filter) choices=$(clusport watch --kinds 2>/dev/null) ;;
     --for) choices=$'state=online\nstate=offline\nstate=failed\nexists\ndeleted\nservice' ;;
