@@ -111,6 +111,16 @@ typedef struct CLUSPORT_FILTER {
  * last known ones. It suits a display that marks them. */
 #define CLUSPORT_SNAPSHOT_LAST_KNOWN 2
 
+/* The values of dwFormat. */
+#define CLUSPORT_FORMAT_JSON 1 /* one line with all fields, as in clusport-events(7) */
+/* The values and the detail for people, such as "Offline → Online", or "". The wording may change,
+ * and control characters are not escaped. */
+#define CLUSPORT_FORMAT_TEXT 2
+#define CLUSPORT_FORMAT_SHORT_TEXT 3 /* the same, with long values cut to suit a screen */
+#define CLUSPORT_FORMAT_COLUMNS 4    /* only for ClusportGetEvents(): a line for each field */
+/* Add this flag if the socket leads to another machine. Its users are then named "uid N". */
+#define CLUSPORT_FORMAT_FOREIGN_USERS 0x100u
+
 typedef struct CLUSPORT_OPTIONS {
     DWORD cbSize;
     /* With fSince the port begins with the change after revision ullSince. The revision comes from
@@ -134,6 +144,11 @@ typedef struct CLUSPORT_OPTIONS {
      * there, and its changes come when the node has joined the cluster. A port that has begun there
      * without a position, or with last known states, then reports "port.lost". */
     const char *pszHistory;
+    /* With a format the port also writes each event as text, in which other objects have their
+     * names: see pszFormatted and ClusportGetEvents(). It reads the names when it is created, and
+     * follows their changes whatever its filters are. A call for an event may then wait for the
+     * name of a user, and once for the service after a loss or a snapshot that was held back. */
+    DWORD dwFormat;
 } CLUSPORT_OPTIONS;
 
 /* Creates a port for ClusportGetNotification(). Of the notification functions in clusapi.h, only
@@ -145,7 +160,7 @@ typedef struct CLUSPORT_OPTIONS {
  *   pOptions  NULL begins with the next change
  *   phPort    out: the port, which the caller closes with CloseClusterNotifyPort
  * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that
- * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize),
+ * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize or dwFormat),
  * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. A port that asks
  * for "port.current" or "port.stale" waits up to 3 seconds for a first answer. That is a sync,
  * unless the process has such a port that is current. */
@@ -247,6 +262,9 @@ typedef struct CLUSPORT_NOTIFICATION {
      * Such a change comes whatever its kind, if the filter has kinds for these objects, unless that
      * is only their "added" or only their "deleted". */
     const char *pszSelection;
+    /* These are "" unless the port has a dwFormat. */
+    const char *pszFormatted;
+    const char *pszActorUser; /* the account or principal that has asked for the change, if any */
 } CLUSPORT_NOTIFICATION;
 
 /* Waits for the next notification of a port of any version. On a port of clusapi.h it returns the
@@ -274,6 +292,27 @@ typedef struct CLUSPORT_POSITION {
  * history; the position is known after a later call for a notification. ERROR_INVALID_HANDLE,
  * ERROR_INVALID_PARAMETER (pPosition is NULL, or cbSize is wrong). */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetPosition(HCHANGE hPort, CLUSPORT_POSITION *pPosition);
+
+typedef struct CLUSPORT_EVENTS {
+    DWORD cbSize;
+    DWORD dwCount;
+    const char *pData; /* the events in the port's format, each with a line feed; then a NUL */
+    DWORD cbData;      /* without the NUL */
+    /* This is the position behind the last of them. The history is "" while that is unknown. */
+    ULONGLONG ullRevision;
+    char szHistory[32];
+} CLUSPORT_EVENTS;
+
+/* Waits for an event of a port with a dwFormat, and takes those too that follow at once. A call
+ * returns only initial events, or only changes, or a single one of the port's own events.
+ *   dwMaxCount  the most events to take. With 0 it does not wait, and takes only an event that
+ *               comes ahead of unread ones: "port.stale", or one about quorum. So a program can
+ *               deliver that ahead of the events that it has already taken
+ *   ppEvents    out: the events, which the caller frees with LocalFree()
+ * The errors are those of ClusportGetNotification(), and ERROR_INVALID_PARAMETER for a port
+ * without a format. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportGetEvents(HCHANGE hPort, DWORD dwMilliseconds,
+                                                DWORD dwMaxCount, CLUSPORT_EVENTS **ppEvents);
 
 /* ---- reading objects ---- */
 

@@ -160,10 +160,18 @@ static void put_event_cells(struct buffer *of, const struct event *e)
         json_put_null(&of[COLUMN_FAILURE]);
     else
         event_put_failure(&of[COLUMN_FAILURE], c, e->names);
-    put_text_cell(&of[COLUMN_SELECTION], "");
+    put_text_cell(&of[COLUMN_SELECTION], n->selection);
 }
 
-int event_columns_add(struct event_columns *t, const struct event *e)
+size_t event_columns_size(const struct event_columns *t)
+{
+    size_t size = EVENT_COLUMN_COUNT * strlen("[]\n");
+    for (size_t i = 0; i < EVENT_COLUMN_COUNT; i++)
+        size += t->of[i].size;
+    return size;
+}
+
+int event_columns_add(struct event_columns *t, const struct event *e, struct buffer *out)
 {
     size_t sizes[EVENT_COLUMN_COUNT];
     bool has_failed = false;
@@ -172,6 +180,7 @@ int event_columns_add(struct event_columns *t, const struct event *e)
     put_event_cells(t->of, e);
     for (size_t i = 0; i < EVENT_COLUMN_COUNT; i++)
         has_failed |= t->of[i].failed;
+    has_failed |= buffer_reserve(out, event_columns_size(t) + 1) < 0;
     for (size_t i = 0; has_failed && i < EVENT_COLUMN_COUNT; i++) {
         t->of[i].size = sizes[i];
         t->of[i].failed = false;

@@ -15,9 +15,11 @@ struct event_columns {
 };
 
 void event_columns_fini(struct event_columns *t);
-/* Returns 0 or -ENOMEM, which leaves the table with the events that it had. */
-int event_columns_add(struct event_columns *t, const struct event *e);
-/* Appends a line for each column. A lack of memory marks `out` as failed. */
+/* Adds an event, and makes room in `out` for all columns and a NUL. Returns 0 or -ENOMEM, which
+ * leaves the table with the events that it had. */
+int event_columns_add(struct event_columns *t, const struct event *e, struct buffer *out);
+/* Appends a line for each column, which together have event_columns_size() bytes. */
 void event_columns_append(struct buffer *out, const struct event_columns *t);
+size_t event_columns_size(const struct event_columns *t);
 
 #endif

@@ -50,21 +50,23 @@ bool event_fact_is_flag(const struct listed_property *fact)
            event_fact_has_name(fact, "at_risk");
 }
 
-bool event_has_ids(enum change_kind kind)
+enum object_type event_type_of_ids(enum change_kind kind)
 {
     switch (kind) {
-    case CHANGE_NODE_GROUP_GAINED:
-    case CHANGE_NODE_GROUP_LOST:
     case CHANGE_GROUP_OWNER_NODE:
     case CHANGE_GROUP_PREFERRED_OWNERS:
+    case CHANGE_RESOURCE_POSSIBLE_OWNERS:
+        return OBJECT_NODE;
+    case CHANGE_NODE_GROUP_GAINED:
+    case CHANGE_NODE_GROUP_LOST:
+    case CHANGE_RESOURCE_OWNER_GROUP:
+        return OBJECT_GROUP;
     case CHANGE_GROUP_RESOURCE_GAINED:
     case CHANGE_GROUP_RESOURCE_LOST:
-    case CHANGE_RESOURCE_OWNER_GROUP:
     case CHANGE_RESOURCE_DEPENDENTS:
-    case CHANGE_RESOURCE_POSSIBLE_OWNERS:
-        return true;
+        return OBJECT_RESOURCE;
     default:
-        return false;
+        return OBJECT_NONE;
     }
 }
 

@@ -71,8 +71,8 @@ bool event_is_report(enum change_kind kind);
 /* Returns whether a fact of a report is a boolean, which a property list cannot say. */
 bool event_fact_is_flag(const struct listed_property *fact);
 bool event_fact_has_name(const struct listed_property *fact, const char *ascii);
-/* Returns whether the values are ids of nodes, groups or resources. */
-bool event_has_ids(enum change_kind kind);
+/* Returns the type of the objects whose ids the values are, or OBJECT_NONE. */
+enum object_type event_type_of_ids(enum change_kind kind);
 /* Returns whether an account of the service's machine has asked for the change. */
 bool event_is_by_local_user(const struct change *c);
 

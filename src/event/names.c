@@ -8,9 +8,11 @@
 
 void event_names_fini(struct event_names *t)
 {
-    for (struct map_entry *e = t->by_id ? map_first(t->by_id) : NULL; e; e = map_next(t->by_id, e))
+    for (struct map_entry *e = t->learned ? map_first(t->learned) : NULL; e;
+         e = map_next(t->learned, e))
         free(e->value);
-    map_destroy(t->by_id);
+    map_destroy(t->learned);
+    name_list_unref(t->read);
     free(t->cluster);
     buffer_fini(&t->deleted);
     *t = (struct event_names){0};
@@ -48,36 +50,42 @@ bool event_names_need_kind(const struct event_names *t, enum change_kind kind)
 
 const char *event_names_find(const struct event_names *t, const char *id)
 {
-    return t->by_id && *id ? map_get(t->by_id, id) : NULL;
+    const char *name = t->learned && *id ? map_get(t->learned, id) : NULL;
+    return name || !*id ? name : name_list_find(t->read, id);
 }
 
-int event_names_set(struct event_names *t, enum object_type type, const char *id, const char *name)
+int event_names_set_cluster(struct event_names *t, const char *name)
 {
-    const char *known = type == OBJECT_CLUSTER ? t->cluster : event_names_find(t, id);
+    char *copy = strdup(name);
+    if (!copy)
+        return -ENOMEM;
+    free(t->cluster);
+    t->cluster = copy;
+    return 0;
+}
+
+static int event_names_set(struct event_names *t, const char *id, const char *name)
+{
+    const char *known = event_names_find(t, id);
     if (known && strcmp(known, name) == 0)
         return 0;
     _cleanup_free_ char *copy = strdup(name);
-    if (!copy || (!t->by_id && !(t->by_id = map_create())))
+    if (!copy || (!t->learned && !(t->learned = map_create())))
         return -ENOMEM;
-    if (type == OBJECT_CLUSTER) {
-        free(t->cluster);
-        t->cluster = TAKE_PTR(copy);
-        return 0;
-    }
-    free(map_remove(t->by_id, id));
-    if (map_put(t->by_id, id, copy) < 0)
+    free(map_remove(t->learned, id));
+    if (map_put(t->learned, id, copy) < 0)
         return -ENOMEM;
     TAKE_PTR(copy);
     return 0;
 }
 
 /* A deleted object keeps its name until the next transaction, because later events of the same one
- * name it: its group loses it. */
+ * name it: its group loses it. The names that were read stay, since they do not grow. */
 static void drop_deleted_names(struct event_names *t)
 {
     const char *ids = (const char *)t->deleted.data;
     for (size_t at = 0; at < t->deleted.size; at += strlen(ids + at) + 1)
-        free(map_remove(t->by_id, ids + at));
+        free(map_remove(t->learned, ids + at));
     buffer_clear(&t->deleted);
 }
 
@@ -88,13 +96,13 @@ int event_names_learn(struct event_names *t, const struct change *c)
     t->transaction = c->transaction;
     const enum object_type type = change_kind_info(c->kind)->object;
     if (c->kind == CHANGE_CLUSTER_RENAME)
-        return event_names_set(t, type, c->object_id, c->name);
+        return event_names_set_cluster(t, c->name);
     /* A report may come after the deletion of its object, whose name would then stay for ever. */
     if (type == OBJECT_CLUSTER || !has_names_of(t, type) || !*c->object_id ||
         event_is_report(c->kind))
         return 0;
-    int r = event_names_set(t, type, c->object_id, c->name);
-    if (r == 0 && deletes_named_object(c->kind))
+    int r = event_names_set(t, c->object_id, c->name);
+    if (r == 0 && t->learned && deletes_named_object(c->kind))
         r = buffer_append(&t->deleted, c->object_id, strlen(c->object_id) + 1);
     t->deleted.failed = false; /* the caller may try again */
     return r;

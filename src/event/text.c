@@ -197,7 +197,7 @@ static void append_value_change(struct buffer *out, const struct event *e,
                                 const struct plain_value v[2], struct wording w[2])
 {
     const struct change *c = &e->notification->change;
-    if (event_has_ids(c->kind)) {
+    if (event_type_of_ids(c->kind) != OBJECT_NONE) {
         word_both_ids(w, v, e);
     } else {
         word_value(&w[0], &v[0]);

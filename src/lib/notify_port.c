@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/error.h"
 #include "base/macro.h"
+#include "lib/notify_format.h"
 
 /* A port has registrations and a position (src/port), a reader that gets the changes from the feed
  * or the journal, and threads that wait for the next notification.
@@ -54,6 +55,7 @@ FORGET_AFTER_FORK(forget_notify_ports)
 
 static void notify_port_free(struct notify_port *p)
 {
+    notify_format_destroy(p->format);
     feed_waiters_fini(&p->waiters);
     pthread_mutex_destroy(&p->lock);
     free(p);
@@ -82,6 +84,7 @@ uint32_t notify_port_create(enum port_version version, HCHANGE *ret)
     }
     pthread_mutex_init(&p->lock, NULL);
     p->version = version;
+    p->source = &p->reader.source;
 
     /* Another thread may guess the handle and close it immediately. */
     pthread_mutex_lock(&list_lock);
@@ -432,11 +435,17 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
         p->port->stale_reason = notify_stale_reason_locked(p);
         p->port->is_in_doubt = notify_rollback_has_doubt_locked(p);
     }
-    enum port_result result = port_peek(p->port, &r->source, ret);
+    enum port_result result = port_peek(p->port, p->source, ret);
     if (is_close_due && result != PORT_NOTIFICATION && notify_close_give_up_locked(p))
         result = port_peek(p->port, &r->source, ret);
     *ret_error = r->error == ERR_RPC_S_SERVER_UNAVAILABLE ? 0 : r->error;
     return result;
+}
+
+bool notify_port_next_locked(struct notify_port *p, struct port_notification *ret)
+{
+    port_consume(p->port);
+    return notify_port_peek_locked(p, ret, &(uint32_t){0}) == PORT_NOTIFICATION;
 }
 
 bool notify_port_ready_locked(struct notify_port *p)

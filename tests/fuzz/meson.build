@@ -2,7 +2,7 @@
 # fixed changes of them, as unit tests.
 fuzz_fixture = files('model_fixture.c')
 fuzz_targets = {
-  'change': [change_dep, []],
+  'change': [event_dep, []],
   'batch': [journal_dep, []],
   'replication': [replication_dep, []],
   'copy': [replication_dep, []],

@@ -1,4 +1,4 @@
-foreach part : ['base', 'change', 'model', 'journal', 'feed', 'port', 'rpc', 'agent', 'engine', 'incident', 'replication',
+foreach part : ['base', 'change', 'model', 'journal', 'feed', 'port', 'event', 'rpc', 'agent', 'engine', 'incident', 'replication',
   'service', 'windows', 'lib', 'cli', 'notifier', 'remote', 'pacemaker-adapter']
   subdir(part)
 endforeach
