@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/macro.h"
+#include "cli/serve/balancer.h"
 #include "cli/serve/documents.h"
 #include "cli/serve/events.h"
 #include "cli/serve/passwords.h"
@@ -31,6 +32,8 @@ static enum MHD_Result send_route(struct MHD_Connection *connection, const char 
     for (size_t i = 0; i < ARRAY_SIZE(routes); i++)
         if (strcmp(path, routes[i].path) == 0)
             return routes[i].send(connection);
+    if (is_balancer_route(path))
+        return send_balancer_answer(connection, path);
     return send_http_error(
         connection, MHD_HTTP_NOT_FOUND,
         strncmp(path, "/api", strlen("/api")) == 0
@@ -70,7 +73,9 @@ enum MHD_Result routes_answer(struct MHD_Connection *connection, enum transport 
     const char *why = target_read(connection, url, version, &target);
     if (why)
         return send_http_error(connection, MHD_HTTP_BAD_REQUEST, why);
-    if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0)
+    /* HAProxy asks with OPTIONS by default. */
+    if (strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0 &&
+        (strcmp(method, "OPTIONS") != 0 || !is_balancer_route(target.path)))
         return send_http_error(connection, MHD_HTTP_METHOD_NOT_ALLOWED,
                                "this server is read-only; use GET or HEAD");
     if (has_large_body(connection))

@@ -13,6 +13,7 @@
 #include "cli/cli.h"
 #include "cli/invocation.h"
 #include "cli/options.h"
+#include "cli/serve/balancer.h"
 #include "cli/serve/command.h"
 #include "cli/serve/connections.h"
 #include "cli/serve/listener.h"
@@ -28,7 +29,7 @@
 
 /* clusport-serve is an HTTP gateway for browsers, Prometheus and programs, and an ordinary client
  * that only reads. Each connection has a thread. Its request goes from listener.c to routes.c, and
- * from there to documents.c or events.c. */
+ * from there to documents.c, events.c or balancer.c. */
 
 #define MAX_LISTENERS 8
 
@@ -105,7 +106,7 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     complain_without_waiting();
     const struct connection_limits limits = connections_set_limits();
     _cleanup_close_ int end = eventfd(0, EFD_CLOEXEC); /* is readable from the signal on */
-    if (end < 0 || !passwords_watch() || !metrics_start(cli, end))
+    if (end < 0 || !passwords_watch() || !balancer_start(cli) || !metrics_start(cli, end))
         return cli_fail(cli, 0, "cannot start: %s", strerror(errno));
     local_user_allow(&a->allowed);
     streams_configure(limits.readers, end, cli->host || cli->name);
