@@ -47,8 +47,6 @@ static int verb_resource_list(struct cli *cli, int argc, char **argv)
 static int verb_resource_show(struct cli *cli, int argc, char **argv)
 {
     json_t *j = resource_details(cli, argv[1]);
-    if (j)
-        resource_add_timeouts(cli, argv[1], j);
     return j ? print_object(cli, j) : EXIT_ERROR;
 }
 

@@ -16,7 +16,5 @@ json_t *ask_dependency_expression(HRESOURCE resource);
 bool resource_awaits_restart(HRESOURCE resource);
 /* Returns the object that `resource show` prints, or NULL after printing the error. */
 json_t *resource_details(struct cli *cli, const char *name);
-/* Adds the time limits that apply, if the service knows them. */
-void resource_add_timeouts(struct cli *cli, const char *name, json_t *details);
 
 #endif
