@@ -144,6 +144,20 @@ size_t quote_for_shell(char *out, size_t size, const char *text, enum quote_styl
     return q.length;
 }
 
+void quote_append_for_shell(struct buffer *b, const char *text)
+{
+    const size_t length = strlen(text);
+    if (printable_ascii_length(text, length) == length && !memchr(text, '\'', length)) {
+        buffer_append(b, "'", 1);
+        buffer_append(b, text, length);
+        buffer_append(b, "'", 1);
+        return;
+    }
+    const size_t size = quote_for_shell(NULL, 0, text, QUOTE_ALWAYS) + 1;
+    if (buffer_reserve(b, size) == 0)
+        b->size += quote_for_shell((char *)b->data + b->size, size, text, QUOTE_ALWAYS);
+}
+
 const char *quote_word_into(char out[QUOTE_WORD_SIZE], const char *text, enum quote_style style,
                             const char *options)
 {

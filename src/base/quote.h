@@ -26,6 +26,8 @@ enum quote_style {
 /* Writes one word that any POSIX shell reads as this text. Its only control character is the line
  * feed. */
 size_t quote_for_shell(char *out, size_t size, const char *text, enum quote_style style);
+/* Appends such a word in the style QUOTE_ALWAYS, without a NUL. */
+void quote_append_for_shell(struct buffer *b, const char *text);
 
 /* These return such a word for a message, valid until the end of the block. A word that does not
  * fit becomes "NAME", because a part of it would name something else. */

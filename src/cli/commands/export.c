@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -15,14 +16,10 @@
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/commands/export_values.h"
-#include "cli/objects/enums.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/look_alike.h"
-#include "cli/objects/object.h"
-#include "cli/objects/properties.h"
-#include "cli/objects/resource_details.h"
-#include "cli/objects/type_definition.h"
+#include "cli/objects/parts.h"
 #include "cli/options.h"
 #include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
@@ -33,59 +30,159 @@
  * People keep the script in version control, so it has no times and no ids, and each of its
  * commands can be repeated. */
 
+enum { NAME, TYPE, EXPRESSION, RESOURCES, PROVIDERS, SETS, PRIVATE, SETTINGS, ID, PART_COUNT };
+
+/* Only a user who names groups can mean one by its id, so that part is the last. */
+static const DWORD exported_parts[PART_COUNT] = {[NAME] = ClusportPartName,
+                                                 [TYPE] = ClusportPartRealType,
+                                                 [EXPRESSION] = ClusportPartExpression,
+                                                 [RESOURCES] = ClusportPartResources,
+                                                 [PROVIDERS] = ClusportPartProviders,
+                                                 [SETS] = ClusportPartProviderSets,
+                                                 [PRIVATE] = ClusportPartPrivate,
+                                                 [SETTINGS] = ClusportPartSettings,
+                                                 [ID] = ClusportPartId};
+
+/* An answer, and the parts of each of its objects by name. */
+struct named_objects {
+    CLUSPORT_OBJECTS *answer;
+    struct map *groups, *resources;
+};
+
 struct script {
     struct cli *cli;
-    FILE *commands;       /* in memory, because the head of the script depends on them */
-    bool has_line_feed;   /* a word uses $nl */
+    struct named_objects objects;
+    struct buffer commands; /* the head of the script depends on them */
+    bool has_line_feed;     /* a word uses $nl */
+    bool knows_access;
     json_t *alike_groups; /* names that look like others, and so need --force */
     json_t *alike_resources;
-    struct export_secrets secrets;
+    struct export_values values;
 };
+
+/* ---- reading ---- */
+
+/* Reads the first parts of these groups and their resources, or of all if `groups` is NULL. On
+ * failure it returns false, and the last error says why. */
+static bool read_named_objects(struct cli *cli, char **groups, DWORD part_count,
+                               struct named_objects *ret)
+{
+    const CLUSPORT_SELECTION selection = {.cbSize = sizeof(selection),
+                                          .ppszGroups = (const char *const *)groups};
+    CLUSPORT_OBJECTS *all = read_object_parts(
+        cli->cluster, (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP) |
+                                                  CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_RESOURCE),
+                                       .pSelection = &selection,
+                                       .pdwParts = exported_parts,
+                                       .cParts = part_count});
+    if (!all)
+        return false;
+    *ret = (struct named_objects){all, or_exit(map_create()), or_exit(map_create())};
+    for (size_t i = 0; i < all->cObjects; i++) {
+        const char *const *parts = all->ppszParts + i * part_count;
+        const bool is_group = i < all->cOfType[CLUSTER_OBJECT_TYPE_GROUP];
+        if (map_put(is_group ? ret->groups : ret->resources, parts[NAME], (void *)parts) ==
+                -ENOMEM ||
+            (is_group && part_count > ID &&
+             map_put(ret->groups, parts[ID], (void *)parts) == -ENOMEM))
+            or_exit(NULL);
+    }
+    return true;
+}
+
+static void named_objects_fini(struct named_objects *o)
+{
+    map_destroy(o->groups);
+    map_destroy(o->resources);
+    LocalFree(o->answer);
+}
+
+/* A name may look like that of an object which is not exported. */
+static bool read_exported_objects(struct script *s, char **groups)
+{
+    _cleanup_(named_objects_fini) struct named_objects names = {0};
+    if (!read_named_objects(s->cli, groups, groups ? PART_COUNT : ID, &s->objects) ||
+        (groups && !read_named_objects(s->cli, NULL, NAME + 1, &names)))
+        return false;
+    s->alike_groups = names_that_look_alike(groups ? names.groups : s->objects.groups);
+    s->alike_resources = names_that_look_alike(groups ? names.resources : s->objects.resources);
+    return true;
+}
+
+/* A user has the same access to all groups. */
+static void learn_access(struct script *s, const char *group_name)
+{
+    DWORD granted = 0;
+    _cleanup_free_ WCHAR *wide = wide_from_text(group_name);
+    HGROUP group = OpenClusterGroupEx(s->cli->cluster, wide, MAXIMUM_ALLOWED, &granted);
+    if (group)
+        CloseClusterGroup(group);
+    s->knows_access = group != NULL;
+    s->values.is_reader = !(granted & GENERIC_ALL);
+}
+
+/* Returns the value of a property that is a string, or NULL. */
+static const char *find_listed_text(const char *properties, const char *name)
+{
+    for (struct listed_property p; next_listed_property(&properties, &p);)
+        if (p.kind == LISTED_TEXT && strcasecmp(p.name, name) == 0)
+            return p.value;
+    return NULL;
+}
+
+/* ---- words and commands ---- */
+
+static inline void put_script_text(struct script *s, const char *text)
+{
+    buffer_append(&s->commands, text, strlen(text));
+}
 
 /* Writes a line feed as $nl, because an editor may change the line ends of the file. */
 static void put_script_word(struct script *s, const char *before, const char *text)
 {
-    const size_t size = quote_for_shell(NULL, 0, text, QUOTE_ALWAYS) + 1;
-    char *word = or_exit(malloc(size));
-    quote_for_shell(word, size, text, QUOTE_ALWAYS);
-    fputs(before, s->commands);
-    for (const char *c = word; *c; c++) {
-        s->has_line_feed = s->has_line_feed || *c == '\n';
-        if (*c == '\n')
-            fputs("'\"$nl\"'", s->commands);
-        else
-            fputc(*c, s->commands);
+    put_script_text(s, before);
+    if (!strchr(text, '\n')) {
+        quote_append_for_shell(&s->commands, text);
+        return;
     }
-    free(word);
+    _cleanup_free_ char *copy = or_exit(strdup(text));
+    for (char *rest = copy; rest;) {
+        quote_append_for_shell(&s->commands, strsep(&rest, "\n"));
+        put_script_text(s, rest ? "\"$nl\"" : "");
+    }
+    s->has_line_feed = true;
 }
 
-/* Writes the remaining arguments, which may be NULL. The comment sign hides the CR of a Windows
- * line end from the shell. */
-static void end_command(struct script *s, const json_t *words)
+/* The comment sign hides the CR of a Windows line end from the shell. */
+static void end_command(struct script *s)
 {
-    size_t i;
-    json_t *word;
-    json_array_foreach (words, i, word)
-        put_script_word(s, " ", json_string_value(word));
-    fputs(" #\n", s->commands);
+    put_script_text(s, " #\n");
+}
+
+static void end_command_with_pairs(struct script *s)
+{
+    const char *pairs = (const char *)s->values.pairs.data;
+    for (size_t at = 0; at < s->values.pairs.size; at += strlen(pairs + at) + 1)
+        put_script_word(s, " ", pairs + at);
+    end_command(s);
 }
 
 /* Writes the masked values as comments, after the commands of their object. */
 static void put_masked_values(struct script *s)
 {
-    for (size_t i = 0; i < json_array_size(s->secrets.masked); i++) {
-        _cleanup_free_ char *safe =
-            escape_controls(json_string_value(json_array_get(s->secrets.masked, i)), "");
-        fprintf(s->commands, "# Also set this, with its password: %s\n", safe);
+    JSON_FOREACH (pair, s->values.masked) {
+        _cleanup_free_ char *safe = escape_controls(json_string_value(pair), "");
+        buffer_printf(&s->commands, "# Also set this, with its password: %s\n", safe);
     }
-    json_array_clear(s->secrets.masked);
+    json_array_clear(s->values.masked);
 }
 
 /* Writes the start of a command, with "--" before names that look like options. */
 static void begin_command(struct script *s, const char *command, const char *name,
                           const char *other)
 {
-    fprintf(s->commands, "clusport %s", command);
+    put_script_text(s, "clusport ");
+    put_script_text(s, command);
     put_script_word(s, *name == '-' || *other == '-' ? " -- " : " ", name);
     if (*other)
         put_script_word(s, " ", other);
@@ -95,209 +192,162 @@ static void put_dependency(struct script *s, const char *command, const char *na
                            const char *provider)
 {
     begin_command(s, command, name, provider);
-    end_command(s, NULL);
+    end_command(s);
 }
 
-/* Returns whether `create` may refuse the properties: they were set by --unchecked, or by a
- * program. */
-static bool needs_unchecked(struct cli *cli, const char *type, const json_t *values)
+static bool has_word_like_option(const struct buffer *words)
 {
-    const size_t count = json_array_size(values);
-    char **pairs = or_exit(calloc(count + 1, sizeof(*pairs)));
-    for (size_t i = 0; i < count; i++)
-        pairs[i] = (char *)json_string_value(json_array_get(values, i));
-    char *complaint = check_type_properties(cli, type, pairs, (int)count);
-    if (!complaint)
-        complaint = find_required_property(cli, type, pairs, (int)count);
-    const bool is_refused = complaint != NULL;
-    free(complaint);
-    free(pairs);
-    return is_refused;
-}
-
-static bool has_word_like_option(const json_t *words)
-{
-    for (size_t i = 0; i < json_array_size(words); i++)
-        if (*json_string_value(json_array_get(words, i)) == '-')
+    for (size_t at = 0; at < words->size; at += strlen((const char *)words->data + at) + 1)
+        if (words->data[at] == '-')
             return true;
     return false;
 }
 
-/* Returns whether the resource still exists. */
-static bool put_resource(struct script *s, const char *group, const json_t *r)
+/* ---- resources and groups ---- */
+
+static void put_resource(struct script *s, const char *group, const char *const *r)
 {
-    const char *name = json_text_field(r, "name");
-    _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_RESOURCE, name);
-    if (!o.handle)
-        return false;
-    char *type = read_real_type(o.resource);
-    json_t *values = export_private_values(s->cli, &o, type, &s->secrets);
-    const bool has_dash = *name == '-' || *group == '-' || has_word_like_option(values);
-    fputs("clusport resource create --or-update", s->commands);
+    const char *name = r[NAME];
+    const bool is_accepted = export_private_values(&s->values, name, r[TYPE], r[PRIVATE]);
+    const bool has_dash = *name == '-' || *group == '-' || has_word_like_option(&s->values.pairs);
+    put_script_text(s, "clusport resource create --or-update");
     if (!has_dash)
         put_script_word(s, " ", name);
     put_script_word(s, has_dash ? " --group=" : " --group ", group);
-    put_script_word(s, has_dash ? " --type=" : " --type ", type);
-    fputs(json_object_get(s->alike_resources, name) ? " --force" : "", s->commands);
-    fputs(needs_unchecked(s->cli, type, values) ? " --unchecked" : "", s->commands);
+    put_script_word(s, has_dash ? " --type=" : " --type ", r[TYPE]);
+    put_script_text(s, json_object_get(s->alike_resources, name) ? " --force" : "");
+    put_script_text(s, is_accepted ? "" : " --unchecked");
     if (has_dash)
         put_script_word(s, " -- ", name);
-    end_command(s, values);
-    json_decref(values);
-    values = export_common_values(s->cli, &o, type, &s->secrets);
-    if (json_array_size(values) > 0) {
+    end_command_with_pairs(s);
+    export_common_values(&s->values, name, r[SETTINGS]);
+    if (s->values.pairs.size > 0) {
         begin_command(s, "resource set --common", name, "");
-        end_command(s, values);
+        end_command_with_pairs(s);
     }
     put_masked_values(s);
-    free(type);
-    json_decref(values);
-    return true;
 }
 
-static void put_resource_dependencies(struct script *s, const json_t *r)
+static void put_resource_dependencies(struct script *s, const char *const *r)
 {
-    const char *command = "resource depend --or-update", *name = json_text_field(r, "name");
-    const char *expression = json_text_field(r, "depends_on_expression");
-    size_t i;
-    json_t *provider;
-    if (*expression)
-        put_dependency(s, command, name, expression);
+    const char *command = "resource depend --or-update";
+    if (*r[EXPRESSION])
+        put_dependency(s, command, r[NAME], r[EXPRESSION]);
     else
-        json_array_foreach (json_object_get(r, "depends_on"), i, provider)
-            put_dependency(s, command, name, json_string_value(provider));
+        for (const char *provider = r[PROVIDERS]; *provider; provider = next_listed(provider))
+            put_dependency(s, command, r[NAME], provider);
 }
 
-/* Writes the resources, and then their dependencies. Returns whether all of them could be read. */
-static bool put_resources(struct script *s, const char *group, const json_t *names)
+/* Writes the resources, and then their dependencies. Returns an exit code. */
+static int put_resources(struct script *s, const char *group, const char *names)
 {
-    json_t *resources = or_exit(json_array()), *r;
-    size_t i;
-    json_array_foreach (names, i, r) {
-        json_t *details = resource_details(s->cli, json_string_value(r));
-        if (details && put_resource(s, group, details))
-            json_array_append(resources, details);
-        json_decref(details);
+    int exit_code = EXIT_DONE;
+    for (const char *name = names; *name; name = next_listed(name)) {
+        const char *const *r = map_get(s->objects.resources, name);
+        if (r)
+            put_resource(s, group, r);
+        else /* a service of 1.7.0 does not answer from one revision */
+            exit_code =
+                cli_fail(s->cli, ERROR_SUCCESS, "resource '%s' has just changed; try again", name);
     }
-    json_array_foreach (resources, i, r)
-        put_resource_dependencies(s, r);
-    const bool has_all = json_array_size(resources) == json_array_size(names);
-    json_decref(resources);
-    return has_all;
-}
-
-static bool may_change_group(struct cli *cli, const char *name)
-{
-    DWORD granted = 0;
-    _cleanup_free_ WCHAR *wide = wide_from_text(name);
-    HGROUP group = OpenClusterGroupEx(cli->cluster, wide, MAXIMUM_ALLOWED, &granted);
-    if (group)
-        CloseClusterGroup(group);
-    return granted & GENERIC_ALL;
+    for (const char *name = names; *name; name = next_listed(name)) {
+        const char *const *r = map_get(s->objects.resources, name);
+        if (r)
+            put_resource_dependencies(s, r);
+    }
+    return exit_code;
 }
 
 /* Returns an exit code: EXIT_FALSE if the group is left out. With `is_implied` the script creates
  * the group only if it has resources or settings. */
 static int export_group(struct script *s, const char *name, bool is_implied)
 {
-    _cleanup_object_ struct cli_object o = cli_object_open(s->cli, CLI_GROUP, name);
-    if (!o.handle)
-        return EXIT_ERROR;
-    char *kind = pacemaker_kind(o.group);
-    if (kind) {
-        free(kind);
+    const char *const *g = map_get(s->objects.groups, name);
+    if (!g) {
+        SetLastError(ERROR_GROUP_NOT_FOUND);
+        return cli_last_error(s->cli, "cannot open group", name);
+    }
+    if (find_listed_text(g[PRIVATE], "Pacemaker.kind")) {
         cli_note(s->cli, "left out: '%s' was configured by Pacemaker's tools; see cibadmin --query",
                  name);
         return EXIT_FALSE;
     }
-    json_t *properties = ask_properties(o.group, CLUSCTL_GROUP_GET_PRIVATE_PROPERTIES);
-    export_report_settings(s->cli, name, properties);
-    s->secrets.is_reader = !may_change_group(s->cli, name);
-    json_t *names = cli_object_resource_names(&o);
-    json_t *common = export_common_values(s->cli, &o, NULL, &s->secrets);
-    if (strcmp(property_text(properties, SINGLE_NODE), "1") == 0)
-        json_array_append_new(common, json_string(SINGLE_NODE "=1"));
-    json_decref(properties);
-    if (!is_implied || json_array_size(names) > 0 || json_array_size(common) > 0) {
-        fputs("#\n", s->commands); /* an empty line with a CR would be a command */
+    export_report_settings(s->cli, name, g[PRIVATE]);
+    if (!s->knows_access)
+        learn_access(s, name);
+    export_common_values(&s->values, name, g[SETTINGS]);
+    const char *single_node = find_listed_text(g[PRIVATE], SINGLE_NODE);
+    if (single_node && strcmp(single_node, "1") == 0 &&
+        buffer_append(&s->values.pairs, SINGLE_NODE "=1", sizeof(SINGLE_NODE "=1")) < 0)
+        or_exit(NULL);
+    if (!is_implied || *g[RESOURCES] || s->values.pairs.size > 0) {
+        put_script_text(s, "#\n"); /* an empty line with a CR would be a command */
         begin_command(s,
                       json_object_get(s->alike_groups, name) ? "group create --or-update --force"
                                                              : "group create --or-update",
                       name, "");
-        end_command(s, NULL);
+        end_command(s);
     }
-    if (json_array_size(common) > 0) {
+    if (s->values.pairs.size > 0) {
         begin_command(s, "group set", name, "");
-        end_command(s, common);
+        end_command_with_pairs(s);
     }
     put_masked_values(s);
-    const bool has_all = put_resources(s, name, names);
-    json_decref(common);
-    json_decref(names);
-    return has_all ? EXIT_DONE : EXIT_ERROR;
+    return put_resources(s, name, g[RESOURCES]);
 }
 
 /* Writes the group's dependencies, after all groups are created. Omits those on groups that are not
  * exported: another cluster may lack them. */
-static void export_order(struct script *s, const char *name, const json_t *exported)
+static void export_order(struct script *s, const char *name, const struct map *exported)
 {
-    struct cli *cli = s->cli;
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_GROUP, name);
-    if (!o.handle)
+    const char *const *g = map_get(s->objects.groups, name);
+    if (!g)
         return;
-    json_t *before = group_provider_groups(o.group), *sets = group_provider_sets(o.group), *one,
-           *other;
-    size_t i, k;
-    json_array_foreach (sets, i, one)
-        cli_note(cli,
+    for (const char *set = g[SETS]; *set; set = next_listed(set))
+        cli_note(s->cli,
                  "left out of '%s': it starts after the set of groups "
                  "'%s', which can only be created through the API",
-                 name, json_string_value(one));
-    json_decref(sets);
-    json_array_foreach (before, i, one) {
-        bool is_there = false;
-        json_array_foreach (exported, k, other)
-            is_there = is_there || json_equal(one, other);
-        if (!is_there) {
-            cli_note(cli, "left out of '%s': it starts after '%s'", name, json_string_value(one));
-            continue;
-        }
-        put_dependency(s, "group depend --or-update", name, json_string_value(one));
-    }
-    json_decref(before);
+                 name, set);
+    for (const char *before = g[PROVIDERS]; *before; before = next_listed(before))
+        if (map_get(exported, before))
+            put_dependency(s, "group depend --or-update", name, before);
+        else
+            cli_note(s->cli, "left out of '%s': it starts after '%s'", name, before);
 }
 
-/* Returns an exit code. */
-static int export_groups(struct script *s, const json_t *names, bool are_all)
+/* `names` ends with NULL, or is NULL for all groups. Returns an exit code. */
+static int export_groups(struct script *s, char **names)
 {
-    json_t *exported = or_exit(json_array()), *name;
+    _cleanup_(map_destroyp) struct map *exported = or_exit(map_create());
+    const CLUSPORT_OBJECTS *all = s->objects.answer;
     int exit_code = EXIT_DONE;
-    size_t i;
-    json_array_foreach (names, i, name) {
+    for (size_t i = 0; names ? names[i] != NULL : i < all->cOfType[CLUSTER_OBJECT_TYPE_GROUP];
+         i++) {
+        const char *name = names ? names[i] : all->ppszParts[i * ID + NAME];
         /* Every cluster has this group. */
-        const bool is_implied = are_all && strcmp(json_string_value(name), CORE_GROUP) == 0;
-        int r = export_group(s, json_string_value(name), is_implied);
+        int r = export_group(s, name, !names && strcmp(name, CORE_GROUP) == 0);
         if (r == EXIT_FALSE) /* without GROUP, a group that cannot be exported is no error */
-            r = are_all ? EXIT_DONE : EXIT_ERROR;
-        else
-            json_array_append(exported, name);
+            r = names ? EXIT_ERROR : EXIT_DONE;
+        else if (map_put(exported, name, s) == -ENOMEM)
+            or_exit(NULL);
         exit_code = exit_code ? exit_code : r;
     }
-    json_array_foreach (exported, i, name)
-        export_order(s, json_string_value(name), exported);
-    json_decref(exported);
+    for (struct map_entry *e = map_first(exported); e; e = map_next(exported, e))
+        export_order(s, e->key, exported);
     return exit_code;
 }
+
+/* ---- the script ---- */
 
 /* Prints the lines before the commands. After a byte order mark the shell takes the first line for
  * a command that it cannot find. So that line has only plain words, and precedes `set -e`. */
 static void print_script_head(const struct script *s)
 {
     puts("# Written by clusport export. To create or update these groups: sh FILE");
-    if (json_array_size(s->secrets.contained) > 0) {
-        char *names = join_texts(s->secrets.contained, ", "), *safe = escape_controls(names, "");
+    if (json_array_size(s->values.contained) > 0) {
+        char *names = join_texts(s->values.contained, ", "), *safe = escape_controls(names, "");
         printf("# WARNING: this file contains secrets: %s\n", safe);
-        char *some = join_some(s->secrets.contained, FEW_NAMES);
+        char *some = join_some(s->values.contained, FEW_NAMES);
         cli_note(s->cli,
                  "warning: the script contains secrets: %s; remove them before you share "
                  "or commit it",
@@ -354,6 +404,15 @@ static void note_omitted_sets(struct cli *cli)
         ClusterGroupSetCloseEnum(sets);
 }
 
+static void script_fini(struct script *s)
+{
+    named_objects_fini(&s->objects);
+    buffer_fini(&s->commands);
+    json_decref(s->alike_groups);
+    json_decref(s->alike_resources);
+    export_values_fini(&s->values);
+}
+
 static int verb_export(struct cli *cli, int argc, char **argv)
 {
     int exit_code = cli_open(cli);
@@ -362,38 +421,20 @@ static int verb_export(struct cli *cli, int argc, char **argv)
     if (exit_code != EXIT_DONE)
         return exit_code;
     require_utf8(argc, argv);
-    json_t *names = or_exit(json_array());
-    for (int i = 1; i < argc; i++)
-        json_array_append_new(names, or_exit(json_string(argv[i])));
-    if (argc == 1) {
-        json_decref(names);
-        names = cluster_names(cli, CLUSTER_ENUM_GROUP);
-        if (!names)
-            return cli_last_error(cli, "cannot list", "groups");
-    }
-    char *commands = NULL;
-    size_t size = 0;
-    struct script s = {
-        .cli = cli,
-        .commands = or_exit(open_memstream(&commands, &size)),
-        .secrets = {.contained = or_exit(json_array()), .masked = or_exit(json_array())},
-        .alike_groups = names_that_look_alike(cli, CLUSTER_ENUM_GROUP),
-        .alike_resources = names_that_look_alike(cli, CLUSTER_ENUM_RESOURCE)};
-    exit_code = export_groups(&s, names, argc == 1);
-    if (argc == 1)
+    char **groups = argc > 1 ? argv + 1 : NULL;
+    _cleanup_(script_fini) struct script s = {.cli = cli, .values = export_values_begin(cli)};
+    if (!read_exported_objects(&s, groups))
+        return cli_last_error(cli, "cannot list", "groups");
+    exit_code = export_groups(&s, groups);
+    if (!groups)
         note_omitted_sets(cli);
-    if (ferror(s.commands) || fclose(s.commands) != 0)
+    if (buffer_failed(&s.commands))
         or_exit(NULL);
-    if (json_array_size(s.secrets.contained) > 0)
+    if (json_array_size(s.values.contained) > 0)
         make_output_private(cli);
     print_script_head(&s);
-    fputs(or_exit(commands), stdout);
-    free(commands);
-    json_decref(s.secrets.contained);
-    json_decref(s.secrets.masked);
-    json_decref(s.alike_groups);
-    json_decref(s.alike_resources);
-    json_decref(names);
+    if (s.commands.size > 0)
+        fwrite(s.commands.data, 1, s.commands.size, stdout);
     return fflush(stdout) == 0 ? exit_code : EXIT_ERROR;
 }
 

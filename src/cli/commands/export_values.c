@@ -7,175 +7,141 @@
 
 #include "base/secret_name.h"
 #include "base/secret_value.h"
+#include "cli/objects/parts.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/type_definition.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
 
-/* Returns one text of a list, malloc'ed, and quoted if necessary. */
-static char *quoted_word(const char *word)
+/* ---- assignments ---- */
+
+static void append_plain(struct buffer *out, const char *text)
 {
-    if (*word && !strpbrk(word, " \t\n'\"\\"))
-        return or_exit(strdup(word));
-    char *quoted = or_exit(malloc(strlen(word) * 4 + 3)), *end = quoted;
-    *end++ = '\'';
+    buffer_append(out, text, strlen(text));
+}
+
+/* Appends one text of a list, quoted if necessary. */
+static void append_list_item(struct buffer *out, const char *word)
+{
+    if (*word && !strpbrk(word, " \t\n'\"\\")) {
+        append_plain(out, word);
+        return;
+    }
+    append_plain(out, "'");
     for (; *word; word++) {
         if (*word == '\'')
-            end = stpcpy(end, "'\\'"); /* closes the quotes, adds a quote, and reopens them */
-        *end++ = *word;
+            append_plain(out, "'\\'"); /* closes the quotes, adds a quote, and reopens them */
+        buffer_append(out, word, 1);
     }
-    *end++ = '\'';
-    *end = '\0';
-    return quoted;
+    append_plain(out, "'");
 }
 
-static void append_assignment(json_t *pairs, const char *name, const json_t *value)
+static void append_assignment(struct buffer *out, const struct listed_property *p)
 {
-    char *text = json_is_string(value)  ? or_exit(strdup(json_string_value(value)))
-                 : json_is_array(value) ? or_exit(strdup(""))
-                                        : or_exit(json_dumps(value, JSON_ENCODE_ANY));
-    size_t i;
-    json_t *item;
-    json_array_foreach (value, i, item) {
-        char *word = quoted_word(json_string_value(item));
-        append_piece(&text, " ", word);
-        free(word);
-    }
-    char *pair = join_two(name, "=", text);
-    json_array_append_new(pairs, or_exit(json_string(pair)));
-    free(pair);
-    free(text);
+    append_plain(out, p->name);
+    append_plain(out, "=");
+    if (p->kind == LISTED_LIST)
+        for (const char *item = p->items; *item == '='; item = next_listed(item)) {
+            append_plain(out, item == p->items ? "" : " ");
+            append_list_item(out, item + 1);
+        }
+    else if (p->kind == LISTED_NUMBER && listed_number(p) < 0)
+        buffer_printf(out, "%lld", (long long)listed_number(p));
+    else
+        append_plain(out, p->value);
+    or_exit(buffer_append(out, "", 1) == 0 ? out : NULL);
 }
 
-static bool is_empty_value(const json_t *value)
+static bool is_empty_value(const struct listed_property *p)
 {
-    return json_string_length(value) == 0 && json_array_size(value) == 0 &&
-           json_integer_value(value) == 0;
+    return p->kind == LISTED_NUMBER ? listed_number(p) == 0 : !*p->value;
 }
 
 /* Returns whether a command can set the property, and names it on standard error if not. */
-static bool check_settable(struct cli *cli, const char *owner, const json_t *formats,
-                           const char *name)
+static bool check_settable(struct cli *cli, const char *owner, const struct listed_property *p)
 {
-    const bool is_binary = json_is_false(json_object_get(formats, name));
-    if (is_binary)
-        cli_note(cli, "left out of '%s': %s, which is binary", owner, name);
-    return !is_binary;
+    if (p->format == CLUSPROP_FORMAT_BINARY)
+        cli_note(cli, "left out of '%s': %s, which is binary", owner, p->name);
+    return p->format != CLUSPROP_FORMAT_BINARY;
 }
 
-/* Returns whether the test accepts a string, or an item of a list. */
-static bool has_string_with(const json_t *value, bool (*test)(const char *text))
+/* Returns whether the test accepts the value, or an item of a list. */
+static bool has_string_with(const struct listed_property *p, bool (*test)(const char *text))
 {
-    for (size_t i = 0; i < json_array_size(value); i++)
-        if (has_string_with(json_array_get(value, i), test))
+    for (const char *item = p->items; *item == '='; item = next_listed(item))
+        if (test(item + 1))
             return true;
-    return json_is_string(value) && test(json_string_value(value));
+    return false;
 }
 
 enum exported_kind { EXPORTED_COMMON, EXPORTED_PRIVATE, EXPORTED_SECRET };
 
-/* Appends the assignment to `pairs`, unless the value has a mask in place of its password. The
- * service takes an administrator's stars in a description. */
-static void append_unless_masked(struct cli *cli, const struct cli_object *o, json_t *pairs,
-                                 const char *name, const json_t *value, enum exported_kind kind,
-                                 struct export_secrets *secrets)
+/* Appends the assignment to the pairs, unless the value has a mask in place of its password. The
+ * service takes an administrator's stars in a description. Returns whether it was appended. */
+static bool append_unless_masked(struct export_values *v, const char *owner,
+                                 const struct listed_property *p, enum exported_kind kind)
 {
     const bool is_secret = kind == EXPORTED_SECRET;
-    const bool has_password = has_string_with(value, secret_is_in_value);
+    const bool has_password = has_string_with(p, secret_is_in_value);
     const bool is_masked =
-        secrets->is_reader ? has_password
-                           : kind == EXPORTED_PRIVATE && has_string_with(value, secret_is_masked);
-    if (is_secret && secrets->is_reader && is_empty_value(value)) /* a number is shown as 0 */
-        return;
-    if (is_masked)
-        cli_note(cli, "left out of '%s': %s, which has stars in place of a password", o->name,
-                 name);
-    append_assignment(is_masked ? secrets->masked : pairs, name, value);
-    if (is_secret || (has_password && !secrets->is_reader))
-        json_array_append_new(secrets->contained,
-                              or_exit(json_sprintf("%s of '%s'", name, o->name)));
-}
-
-/* ---- common properties ---- */
-
-/* Returns the defaults of src/model/schema.c that are neither 0 nor empty. The API has no call that
- * tells them. */
-static json_t *common_defaults(struct cli *cli, const char *type)
-{
-    const json_int_t none = UINT32_MAX;
-    if (!type)
-        return or_exit(json_pack("{s:I, s:I, s:i, s:I, s:i}", "FailbackWindowEnd", none,
-                                 "FailbackWindowStart", none, "FailoverPeriod", 6,
-                                 "FailoverThreshold", none, "Priority", 2000));
-    json_t *defaults =
-        or_exit(json_pack("{s:i, s:I, s:I, s:i, s:i, s:i, s:i, s:i}", "EmbeddedFailureAction", 2,
-                          "IsAlivePollInterval", none, "LooksAlivePollInterval", none,
-                          "RestartAction", 2, "RestartDelay", 500, "RestartPeriod", 900000,
-                          "RestartThreshold", 3, "RetryPeriodOnFailure", 3600000));
-    json_t *of_type =
-        ask_type(cli, type, CLUSCTL_RESOURCE_TYPE_GET_COMMON_PROPERTIES, properties_to_json);
-    json_object_set(defaults, "DeadlockTimeout", json_object_get(of_type, "DeadlockTimeout"));
-    json_object_set(defaults, "PendingTimeout", json_object_get(of_type, "PendingTimeout"));
-    json_decref(of_type);
-    return defaults;
-}
-
-json_t *export_common_values(struct cli *cli, const struct cli_object *o, const char *type,
-                             struct export_secrets *secrets)
-{
-    json_t *values = ask_properties(o->handle, type ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES
-                                                    : CLUSCTL_GROUP_GET_COMMON_PROPERTIES);
-    json_t *formats = ask_formats(o->handle, type ? CLUSCTL_RESOURCE_GET_COMMON_PROPERTY_FMTS
-                                                  : CLUSCTL_GROUP_GET_COMMON_PROPERTY_FMTS);
-    json_t *defaults = common_defaults(cli, type), *pairs = or_exit(json_array()), *value;
-    const char *name;
-    /* `create` already has the type, the script must start nothing, and another cluster has other
-     * nodes. */
-    json_object_del(values, "Type");
-    json_object_del(values, "PersistentState");
-    json_object_del(values, "DefaultOwner");
-    json_object_foreach (values, name, value) {
-        const json_t *usual = json_object_get(defaults, name);
-        if (!(usual ? json_equal(value, usual) : is_empty_value(value)) &&
-            check_settable(cli, o->name, formats, name))
-            append_unless_masked(cli, o, pairs, name, value, EXPORTED_COMMON, secrets);
+        has_password &&
+        (v->is_reader || (kind == EXPORTED_PRIVATE && has_string_with(p, secret_is_masked)));
+    const size_t start = v->pairs.size;
+    if (is_secret && v->is_reader && is_empty_value(p)) /* a number is shown as 0 */
+        return false;
+    append_assignment(&v->pairs, p);
+    if (is_masked) {
+        cli_note(v->cli, "left out of '%s': %s, which has stars in place of a password", owner,
+                 p->name);
+        json_push(v->masked, json_string((const char *)v->pairs.data + start));
+        v->pairs.size = start;
     }
-    json_decref(defaults);
-    json_decref(formats);
-    json_decref(values);
-    return pairs;
+    if (is_secret || (has_password && !v->is_reader))
+        json_push(v->contained, json_sprintf("%s of '%s'", p->name, owner));
+    return !is_masked;
 }
 
-/* ---- private properties ---- */
-
-/* Returns whether only Pacemaker clusters have this property. */
-static bool is_pacemaker_property(const char *property)
+void export_common_values(struct export_values *v, const char *owner, const char *settings)
 {
-    return strncmp(property, "Pacemaker.", 10) == 0;
+    buffer_clear(&v->pairs);
+    for (struct listed_property p; next_listed_property(&settings, &p);)
+        if (check_settable(v->cli, owner, &p))
+            append_unless_masked(v, owner, &p, EXPORTED_COMMON);
 }
 
-void export_report_settings(struct cli *cli, const char *owner, const json_t *properties)
+/* ---- what a type says of private properties; it is found out once for each name ---- */
+
+struct exported_type {
+    json_t *definition, *declared;
+    size_t required_count;
+    struct map *properties; /* struct exported_property */
+};
+
+struct exported_property {
+    /* A parameter of a plain agent is not declared: such a resource has only the values that were
+     * set, and the default in the agent's description may not be the one that it uses. */
+    bool is_declared;
+    const json_t *usual; /* the default, or NULL */
+    bool is_secret, is_required, is_accepted;
+};
+
+static bool is_required_property(const json_t *entry)
 {
-    const char *name;
-    json_t *value;
-    json_object_foreach ((json_t *)properties, name, value) {
-        if (is_pacemaker_property(name) && strcmp(name, "Pacemaker.id") != 0)
-            cli_note(cli, "left out of '%s': %s=%s", owner, name,
-                     json_is_string(value) ? json_string_value(value) : "...");
-    }
+    return json_is_set(entry, "required") && !json_object_get(entry, "default");
 }
 
-/* `declared` is the type's entry for the property. It is NULL for a parameter of a plain agent:
- * such a resource has only the values that were set, and the default in the agent's description may
- * not be the one that it uses. */
-static bool is_private_default(const json_t *declared, const json_t *value)
+static struct exported_type *find_exported_type(struct export_values *v, const char *name)
 {
-    const json_t *usual = json_object_get(declared, "default");
-    if (!declared)
-        return is_empty_value(value) && !json_is_integer(value);
-    if (json_is_boolean(usual))
-        return json_integer_value(value) == json_is_true(usual);
-    return usual ? json_equal(value, usual) : is_empty_value(value);
+    struct exported_type *t = map_get(v->types, name);
+    if (t)
+        return t;
+    t = or_exit(malloc(sizeof(*t)));
+    *t = (struct exported_type){.definition = read_type_definition(v->cli, name),
+                                .declared = ask_declared_properties(v->cli, name),
+                                .properties = or_exit(map_create())};
+    JSON_FOREACH (entry, json_object_get(t->definition, "properties"))
+        t->required_count += is_required_property(entry);
+    return or_exit(map_put(v->types, name, t) == 0 ? t : NULL);
 }
 
 static bool is_secret_property(const json_t *definition, const char *name)
@@ -194,29 +160,109 @@ static bool is_secret_property(const json_t *definition, const char *name)
     return is_secret;
 }
 
-json_t *export_private_values(struct cli *cli, const struct cli_object *o, const char *type,
-                              struct export_secrets *secrets)
+static const struct exported_property *find_exported_property(struct exported_type *t,
+                                                              const char *name)
 {
-    json_t *values = ask_properties(o->handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
-    json_t *formats = ask_formats(o->handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTY_FMTS);
-    json_t *declared = ask_type(cli, type, CLUSCTL_RESOURCE_TYPE_GET_PRIVATE_RESOURCE_PROPERTY_FMTS,
-                                formats_to_json);
-    json_t *definition = read_type_definition(cli, type), *pairs = or_exit(json_array()), *value;
-    const char *name;
-    export_report_settings(cli, o->name, values);
-    json_object_foreach (values, name, value) {
-        const json_t *entry =
-            has_property_of(declared, name) ? find_type_property(definition, name) : NULL;
-        if (is_pacemaker_property(name) || is_private_default(entry, value) ||
-            !check_settable(cli, o->name, formats, name))
-            continue;
-        append_unless_masked(
-            cli, o, pairs, name, value,
-            is_secret_property(definition, name) ? EXPORTED_SECRET : EXPORTED_PRIVATE, secrets);
+    struct exported_property *p = map_get(t->properties, name);
+    if (p)
+        return p;
+    const json_t *entry = find_type_property(t->definition, name);
+    p = or_exit(malloc(sizeof(*p)));
+    *p = (struct exported_property){.is_declared = entry && has_property_of(t->declared, name),
+                                    .usual = json_object_get(entry, "default"),
+                                    .is_secret = is_secret_property(t->definition, name),
+                                    .is_required = is_required_property(entry),
+                                    .is_accepted =
+                                        entry || !json_object_get(t->definition, "properties")};
+    return or_exit(map_put(t->properties, name, p) == 0 ? p : NULL);
+}
+
+struct export_values export_values_begin(struct cli *cli)
+{
+    return (struct export_values){.cli = cli,
+                                  .contained = or_exit(json_array()),
+                                  .masked = or_exit(json_array()),
+                                  .types = or_exit(map_create())};
+}
+
+void export_values_fini(struct export_values *v)
+{
+    for (struct map_entry *e = map_first(v->types); e; e = map_next(v->types, e)) {
+        struct exported_type *t = e->value;
+        for (struct map_entry *p = map_first(t->properties); p; p = map_next(t->properties, p))
+            free(p->value);
+        map_destroy(t->properties);
+        json_decref(t->definition);
+        json_decref(t->declared);
+        free(t);
     }
-    json_decref(definition);
-    json_decref(declared);
-    json_decref(formats);
-    json_decref(values);
-    return pairs;
+    map_destroy(v->types);
+    json_decref(v->contained);
+    json_decref(v->masked);
+    buffer_fini(&v->pairs);
+}
+
+/* ---- private properties ---- */
+
+/* Returns whether only Pacemaker clusters have this property. */
+static bool is_pacemaker_property(const char *property)
+{
+    return strncmp(property, "Pacemaker.", 10) == 0;
+}
+
+void export_report_settings(struct cli *cli, const char *owner, const char *properties)
+{
+    for (struct listed_property p; next_listed_property(&properties, &p);)
+        if (is_pacemaker_property(p.name) && strcmp(p.name, "Pacemaker.id") != 0)
+            cli_note(cli, "left out of '%s': %s=%s", owner, p.name,
+                     p.kind == LISTED_NUMBER || p.kind == LISTED_LIST ? "..." : p.value);
+}
+
+static bool is_json_text(const json_t *json, const char *text)
+{
+    return json_is_string(json) && strcmp(json_string_value(json), text) == 0;
+}
+
+static bool has_json_value(const struct listed_property *p, const json_t *json)
+{
+    if (json_is_boolean(json))
+        return (p->kind == LISTED_NUMBER ? listed_number(p) : 0) == json_is_true(json);
+    if (p->kind == LISTED_NUMBER)
+        return json_is_integer(json) && json_integer_value(json) == listed_number(p);
+    if (p->kind != LISTED_LIST)
+        return is_json_text(json, p->value);
+    size_t count = 0;
+    for (const char *item = p->items; *item == '='; item = next_listed(item))
+        if (!is_json_text(json_array_get(json, count++), item + 1))
+            return false;
+    return json_is_array(json) && json_array_size(json) == count;
+}
+
+static bool is_private_default(const struct exported_property *known,
+                               const struct listed_property *p)
+{
+    if (!known->is_declared)
+        return is_empty_value(p) && p->kind != LISTED_NUMBER;
+    return known->usual ? has_json_value(p, known->usual) : is_empty_value(p);
+}
+
+bool export_private_values(struct export_values *v, const char *owner, const char *type,
+                           const char *properties)
+{
+    struct exported_type *t = find_exported_type(v, type);
+    size_t required_count = 0;
+    bool is_accepted = true;
+    buffer_clear(&v->pairs);
+    export_report_settings(v->cli, owner, properties);
+    for (struct listed_property p; next_listed_property(&properties, &p);) {
+        const struct exported_property *known = find_exported_property(t, p.name);
+        if (is_pacemaker_property(p.name) || is_private_default(known, &p) ||
+            !check_settable(v->cli, owner, &p) ||
+            !append_unless_masked(v, owner, &p,
+                                  known->is_secret ? EXPORTED_SECRET : EXPORTED_PRIVATE))
+            continue;
+        is_accepted &= known->is_accepted;
+        required_count += known->is_required && *p.value;
+    }
+    return is_accepted && required_count == t->required_count;
 }

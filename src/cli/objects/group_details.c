@@ -7,8 +7,9 @@
 #include "cli/objects/properties.h"
 #include "cli/text/text.h"
 
-static json_t *ask_names(HGROUP group, DWORD code)
+json_t *group_provider_groups(HGROUP group)
 {
+    const DWORD code = CLUSCTL_GROUP_GET_PROVIDER_GROUPS;
     json_t *names = or_exit(json_array());
     DWORD size = 0;
     ClusterGroupControl(group, NULL, code, NULL, 0, NULL, 0, &size);
@@ -18,16 +19,6 @@ static json_t *ask_names(HGROUP group, DWORD code)
             json_array_append_new(names, json_wide(name));
     free(list);
     return names;
-}
-
-json_t *group_provider_groups(HGROUP group)
-{
-    return ask_names(group, CLUSCTL_GROUP_GET_PROVIDER_GROUPS);
-}
-
-json_t *group_provider_sets(HGROUP group)
-{
-    return ask_names(group, CLUSCTL_GROUP_GET_PROVIDER_GROUPSETS);
 }
 
 char *pacemaker_kind(HGROUP group)

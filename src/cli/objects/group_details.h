@@ -11,7 +11,6 @@
 #define CORE_GROUP "Cluster Group" /* is created with the cluster, and usually stays empty */
 
 json_t *group_provider_groups(HGROUP group); /* names of the groups after which it starts */
-json_t *group_provider_sets(HGROUP group);   /* names of the group sets after which it starts */
 /* Returns "clone", "group" and so on, malloc'ed, if Pacemaker's own tools have configured the
  * group; otherwise NULL. */
 char *pacemaker_kind(HGROUP group);

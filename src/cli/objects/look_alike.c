@@ -54,6 +54,16 @@ char *name_appearance(const char *name)
     return look;
 }
 
+/* Returns whether the name's appearance is just its lower case. Two such names of a cluster never
+ * look alike, because they would be the same name. */
+static bool is_plain_name(const char *name)
+{
+    for (const char *c = name; *c; c++)
+        if (*c < ' ' || *c > '~' || (*c == ' ' && (c == name || c[1] == ' ' || !c[1])))
+            return false;
+    return true;
+}
+
 void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
 {
     json_t *names = cluster_names(cli, type), *each;
@@ -61,6 +71,8 @@ void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
     size_t i;
     json_array_foreach (names, i, each) {
         const char *other = json_string_value(each);
+        if (is_plain_name(name) && is_plain_name(other))
+            continue;
         char *other_look = name_appearance(other);
         if (strcmp(look, other_look) == 0 && strcmp(name, other) != 0)
             cli_note(cli,
@@ -73,23 +85,23 @@ void warn_of_look_alike(struct cli *cli, DWORD type, const char *name)
     json_decref(names);
 }
 
-json_t *names_that_look_alike(struct cli *cli, DWORD type)
+json_t *names_that_look_alike(const struct map *objects)
 {
-    json_t *names = cluster_names(cli, type), *each;
-    json_t *first_of_look = or_exit(json_object()), *alike = or_exit(json_object());
-    size_t i;
-    json_array_foreach (names, i, each) {
-        char *look = name_appearance(json_string_value(each));
-        const json_t *first = json_object_get(first_of_look, look);
+    json_auto_t *first_of_look = or_exit(json_object());
+    json_t *alike = or_exit(json_object());
+    for (const struct map_entry *e = map_first(objects); e; e = map_next(objects, e)) {
+        if (is_plain_name(e->key))
+            continue;
+        _cleanup_free_ char *look = name_appearance(e->key);
+        const char *const *plain = is_plain_name(look) ? map_get(objects, look) : NULL;
+        const char *first =
+            plain ? *plain : json_string_value(json_object_get(first_of_look, look));
         if (first) {
-            json_object_set_new(alike, json_string_value(first), json_true());
-            json_object_set_new(alike, json_string_value(each), json_true());
+            json_put(alike, first, json_true());
+            json_put(alike, e->key, json_true());
         } else {
-            json_object_set(first_of_look, look, each);
+            json_put(first_of_look, look, json_string(e->key));
         }
-        free(look);
     }
-    json_decref(first_of_look);
-    json_decref(names);
     return alike;
 }

@@ -7,6 +7,7 @@
 
 #include <clusport.h>
 
+#include "base/macro.h"
 #include "base/quote.h"
 #include "cli/objects/enums.h"
 #include "cli/objects/properties.h"
@@ -71,16 +72,6 @@ static char *property_names(const json_t *properties)
     return all;
 }
 
-static bool is_property_given(const char *name, char **pairs, int count)
-{
-    size_t length = strlen(name);
-    for (int i = 0; i < count; i++)
-        if (strncasecmp(pairs[i], name, length) == 0 && pairs[i][length] == '=' &&
-            pairs[i][length + 1])
-            return true;
-    return false;
-}
-
 /* Returns the malloc'ed answer, which has no bytes on failure. */
 static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DWORD *ret_size)
 {
@@ -97,14 +88,11 @@ static void *ask_type_for_list(struct cli *cli, const char *type, DWORD code, DW
     return list;
 }
 
-json_t *ask_type(struct cli *cli, const char *type, DWORD code,
-                 json_t *(*convert)(const void *list, DWORD size))
+json_t *ask_declared_properties(struct cli *cli, const char *type)
 {
     DWORD size;
-    void *list = ask_type_for_list(cli, type, code, &size);
-    json_t *properties = convert(list, size);
-    free(list);
-    return properties;
+    _cleanup_free_ void *formats = ask_resource_formats(cli, type, false, &size);
+    return formats_to_json(formats, size);
 }
 
 void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size)
@@ -209,21 +197,6 @@ char *check_type_properties(struct cli *cli, const char *type, char **pairs, int
     }
     json_decref(definition);
     return complaint;
-}
-
-char *find_required_property(struct cli *cli, const char *type, char **pairs, int count)
-{
-    json_auto_t *definition = read_type_definition(cli, type);
-    const json_t *properties = json_object_get(definition, "properties");
-    for (size_t i = 0; i < json_array_size(properties); i++) {
-        const json_t *p = json_array_get(properties, i);
-        const char *name = json_text_field(p, "name");
-        if (json_is_true(json_object_get(p, "required")) && !json_object_get(p, "default") &&
-            !is_property_given(name, pairs, count))
-            return formatted_text("%s needs %s=VALUE (%s)", type, name,
-                                  json_text_field(p, "description"));
-    }
-    return NULL;
 }
 
 char *ask_what_is_missing(struct cli *cli, const char *type, const struct property_arguments *given)

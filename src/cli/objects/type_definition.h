@@ -17,10 +17,9 @@ char *read_real_type(HRESOURCE resource);
 json_t *read_type_definition(struct cli *cli, const char *type);
 /* Returns the definition's entry for the NAME of `item`, or NULL. `item` is NAME or NAME=VALUE. */
 const json_t *find_type_property(const json_t *definition, const char *item);
-/* Returns the properties in a type's answer to a control code, as `convert` reads them. The object
- * is empty on failure. */
-json_t *ask_type(struct cli *cli, const char *type, DWORD code,
-                 json_t *(*convert)(const void *list, DWORD size));
+/* Returns an object whose keys are the private properties that the type itself declares, unlike its
+ * agent. The object is empty on failure. */
+json_t *ask_declared_properties(struct cli *cli, const char *type);
 /* Returns the malloc'ed list of formats for the properties of a new resource. On failure *ret_size
  * is 0. */
 void *ask_resource_formats(struct cli *cli, const char *type, bool are_common, DWORD *ret_size);
@@ -34,9 +33,6 @@ void warn_of_common_names(struct cli *cli, const char *type, char **pairs, int c
 /* Returns a malloc'ed message if the type does not accept these NAME=VALUE pairs. Returns NULL if
  * it accepts them or if its properties are unknown. */
 char *check_type_properties(struct cli *cli, const char *type, char **pairs, int count);
-/* Returns a malloc'ed message if the pairs lack a property that the type declares as required and
- * that has no default; otherwise NULL. The agent may still work without that property. */
-char *find_required_property(struct cli *cli, const char *type, char **pairs, int count);
 /* Returns the service's malloc'ed message if a resource with these encoded properties would be
  * incomplete, or NULL. */
 char *ask_what_is_missing(struct cli *cli, const char *type,
