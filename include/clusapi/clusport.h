@@ -160,10 +160,12 @@ typedef struct CLUSPORT_OPTIONS {
  *   pOptions  NULL begins with the next change
  *   phPort    out: the port, which the caller closes with CloseClusterNotifyPort
  * ERROR_INVALID_HANDLE (hCluster, or a filter's object), ERROR_INVALID_PARAMETER (a name that
- * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize or dwFormat),
- * ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. A port that asks
- * for "port.current" or "port.stale" waits up to 3 seconds for a first answer. That is a sync,
- * unless the process has such a port that is current. */
+ * matches no kind, fSince with fSnapshot, a future revision, a wrong cbSize, selection or
+ * dwFormat), ERROR_NOT_ENOUGH_MEMORY, or the service's error. It may wait for the service. A port
+ * that asks for "port.current" or "port.stale" waits up to 3 seconds for a first answer. That is a
+ * sync, unless the process has such a port that is current. After a success, ClusportGetReason()
+ * warns if a filter's selection has no object of its kinds at present. The port works all the same.
+ * */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportCreatePort(HCLUSTER hCluster, const CLUSPORT_FILTER *pFilters,
                                                  DWORD dwCount, const CLUSPORT_OPTIONS *pOptions,
                                                  HCHANGE *phPort);
