@@ -164,14 +164,16 @@ class Loop(CliTest):
             self.assertEqual(sample.stdout.readline(), f"{name}\n")
 
     def test_ctrl_c_comes_after_earlier_events(self):
+        """The cluster's handle may be closed by then, so that the loop can only name the resource."""
         self.loop.send_signal(signal.SIGSTOP)
-        self.do("resource create other --group g --type ocf:heartbeat:Dummy")
         for name in "gone", "last":
             self.add_disk(name)
         self.done("resource", "delete", "gone")
         self.loop.send_signal(signal.SIGINT)
         self.loop.send_signal(signal.SIGCONT)
-        self.assertEqual(self.result(), ("new Physical Disk: last\n", "skipped gone: it was deleted or renamed meanwhile\n", 0))
+        output, errors, code = self.result()
+        self.assertEqual((re.findall("gone|last", errors + output), code), (["gone", "last"], 0))
+        self.assertNotIn("gone", output)
 
     def test_it_reads_on_after_a_loss(self) -> None:
         self.loop.send_signal(signal.SIGSTOP)
@@ -188,17 +190,18 @@ class Loop(CliTest):
         self.assertEqual(watch.stdout.readline(), "watching\n")
         self.service.kill()
         self.loop.send_signal(signal.SIGINT)
-        self.assertEqual((watch.communicate(timeout=LIMIT)[1], watch.returncode), ("", 0))
-        self.assertEqual(self.result(), ("", "", 0))
+        self.assertEqual((watch.communicate(timeout=LIMIT)[1], watch.returncode), ("events were lost\n", 0))
+        self.assertEqual(self.result(), ("", "events were lost: new disks may be missing here\n", 0))
 
-    def test_another_error_is_a_failure(self):
+    def test_it_goes_on_after_a_type_that_it_cannot_read(self):
         self.loop.send_signal(signal.SIGSTOP)
         self.add_disk("unread")
         self.service.kill()
         self.loop.send_signal(signal.SIGCONT)
-        output, errors, code = self.result()
-        self.assertEqual((output, code), ("", 1))
-        self.assertIn("cannot read the type", errors)
+        self.assertIn("cannot read the type of unread", self.loop.stderr.readline())
+        self.service.start()
+        self.add_disk("next")
+        self.assertEqual(self.loop.stdout.readline(), "new Physical Disk: next\n")
 
 
 class Owner(CliTest):
@@ -250,6 +253,13 @@ class Resume(CliTest):
             program = self.start()
             self.assertEqual(program.stdout.readline(), f"group.added {name}\n")
             until(lambda: read(self.position) != stored)
+
+    def test_changes_that_it_skips_move_the_stored_position(self):
+        self.start()
+        until(lambda: os.path.exists(self.position))
+        self.done("registry", "set", "Key", "value", "1")
+        revision = self.revision()
+        until(lambda: read(self.position).startswith(f"revision {revision} of "))
 
     def test_position_is_durable_before_the_next_event(self):
         """A power cut would undo the rename until the directory is synced."""
