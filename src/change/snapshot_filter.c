@@ -189,7 +189,8 @@ static struct reader read_filter_field(struct reader *in)
     return reader_over(reader_bytes(in, size), size);
 }
 
-static int snapshot_filter_decode(struct reader *in, struct snapshot_filter *ret)
+static int snapshot_filter_decode(struct reader *in, struct snapshot_filter *ret,
+                                  struct selection **ret_selection)
 {
     struct reader kinds = read_filter_field(in);
     const struct reader id = read_filter_field(in), selection = read_filter_field(in);
@@ -204,7 +205,9 @@ static int snapshot_filter_decode(struct reader *in, struct snapshot_filter *ret
         if (kind < CHANGE_KIND_COUNT && presence_of_kind(kind) != PRESENT_NOT)
             kind_set_add(&ret->kinds, kind);
     }
-    return selection_decode(selection.data, selection.size, &ret->selection);
+    const int r = selection_decode(selection.data, selection.size, ret_selection);
+    ret->selection = *ret_selection;
+    return r;
 }
 
 int snapshot_filters_decode(const void *data, size_t size, struct snapshot_filters *ret)
@@ -215,7 +218,8 @@ int snapshot_filters_decode(const void *data, size_t size, struct snapshot_filte
     for (; reader_left(&in) > 0; ret->count++) {
         if (ret->count == ARRAY_SIZE(ret->items))
             return -E2BIG;
-        const int r = snapshot_filter_decode(&in, &ret->items[ret->count]);
+        const int r =
+            snapshot_filter_decode(&in, &ret->items[ret->count], &ret->selections[ret->count]);
         if (r < 0)
             return r;
     }
@@ -225,5 +229,5 @@ int snapshot_filters_decode(const void *data, size_t size, struct snapshot_filte
 void snapshot_filters_fini(struct snapshot_filters *list)
 {
     while (list->count > 0)
-        selection_destroy(list->items[--list->count].selection);
+        selection_destroy(list->selections[--list->count]);
 }

@@ -46,7 +46,7 @@ struct kind_set snapshot_kinds_of_objects(const struct kind_set *records);
 struct snapshot_filter {
     struct kind_set kinds; /* of records */
     const char *object_id; /* an id, or the path of a key with all below it; NULL for any object */
-    struct selection *selection;
+    const struct selection *selection;
 };
 
 /* The service walks over the objects once for each filter. A port with more or larger filters asks
@@ -55,7 +55,8 @@ struct snapshot_filter {
 #define SNAPSHOT_MAX_FILTERS_SIZE (4u << 20) /* bytes of the wire form */
 
 struct snapshot_filters {
-    struct snapshot_filter items[SNAPSHOT_MAX_FILTERS]; /* own their selections */
+    struct snapshot_filter items[SNAPSHOT_MAX_FILTERS];
+    struct selection *selections[SNAPSHOT_MAX_FILTERS]; /* those of the items */
     size_t count;
 };
 

@@ -416,7 +416,7 @@ static enum port_result notify_port_peek_locked(struct notify_port *p,
 {
     struct port_reader *r = &p->reader;
 
-    if (p->snapshot_wait != SNAPSHOT_NOT_AWAITED)
+    if (p->awaits_snapshot)
         return PORT_EMPTY;
     if (r->state == FETCH_FAILED && p->retry_ns <= clock_now_ns(CLOCK_MONOTONIC))
         port_reader_retry(r);

@@ -21,6 +21,17 @@ static bool registration_wants_type(const struct port_registration *r, enum obje
     return filter_has_type(r->kinds, type) && selection_admits_type(r->selection, type);
 }
 
+/* Returns the filter for the objects that a registration with a selection is about. */
+static struct snapshot_filter filter_of_present_objects(const struct port_registration *r)
+{
+    struct snapshot_filter f = {.object_id = r->object_id, .selection = r->selection};
+    for (enum object_type type = OBJECT_CLUSTER; type <= OBJECT_REGISTRY; type++)
+        if (registration_wants_type(r, type))
+            kind_set_add(&f.kinds, type == OBJECT_REGISTRY ? CHANGE_REGISTRY_NAME
+                                                           : snapshot_object_kind(type));
+    return f;
+}
+
 /* The records of groups come before those of resources. Returns a Win32 code. */
 static uint32_t find_present_match(const struct port_registration *r, const struct buffer *records,
                                    bool *ret)
@@ -40,10 +51,10 @@ static uint32_t find_present_match(const struct port_registration *r, const stru
 }
 
 /* Reads the objects, and makes the feed of this connection reach their revision. */
-static uint32_t read_present_objects(struct session *s, uint64_t generation, bool has_registry,
+static uint32_t read_present_objects(struct session *s, uint64_t generation,
                                      struct notify_snapshot *ret)
 {
-    const uint32_t error = notify_snapshot_read(s, has_registry, ret);
+    const uint32_t error = notify_snapshot_read(s, ret);
     return error != 0 ? error : session_catch_up(s, generation);
 }
 
@@ -55,8 +66,8 @@ static bool can_ask_for_groups_locked(const struct notify_port *p)
 
 static bool needs_groups_locked(const struct notify_port *p, const struct session *s)
 {
-    return p->state == NOTIFY_BOUND && p->session->session == s &&
-           p->snapshot_wait == SNAPSHOT_NOT_AWAITED && port_needs_groups(p->port);
+    return p->state == NOTIFY_BOUND && p->session->session == s && !p->awaits_snapshot &&
+           port_needs_groups(p->port);
 }
 
 /* Gives the port its groups, if they are of its connection. Otherwise it asks again. */
@@ -75,19 +86,21 @@ static void give_groups(struct notify_port *p, struct session *s, uint64_t gener
 uint32_t notify_selection_begin(struct notify_port *p, struct session *s,
                                 const struct port_registration *registrations, size_t count)
 {
-    bool has_selection = false, has_registry = false, has_match = true;
+    _cleanup_(notify_snapshot_fini) struct notify_snapshot present = {0};
+    bool has_selection = false, has_match = true;
     for (size_t i = 0; i < count; i++) {
-        const struct port_registration *r = &registrations[i];
-        has_selection |= r->selection != NULL;
-        has_registry |= r->selection && registration_wants_type(r, OBJECT_REGISTRY);
+        if (!registrations[i].selection)
+            continue;
+        const struct snapshot_filter f = filter_of_present_objects(&registrations[i]);
+        notify_snapshot_add_filter(&present, &f);
+        has_selection = true;
     }
     reason_set("");
     if (!has_selection)
         return 0;
 
     const uint64_t generation = session_generation(s);
-    struct notify_snapshot present = {0};
-    uint32_t error = read_present_objects(s, generation, has_registry, &present);
+    uint32_t error = read_present_objects(s, generation, &present);
     for (size_t i = 0; i < count && error == 0 && has_match; i++)
         if (registrations[i].selection)
             error = find_present_match(&registrations[i], &present.records, &has_match);
@@ -95,7 +108,6 @@ uint32_t notify_selection_begin(struct notify_port *p, struct session *s,
         give_groups(p, s, generation, &present);
         reason_set(has_match ? "" : NO_MATCH);
     }
-    buffer_fini(&present.records);
     return error;
 }
 
@@ -111,15 +123,20 @@ bool notify_groups_supply(struct session *s)
     bool has_all = true;
     for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
         const uint64_t generation = session_generation(s);
-        struct notify_snapshot present = {0};
+        _cleanup_(notify_snapshot_fini) struct notify_snapshot present = {0};
         pthread_mutex_lock(&p->lock);
         const bool needs_groups = needs_groups_locked(p, s);
         const bool can_ask =
             needs_groups && p->generation == generation && can_ask_for_groups_locked(p);
+        for (size_t i = 0; can_ask && i < p->port->registration_count; i++) {
+            const struct selected *each = p->port->registrations[i]->selected;
+            if (each) /* a filter without kinds gets just its groups */
+                notify_snapshot_add_filter(&present,
+                                           &(struct snapshot_filter){.selection = each->selection});
+        }
         pthread_mutex_unlock(&p->lock);
-        if (can_ask && read_present_objects(s, generation, false, &present) == 0)
+        if (can_ask && read_present_objects(s, generation, &present) == 0)
             give_groups(p, s, generation, &present);
-        buffer_fini(&present.records);
         has_all &= !needs_groups;
     }
     return has_all;

@@ -4,36 +4,44 @@
 #include "lib/notify_port.h"
 #include "lib/session_internal.h"
 #include "port/filter.h"
+#include "port/selected.h"
 #include "rpc/rpc_interface.h"
 
-/* A port must not pass last known states off as present ones. So one that is created while its node
- * lacks the states delivers nothing, and a thread of the session gives it a snapshot later.
- *
- * The question for the states comes before the snapshot. If the node loses them in between, the
- * snapshot is still as new as the answer. */
+/* ---- reading a snapshot ---- */
 
-bool notify_kinds_have_registry(const uint64_t *kinds)
+void notify_snapshot_fini(struct notify_snapshot *snapshot)
 {
-    for (unsigned kind = CHANGE_NONE + 1; kind < CHANGE_KIND_COUNT; kind++)
-        if (change_kind_info(kind)->object == OBJECT_REGISTRY && filter_has_kind(kinds, kind))
-            return true;
-    return false;
+    buffer_fini(&snapshot->filters);
+    buffer_fini(&snapshot->records);
 }
 
-static uint32_t keep_snapshot(int64_t revision, const struct rpc_bytes *objects,
+void notify_snapshot_add_filter(struct notify_snapshot *snapshot, const struct snapshot_filter *f)
+{
+    if (kind_set_is_empty(&f->kinds) && !selection_has_groups(f->selection))
+        return;
+    kind_set_unite(&snapshot->kinds, &f->kinds);
+    if (selection_has_groups(f->selection))
+        kind_set_add(&snapshot->kinds, CHANGE_GROUP_ADDED);
+    if (++snapshot->filter_count <= SNAPSHOT_MAX_FILTERS)
+        snapshot_filter_encode(f, &snapshot->filters);
+}
+
+static uint32_t keep_snapshot(int64_t revision, const struct rpc_bytes *records,
                               struct notify_snapshot *ret)
 {
     ret->next_revision = (uint64_t)revision + 1;
-    return buffer_append(&ret->records, objects->data, objects->size) < 0 ? ERR_NOT_ENOUGH_MEMORY
+    return buffer_append(&ret->records, records->data, records->size) < 0 ? ERR_NOT_ENOUGH_MEMORY
                                                                           : 0;
 }
 
-/* The registry can be far larger than all objects, and the service does nothing else while it makes
- * a snapshot. So only a port that would deliver the registry asks for it. */
-uint32_t notify_snapshot_read(struct session *s, bool has_registry, struct notify_snapshot *ret)
+/* A service of 1.7.0 sends all objects. Its registry can be far larger than those, so only a port
+ * that would deliver it asks for it. */
+static uint32_t read_old_snapshot(struct session *s, struct notify_snapshot *ret)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    if (!has_registry) {
+    const struct kind_set registry = kind_set_of_type(&ret->kinds, OBJECT_REGISTRY);
+    ret->lacks_values = true;
+    if (kind_set_is_empty(&registry)) {
         struct private_SnapshotOfObjects a = {0};
         const uint32_t error = session_ask(s, &private_op_SnapshotOfObjects, &a, &arena);
         return error ? error : keep_snapshot(a.revision, &a.objects, ret);
@@ -43,10 +51,57 @@ uint32_t notify_snapshot_read(struct session *s, bool has_registry, struct notif
     return error ? error : keep_snapshot(whole.revision, &whole.objects, ret);
 }
 
+uint32_t notify_snapshot_read(struct session *s, struct notify_snapshot *snapshot)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct buffer *filters = &snapshot->filters;
+    if (snapshot->filter_count > SNAPSHOT_MAX_FILTERS ||
+        filters->size > SNAPSHOT_MAX_FILTERS_SIZE) {
+        buffer_clear(filters);
+        snapshot_filter_encode(&(struct snapshot_filter){.kinds = snapshot->kinds}, filters);
+    }
+    if (buffer_failed(filters))
+        return ERR_NOT_ENOUGH_MEMORY;
+    struct private_SnapshotForFilters a = {
+        .filters = {.data = filters->data, .size = (uint32_t)filters->size}};
+    const uint32_t error = session_ask(s, &private_op_SnapshotForFilters, &a, &arena);
+    if (error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE)
+        return read_old_snapshot(s, snapshot);
+    return error ? error : keep_snapshot(a.revision, &a.records, snapshot);
+}
+
+/* An empty snapshot would say that no incident is open. So in place of the values that a service
+ * of 1.7.0 lacks, a filter gets the objects, as it did in that release. */
+static void settle_for_objects(const struct notify_snapshot *snapshot, struct kind_set *kinds)
+{
+    if (snapshot->lacks_values)
+        *kinds = snapshot_kinds_of_objects(kinds);
+}
+
+uint32_t notify_snapshot_read_first(struct session *s, struct port_registration *registrations,
+                                    size_t count, struct notify_snapshot *ret)
+{
+    for (const struct port_registration *r = registrations; r < registrations + count; r++)
+        notify_snapshot_add_filter(
+            ret, &(struct snapshot_filter){r->initial_kinds, r->object_id, r->selection});
+    const uint32_t error = notify_snapshot_read(s, ret);
+    for (size_t i = 0; i < count; i++)
+        settle_for_objects(ret, &registrations[i].initial_kinds);
+    return error;
+}
+
+/* ---- a snapshot that comes later ----
+ *
+ * A port must not pass last known states off as present ones. So one that is created while its node
+ * lacks the states delivers nothing, and a thread of the session gives it a snapshot later.
+ *
+ * The question for the states comes before the snapshot. If the node loses them in between, the
+ * snapshot is still as new as the answer. */
+
 uint32_t notify_snapshot_await(struct notify_port *p)
 {
     pthread_mutex_lock(&p->lock);
-    p->snapshot_wait = SNAPSHOT_AWAITED;
+    p->awaits_snapshot = true;
     const uint32_t error = p->state == NOTIFY_BOUND ? notify_session_check_ports(p->session) : 0;
     pthread_mutex_unlock(&p->lock);
     return error;
@@ -54,68 +109,65 @@ uint32_t notify_snapshot_await(struct notify_port *p)
 
 static bool awaits_snapshot_locked(const struct notify_port *p, const struct session *s)
 {
-    return p->state == NOTIFY_BOUND && p->session->session == s &&
-           p->snapshot_wait != SNAPSHOT_NOT_AWAITED;
+    return p->state == NOTIFY_BOUND && p->session->session == s && p->awaits_snapshot;
 }
 
-/* Marks the ports that the next snapshot serves. Returns whether there are any. */
-static bool mark_snapshot_waits(const struct session *s, bool *ret_needs_registry)
+/* Returns whether the port waits, and adds its filters if so. */
+static bool add_filters_of_waiting_port(struct notify_port *p, const struct session *s,
+                                        struct notify_snapshot *snapshot)
 {
-    bool has_any = false;
-    *ret_needs_registry = false;
-    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
-        pthread_mutex_lock(&p->lock);
-        if (awaits_snapshot_locked(p, s)) {
-            p->snapshot_wait = SNAPSHOT_ASKED;
-            *ret_needs_registry |= notify_kinds_have_registry(p->port->kinds);
-            has_any = true;
-        }
-        pthread_mutex_unlock(&p->lock);
+    pthread_mutex_lock(&p->lock);
+    const bool waits = awaits_snapshot_locked(p, s);
+    for (size_t i = 0; waits && i < p->port->registration_count; i++) {
+        const struct registration *r = p->port->registrations[i];
+        notify_snapshot_add_filter(
+            snapshot, &(struct snapshot_filter){r->initial_kinds, r->object_id,
+                                                r->selected ? r->selected->selection : NULL});
     }
-    return has_any;
+    pthread_mutex_unlock(&p->lock);
+    return waits;
 }
 
-/* Without memory the port keeps waiting. */
-static void begin_at_snapshot_locked(struct notify_port *p, const struct notify_snapshot *snapshot)
+static void begin_at_snapshot_locked(struct notify_port *p, struct notify_snapshot *snapshot)
 {
     _cleanup_(feed_unrefp) struct feed *feed = feed_ref(p->reader.feed);
-    _cleanup_(buffer_fini) struct buffer copy = {0};
-    if (buffer_append(&copy, snapshot->records.data, snapshot->records.size) < 0)
-        return;
+    for (size_t i = 0; i < p->port->registration_count; i++)
+        settle_for_objects(snapshot, &p->port->registrations[i]->initial_kinds);
     port_start_over(p->port, snapshot->next_revision);
-    port_set_snapshot(p->port, &copy);
+    port_set_snapshot(p->port, &snapshot->records);
     port_reader_begin_history(&p->reader, feed);
     p->doubt = (struct notify_doubt){0};
-    p->snapshot_wait = SNAPSHOT_NOT_AWAITED;
+    p->awaits_snapshot = false;
     notify_port_changed_locked(p);
 }
 
-static void hand_out_snapshot(const struct session *s, uint64_t generation,
-                              const struct notify_snapshot *snapshot)
+/* Returns false if the states are unknown. After any other failure the port just keeps waiting. */
+static bool supply_snapshot(struct notify_port *p, struct session *s,
+                            struct notify_snapshot *snapshot)
 {
-    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
-        pthread_mutex_lock(&p->lock);
-        if (awaits_snapshot_locked(p, s) && p->snapshot_wait == SNAPSHOT_ASKED &&
-            p->generation == generation)
-            begin_at_snapshot_locked(p, snapshot);
-        pthread_mutex_unlock(&p->lock);
-    }
+    const uint64_t generation = session_generation(s);
+    struct notify_feed_state state;
+    if (generation == 0 || notify_read_feed_state(s, generation, &state) != 0 || state.lacks_states)
+        return false;
+    if (notify_snapshot_read(s, snapshot) != 0 || session_catch_up(s, generation) != 0 ||
+        session_generation(s) != generation)
+        return true;
+    pthread_mutex_lock(&p->lock);
+    if (awaits_snapshot_locked(p, s) && p->generation == generation)
+        begin_at_snapshot_locked(p, snapshot);
+    pthread_mutex_unlock(&p->lock);
+    return true;
 }
 
 bool notify_snapshots_supply(struct session *s)
 {
-    const uint64_t generation = session_generation(s);
-    struct notify_snapshot snapshot = {0};
-    struct notify_feed_state state;
-    bool needs_registry;
-
-    if (!mark_snapshot_waits(s, &needs_registry))
-        return true;
-    if (generation == 0 || notify_read_feed_state(s, generation, &state) != 0 || state.lacks_states)
-        return false;
-    if (notify_snapshot_read(s, needs_registry, &snapshot) == 0 &&
-        session_catch_up(s, generation) == 0 && session_generation(s) == generation)
-        hand_out_snapshot(s, generation, &snapshot);
-    buffer_fini(&snapshot.records);
-    return false;
+    bool has_waiting = false, knows_states = true;
+    for (struct notify_port *p = NULL; (p = notify_port_after(p));) {
+        _cleanup_(notify_snapshot_fini) struct notify_snapshot snapshot = {0};
+        if (knows_states && add_filters_of_waiting_port(p, s, &snapshot)) {
+            has_waiting = true;
+            knows_states = supply_snapshot(p, s, &snapshot);
+        }
+    }
+    return !has_waiting;
 }

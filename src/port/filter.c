@@ -111,6 +111,7 @@ int registration_set_events(struct registration *r, const struct port_registrati
         return registration_set_v2(r, wanted->v2_type, wanted->v2_flags, wanted->handle_type);
     default:
         memcpy(r->kinds, wanted->kinds, sizeof(r->kinds));
+        r->initial_kinds = wanted->initial_kinds;
         r->currency = wanted->currency;
         r->subtree = true;
         return 0;
@@ -208,8 +209,7 @@ bool registration_selects(const struct registration *r, const struct change *c)
 
 bool registration_matches_initial(const struct registration *r, const struct change *c)
 {
-    return filter_has_type(r->kinds, change_kind_info(c->kind)->object) &&
-           registration_selects(r, c);
+    return kind_set_has(&r->initial_kinds, c->kind) && registration_selects(r, c);
 }
 
 bool registration_asks_for(const struct registration *r, enum port_version version,

@@ -19,6 +19,7 @@
 struct registration {
     uint64_t kinds[PORT_KIND_WORDS];           /* kinds that the flags ask for */
     uint64_t parameter_kinds[PORT_KIND_WORDS]; /* kinds that it gets as changes of values */
+    struct kind_set initial_kinds;             /* kinds that it gets from a snapshot */
     int64_t v2_flags;
     uint32_t v2_type;
     uint32_t v1_flags; /* as registered, including those of synthetic events */

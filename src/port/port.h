@@ -8,6 +8,7 @@
 #include "base/buffer.h"
 #include "change/change.h"
 #include "change/selection.h"
+#include "change/snapshot_filter.h"
 
 /* A notification port has registrations and a position, but no queue. It turns changes into
  * notifications. The library uses it, and the service for clients that cannot map the feed. Its
@@ -135,6 +136,7 @@ struct port_registration {
     uint32_t v2_type;
     int64_t v2_flags;
     uint64_t kinds[PORT_KIND_WORDS]; /* for PORT_CLUSPORT */
+    struct kind_set initial_kinds;   /* for PORT_CLUSPORT: the kinds of a snapshot's records */
     unsigned currency;               /* for PORT_CLUSPORT: bits of port_currency */
     /* The objects. OBJECT_NONE is all objects. Otherwise the flags must be valid for handles of
      * that type, and object_id is an id, the path of a registry key, the name of a resource type,
@@ -159,7 +161,7 @@ int port_add(struct port *p, const struct port_registration *registrations, size
 /* Returns whether the registration asks for HANDLE_CLOSE, and so needs owner_name. */
 bool port_registration_has_close(const struct port_registration *r, enum port_version version);
 /* Takes the records of a snapshot, which the port delivers first. Each goes to every registration
- * with a kind of the same type of object. */
+ * that has it among its initial_kinds and its objects. */
 void port_set_snapshot(struct port *p, struct buffer *records);
 /* Moves a port that has delivered nothing yet to next_revision, in whatever history. It has lost
  * nothing then. */

@@ -101,7 +101,7 @@ class Snapshots(CliTest):
         self.assertEqual(self.registries_sent(), 0)
 
     def test_filters_that_ask_for_the_registry(self) -> None:
-        for options in (), ("--filter", "registry.value"), ("--filter", "group.*,registry.attributes"):
+        for options in (), ("--filter", "registry.value"), ("--filter", "group.*,registry.*"):
             with self.subTest(options):
                 self.assertEqual(sum(event["kind"] == "registry.value" and VALUE in json.dumps(event)
                                      for event in self.initial(*options)), VALUES)

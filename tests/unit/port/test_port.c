@@ -219,8 +219,11 @@ static void a_snapshot_comes_first(_unused_ void **state)
         assert_int_equal(change_encode(&c, &snapshot), 0);
     }
 
-    add((struct port_registration){.kinds = {1ull << CHANGE_RESOURCE_STATE}, .key = 1});
-    add((struct port_registration){.kinds = {UINT64_MAX}, .key = 2});
+    add((struct port_registration){.kinds = {1ull << CHANGE_RESOURCE_STATE},
+                                   .initial_kinds = {{1ull << CHANGE_RESOURCE_ADDED}},
+                                   .key = 1});
+    add((struct port_registration){
+        .kinds = {UINT64_MAX}, .initial_kinds = {{UINT64_MAX}}, .key = 2});
     port_set_snapshot(port, &snapshot);
     happen(CHANGE_RESOURCE_STATE, "r");
 

@@ -257,7 +257,8 @@ static void test_a_snapshot_has_the_objects_of_the_registrations(_unused_ void *
     start_port(PORT_CLUSPORT);
     const uint32_t added = change_kind_info(CHANGE_GROUP_ADDED)->v1;
     uint64_t position;
-    add_kind(CHANGE_GROUP_STATE, "B", 1);
+    add((struct port_registration){
+        .initial_kinds = {{1ull << CHANGE_GROUP_ADDED}}, .object_id = "B", .key = 1});
     for (int round = 0; round < 2; round++) {
         set_snapshot(ids, ARRAY_SIZE(ids));
         assert_false(port_position(port, &position));
