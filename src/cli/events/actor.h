@@ -5,7 +5,6 @@
 #include <stdbool.h>
 
 #include <clusport.h>
-#include <jansson.h>
 
 #include "cli/cli.h"
 
@@ -15,8 +14,6 @@ struct actor_context {
     bool is_single_machine; /* the cluster has nowhere to fail over to */
 };
 struct actor_context actor_context_of(const struct cli *cli);
-/* Adds "user" to the actor of an event in JSON, if a user has asked for the change. */
-void event_add_user(json_t *event, const CLUSPORT_NOTIFICATION *n, bool is_elsewhere);
 /* Returns the origin of a change as a malloc'ed text, such as "request by alice" or "restart". */
 char *actor_text(const CLUSPORT_NOTIFICATION *n, const struct actor_context *c);
 

@@ -20,7 +20,6 @@
 #include "cli/serve/local_user.h"
 #include "cli/serve/metrics.h"
 #include "cli/serve/passwords.h"
-#include "cli/serve/shared_names.h"
 #include "cli/serve/stream.h"
 #include "cli/serve/tls.h"
 #include "cli/session/connection.h"
@@ -127,7 +126,6 @@ static int serve_until_signal(struct cli *cli, const struct serve_arguments *a)
     for (int i = 0; i < a->places.count; i++)
         listener_stop(&listeners[i]);
     metrics_stop();
-    shared_names_forget();
     return is_listening ? EXIT_DONE : EXIT_ERROR;
 }
 

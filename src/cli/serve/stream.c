@@ -8,12 +8,11 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/buffer.h"
+#include "base/json_write.h"
 #include "base/macro.h"
-#include "cli/events/actor.h"
-#include "cli/events/event.h"
 #include "cli/events/event_selection.h"
 #include "cli/requests/deadline.h"
-#include "cli/serve/shared_names.h"
 #include "cli/text/text.h"
 
 #define STALLED_S 30 /* a reader that accepts nothing for this long is closed */
@@ -23,10 +22,8 @@
 /* A port that passes over stored changes without a match does not become readable, so its position
  * is polled. */
 #define CATCH_UP_MS 50
-#define BLOCK_SIZE 1024
+#define BLOCK_SIZE 8192
 #define SOCKET_BUFFER (64 << 10) /* the kernel would keep megabytes for each reader that stalls */
-
-enum { KEY_OF_READER, KEY_OF_NAMES };
 
 struct stream {
     HCLUSTER cluster;
@@ -40,7 +37,7 @@ struct stream {
     ULONGLONG head;              /* revision after which the marker belongs */
     CLUSPORT_NOTIFICATION *held; /* comes after the marker */
     bool ends_at_marker, has_ended;
-    char *text; /* the message that is being sent */
+    struct buffer text; /* the messages that are being sent */
     size_t sent;
 };
 
@@ -70,58 +67,61 @@ void stream_leave_place(void)
     streams.readers--;
 }
 
-/* ---- messages: these functions return malloc'ed texts ---- */
+/* ---- messages: these functions append to the stream's text ---- */
 
-static char *format_id_line(const struct stream *s, ULONGLONG revision)
+static inline void append_stream_text(struct stream *s, const char *text)
 {
-    return formatted_text("id: %llu@%s\n", (unsigned long long)revision, s->history);
+    buffer_append(&s->text, text, strlen(text));
+}
+
+static void append_id_line(struct stream *s, ULONGLONG revision)
+{
+    buffer_printf(&s->text, "id: %llu@%s\n", (unsigned long long)revision, s->history);
 }
 
 /* The initial state has no ids, so a client that is interrupted in it gets all of it again. */
-static char *format_begin(const struct stream *s, ULONGLONG since)
+static void append_stream_begin(struct stream *s, ULONGLONG since)
 {
-    _cleanup_free_ char *id = format_id_line(s, since);
-    return formatted_text(
-        STREAM_RETRY "event: begin\n%sdata: {\"history\":\"%s\",\"initial\":%s}\n\n",
-        s->is_in_snapshot ? "" : id, s->history, s->is_in_snapshot ? "true" : "false");
+    append_stream_text(s, STREAM_RETRY "event: begin\n");
+    if (!s->is_in_snapshot)
+        append_id_line(s, since);
+    buffer_printf(&s->text, "data: {\"history\":\"%s\",\"initial\":%s}\n\n", s->history,
+                  s->is_in_snapshot ? "true" : "false");
 }
 
-static char *format_marker(const struct stream *s)
+static void append_stream_marker(struct stream *s)
 {
-    _cleanup_free_ char *id = format_id_line(s, s->head);
-    return formatted_text("event: caught-up\n%sdata: {\"history\":\"%s\",\"revision\":%llu}\n\n",
-                          id, s->history, (unsigned long long)s->head);
+    append_stream_text(s, "event: caught-up\n");
+    append_id_line(s, s->head);
+    buffer_printf(&s->text, "data: {\"history\":\"%s\",\"revision\":%llu}\n\n", s->history,
+                  (unsigned long long)s->head);
 }
 
 /* The id of a heartbeat advances the client's position, which so stays within the journal even if
  * the filter passes nothing for days. */
-static char *format_heartbeat(const struct stream *s)
+static void append_stream_heartbeat(struct stream *s)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
-    if (s->is_in_snapshot || ClusportGetPosition(s->port, &position) != ERROR_SUCCESS)
-        return or_exit(strdup(": still here\n\n"));
-    _cleanup_free_ char *id = format_id_line(s, position.ullRevision);
-    return join_two(": still here\n", id, "\n");
+    append_stream_text(s, ": still here\n");
+    if (!s->is_in_snapshot && ClusportGetPosition(s->port, &position) == ERROR_SUCCESS)
+        append_id_line(s, position.ullRevision);
+    append_stream_text(s, "\n");
 }
 
 /* The port's own events have a type, so that a client need not inspect each event. They have no id:
  * a client continues after the event before them. Only a loss has the id just before it, so
  * that the next request is refused for it. */
-static char *format_event(const struct stream *s, const CLUSPORT_NOTIFICATION *n)
+static void append_stream_event(struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
-    json_t *names = shared_names_for_event(n), *event = event_to_json(n, names);
-    event_add_user(event, n, streams.is_cluster_elsewhere);
-    _cleanup_free_ char *data = json_text(event, JSON_COMPACT), *id = NULL;
-    json_decref(event);
-    json_decref(names);
+    if (!*n->pszObject)
+        buffer_printf(&s->text, "event: %s\n", n->pszKind + strlen("port."));
     if (n->ullRevision && !n->fInitial)
-        id = format_id_line(s, n->ullRevision);
+        append_id_line(s, n->ullRevision);
     else if (n->ullLostCount)
-        id = format_id_line(s, n->ullLostFirst - 1);
-    if (*n->pszObject)
-        return formatted_text("%sdata: %s\n\n", id ? id : "", data);
-    return formatted_text("event: %s\n%sdata: %s\n\n", n->pszKind + strlen("port."), id ? id : "",
-                          data);
+        append_id_line(s, n->ullLostFirst - 1);
+    append_stream_text(s, "data: ");
+    json_append_printable(&s->text, n->pszFormatted, strlen(n->pszFormatted), false);
+    append_stream_text(s, "\n\n");
 }
 
 /* ---- reading the port ---- */
@@ -156,18 +156,13 @@ static bool has_caught_up(const struct stream *s, const CLUSPORT_NOTIFICATION *n
            position.ullRevision >= s->head;
 }
 
-/* Returns the message for the notification, or NULL if the reader does not get it. */
-static char *handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFICATION *n)
+static void handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFICATION *n)
 {
     if (n->fInitial)
         s->head = n->ullRevision;
-    if (is_loss(n) && n->dwKey == KEY_OF_READER) {
-        s->has_ended = true;
-        return format_event(s, n);
-    }
-    shared_names_learn(s->cluster, s->history, n);
-    return n->dwKey == KEY_OF_READER && selection_matches_event(&s->objects, n) ? format_event(s, n)
-                                                                                : NULL;
+    s->has_ended = is_loss(n);
+    if (selection_matches_event(&s->objects, n))
+        append_stream_event(s, n);
 }
 
 /* Waits until the port may have a notification, or the stream has ended. */
@@ -181,51 +176,54 @@ static void wait_for_stream(struct stream *s, DWORD ms)
     s->has_ended = fds[1].revents || fds[2].revents;
 }
 
-/* Waits for the next message and returns it, or NULL to end the response. */
-static char *next_stream_text(struct stream *s)
+/* Appends the messages that the port has now. It waits only while there is none, and leaves the
+ * text empty to end the response. */
+static void fill_stream_text(struct stream *s)
 {
     const struct deadline heartbeat = deadline_after(HEARTBEAT_MS);
-    while (!s->has_ended) {
+    while (!s->has_ended && s->text.size < BLOCK_SIZE) {
         CLUSPORT_NOTIFICATION *n = TAKE_PTR(s->held);
         const DWORD error = n ? ERROR_SUCCESS : ClusportGetNotification(s->port, 0, &n);
-        if (error != ERROR_SUCCESS && error != WAIT_TIMEOUT)
-            return NULL;
-        if (n && s->awaits_states && check_stream_history(s->cluster, s->history) != 0) {
-            s->held = n;
-            return NULL;
+        const bool is_marker_due = s->is_catching_up && has_caught_up(s, n);
+        s->held = n;
+        if ((error != ERROR_SUCCESS && error != WAIT_TIMEOUT) ||
+            (s->awaits_states && (n || is_marker_due) &&
+             check_stream_history(s->cluster, s->history) != 0)) {
+            s->has_ended = true;
+            return;
         }
-        if (s->is_catching_up && has_caught_up(s, n)) {
-            s->is_catching_up = s->is_in_snapshot = false;
+        if (is_marker_due) {
+            s->is_catching_up = s->is_in_snapshot = s->awaits_states = false;
             s->has_ended = s->ends_at_marker;
-            s->held = n;
-            return format_marker(s);
+            append_stream_marker(s);
+            continue;
         }
-        const bool is_empty = !n;
-        s->awaits_states = s->is_in_snapshot && is_empty;
-        char *text = n ? handle_stream_notification(s, n) : NULL;
-        ClusportFreeNotification(n);
-        if (text || s->has_ended)
-            return text;
-        if (deadline_left(&heartbeat) == 0)
-            return format_heartbeat(s);
-        if (is_empty)
+        s->awaits_states = s->is_in_snapshot && !n;
+        if (n)
+            handle_stream_notification(s, n);
+        ClusportFreeNotification(TAKE_PTR(s->held));
+        if (s->text.size == 0 && deadline_left(&heartbeat) == 0)
+            append_stream_heartbeat(s);
+        if (error == WAIT_TIMEOUT && s->text.size > 0)
+            return;
+        if (error == WAIT_TIMEOUT)
             wait_for_stream(s, deadline_left(&heartbeat));
     }
-    return NULL;
 }
 
 static ssize_t on_stream_wants_text(void *argument, uint64_t position, char *buffer, size_t size)
 {
     struct stream *s = argument;
-    if (!s->text[s->sent]) {
-        free(s->text);
+    if (s->sent == s->text.size) {
+        buffer_fini(&s->text); /* a stream that waits needs no memory */
         s->sent = 0;
-        s->text = next_stream_text(s);
-        if (!s->text)
-            return MHD_CONTENT_READER_END_OF_STREAM;
+        fill_stream_text(s);
     }
-    const size_t length = strnlen(s->text + s->sent, size);
-    memcpy(buffer, s->text + s->sent, length);
+    or_exit(buffer_failed(&s->text) ? NULL : s);
+    const size_t length = MIN(s->text.size - s->sent, size);
+    if (length == 0)
+        return MHD_CONTENT_READER_END_OF_STREAM;
+    memcpy(buffer, s->text.data + s->sent, length);
     s->sent += length;
     return (ssize_t)length;
 }
@@ -240,7 +238,7 @@ static void on_stream_ended(void *argument)
     CloseCluster(s->cluster);
     for (int i = 0; i < s->objects.count; i++)
         free((char *)s->objects.items[i]);
-    free(s->text);
+    buffer_fini(&s->text);
     free(s);
     stream_leave_place();
 }
@@ -248,21 +246,20 @@ static void on_stream_ended(void *argument)
 static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *request,
                                 HCHANGE *ret_port, int *ret_fd)
 {
-    /* The names come first, so that a change is complete when the reader gets it. */
-    const CLUSPORT_FILTER filters[] = {
-        {.cbSize = sizeof(*filters), .pszKinds = SHARED_NAMES_KINDS, .dwKey = KEY_OF_NAMES},
-        {.cbSize = sizeof(*filters), .pszKinds = request->kinds, .dwKey = KEY_OF_READER}};
+    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = request->kinds};
+    const DWORD users = streams.is_cluster_elsewhere ? CLUSPORT_FORMAT_FOREIGN_USERS : 0;
     const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options),
                                       .fSince = !request->is_initial,
                                       .ullSince = request->since,
                                       .fSnapshot = request->is_initial,
-                                      .pszHistory = request->info.szHistory};
+                                      .pszHistory = request->info.szHistory,
+                                      .dwFormat = CLUSPORT_FORMAT_JSON | users};
     HCHANGE port;
     /* A snapshot is large, and the service makes only one at a time anyway. */
     static pthread_mutex_t snapshot_lock = PTHREAD_MUTEX_INITIALIZER;
     if (request->is_initial)
         pthread_mutex_lock(&snapshot_lock);
-    DWORD error = ClusportCreatePort(cluster, filters, ARRAY_SIZE(filters), &options, &port);
+    DWORD error = ClusportCreatePort(cluster, &filter, 1, &options, &port);
     if (request->is_initial)
         pthread_mutex_unlock(&snapshot_lock);
     if (error != ERROR_SUCCESS)
@@ -299,8 +296,7 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
     memcpy(s->history, request->info.szHistory, sizeof(s->history));
     for (int i = 0; i < s->objects.count; i++)
         s->objects.items[i] = or_exit(strdup(request->objects.items[i]));
-    s->text = format_begin(s, request->since);
-    shared_names_read(cluster, s->history, s->head);
+    append_stream_begin(s, request->since);
 
     setsockopt(s->socket, SOL_SOCKET, SO_SNDBUF, &(int){SOCKET_BUFFER}, sizeof(int));
     MHD_set_connection_option(connection, MHD_CONNECTION_OPTION_TIMEOUT, STALLED_S);

@@ -8,8 +8,6 @@
 #include "capture.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
-#include "cli/events/event.h"
-#include "cli/events/known_names.h"
 #include "cli/objects/look_alike.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/registry_value.h"
@@ -22,7 +20,7 @@
 #include "cli/text/text.h"
 #include "support/test.h"
 
-/* These tests check how the command line reads what people type, and how it shows values and events. */
+/* These tests check how the command line reads what people type, and how it shows values. */
 
 static void assert_text(char *text, const char *expected)
 {
@@ -479,164 +477,6 @@ static void test_registry_values(void **state)
     }
 }
 
-/* ---- events ---- */
-
-static json_t *names; /* maps the ids of two groups and a node to their names */
-
-static CLUSPORT_NOTIFICATION event_of(const char *object, const char *kind)
-{
-    return (CLUSPORT_NOTIFICATION){.pszKind = kind,
-                                   .pszFailureOutcome = "",
-                                   .pszObject = object,
-                                   .pszName = L"x",
-                                   .pszObjectId = L"",
-                                   .pszParentId = L"",
-                                   .pszNodeId = L"",
-                                   .pszTypeName = L"",
-                                   .pszActorNode = L"here",
-                                   .pszActorProgram = L"",
-                                   .pszReason = "engine",
-                                   .pszDetail = L"",
-                                   .pszHistory = "",
-                                   .dwOldState = NO_STATE,
-                                   .dwNewState = NO_STATE};
-}
-
-static CLUSPORT_VALUE value_of(DWORD kind, DWORD number, const void *data, size_t size)
-{
-    return (CLUSPORT_VALUE){
-        .dwKind = kind, .dwNumber = number, .pData = data, .cbData = (DWORD)size};
-}
-
-static void test_events_as_json(void **state)
-{
-    CLUSPORT_NOTIFICATION n = event_of("", "port.lost");
-    (void)state;
-    n.ullLostFirst = 3, n.ullLostLast = 9, n.ullLostCount = 7;
-    assert_json(event_to_json(&n, names),
-                "{'kind':'port.lost','initial':false,'v1':null,'name':'x',"
-                "'lost':{'first':3,'last':9,'count':7}}");
-    assert_text(event_values(&n, names, true), "7 changes could not be kept: 3 to 9");
-
-    n = event_of("resource", "resource.state");
-    n.ullRevision = 8, n.ullTransaction = 6, n.llTime = 1798034400000000042;
-    n.dwFlag = CLUSTER_CHANGE_RESOURCE_STATE, n.dwOldState = 2, n.dwNewState = 4;
-    n.pszObjectId = L"r", n.pszParentId = L"g1", n.pszNodeId = L"n1", n.pszTypeName = L"t";
-    n.pszDetail = L"at 2026-01-02 18:00:05 UTC", n.pszActorProgram = L"p";
-    n.dwActorPid = 11, n.dwActorUid = 12;
-    assert_json(
-        event_to_json(&n, names),
-        "{'revision':8,'transaction':6,'last':false,'time':'2026-12-23T14:00:00.000000042Z',"
-        "'kind':'resource.state','initial':false,'v1':'RESOURCE_STATE','name':'x','id':'r',"
-        "'parent':'g1','node':'n1','group':'web','owner':'node1','type':'t','old':'Online',"
-        "'new':'Failed','detail':'at 2026-01-02 18:00:05 UTC',"
-        "'actor':{'node':'here','reason':'engine','program':'p','pid':11,'uid':12}}");
-    assert_text(event_values(&n, names, true), "Online → Failed: at 2026-01-02 18:00:05 UTC");
-
-    n = event_of("netinterface", "netinterface.state");
-    n.ullRevision = 8, n.fInitial = n.fLast = TRUE, n.dwFlag = CLUSTER_CHANGE_NETINTERFACE_STATE;
-    n.pszParentId = L"g1", n.pszNodeId = L"n1", n.dwNewState = 3;
-    assert_json(event_to_json(&n, names),
-                "{'revision':8,'transaction':0,'last':true,'time':null,'kind':'netinterface.state',"
-                "'initial':true,'v1':null,'name':'x','parent':'g1','node':'n1','new':'Up'}");
-
-    n = event_of("registry", "registry.value");
-    n.ullRevision = 1;
-    n.OldValue = value_of(ClusportValueRegistry, REG_QWORD, &all_ones, 8);
-    n.NewValue = value_of(ClusportValueBytes, REG_DWORD, "abcd", 4);
-    assert_json(
-        event_to_json(&n, names),
-        "{'revision':1,'transaction':0,'last':false,'time':'1970-01-01T00:00:00.000000000Z',"
-        "'kind':'registry.value','initial':false,'v1':null,'name':'x','old':-1,"
-        "'old_digits':'18446744073709551615','new':'61626364',"
-        "'actor':{'node':'here','reason':'engine'}}");
-    assert_text(event_values(&n, names, true), "18446744073709551615 → 61626364");
-
-    n.OldValue = value_of(ClusportValueRegistry, REG_BINARY, "aaaaaaaaaaaaaaaa", 16);
-    n.NewValue = value_of(ClusportValueRegistry, REG_BINARY, "bbbbbbbbbbbbbbbbbb", 18);
-    assert_text(event_values(&n, names, true),
-                "61616161616161616161616161616161 → 62626262626262626262626262626262...");
-}
-
-static void test_values_of_events(void **state)
-{
-    static const char *const with_ids[] = {
-        "node.group-gained",      "node.group-lost",       "group.owner-node",
-        "group.preferred-owners", "group.resource-gained", "group.resource-lost",
-        "resource.owner-group",   "resource.dependents",   "resource.possible-owners"};
-    CLUSPORT_NOTIFICATION n = event_of("group", "group.state");
-    (void)state;
-    n.dwOldState = n.dwNewState = ClusterGroupOnline;
-    n.pszNodeId = L"n1";
-    assert_text(event_values(&n, names, true), "Online on node1");
-    n = event_of("node", "node.other");
-    assert_text(event_values(&n, names, true), "");
-    n.OldValue = value_of(ClusportValueNumber, 2, NULL, 0);
-    assert_text(event_values(&n, names, true), "was Paused");
-    n.NewValue = value_of(ClusportValueNumber, 77, NULL, 0);
-    assert_text(event_values(&n, names, true), "Paused → 77");
-    n.pszObject = "group";
-    assert_text(event_values(&n, names, true), "was Failed");
-    n.OldValue = n.NewValue = value_of(ClusportValueText, 0, L"g1", sizeof(L"g1"));
-    assert_text(event_values(&n, names, true), "g1 (secret)");
-    n.NewValue = value_of(ClusportValueTextList, 0, L"g2\0gone\0n1\0cut", 11 * sizeof(WCHAR));
-    assert_text(event_values(&n, names, true), "g1 → [\"g2\",\"gone\",\"n1\"]");
-    for (size_t i = 0; i < ARRAY_SIZE(with_ids); i++) {
-        n.pszKind = with_ids[i];
-        assert_text(event_values(&n, names, true), "web → db, gone, node1");
-    }
-}
-
-static void test_changed_properties(void **state)
-{
-    _cleanup_(buffer_fini) struct buffer from = {0}, to = {0};
-    CLUSPORT_NOTIFICATION n = event_of("resource", "resource.private-property");
-    (void)state;
-    append_property(&from, L"RestartDelay", CLUSPROP_FORMAT_DWORD, &(DWORD){1}, 4);
-    append_property(&to, L"RestartDelay", CLUSPROP_FORMAT_DWORD, &(DWORD){2}, 4);
-    append_property(&from, L"Gone", CLUSPROP_FORMAT_SZ, L"a", sizeof(L"a"));
-    append_property(&to, L"New", CLUSPROP_FORMAT_ULARGE_INTEGER, &all_ones, 8);
-    append_property(&from, L"ResourceSpecificStatus", CLUSPROP_FORMAT_SZ, L"b", sizeof(L"b"));
-    append_property(&to, L"ResourceSpecificStatus", CLUSPROP_FORMAT_SZ, L"c", sizeof(L"c"));
-    n.OldValue = value_of(ClusportValueProperties, 0, from.data, from.size);
-    n.NewValue = value_of(ClusportValueProperties, 0, to.data, to.size);
-    assert_text(event_values(&n, names, true),
-                "RestartDelay: 1 → 2; Gone: a → \"\"; "
-                "ResourceSpecificStatus: c; New: 18446744073709551615");
-    n.pszKind = "resource.common-property";
-    assert_text(event_values(&n, names, true),
-                "RestartDelay: 1 ms → 2 ms; Gone: a → \"\"; "
-                "ResourceSpecificStatus: c; New: 18446744073709551615");
-}
-
-static void test_known_names_follow_events(void **state)
-{
-    static const struct {
-        ULONGLONG transaction;
-        const char *object, *kind;
-        const WCHAR *id, *name;
-        const char *known;
-    } steps[] = {{1, "group", "group.added", L"g", L"web", "{'g':'web'}"},
-                 {2, "group", "group.common-property", L"g", L"db", "{'g':'db'}"},
-                 {3, "network", "network.added", L"l", L"lan", "{'g':'db'}"},
-                 {3, "node", "node.state", L"", L"none", "{'g':'db'}"},
-                 {4, "group", "group.deleted", L"g", L"db", "{'g':'db'}"},
-                 {4, "node", "node.group-lost", L"n", L"one", "{'g':'db','n':'one'}"},
-                 {5, "resource", "resource.added", L"r", L"ip", "{'n':'one','r':'ip'}"},
-                 {5, "group", "group.added", L"g", L"db", "{'n':'one','r':'ip','g':'db'}"},
-                 {6, "node", "node.state", L"n", L"one", "{'n':'one','r':'ip','g':'db'}"}};
-    struct known_names k = {.by_id = json_object(), .deleted = json_array(), .max = 100};
-    (void)state;
-    for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
-        CLUSPORT_NOTIFICATION n = event_of(steps[i].object, steps[i].kind);
-        n.ullTransaction = steps[i].transaction, n.pszObjectId = steps[i].id;
-        n.pszName = steps[i].name;
-        known_names_learn(&k, &n);
-        assert_json(json_incref(k.by_id), steps[i].known);
-    }
-    known_names_fini(&k);
-}
-
 /* ---- output ---- */
 
 static void test_colors(void **state)
@@ -732,10 +572,6 @@ int main(void)
         cmocka_unit_test(test_property_lists),
         cmocka_unit_test(test_a_cut_list_has_only_whole_values),
         cmocka_unit_test(test_registry_values),
-        cmocka_unit_test(test_events_as_json),
-        cmocka_unit_test(test_values_of_events),
-        cmocka_unit_test(test_changed_properties),
-        cmocka_unit_test(test_known_names_follow_events),
         cmocka_unit_test(test_colors),
         cmocka_unit_test(test_objects_for_people),
         cmocka_unit_test(test_tables),
@@ -744,8 +580,5 @@ int main(void)
     setlocale(LC_ALL, "C.UTF-8");
     setenv("TZ", "Europe/Berlin", 1);
     tzset();
-    names = json_pack("{s:s, s:s, s:s}", "g1", "web", "g2", "db", "n1", "node1");
-    const int failed = cmocka_run_group_tests(tests, NULL, NULL);
-    json_decref(names);
-    return failed;
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }
