@@ -20,16 +20,17 @@ from ._cluster import Cluster, Status, watch, watch_async
 from ._errors import Error, NotFound, Timeout
 from ._events import Event, Failure, kinds
 from ._lab import Lab
-from ._objects import Group, Info, Node, Resource
+from ._objects import Group, Node, Resource
 from ._position import Position
 from ._problems import Affected, Condition, Problem
+from ._reading import Info, Selected
 from ._values import Value
 from ._watch import AsyncWatch, Watch
 
 __all__ = ["Affected", "AsyncWatch", "Cluster", "Condition", "Error", "Event", "Failure",
            "Forecast", "Gap", "Group", "GroupForecast", "GroupHealth", "Incident", "Info", "Lab",
-           "Node", "NotFound", "Obstacle", "Outage", "Position", "Problem", "Resource", "Status",
-           "Step", "Timeout", "Value", "Watch", "kinds", "watch", "watch_async"]
+           "Node", "NotFound", "Obstacle", "Outage", "Position", "Problem", "Resource", "Selected",
+           "Status", "Step", "Timeout", "Value", "Watch", "kinds", "watch", "watch_async"]
 
 Change = _events.Change  # the type of Event.old and Event.new
 Kind = _words.Kind  # the type of Event.kind

@@ -8,14 +8,13 @@ import logging
 import functools
 import sys
 from collections.abc import Callable
-from ctypes import POINTER, byref, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p, c_wchar_p
-from typing import Any, Optional
+from ctypes import POINTER, c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p, c_wchar_p
+from typing import Any
 
 from ._values import check_string
 
 DWORD = c_uint32
 INFINITE = 0xFFFFFFFF
-NO_STATE = 0xFFFFFFFF
 
 ERROR_INVALID_FUNCTION = 1
 ERROR_FILE_NOT_FOUND = 2
@@ -35,8 +34,8 @@ KEY_ALL_ACCESS = 0xF003F
 KEY_READ = 0x20019
 
 # Control codes for resources; those for groups are the same functions of another object.
-GET_RO_COMMON, GET_COMMON, SET_COMMON, COMMON_FORMATS = 0x1000055, 0x1000059, 0x140005E, 0x1000065
-GET_PRIVATE, SET_PRIVATE, PRIVATE_FORMATS = 0x1000081, 0x1400086, 0x100008D
+SET_COMMON, COMMON_FORMATS = 0x140005E, 0x1000065
+SET_PRIVATE, PRIVATE_FORMATS = 0x1400086, 0x100008D
 GROUP_CODE = 0x2000000
 TYPE_PRIVATE_FORMATS = 0x2000091
 ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005}
@@ -44,7 +43,7 @@ ACCEPT_DATA_LOSS = {"resource": 0x10FF005, "group": 0x30FF005, "node": 0x40FF005
 STATUS_BEING_CHECKED = 1 << 60
 STATUS_RESTARTS = 1 << 62
 
-SNAPSHOT_LAST_KNOWN = 2
+FORMAT_COLUMNS = 4
 
 INCIDENTS_STEPS = 1
 INCIDENTS_NODES = 2
@@ -55,12 +54,29 @@ class Kind(ctypes.Structure):
                 ("flag2", c_int64)]
 
 
+class Selection(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("objects", POINTER(c_char_p)), ("groups", POINTER(c_char_p)),
+                ("types", POINTER(c_char_p))]
+
+
 class Filter(ctypes.Structure):
-    _fields_ = [("size", DWORD), ("kinds", c_char_p), ("object", c_void_p), ("key", c_size_t)]
+    _fields_ = [("size", DWORD), ("kinds", c_char_p), ("object", c_void_p), ("key", c_size_t),
+                ("selection", POINTER(Selection))]
+
+
+class Query(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("types", DWORD), ("name", c_char_p), ("selection", POINTER(Selection)),
+                ("parts", POINTER(DWORD)), ("part_count", DWORD)]
+
+
+class Objects(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("quorate", c_int), ("revision", c_uint64), ("count", DWORD), ("counts", DWORD * 15),
+                ("parts", c_void_p), ("texts", c_void_p), ("texts_size", c_size_t)]
 
 
 class Options(ctypes.Structure):
-    _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p)]
+    _fields_ = [("size", DWORD), ("is_since", c_int), ("since", c_uint64), ("snapshot", c_int), ("history", c_char_p),
+                ("format", DWORD)]
 
 
 class Position(ctypes.Structure):
@@ -72,21 +88,9 @@ class IncidentFilter(ctypes.Structure):
                 ("until", c_int64), ("newest", DWORD)]
 
 
-class Value(ctypes.Structure):
-    _fields_ = [("kind", DWORD), ("number", DWORD), ("data", c_void_p), ("size", DWORD)]
-
-
-class Notification(ctypes.Structure):
-    _fields_ = [
-        ("size", DWORD), ("flag", DWORD), ("object_type", DWORD), ("flag2", c_int64), ("key", c_size_t),
-        ("kind", c_char_p), ("object", c_char_p), ("revision", c_uint64), ("transaction", c_uint64),
-        ("last", c_int), ("initial", c_int), ("time", c_int64), ("id", c_wchar_p), ("parent", c_wchar_p),
-        ("node", c_wchar_p), ("name", c_wchar_p), ("type", c_wchar_p), ("old_state", DWORD), ("new_state", DWORD),
-        ("old", Value), ("new", Value), ("actor_node", c_wchar_p), ("program", c_wchar_p), ("uid", DWORD),
-        ("pid", DWORD), ("reason", c_char_p), ("lost_first", c_uint64), ("lost_last", c_uint64),
-        ("lost_count", c_uint64), ("detail", c_wchar_p), ("history", c_char_p),
-        ("failure_outcome", c_char_p), ("failure_operation", c_char_p), ("failure_node", c_wchar_p),
-        ("failure_result", DWORD), ("failure_exit_code", DWORD), ("failure_signal", DWORD)]
+class Events(ctypes.Structure):
+    _fields_ = [("size", DWORD), ("count", DWORD), ("data", c_void_p), ("data_size", DWORD), ("revision", c_uint64),
+                ("history", ctypes.c_char * 32)]
 
 
 _text = (c_wchar_p, POINTER(DWORD))  # a buffer and its size in characters
@@ -96,9 +100,8 @@ _FUNCTIONS: dict[str, tuple[Any, ...]] = {  # the result, then the arguments
     "ClusportEnumKinds": (DWORD, DWORD, POINTER(Kind)),
     "ClusportCreatePort": (DWORD, c_void_p, POINTER(Filter), DWORD, POINTER(Options), POINTER(c_void_p)),
     "ClusportGetFd": (DWORD, c_void_p, POINTER(c_int)),
-    "ClusportGetNotification": (DWORD, c_void_p, DWORD, POINTER(POINTER(Notification))),
-    "ClusportFreeNotification": (None, POINTER(Notification)),
-    "ClusportGetQuorum": (DWORD, c_void_p, POINTER(c_int)),
+    "ClusportGetEvents": (DWORD, c_void_p, DWORD, DWORD, POINTER(POINTER(Events))),
+    "ClusportReadObjects": (DWORD, c_void_p, POINTER(Query), POINTER(POINTER(Objects))),
     "ClusportGetRevision": (DWORD, c_void_p, POINTER(c_uint64)),
     "ClusportGetPosition": (DWORD, c_size_t, POINTER(Position)),
     "ClusportGetForecast": (DWORD, c_void_p, DWORD, POINTER(c_void_p)),
@@ -191,10 +194,3 @@ def log_warning(name: str) -> None:
     warning = lib.ClusportGetReason().decode()
     if warning:
         logging.getLogger("clusport").warning("%s: %s", name, warning)
-
-
-def next_notification(port: int) -> tuple[int, Optional[Any]]:
-    """Returns an error code and a pointer, without waiting."""
-    pointer = POINTER(Notification)()
-    code = lib.ClusportGetNotification(port, 0, byref(pointer))
-    return code, pointer if code == 0 else None

@@ -5,24 +5,27 @@ from __future__ import annotations
 
 import os
 import threading
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from ctypes import byref, c_int, c_uint64, c_void_p, create_string_buffer
+from ctypes import byref, c_void_p, create_string_buffer
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from itertools import islice
 from typing import Optional, Union
 
 from . import _api, _values
 from ._answers import Forecast, Gap, Incident, Outage, read_forecast, read_gaps, read_incidents, read_outages
 from ._api import lib
 from ._errors import Error, check_code, check_handle
-from ._objects import Group, Info, Node, Resource, _Object, _Objects, to_info
+from ._objects import GivenObjects, Group, Node, Resource, _Objects, name_objects
 from ._position import FilePath, Position
 from ._problems import Problem, read_problems
+from ._reading import INFO, Info, read
+from ._selection import Names, select
 from ._types import warn_of_unknown_properties
 from ._values import Value
-from ._watch import AsyncWatch, Watch, snapshot
+from ._watch import AsyncWatch, Watch
 
 
 @dataclass(frozen=True)
@@ -110,24 +113,13 @@ class Cluster:
         if getattr(self, "_handle", 0):
             self.close()
 
-    def _has_quorum(self) -> bool:
-        quorate = c_int()
-        check_code(lib.ClusportGetQuorum(self._handle, byref(quorate)), "cannot read the cluster")
-        return bool(quorate.value)
-
     def status(self) -> Status:
         """Returns the state of all nodes, groups and resources, and the problems."""
-        was_quorate, revision = self._has_quorum(), c_uint64()
-        found, _ = snapshot(self._handle, b"cluster.*,node.*,group.*,resource.*")
-        quorate = self._has_quorum()
-        check_code(lib.ClusportGetRevision(self._handle, byref(revision)), "cannot read the cluster")
-
-        def infos(kind: str) -> tuple[Info, ...]:
-            return tuple(to_info(e, not (was_quorate and quorate)) for e in found if e.kind.startswith(kind + "."))
-
-        status = Status(cluster=next((e.name for e in found if e.kind.startswith("cluster.")), ""),
-                        revision=found[0].revision if found else revision.value, quorate=quorate,
-                        nodes=infos("node"), groups=infos("group"), resources=infos("resource"))
+        answer = read(self._handle, ["cluster", "node", "group", "resource"], INFO)
+        found = iter(answer.infos())
+        cluster, nodes, groups, resources = (tuple(islice(found, count)) for count in answer.counts.values())
+        status = Status(cluster=cluster[0].name if cluster else "", revision=answer.revision, quorate=answer.quorate,
+                        nodes=nodes, groups=groups, resources=resources)
         vars(status)["_options"] = self._options  # as a field it would change astuple() and ==
         return status
 
@@ -164,17 +156,17 @@ class Cluster:
             lib.ClusportSetRequestReason(self._handle, before)
 
     @property
-    def groups(self) -> Mapping[str, Group]:
+    def groups(self) -> _Objects[Group]:
         """All groups by name. A missing one raises NotFound, which is a KeyError."""
         return _Objects(self, Group)
 
     @property
-    def resources(self) -> Mapping[str, Resource]:
+    def resources(self) -> _Objects[Resource]:
         """All resources by name."""
         return _Objects(self, Resource)
 
     @property
-    def nodes(self) -> Mapping[str, Node]:
+    def nodes(self) -> _Objects[Node]:
         """All nodes by name."""
         return _Objects(self, Node)
 
@@ -194,15 +186,17 @@ class Cluster:
 
     def wait(self, name: str, state: str, timeout: Optional[float] = None) -> None:
         """Waits until the object with that name is or has been in that state. The name is looked up as a resource, a group, then a node."""
-        for objects in (self.resources, self.groups):
+        first: tuple[Mapping[str, Union[Resource, Group]], ...] = self.resources, self.groups
+        for objects in first:
             if name in objects:
                 return objects[name].wait(state, timeout)
         return self.nodes[name].wait(state, timeout)
 
-    def watch(self, filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None,
-              initial: bool = False, timeout: Optional[float] = None, position: Optional[FilePath] = None) -> Watch:
+    def watch(self, filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+              since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
+              position: Optional[FilePath] = None) -> Watch:
         """Works like clusport.watch()."""
-        return Watch(self, filter, objects, since, initial, timeout, position)
+        return Watch(self, filter, select(name_objects(self, objects), groups, types), since, initial, timeout, position)
 
     # ---- registry: keys and values that every node shares ----
 
@@ -243,33 +237,42 @@ class Cluster:
             check_code(lib.ClusterRegSetValue(handle, name, kind, data, len(data)), f"cannot set the value '{name}'")
 
 
-def watch(filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None, initial: bool = False,
-          timeout: Optional[float] = None, socket: Optional[str] = None, cluster: Optional[str] = None,
-          position: Optional[FilePath] = None) -> Watch:
+def watch(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+          since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
+          socket: Optional[str] = None, cluster: Optional[str] = None, position: Optional[FilePath] = None) -> Watch:
     """Returns every change from now on, in order, even across restarts of the service.
 
     filter   comma-separated kinds: "resource.state", "group.*"; see kinds()
-    objects  only the changes of these objects, like [cluster.groups["web"]]
+    objects  only the changes of these objects: "node", "resource/web-*", or cluster.groups["web"], which is followed
+             when it is renamed. An empty list stands for all objects
+    groups   only the changes of these groups and their resources: "shop", "shop-*"
+    types    only the changes of these resource types and their resources: "IP Address"
     position a file in which the watch keeps its position, as `clusport watch --position` does. The next run continues
              there, and ignores `since` and `initial`. An event counts as handled when the program asks for the next
              one or calls Watch.save(), so each is delivered at least once
     since    begin with the change after this Position, or after a bare revision, which does not know its history
-    initial  begin with the current state of all objects, as events whose `initial` is true. While
-             that is unknown, as without quorum, nothing comes, and `timeout` raises Timeout
+    initial  begin with the present, as events whose `initial` is true: each object once for a pattern that includes its
+             "added" or "state", and the value for any other kind. While that is unknown, as without quorum, nothing
+             comes, and `timeout` raises Timeout
     timeout  seconds without an event after which the loop ends; with None it never does
     socket   the service's socket; the default is CLUSPORT_SOCKET, or the standard socket
     cluster  the name of a cluster or node, local or remote; the default is CLUSPORT_CLUSTER
+
+    `objects`, `groups` and `types` each take one entry or a list. An object must match an entry of each that is given.
+    Only "*" is special, and case is ignored. If nothing matches at present, the logger "clusport" gets a warning.
 
     Without a connection, as after a Kerberos ticket has expired, it waits silently, and misses nothing. To notice that,
     use Cluster.watch(), and call Cluster.status() when Watch.next() times out: it raises Error with the reason.
     """
     with Cluster(socket, name=cluster) as opened:
-        return opened.watch(filter, objects=objects, since=since, initial=initial, timeout=timeout, position=position)
+        return opened.watch(filter, objects=objects, groups=groups, types=types, since=since, initial=initial,
+                            timeout=timeout, position=position)
 
 
-def watch_async(filter: str = "*", *, objects: Sequence[_Object] = (), since: Union[Position, int, None] = None,
-                initial: bool = False, timeout: Optional[float] = None, socket: Optional[str] = None,
-                cluster: Optional[str] = None, position: Optional[FilePath] = None) -> AsyncWatch:
+def watch_async(filter: str = "*", *, objects: GivenObjects = (), groups: Names = None, types: Names = None,
+                since: Union[Position, int, None] = None, initial: bool = False, timeout: Optional[float] = None,
+                socket: Optional[str] = None, cluster: Optional[str] = None,
+                position: Optional[FilePath] = None) -> AsyncWatch:
     """Works like watch(), for `async for`. The call itself blocks until the service has answered."""
-    return AsyncWatch(watch(filter, objects=objects, since=since, initial=initial, timeout=timeout, socket=socket,
-                            cluster=cluster, position=position))
+    return AsyncWatch(watch(filter, objects=objects, groups=groups, types=types, since=since, initial=initial,
+                            timeout=timeout, socket=socket, cluster=cluster, position=position))

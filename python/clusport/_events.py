@@ -1,40 +1,25 @@
 # SPDX-License-Identifier: MIT
-"""Events, built from the library's notifications."""
+"""Events. Each is a row of a table that the library has written."""
 
 # Annotations are evaluated here, because typing.get_type_hints(Event) would look their names up in `clusport`.
-from collections.abc import Mapping
-from ctypes import byref, string_at
-from dataclasses import dataclass
+import json
+from collections import defaultdict, deque
+from collections.abc import Callable
+from ctypes import byref
+from dataclasses import MISSING, dataclass, field, fields
 from datetime import datetime, timezone
-from typing import Any, Optional, Union
+from itertools import repeat
+from typing import TYPE_CHECKING, Any, Literal, Optional, Union
 
-from . import _api, _values
+from . import _api
 from ._api import lib
 from ._errors import printable
+from ._position import Position
 from ._values import Value
 from ._words import Kind
 
-STATES: dict[str, dict[int, str]] = {
-    "resource": {1: "Initializing", 2: "Online", 3: "Offline", 4: "Failed", 128: "Pending", 129: "OnlinePending",
-                 130: "OfflinePending"},
-    "group": {0: "Online", 1: "Offline", 2: "Failed", 3: "PartialOnline", 4: "Pending"},
-    "node": {0: "Up", 1: "Down", 2: "Paused", 3: "Joining"},
-    "network": {0: "Unavailable", 1: "Down", 2: "Partitioned", 3: "Up"},
-    "netinterface": {0: "Unavailable", 1: "Failed", 2: "Unreachable", 3: "Up"},
-}
-STATES["quorum"] = STATES["resource"]
-
-# The values of these kinds are ids of groups or nodes, which people know by name.
-_WITH_IDS = {"node.group-gained", "node.group-lost", "group.owner-node", "group.preferred-owners",
-             "resource.owner-group"}
-
 # The values of these kinds are facts for programs, which the event's detail describes for people.
 _REPORTS = {"group.at-risk", "incident.began", "incident.ended", "node.fenced", "node.fencing-failed"}
-_BOOLEANS = {"at_risk", "migrated", "planned"}  # a property list has no booleans
-
-_UNKNOWN = 0xFFFFFFFF
-
-CLUSTER_NAME_KEY = "(cluster)"  # has the cluster's own name among the names by id
 
 Change = Union[None, Value, dict[str, Value]]
 
@@ -85,6 +70,24 @@ class Event:
     uid: Optional[int] = None  #: the local user who requested the change; None for other changes
     cluster: str = ""  #: the name of the cluster
     failure: Optional[Failure] = None  #: for a resource that is Failed now, unless that is unknown
+    selection: Literal["", "entered", "left"] = ""  #: a rename or move has taken the object into the selection, or out of it
+
+    # The fields are properties that read this row: see _define_field().
+    __slots__ = "_table", "_row", "__weakref__"
+    if TYPE_CHECKING:
+        _table: Any = field(init=False)
+        _row: int = field(init=False)
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {each.name: getattr(self, each.name) for each in fields(self)}
+
+    def __setstate__(self, state: dict[str, Any]) -> None:
+        defaults = {each.name: each.default for each in fields(self) if each.default is not MISSING}
+        for name, value in {**defaults, **state}.items():
+            object.__setattr__(self, name, value)
+
+    if not TYPE_CHECKING:
+        __dict__ = property(__getstate__)  # for vars()
 
     def __str__(self) -> str:
         clock = self.time.astimezone().strftime("%H:%M:%S") if self.time else "-"
@@ -99,60 +102,68 @@ class Event:
         return printable(text + (f" ({self.detail})" if self.detail else ""))
 
 
-def _change(kind: str, object_type: str, state: int, value: Any, names: Mapping[str, str]) -> Change:
-    states = STATES.get(object_type, {})
-    if state != _api.NO_STATE:
-        return states.get(state, "Unknown")
-    data = string_at(value.data, value.size) if value.size else b""
-    if value.kind == 1:  # the state of an object that was added or deleted; a group's has no meaning here
-        return states.get(value.number, None if object_type == "group" else value.number)
-    if value.kind == 2:
-        text = _values.text(data)
-        return names.get(text, text) if kind in _WITH_IDS else text
-    if value.kind == 3:
-        texts = _values.texts(data)
-        return [names.get(text, text) for text in texts] if kind in _WITH_IDS else texts
-    if value.kind == 4:
-        return {name: bool(each) if kind in _REPORTS and name in _BOOLEANS else each
-                for name, each in _values.read_properties(data).items()}
-    if value.kind == 5:
-        return _values.read_registry(value.number, data)
-    return data if value.kind == 6 else None
+_set_table, _set_row = vars(Event)["_table"].__set__, vars(Event)["_row"].__set__
+_COLUMNS = {each.name: index for index, each in enumerate(fields(Event))}  # the library has this order
 
 
-def _number_if_known(number: int) -> Optional[int]:
-    return None if number == _UNKNOWN else number
+def _define_field(name: str) -> None:
+    def get(event: Event) -> Any:
+        return event._table[name][event._row]
+
+    def initialize(event: Event, value: Any) -> None:
+        """Serves the constructor, whose event has a table of its own."""
+        if not hasattr(event, "_table"):
+            _set_table(event, defaultdict(lambda: [None]))
+            _set_row(event, 0)
+        event._table[name][event._row] = value
+
+    setattr(Event, name, property(get, initialize, doc="See the class."))
 
 
-def _failure(n: Any, names: Mapping[str, str]) -> Optional[Failure]:
-    is_older_library = n.size <= _api.Notification.failure_signal.offset
-    if is_older_library or not n.failure_outcome:
-        return None
-    return Failure(
-        outcome=n.failure_outcome.decode(),
-        operation=n.failure_operation.decode() or None,
-        node=names.get(n.failure_node),
-        result=_number_if_known(n.failure_result),
-        exit_code=_number_if_known(n.failure_exit_code),
-        signal=_number_if_known(n.failure_signal))
+for _name in _COLUMNS:
+    _define_field(_name)
+
+_BYTES_KEY = b'{"\\u0000":'
+_parse = json.JSONDecoder().raw_decode
+_parse_with_bytes = json.JSONDecoder(object_hook=lambda o: bytes.fromhex(o["\0"]) if "\0" in o else o).raw_decode
+_CONVERSIONS: dict[str, Callable[[Any], Any]] = {
+    "time": lambda ns: None if ns is None else datetime.fromtimestamp(ns / 1e9, timezone.utc),
+    "lost": lambda ends: range(ends[0], ends[1] + 1) if ends else range(0),
+    "failure": lambda facts: facts and Failure(**{each.name: facts.get(each.name) for each in fields(Failure)}),
+}
 
 
-def to_event(n: Any, names: Mapping[str, str]) -> Event:
-    kind, object_type = n.kind.decode(), n.object.decode()
-    is_change = bool(n.revision) and not n.initial
-    # A client outside the service's pid namespace has a uid, but neither a pid nor a program.
-    is_by_user = n.program != "clusportd" if n.pid else not n.program and n.reason == b"request"
-    return Event(
-        kind=kind, name=n.name, id=n.id, type=n.type,
-        group=names.get(n.parent, "") if object_type == "resource" else "",
-        node=names.get(n.node, "") if object_type in ("resource", "group") else "",
-        old=_change(kind, object_type, n.old_state, n.old, names),
-        new=_change(kind, object_type, n.new_state, n.new, names),
-        revision=n.revision, time=datetime.fromtimestamp(n.time / 1e9, timezone.utc) if is_change else None,
-        reason=n.reason.decode(), detail=n.detail, program=n.program, initial=bool(n.initial),
-        lost=range(n.lost_first, n.lost_last + 1) if n.lost_count else range(0),
-        uid=n.uid if is_by_user else None, cluster=names.get(CLUSTER_NAME_KEY, ""),
-        failure=_failure(n, names))
+class Table(dict[str, list[Any]]):
+    """The events of one call to the library, as a column for each field. A column is parsed when
+    it is first used, because all of them would cost several times as much as the call."""
+
+    def __init__(self, lines: list[bytes], count: int, end: Optional[Position]) -> None:
+        self._lines, self._count = lines, count
+        self.end = end  # the position after the last event
+
+    def __missing__(self, name: str) -> list[Any]:
+        line = self._lines[_COLUMNS[name]]
+        cells = (_parse_with_bytes if _BYTES_KEY in line else _parse)(line.decode())[0]
+        return self.setdefault(name, list(map(_CONVERSIONS[name], cells)) if name in _CONVERSIONS else cells)
+
+    def is_notice(self) -> bool:
+        return self._lines[0].startswith(b'["port.')
+
+    def events(self) -> list[Event]:
+        """The loops are those of map(), which are faster than Python's."""
+        create: Callable[[Any], Event] = object.__new__
+        events = list(map(create, repeat(Event, self._count)))
+        deque(map(_set_table, events, repeat(self)), maxlen=0)
+        deque(map(_set_row, events, range(self._count)), maxlen=0)
+        return events
+
+
+def position_after(event: Event) -> Optional[Position]:
+    """A table has only initial events, only changes, or one notice about the port."""
+    table: Table = event._table
+    if event._row == table._count - 1:
+        return table.end
+    return None if event.initial or not table.end else Position(event.revision, table.end.history)
 
 
 def kinds() -> list[str]:

@@ -75,6 +75,23 @@ def read_properties(data: bytes) -> dict[str, Value]:
     return properties
 
 
+def read_listed_properties(listed: Iterator[str]) -> dict[str, Value]:
+    """Takes one list of properties, as ClusportReadObjects() writes it, and the empty text at its end."""
+    properties: dict[str, Value] = {}
+    items: list[str] = []
+    for entry in iter(listed.__next__, ""):
+        if entry[0] != "=":
+            number, _, name = entry.partition(":")
+            form = int(number)
+            properties[name] = items = []
+        elif form == _LIST:
+            items.append(entry[1:])
+        else:
+            value = entry[1:]
+            properties[name] = value if form in _TEXTS else int(value) if form in _SIZES else bytes.fromhex(value)
+    return properties
+
+
 def read_formats(data: bytes) -> dict[str, int]:
     """Returns the format of each property, by its name in lower case."""
     formats = {}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MIT
-"""Ports: the current objects at one revision, and the loops over events."""
+"""The loops over events."""
 
 from __future__ import annotations
 
@@ -7,68 +7,51 @@ import asyncio
 import os
 import select
 import threading
-import time
 import weakref
 from collections import deque
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import contextmanager
-from ctypes import byref, c_int, c_uint64, c_void_p, sizeof
-from typing import Optional, Union
+from ctypes import POINTER, byref, c_int, c_uint64, c_void_p, sizeof, string_at
+from time import monotonic
+from typing import Any, Optional, Union
 
 from . import _api
-from . import _cluster, _objects  # for annotations only, which typing.get_type_hints() evaluates
+from . import _cluster  # for annotations only, which typing.get_type_hints() evaluates
 from ._api import lib
 from ._errors import Error, Timeout, check_code
-from ._events import CLUSTER_NAME_KEY, Event, to_event
+from ._events import Event, Table, position_after
 from ._position import FilePath, Position, PositionFile, identify
+from ._selection import WRONG_SELECTION
 from ._values import check_string
 
-# Events have the cluster, groups and nodes by name. The port itself delivers their new names, in order with all other events.
-_NAMES_KEY = 1
-_NAMES = b"cluster.rename,node.added,node.deleted,group.added,group.deleted,group.common-property"
 
-
-def create_port(cluster: int, filters: Sequence[tuple[bytes, Optional[int], int]], options: _api.Options,
+def create_port(cluster: int, filters: Sequence[tuple[Any, ...]], options: _api.Options,
                 what: str) -> int:
     array = (_api.Filter * len(filters))(*(_api.Filter(sizeof(_api.Filter), *f) for f in filters))
     port = c_void_p()
     code = lib.ClusportCreatePort(cluster, array, len(filters), byref(options), byref(port))
-    if code == _api.ERROR_INVALID_PARAMETER:
-        if not options.is_since:
-            raise Error(what, code, "the filter matches no kind that clusport.kinds() has")
-        if options.snapshot:
-            raise Error(what, code, "`since` and `initial` exclude each other")
-        lib.CloseClusterNotifyPort(create_port(cluster, filters, _api.Options(size=options.size), what))  # raises for a bad filter
-        raise Error(what, code, f"the position or `since` lies ahead: this cluster has not reached revision {options.since}")
+    if code == _api.ERROR_INVALID_PARAMETER:  # a port that asks for less shows which argument is wrong
+        if options.is_since and options.snapshot:
+            reason = "`since` and `initial` exclude each other"
+        elif options.is_since:
+            lib.CloseClusterNotifyPort(create_port(cluster, filters, _api.Options(size=options.size), what))
+            reason = f"the position or `since` lies ahead: this cluster has not reached revision {options.since}"
+        elif any(each.selection for each in array):
+            lib.CloseClusterNotifyPort(create_port(cluster, [f[:3] for f in filters], _api.Options(size=options.size), what))
+            reason = WRONG_SELECTION
+        else:
+            reason = "the filter matches no kind that clusport.kinds() has"
+        raise Error(what, code, reason)
     check_code(code, what)
     return int(port.value or 0)
-
-
-def snapshot(cluster: int, wanted: bytes, handle: Optional[int] = None) -> tuple[list[Event], dict[str, str]]:
-    """Returns the objects, all at one revision, and the names of all groups and nodes by their ids.
-    Without quorum their states are the last known ones."""
-    options = _api.Options(size=sizeof(_api.Options), snapshot=_api.SNAPSHOT_LAST_KNOWN)
-    filters = [(b"cluster.*,node.*,group.*", None, _NAMES_KEY), (wanted, handle, 0)]
-    port = create_port(cluster, filters, options, "cannot read the cluster")
-    found, names = [], {}
-    try:
-        while True:
-            _, n = _api.next_notification(port)
-            if n is None or not n.contents.initial:
-                lib.ClusportFreeNotification(n)
-                break
-            found.append(n)
-            names[CLUSTER_NAME_KEY if n.contents.object == b"cluster" else n.contents.id] = n.contents.name
-        return [to_event(n.contents, names) for n in found if n.contents.key != _NAMES_KEY], names
-    finally:
-        for n in found:
-            lib.ClusportFreeNotification(n)
-        lib.CloseClusterNotifyPort(port)
 
 
 _STORED_STEP, _STORED_PATIENCE = 0.02, 30  # seconds: step and limit of the wait for events from the disk
 _SAVE_STEP = 1  # seconds between two updates of a position file while no event matches
 _BURST_PAUSE, _LONGEST_BURST = 0.2, 2  # seconds, as for `clusport watch --batch`
+_LARGEST_BURST = 50000  # events
+_FETCH_COUNT = 500  # an event that the program keeps holds on to the others of its call
+_QUICK_TIME = 0.005  # seconds for which fetched events are returned without a look at the port
 _LONGEST_WAIT = 86400  # seconds; poll() takes no more than 24 days
 
 _watches: weakref.WeakSet[Watch] = weakref.WeakSet()
@@ -85,7 +68,7 @@ os.register_at_fork(after_in_child=_disown_watches_in_child)
 class Watch(Iterator[Event]):
     """The events that watch() returns. After one loop exits, another can continue."""
 
-    def __init__(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object],
+    def __init__(self, cluster: _cluster.Cluster, filter: str, selection: Any,
                  since: Union[Position, int, None], initial: bool, timeout: Optional[float],
                  position: Optional[FilePath] = None) -> None:
         self._port = 0
@@ -98,9 +81,14 @@ class Watch(Iterator[Event]):
         self._port_fd: tuple[int, ...] = ()  # a copy, because the library closes its own in a forked child
         self._identities: dict[int, object] = {}  # of these descriptors
         self._file: Optional[PositionFile] = None
-        self._fetched: deque[tuple[Event, Optional[Position]]] = deque()  # the program has not got these yet
+        self._fetched: deque[Event] = deque()  # the program has not got these yet
         self._first_fetch = self._last_fetch = 0.0  # when the first and the last of them came
-        self._position: Optional[Position] = None
+        self._awaits_snapshot = False  # the program has not got all of it, even if it is empty
+        self._has_notice = False  # one of them is about the port
+        self._quick_until = 0.0
+        self._port_position: Optional[Position] = None  # it is behind the fetched events
+        self._position: Optional[Position] = None  # the program's, unless it has got an event since
+        self._got: Optional[Event] = None  # the last such event
         self._unsaved: Optional[Event] = None  # the returned event, until it counts as handled
         self._asks_for_currency = "port." in filter
         # A watch that resumed after a loss would become current without the lost changes.
@@ -113,14 +101,15 @@ class Watch(Iterator[Event]):
                 self._file = PositionFile(position)
                 if saved := self._file.claim(initial):
                     since, initial = saved, False
-            self._open(cluster, filter, objects, since, initial)
+            self._open(cluster, filter, selection, since, initial)
+            self._awaits_snapshot = initial
             self._position = self._read_position()
             self.save()
         except BaseException:
             self.close()
             raise
 
-    def _open(self, cluster: _cluster.Cluster, filter: str, objects: Sequence[_objects._Object],
+    def _open(self, cluster: _cluster.Cluster, filter: str, selection: Any,
               since: Union[Position, int, None], initial: bool) -> None:
         revision, history = since if isinstance(since, (tuple, list)) else (since or 0, "")  # JSON makes a Position a list
         if not 0 <= revision < 1 << 64:
@@ -128,23 +117,13 @@ class Watch(Iterator[Event]):
         check_string(filter)
         check_string(history)
         options = _api.Options(size=sizeof(_api.Options), is_since=since is not None, since=revision, snapshot=bool(initial),
-                               history=history.encode())
-        own = [type(o)(cluster, o.name) for o in objects]  # a port takes handles of its own cluster only
-        handles = [o._open() for o in own]
-        filters: list[tuple[bytes, Optional[int], int]] = [(_NAMES, None, _NAMES_KEY)]
-        filters += [(filter.encode(), handle, 0) for handle in handles]
-        if not objects:
-            filters.append((filter.encode(), None, 0))
-        try:
-            self._port = create_port(cluster._handle, filters, options, f"cannot watch '{filter}'")
-        finally:
-            for o, handle in zip(own, handles):
-                o._close(handle)
+                               history=history.encode(), format=_api.FORMAT_COLUMNS)
+        self._port = create_port(cluster._handle, [(filter.encode(), None, 0, selection)], options, f"cannot watch '{filter}'")
+        _api.log_warning(f"watch '{filter}'")
         self._head = c_uint64()  # 0 once all events that were stored at the beginning are delivered
         if since is not None:
             lib.ClusportGetRevision(cluster._handle, byref(self._head))
-        self._patience = time.monotonic() + _STORED_PATIENCE
-        self._names = snapshot(cluster._handle, b"cluster.*")[1]
+        self._patience = monotonic() + _STORED_PATIENCE
         fd = c_int()
         check_code(lib.ClusportGetFd(self._port, byref(fd)), "cannot watch")
         self._port_fd = (os.dup(fd.value),)
@@ -157,14 +136,14 @@ class Watch(Iterator[Event]):
         initial events are over, because a watch that continued there would miss the rest of them.
         With `initial` and the filter "port.*" it is None after "port.lost" too, so that the next
         watch begins with a snapshot."""
-        return self._position
+        got = self._got
+        return None if self._must_start_over else position_after(got) if got else self._position
 
-    def _read_position(self, delivered: int = 0) -> Optional[Position]:
+    def _read_position(self) -> Optional[Position]:
         now = _api.Position(size=sizeof(_api.Position))
-        if self._must_start_over or lib.ClusportGetPosition(self._port, byref(now)) != 0:
-            return self._position
-        # The port stays before a delivered change until it has tried the filters of the other objects.
-        return Position(max(now.revision, delivered), now.history.decode())
+        if lib.ClusportGetPosition(self._port, byref(now)) == 0:
+            self._port_position = Position(now.revision, now.history.decode())
+        return self._port_position
 
     def save(self) -> None:
         """Records in the position file that the last event is handled. Call it before you leave a loop early, or the next
@@ -172,8 +151,8 @@ class Watch(Iterator[Event]):
         with self._files:
             if self._file and self._must_start_over:
                 self._file.clear()
-            elif self._file:
-                self._file.save(self._position, only_skips=self._unsaved is None)
+            elif self._file and not self._awaits_snapshot:
+                self._file.save(self.position, only_skips=self._unsaved is None)
             self._unsaved = None
 
     def close(self) -> None:
@@ -183,6 +162,7 @@ class Watch(Iterator[Event]):
         with self._files:
             self._forget_closed_descriptors()
             was_closed, self._closed = self._closed, True
+            self._fetched.clear()
             if self._pipe and not was_closed:
                 os.write(self._pipe[1], b"x")
         self._release()
@@ -196,6 +176,7 @@ class Watch(Iterator[Event]):
         with self._files:
             descriptors, file = self._pipe + self._port_fd, self._file
             self._pipe, self._port_fd, self._file = (), (), None
+            self._fetched.clear()
             for fd in descriptors:
                 os.close(fd)
             if file:
@@ -243,41 +224,42 @@ class Watch(Iterator[Event]):
             if self._closed:
                 self._release()
 
-    def _fetch(self) -> bool:
-        """Returns whether the port had events."""
-        while True:
-            code, n = _api.next_notification(self._port)
-            if n is None:
-                check_code(code, "cannot continue watching", _api.WAIT_TIMEOUT)
-                return False
-            try:
-                if n.contents.kind in (b"group.deleted", b"node.deleted"):
-                    self._names.pop(n.contents.id, None)
-                elif n.contents.kind == b"cluster.rename":
-                    self._names[CLUSTER_NAME_KEY] = n.contents.name
-                elif n.contents.id and n.contents.object in (b"group", b"node"):
-                    self._names[n.contents.id] = n.contents.name
-                if n.contents.key != _NAMES_KEY or not n.contents.revision:
-                    self._last_fetch = time.monotonic()
-                    if not self._fetched:
-                        self._first_fetch = self._last_fetch
-                    self._fetched.append((to_event(n.contents, self._names), self._read_position(n.contents.revision)))
-                    return True
-            finally:
-                lib.ClusportFreeNotification(n)
+    def _fetch(self, only_urgent: bool = False) -> bool:
+        """Returns whether the port had events. An urgent notice comes ahead of unread events, and
+        so of the fetched ones."""
+        count, pointer = 0 if only_urgent else _FETCH_COUNT, POINTER(_api.Events)()
+        if check_code(lib.ClusportGetEvents(self._port, 0, count, byref(pointer)), "cannot continue watching", _api.WAIT_TIMEOUT):
+            return False
+        try:
+            found = pointer.contents
+            if found.history:
+                self._port_position = Position(found.revision, found.history.decode())
+            lines = string_at(found.data, found.data_size).split(b"\n")
+            table = Table(lines, found.count, self._port_position if count else self.position)
+        finally:
+            lib.LocalFree(pointer)
+        self._last_fetch = monotonic()
+        if not self._fetched:
+            self._first_fetch, self._has_notice = self._last_fetch, False
+        self._has_notice |= table.is_notice()
+        (self._fetched.extend if count else self._fetched.extendleft)(table.events())
+        return True
 
     def _take(self, count: int) -> list[Event]:
         """Hands fetched events to the program."""
-        events = []
-        while self._fetched and count and not self._closed:
-            event, self._position = self._fetched.popleft()
-            events.append(event)
-            count -= 1
-            self._unsaved = event
-            self._must_start_over |= self._starts_over_at_loss and event.kind == "port.lost"
-            if self._must_start_over:  # the program may leave its loop without save()
-                self._position = None
-                self.save()
+        events: list[Event] = []
+        try:
+            while len(events) < count and not self._closed:
+                events.append(self._fetched.popleft())
+        except IndexError:
+            pass
+        if events:
+            self._got = self._unsaved = events[-1]
+        if self._starts_over_at_loss and any(event.kind == "port.lost" for event in events):
+            self._must_start_over = True
+            self.save()  # the program may leave its loop without it
+        if self._awaits_snapshot and self.position:
+            self._awaits_snapshot = False
         return events
 
     def _check_process(self) -> None:
@@ -289,36 +271,54 @@ class Watch(Iterator[Event]):
         """Returns whether stored events are still to come. A timeout must not skip them."""
         now = _api.Position(size=sizeof(_api.Position))
         if self._head.value and (lib.ClusportGetPosition(self._port, byref(now)) != 0 or
-                                 now.revision >= self._head.value or time.monotonic() > self._patience):
+                                 now.revision >= self._head.value or monotonic() > self._patience):
             self._head.value = 0
         return self._head.value > 0
 
-    def _waits_for_event(self, timeout: Optional[float]) -> Iterator[float]:
+    def _waits_for_event(self, timeout: Optional[float], reports_empty_snapshot: bool = False) -> Iterator[float]:
         """Yields the longest times to wait for the port, until an event is fetched or none comes.
         All events that the program has got count as handled."""
-        end = None if timeout is None else time.monotonic() + timeout
+        end = None if timeout is None else monotonic() + timeout
         while not self._closed:
             self._check_process()
             self.save()
-            if self._fetched or self._fetch():
+            if self._fetched:
+                self._fetch(only_urgent=True)
                 return
-            self._position = self._read_position()
+            if self._fetch():
+                return
+            self._position, self._got = self._read_position(), None
+            if self._position and self._awaits_snapshot:
+                if reports_empty_snapshot:
+                    return
+                self._awaits_snapshot = False
             self.save()
-            left = _LONGEST_WAIT if end is None else end - time.monotonic()
+            left = _LONGEST_WAIT if end is None else end - monotonic()
             if left <= 0 and not self._is_behind():
                 return
             yield min(left, _SAVE_STEP if self._file else _LONGEST_WAIT) if left > 0 else _STORED_STEP
 
     def _waits_for_burst(self) -> Iterator[float]:
-        """Yields such times until a whole burst is fetched. A notice about the port ends it."""
-        yield from self._waits_for_event(self._timeout)
-        while not self._closed and self._fetched and not self._fetched[-1][0].kind.startswith("port."):
+        """Yields such times until a whole burst is fetched."""
+        yield from self._waits_for_event(self._timeout, reports_empty_snapshot=True)
+        while self._fetched and not self._closed:
             self._check_process()
-            has_more = self._fetch()
-            left = min(self._last_fetch + _BURST_PAUSE, self._first_fetch + _LONGEST_BURST) - time.monotonic()
-            if left <= 0:
+            while not self._port_position and self._fetch():  # a snapshot is not split
+                pass
+            has_more = not self._has_notice and self._fetch()
+            left = min(self._last_fetch + _BURST_PAUSE, self._first_fetch + _LONGEST_BURST) - monotonic()
+            if left <= 0 or self._has_notice or len(self._fetched) >= _LARGEST_BURST:
                 return
             yield 0 if has_more else left
+
+    def _take_batch(self) -> Optional[list[Event]]:
+        """Returns None at the end of the loop."""
+        has_snapshot = self._awaits_snapshot and self._port_position is not None
+        batch = self._take(len(self._fetched))
+        if batch or (has_snapshot and not self._closed):
+            return batch
+        self._check_end_of_loop()
+        return None
 
     def _wait(self, times: Iterator[float]) -> None:
         """The wait is here and not in the library, so that Python handles signals at once. gevent
@@ -337,29 +337,35 @@ class Watch(Iterator[Event]):
 
     def batches(self) -> Iterator[list[Event]]:
         """Returns the events as lists, one for each burst. A burst ends after 0.2 seconds without
-        an event, at the latest 2 seconds after its first one, and with an event "port.*". A batch
-        counts as handled when the program asks for the next one or calls save()."""
-        return iter(self._next_batch, [])
+        an event, at the latest 2 seconds after its first one, and with an event "port.*". The
+        initial events are in one batch, which is empty if there are none. A batch counts as handled
+        when the program asks for the next one or calls save()."""
+        def next_batch() -> Optional[list[Event]]:
+            with self._reading():
+                self._wait(self._waits_for_burst())
+                return self._take_batch()
 
-    def _next_batch(self) -> list[Event]:
-        with self._reading():
-            self._wait(self._waits_for_burst())
-            batch = self._take(len(self._fetched))
-        if not batch:
-            self._check_end_of_loop()
-        return batch
+        return iter(next_batch, None)
 
     def _check_end_of_loop(self) -> None:
         """A loop that ended before its initial events would look like an empty cluster."""
-        if self._position is None and not self._must_start_over and not self._closed:
+        if self.position is None and not self._must_start_over and not self._closed:
             raise Timeout("cannot read the initial state", 0,
                           "this node has only the last known states; 'clusport status' says why")
 
     def __next__(self) -> Event:
+        if monotonic() < self._quick_until:
+            try:
+                self._got = quick = self._fetched.popleft()
+                return quick
+            except IndexError:
+                pass
         event = self.next(self._timeout)
         if event is None:
             self._check_end_of_loop()
             raise StopIteration
+        if not (self._file or self._asks_for_currency or self._awaits_snapshot):  # these need work for each event
+            self._quick_until = monotonic() + _QUICK_TIME
         return event
 
     def __enter__(self) -> Watch:
@@ -449,8 +455,7 @@ class _AsyncBatches(AsyncIterator[list[Event]]):
         await asyncio.sleep(0)
         with events._reading(blocking=False):
             await self._watch._wait(events._waits_for_burst())
-            batch = events._take(len(events._fetched))
-        if not batch:
-            events._check_end_of_loop()
+            batch = events._take_batch()
+        if batch is None:
             raise StopAsyncIteration
         return batch

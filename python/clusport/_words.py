@@ -33,4 +33,4 @@ ResourceState = Literal["Initializing", "Online", "Offline", "Failed", "Pending"
                         "OfflinePending"]
 GroupState = Literal["Online", "Offline", "Failed", "PartialOnline", "Pending"]
 NodeState = Literal["Up", "Down", "Paused", "Joining"]
-State = Literal[ResourceState, GroupState, NodeState, "Unknown"]
+State = Literal[ResourceState, GroupState, NodeState, "Inherited", "Unknown"]

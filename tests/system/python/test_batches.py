@@ -24,6 +24,7 @@ class Batches(CliTest):
         self.file = pathlib.Path(self.service.folder, "position")
         self.cluster = clusport.Cluster()
         self.addCleanup(self.cluster.close)
+        self.beginning = self.cluster.status().revision
 
     def change(self, *numbers):
         for number in numbers:
@@ -82,6 +83,45 @@ class Batches(CliTest):
                 self.assertEqual([batch async for batch in batches], [])
 
         asyncio.run(scenario())
+
+    def test_the_position_is_behind_the_last_event_that_the_program_has_got(self):
+        self.change(1, 2, 3)
+        events = self.watch(since=self.beginning)
+        for number in 1, 2, 3:
+            event = next(events)
+            self.assertEqual((event.new, events.position.revision), (number, event.revision))
+            self.assertEqual(values(self.watch(since=events.position, timeout=0)), list(range(number + 1, 4)))
+
+    def test_a_closed_watch_returns_no_fetched_event(self):
+        self.change(1, 2, 3)
+        events = self.watch(since=self.beginning)
+        first = next(events)
+        events.close()
+        self.assertEqual((list(events), events.position.revision), ([], first.revision))
+
+    def test_stale_comes_ahead_of_fetched_events(self):
+        events, other = self.watch("registry.value,port.*"), self.watch("port.*")
+        self.assertEqual(values([next(events), next(other)]), ["port.current"] * 2)
+        self.change(1, 2, 3)
+        first = next(events)
+        self.service.kill()
+        self.assertEqual(values([other.next(LIMIT), next(events)]), ["port.stale"] * 2)
+        self.assertEqual(events.position.revision, first.revision)
+        self.assertEqual(values(iter(lambda: events.next(0), None)), [2, 3])
+
+    def test_a_snapshot_is_one_batch(self):
+        for name in "abc":
+            self.cluster.create_group(f"web-{name}")
+        with mock.patch.multiple("clusport._watch", _FETCH_COUNT=1, _LONGEST_BURST=0):
+            batch = next(self.watch("group.*", groups="web-*", initial=True).batches())
+        self.assertEqual([event.name for event in batch], ["web-a", "web-b", "web-c"])
+
+    def test_an_empty_snapshot_is_a_batch_until_it_is_handled(self):
+        with self.watch("resource.*", initial=True, position=self.file) as events:
+            self.assertEqual(next(events.batches()), [])
+        for expected in [[]], []:
+            with self.watch("resource.*", initial=True, position=self.file, timeout=0) as events:
+                self.assertEqual(list(events.batches()), expected)
 
     def test_a_notice_ends_a_batch(self):
         batches = self.watch("registry.value,port.*").batches()

@@ -5,6 +5,7 @@
 import asyncio
 import os
 import pickle
+import re
 import signal
 import subprocess
 import sys
@@ -15,8 +16,21 @@ from unittest import mock
 
 import clusport
 from commands import CommandTest, run
-from files import code_blocks
+from files import code_blocks, read
 from harness import CLUSPORT, LIMIT, SOURCE, main, until
+
+TYPED = """
+import clusport
+from collections.abc import Mapping
+
+def follow(cluster: clusport.Cluster, kinds: list[str], state: str) -> Mapping[str, clusport.Resource]:
+    groups = [cluster.groups["web"]]
+    for event in cluster.watch(",".join(kinds + clusport.kinds()), objects=groups):
+        assert event.kind == "resource.sate"  # type: ignore[comparison-overlap]
+    assert groups[0].state == "online"  # type: ignore[comparison-overlap]
+    groups[0].wait(state)
+    return cluster.resources
+"""
 
 
 class Python(CommandTest):
@@ -31,9 +45,26 @@ class Python(CommandTest):
                                   preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
 
     def test_types(self):
-        result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport"],
+        """With --strict it is an error to ignore one that does not occur."""
+        program = f"{self.service.folder}/typed.py"
+        with open(program, "w", encoding="utf-8") as file:
+            file.write(TYPED)
+        result = subprocess.run(["/usr/bin/mypy", "--strict", "--cache-dir", os.devnull, "clusport", program],
                                 cwd=os.path.join(SOURCE, "python"), capture_output=True, text=True)
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
+
+    def test_literals_are_the_words_of_the_library(self):
+        def words(pattern, path):
+            return set(re.findall(r'"([\w.-]+)"', re.search(pattern, read(f"{SOURCE}/src/{path}"), re.S)[0]))
+
+        notices = words(r"event_kind_name\(.*?\n}", "event/event.h")
+        self.assertEqual(set(typing.get_args(clusport.Kind)), {*clusport.kinds(), *notices})
+        states = set()
+        for name in "Resource", "Group", "Node":
+            table = words(name.lower() + r"_states\[\] = .*?};", "change/names.c")
+            self.assertEqual(set(typing.get_args(getattr(clusport, f"{name}State"))), table - {"Unknown", "Inherited"})
+            states |= table
+        self.assertEqual(set(typing.get_args(clusport.State)), states)
 
     def test_the_status_has_the_problems(self):
         page = self.cluster.create_resource("sick", group=self.group, type="ocf:heartbeat:Dummy")
@@ -248,6 +279,7 @@ class Python(CommandTest):
         resumed = self.start(others[2]).communicate(timeout=LIMIT)[0]
         self.assertRegex(resumed, r"^\d+ .* resource.state page: Online → OfflinePending")
         self.assertRegex(outputs[3], r"request \d+ kernel update\n$")
+        self.assertEqual(outputs[4], "{'page': ('Offline', {'fake': '1'})}\n")
 
         self.assertEqual(watcher.stdout.readline().strip(), "page Offline OnlinePending")
         watcher.send_signal(signal.SIGINT)

@@ -184,6 +184,10 @@ class Sharing(unittest.TestCase):
         until(lambda: change() and descriptors(NODE) == idle, "the end of the shared connection")
 
 
+class Notification(ctypes.Structure):
+    _fields_ = [("earlier_members", ctypes.c_byte * 48), ("revision", ctypes.c_uint64)]
+
+
 class Port:
     """A port on which the calling thread itself waits. The package's Watch has a thread of the library wait."""
 
@@ -192,8 +196,8 @@ class Port:
 
     def get(self, milliseconds=LIMIT * 1000):
         """Returns a revision, or the error code made negative."""
-        pointer = ctypes.POINTER(clusport._api.Notification)()
-        code = lib.ClusportGetNotification(self.handle, milliseconds, ctypes.byref(pointer))
+        pointer = ctypes.POINTER(Notification)()
+        code = lib.ClusportGetNotification(ctypes.c_void_p(self.handle), milliseconds, ctypes.byref(pointer))
         if code != 0:
             return -code
         revision = pointer.contents.revision
@@ -400,7 +404,7 @@ cluster = clusport.Cluster(name="testcluster")
 port = clusport._watch.create_port(cluster._handle, [(b"registry.value", None, 0)], _api.Options(size=ctypes.sizeof(_api.Options)), "")
 def receive(count):
     for _ in range(count):
-        assert clusport._api.lib.ClusportGetNotification(port, 30000, ctypes.byref(ctypes.POINTER(_api.Notification)())) == 0
+        assert clusport._api.lib.ClusportGetNotification(ctypes.c_void_p(port), 30000, ctypes.byref(ctypes.c_void_p())) == 0
 receive(5)
 os.closerange(3, 100)
 pipes = [os.pipe() for _ in range(10)]
