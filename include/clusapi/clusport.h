@@ -505,6 +505,16 @@ CLUSAPI_FUNCTION DWORD WINAPI ClusportForceDeleteResource(HRESOURCE hResource);
 CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds,
                                                   LPSTR *ppszForecast);
 
+/* In "groups" and "health", "name" and "id" may be arrays. Such an entry stands for that many
+ * entries in a row, which differ in nothing else. */
+#define CLUSPORT_FORECAST_FOLDED 0x1
+#define CLUSPORT_FORECAST_NO_SINGLE_GROUPS 0x2 /* a single machine may leave "groups" empty */
+
+/* Works like ClusportGetForecast(), but the flags permit a shorter answer, which is much faster
+ * with thousands of groups. An unknown flag is ERROR_INVALID_PARAMETER. */
+CLUSAPI_FUNCTION DWORD WINAPI ClusportGetForecastEx(HCLUSTER hCluster, DWORD dwMilliseconds,
+                                                    DWORD dwFlags, LPSTR *ppszForecast);
+
 typedef enum CLUSPORT_REQUEST {
     ClusportRequestOnline = 1,  /* of a group or resource */
     ClusportRequestOffline = 2, /* of a group or resource */

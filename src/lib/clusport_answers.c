@@ -25,19 +25,40 @@ static uint32_t return_json(const void *json, size_t size, LPSTR *ret)
 
 /* ---- what would happen ---- */
 
+static uint32_t get_forecast(HCLUSTER handle, DWORD max_wait, DWORD flags, LPSTR *ret)
+{
+    _cleanup_(object_unrefp) struct api_object *cluster =
+        object_acquire(handle, LIB_HANDLE_CLUSTER);
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    if (!cluster)
+        return ERR_INVALID_HANDLE;
+    if (!ret || flags & ~(DWORD)(CLUSPORT_FORECAST_FOLDED | CLUSPORT_FORECAST_NO_SINGLE_GROUPS))
+        return ERR_INVALID_PARAMETER;
+    if (flags) {
+        struct private_GetForecastEx a = {.max_wait = max_wait,
+                                          .may_fold = !!(flags & CLUSPORT_FORECAST_FOLDED),
+                                          .skips_single_groups =
+                                              !!(flags & CLUSPORT_FORECAST_NO_SINGLE_GROUPS)};
+        const uint32_t error = object_ask(cluster, &private_op_GetForecastEx, &a, &arena);
+        if (error != ERR_RPC_S_PROCNUM_OUT_OF_RANGE) /* 1.7.0 lacks it */
+            return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ret);
+    }
+    struct private_GetForecast a = {.max_wait = max_wait};
+    const uint32_t error = object_ask(cluster, &private_op_GetForecast, &a, &arena);
+    return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ret);
+}
+
 DWORD WINAPI ClusportGetForecast(HCLUSTER hCluster, DWORD dwMilliseconds, LPSTR *ppszForecast)
 {
     API_CALL;
-    _cleanup_(object_unrefp) struct api_object *cluster =
-        object_acquire(hCluster, LIB_HANDLE_CLUSTER);
-    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
-    struct private_GetForecast a = {.max_wait = dwMilliseconds};
-    if (!cluster)
-        return ERR_INVALID_HANDLE;
-    if (!ppszForecast)
-        return ERR_INVALID_PARAMETER;
-    const uint32_t error = object_ask(cluster, &private_op_GetForecast, &a, &arena);
-    return error != 0 ? error : return_json(a.forecast.data, a.forecast.size, ppszForecast);
+    return get_forecast(hCluster, dwMilliseconds, 0, ppszForecast);
+}
+
+DWORD WINAPI ClusportGetForecastEx(HCLUSTER hCluster, DWORD dwMilliseconds, DWORD dwFlags,
+                                   LPSTR *ppszForecast)
+{
+    API_CALL;
+    return get_forecast(hCluster, dwMilliseconds, dwFlags, ppszForecast);
 }
 
 static bool takes_requests(const struct api_object *o)

@@ -31,6 +31,9 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
  * the leading node, or NULL if that is unknown. `doubt` says why the stored forecast may be
  * outdated, or is NULL. */
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
+/* Fills in the "groups" of such an answer if it is for a single machine, where they all say the
+ * same. They are folded (base/json_fold.h), as is "health". Returns 0 or -ENOMEM. */
+int forecast_add_single_groups(const struct model *m, json_t *answer);
 /* Appends the notes of the adapter to the "notes" of an answer. Returns 0 or -ENOMEM. */
 int forecast_add_notes(const struct model *m, json_t *answer);
 /* Adds those that a status lists too as the answer's "conditions". Returns 0 or -ENOMEM. */

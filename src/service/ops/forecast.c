@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/json_fold.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
@@ -17,6 +18,15 @@
 #define LONGEST_WAIT_MS 50000 /* the library gives up after a minute */
 
 /* ---- the forecast ---- */
+
+/* Returns what the call asks for. GetForecast is GetForecastEx without flags. */
+static struct private_GetForecastEx read_forecast_query(const struct request *r)
+{
+    if (r->op == &private_op_GetForecastEx)
+        return *(const struct private_GetForecastEx *)r->args;
+    const struct private_GetForecast *a = r->args;
+    return (struct private_GetForecastEx){.max_wait = a->max_wait};
+}
 
 /* Returns whether the journal continues without the node. Half of the voters suffice. */
 static bool keeps_journal_majority(const json_t *nodes, const char *lost)
@@ -153,17 +163,20 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
         doubt = mismatch;
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
-    if (!forecast || add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
+    const struct private_GetForecastEx q = read_forecast_query(r);
+    if (!forecast ||
+        (!q.skips_single_groups && forecast_add_single_groups(request_model(r), forecast) < 0))
+        return NULL;
+    if (add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
         add_conditions_and_health(r, forecast) < 0)
         return NULL;
     /* Each status reads the stored forecast, and has no use for notes. */
-    const struct private_GetForecast *a = r->args;
-    if (a->max_wait > 0 &&
+    if (q.max_wait > 0 &&
         disk_paths_add_notes(request_model(r), !r->service->options->is_replayed, forecast) < 0)
         return NULL;
-    if (a->max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
+    if (q.max_wait > 0 && forecast_add_notes(request_model(r), forecast) < 0)
         return NULL;
-    if (a->max_wait == 0 && forecast_add_conditions(request_model(r), forecast) < 0)
+    if (q.max_wait == 0 && forecast_add_conditions(request_model(r), forecast) < 0)
         return NULL;
     /* This node would refuse the commands, and Pacemaker would drop what its own tools change. */
     if (!pipeline_knows_states(p) && !pipeline_corosync_wait(p) &&
@@ -177,11 +190,20 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
 
 static uint32_t set_forecast(struct request *r, const json_t *forecast)
 {
-    struct private_GetForecast *a = r->args;
+    struct private_GetForecast *plain = r->args;
+    struct private_GetForecastEx *extended = r->args;
     _cleanup_(buffer_fini) struct buffer text = {0};
-    if (!forecast || json_text_append(forecast, &text) < 0)
+    json_auto_t *answer = json_object();
+    if (!forecast || json_object_update(answer, (json_t *)forecast) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
-    return request_set_bytes(r, text.data, text.size, &a->forecast);
+    if (!read_forecast_query(r).may_fold &&
+        (json_unfold(answer, "groups") < 0 || json_unfold(answer, "health") < 0))
+        return ERR_NOT_ENOUGH_MEMORY;
+    if (json_text_append(answer, &text) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    return request_set_bytes(r, text.data, text.size,
+                             r->op == &private_op_GetForecastEx ? &extended->forecast
+                                                                : &plain->forecast);
 }
 
 /* A call of GetForecast that waits for the leader, in the call's arena. In a cluster the leader's
@@ -303,22 +325,22 @@ static void answer_with_forecast(struct request *r, const json_t *forecast)
     request_answer(r, set_forecast(r, forecast));
 }
 
-PRIVATE_OPERATION(GetForecast)
+static uint32_t serve_forecast(struct request *r, uint32_t max_wait)
 {
     struct service *s = r->service;
     const bool is_mirror = model_cluster(request_model(r))->is_mirror;
     if (s->options->is_replayed || !is_mirror || !pipeline_knows_states(s->pipeline)) {
         json_auto_t *stored = build_forecast(r, NULL);
-        if (!stored || is_mirror || a->max_wait == 0)
+        if (!stored || is_mirror || max_wait == 0)
             return set_forecast(r, stored);
         survey_run_on_machine(r, stored, answer_with_forecast);
         return REQUEST_PENDING;
     }
-    if (a->max_wait == 0)
+    if (max_wait == 0)
         return serve_stored_forecast(r);
     struct forecast_wait *w = request_alloc(r, sizeof(*w));
     if (!w || sd_event_add_time_relative(s->loop, &w->timeout, CLOCK_MONOTONIC,
-                                         (uint64_t)MIN(a->max_wait, LONGEST_WAIT_MS) * 1000, 1000,
+                                         (uint64_t)MIN(max_wait, LONGEST_WAIT_MS) * 1000, 1000,
                                          on_forecast_timeout, w) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     w->request = r;
@@ -330,6 +352,16 @@ PRIVATE_OPERATION(GetForecast)
     rpc_call_on_gone(r->call, on_forecast_wait_gone, w);
     ask_for_forecast(s);
     return REQUEST_PENDING;
+}
+
+PRIVATE_OPERATION(GetForecast)
+{
+    return serve_forecast(r, a->max_wait);
+}
+
+PRIVATE_OPERATION(GetForecastEx)
+{
+    return serve_forecast(r, a->max_wait);
 }
 
 /* ---- remedies ---- */

@@ -123,6 +123,30 @@ static void one_machine_answers_what_would_happen(void **state)
     offline_and_wait(resource);
 }
 
+static void a_forecast_folds_only_neighbours_that_are_alike(void **state)
+{
+    HGROUP group;
+    LPSTR json = NULL;
+    HRESOURCE running[] = {make_with_group(L"a", DUMMY, &group),
+                           make_with_group(L"b", DUMMY, &group), NULL};
+    make_with_group(L"c", DUMMY, &group);
+    running[2] = make_with_group(L"d", DUMMY, &group);
+    for (size_t i = 0; i < 3; i++)
+        online_and_wait(running[i]);
+    assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_FOLDED, &json));
+    assert_contains(json, "\"groups\":[{\"name\":[\"a\",\"b\",\"d\"],\"at_risk\":true");
+    assert_contains(json, "\"health\":\"offline\"},{\"name\":[\"a\",\"b\"],");
+    assert_contains(json, "\"health\":\"whole\"},{\"name\":[\"c\"],");
+    LocalFree(json);
+    assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_NO_SINGLE_GROUPS, &json));
+    assert_contains(json, "\"groups\":[],");
+    assert_contains(json, "\"health\":\"whole\"},{\"name\":\"b\",");
+    LocalFree(json);
+    assert_int_equal(ClusportGetForecastEx(cluster, 0, 4, &json), ERROR_INVALID_PARAMETER);
+    for (size_t i = 0; i < 3; i++)
+        offline_and_wait(running[i]);
+}
+
 static void the_preview_of_a_change_checks_its_arguments(void **state)
 {
     HGROUP group;
@@ -163,6 +187,7 @@ int main(void)
         OWN_CLUSTER_TEST(filters_select_incidents, cluster_setup),
         OWN_CLUSTER_TEST(a_reason_outlasts_the_connection, cluster_setup),
         OWN_CLUSTER_TEST(one_machine_answers_what_would_happen, cluster_setup),
+        OWN_CLUSTER_TEST(a_forecast_folds_only_neighbours_that_are_alike, cluster_setup),
         OWN_CLUSTER_TEST(the_preview_of_a_change_checks_its_arguments, cluster_setup),
     };
     return cmocka_run_group_tests_name("answers", tests, NULL, NULL);
