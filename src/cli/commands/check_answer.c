@@ -46,10 +46,12 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
         keep_entry_of(json_object_get(forecast, "notes"), "group", only);
     }
     DWORD ignored;
-    json_t *status = cluster_status(cluster, &ignored);
-    const bool can_recover = !json_is_set(forecast, "single_machine") && !reconstruction();
-    json_object_set(forecast, "problems", json_object_get(status, "problems"));
-    JSON_FOREACH (p, json_object_get(status, "problems")) {
+    _cleanup_status_ struct cluster_status *status = cluster_status(cluster, &ignored);
+    json_t *problems = status ? status->problems : NULL;
+    const bool can_recover =
+        status && !json_is_set(forecast, "single_machine") && !reconstruction();
+    json_object_set(forecast, "problems", problems);
+    JSON_FOREACH (p, problems) {
         if (json_has_text(p, "kind", "link") && json_has_text(p, "severity", "warning"))
             json_push(json_object_get(forecast, "warnings"),
                       json_pack("{s:s, s:n, s:s, s:n, s:n}", "kind", "link", "node", "text",
@@ -57,10 +59,9 @@ json_t *complete_check(HCLUSTER cluster, json_t *forecast, const char *only)
     }
     json_t *whole = or_exit(json_pack("{s:i}", "version", 1));
     json_object_update(whole, forecast);
-    json_object_set_new(
-        whole, "only_reported",
-        resources_without_recovery(cluster, can_recover ? status : NULL, forecast, only));
-    json_decref(status);
+    json_object_set_new(whole, "only_reported",
+                        can_recover ? resources_without_recovery(cluster, status, forecast, only)
+                                    : json_array());
     json_decref(forecast);
     return with_reconstruction(whole);
 }

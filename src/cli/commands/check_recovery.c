@@ -8,18 +8,16 @@
 #include "base/shell_words.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/object.h"
-#include "cli/status/cluster_status.h"
 #include "cli/text/text.h"
 
 /* This file follows the rule of the cluster's property WatchResources, which clusport-cluster(1)
  * describes. */
 
-static bool is_in_selection(const struct buffer *words, const json_t *resource)
+static bool is_in_selection(const struct buffer *words, const struct status_row *resource)
 {
     const char *word = (const char *)words->data, *end = word + words->size;
     for (; word < end; word += strlen(word) + 1)
-        if (strcasecmp(word, json_text_field(resource, "name")) == 0 ||
-            strcasecmp(word, json_text_field(resource, "group")) == 0)
+        if (strcasecmp(word, resource->name) == 0 || strcasecmp(word, resource->parent) == 0)
             return true;
     return false;
 }
@@ -36,39 +34,28 @@ static const char *recall_group_kind(HCLUSTER cluster, const char *name, json_t 
     return json_text_field(known, name);
 }
 
-static bool is_promotable_clone(const json_t *forecast, const char *name)
+json_t *resources_without_recovery(HCLUSTER cluster, const struct cluster_status *status,
+                                   const json_t *forecast, const char *group)
 {
-    const json_t *entry;
-    size_t i;
-    json_array_foreach (json_object_get(forecast, "groups"), i, entry) {
-        if (strcmp(json_text_field(entry, "name"), name) == 0)
-            return json_is_true(json_object_get(entry, "promoted"));
-    }
-    return false;
-}
-
-json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const json_t *forecast,
-                                   const char *group)
-{
-    const char *selection = json_text_field(status, "watch_resources");
-    json_t *names = or_exit(json_array()), *row;
+    const char *selection = status->watch_resources;
+    json_t *names = or_exit(json_array());
     if (strcasecmp(selection, "all") == 0)
         return names;
     _cleanup_(buffer_fini) struct buffer words = {0};
     const bool is_default = shell_words_split(selection, &words) < 0 || words.size == 0;
     json_t *known = or_exit(json_object());
-    size_t i;
-    json_array_foreach (json_object_get(status, "resources"), i, row) {
-        const char *own_group = json_text_field(row, "group");
-        if ((group && strcmp(group, own_group) != 0) ||
-            strcmp(json_text_field(row, "state"), "Online") != 0 || status_is_fence_device(row) ||
-            is_promotable_clone(forecast, own_group))
+    json_auto_t *entries = json_index_by(json_object_get(forecast, "groups"), "name");
+    STATUS_FOREACH (row, status->resources) {
+        const char *own_group = row->parent;
+        if ((group && strcmp(group, own_group) != 0) || strcmp(row->state, "Online") != 0 ||
+            status_is_fence_device(row) ||
+            json_is_set(json_object_get(entries, own_group), "promoted"))
             continue;
         const char *kind = recall_group_kind(cluster, own_group, known);
         if (strcmp(kind, "bundle") == 0) /* immediate recovery never applies to containers */
             continue;
         if (is_default ? *kind != '\0' : !is_in_selection(&words, row))
-            json_array_append(names, json_object_get(row, "name"));
+            json_push(names, json_string(row->name));
     }
     json_decref(known);
     return names;

@@ -2,14 +2,12 @@
 #ifndef CLI_COMMANDS_CHECK_RECOVERY_H
 #define CLI_COMMANDS_CHECK_RECOVERY_H
 
-#include <clusapi.h>
-#include <jansson.h>
+#include "cli/objects/status.h"
 
 /* Returns the names of the online resources of a Pacemaker cluster for which immediate recovery is
- * off but could be enabled. Instances of promotable clones are never included. `status` is the
- * result of cluster_status(). `group` limits the result to one group, or is NULL. No other node is
+ * off but could be enabled. Instances of promotable clones are never included. `group` limits the result to one group, or is NULL. No other node is
  * contacted. */
-json_t *resources_without_recovery(HCLUSTER cluster, const json_t *status, const json_t *forecast,
-                                   const char *group);
+json_t *resources_without_recovery(HCLUSTER cluster, const struct cluster_status *status,
+                                   const json_t *forecast, const char *group);
 
 #endif

@@ -66,7 +66,7 @@ static bool has_drain_begun(HNODE node)
 static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE target, bool waits,
                       DWORD timeout_ms)
 {
-    json_t *before = waits ? read_drain_status(cli) : NULL;
+    _cleanup_status_ struct cluster_status *before = waits ? read_drain_status(cli) : NULL;
     if (waits && !before)
         return EXIT_ERROR;
     const DWORD r = PauseClusterNodeEx(node, TRUE, 0, target);
@@ -83,7 +83,6 @@ static int drain_node(struct cli *cli, const char *name, HNODE node, HNODE targe
     else
         cli_fail(cli, ERROR_SUCCESS,
                  "'%s' is paused, but its groups stay: the cluster has no other node", name);
-    json_decref(before);
     return exit_code;
 }
 

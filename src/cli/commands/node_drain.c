@@ -12,7 +12,6 @@
 #include "cli/requests/reasons.h"
 #include "cli/session/outages.h"
 #include "cli/status/cluster_status.h"
-#include "cli/status/risks.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
@@ -32,41 +31,41 @@ static bool is_one_of(const char *text, const char *const *all)
 }
 
 /* Returns the names of the rows with that owner that are in one of these states. */
-static json_t *names_on_node(const json_t *rows, const char *node, const char *const *states)
+static json_t *names_on_node(const struct status_rows *rows, const char *node,
+                             const char *const *states)
 {
-    json_t *names = or_exit(json_array()), *row;
-    size_t i;
-    json_array_foreach (rows, i, row) {
+    json_t *names = or_exit(json_array());
+    STATUS_FOREACH (row, *rows) {
         /* A fence device runs on no node: a node only monitors it. */
-        if (!status_is_fence_device(row) && strcmp(json_text_field(row, "owner"), node) == 0 &&
+        if (!status_is_fence_device(row) && strcmp(row->owner, node) == 0 &&
             is_one_of(status_actual_state(row), states))
-            json_array_append_new(names, json_string(json_text_field(row, "name")));
+            json_array_append_new(names, json_string(row->name));
     }
     return names;
 }
 
-static json_t *active_resources(const json_t *status, const char *node)
+static json_t *active_resources(const struct cluster_status *status, const char *node)
 {
     static const char *const states[] = {"Online", "OnlinePending", "OfflinePending", NULL};
-    return names_on_node(json_object_get(status, "resources"), node, states);
+    return names_on_node(&status->resources, node, states);
 }
 
-json_t *read_drain_status(struct cli *cli)
+struct cluster_status *read_drain_status(struct cli *cli)
 {
     DWORD error = ERROR_SUCCESS;
-    json_t *status = cluster_status(cli->cluster, &error);
+    struct cluster_status *status = cluster_status(cli->cluster, &error);
     if (!status)
         cli_fail(cli, error, UNKNOWN_RESOURCES);
     return status;
 }
 
-static json_t *active_groups(const json_t *status, const char *node)
+static json_t *active_groups(const struct cluster_status *status, const char *node)
 {
     static const char *const states[] = {"Online", "PartialOnline", "Pending", NULL};
-    return names_on_node(json_object_get(status, "groups"), node, states);
+    return names_on_node(&status->groups, node, states);
 }
 
-bool has_groups_to_drain(const json_t *status, const char *node)
+bool has_groups_to_drain(const struct cluster_status *status, const char *node)
 {
     json_auto_t *groups = active_groups(status, node);
     return json_array_size(groups) > 0;
@@ -74,11 +73,11 @@ bool has_groups_to_drain(const json_t *status, const char *node)
 
 int print_paused_node(struct cli *cli, const char *node)
 {
-    json_t *status = read_drain_status(cli);
+    struct cluster_status *status = read_drain_status(cli);
     if (!status)
         return EXIT_ERROR;
     json_t *names = active_resources(status, node);
-    json_decref(status);
+    status_free(status);
     if (cli->json)
         return print_line(cli, or_exit(json_pack("{s:s, s:s, s:o}", "done", "paused", "name", node,
                                                  "running", names)));
@@ -115,41 +114,48 @@ static json_t *names_as_keys(json_t *names)
     return keys;
 }
 
-static bool is_node_in_state(const json_t *status, const char *node, const char *state)
+static bool is_node_in_state(const struct cluster_status *status, const char *node,
+                             const char *state)
 {
-    const json_t *row;
-    size_t i;
-    json_array_foreach (json_object_get(status, "nodes"), i, row) {
-        if (strcmp(json_text_field(row, "name"), node) == 0)
-            return strcmp(json_text_field(row, "state"), state) == 0;
+    STATUS_FOREACH (row, status->nodes) {
+        if (strcmp(row->name, node) == 0)
+            return strcmp(row->state, state) == 0;
     }
     return false;
+}
+
+static bool has_only_fence_devices(const struct status_row *group)
+{
+    const struct status_row *r = group->member;
+    while (r && status_is_fence_device(r))
+        r = r->member;
+    return !r;
 }
 
 /* Returns the list that a group belongs in, or NULL if it has arrived. Between two operations of a
  * transition, a group is Offline and a clone lacks its primary. Only the forecast tells whether
  * Pacemaker is about to change that. */
-static json_t *choose_drain_list(const struct drain *d, const json_t *status, const json_t *group)
+static json_t *choose_drain_list(const struct drain *d, const struct cluster_status *status,
+                                 const struct status_row *group)
 {
     const char *state = status_actual_state(group),
-               *forecast = json_text_field(json_object_get(status, "forecast"), "state");
-    const char *name = json_text_field(group, "name");
+               *forecast = status->has_forecast ? json_text_field(status->forecast, "state") : "";
     const bool is_offline = strcmp(state, "Offline") == 0;
     if (strcmp(state, "Pending") == 0)
         return d->pending;
     if (strcmp(state, "Failed") == 0)
         return d->lost;
-    if (json_has_text(group, "waits_for_node", d->node))
+    if (group->awaited_node && strcmp(group->awaited_node, d->node) == 0)
         return d->bound;
-    if (!is_offline && !group_has_health(group, "down"))
+    if (!is_offline && strcmp(group->health, "down") != 0)
         return NULL;
     /* The forecast leaves out fence devices, which may have no other node, and empty groups. */
-    if (status_count_members(status, name, false) == 0)
-        return is_offline && status_count_members(status, name, true) == 0 ? d->lost : NULL;
-    if (group_has_health(group, "offline"))
+    if (has_only_fence_devices(group))
+        return is_offline && !group->member ? d->lost : NULL;
+    if (strcmp(group->health, "offline") == 0)
         return d->lost;
     if (strcmp(forecast, "current") == 0)
-        return json_object_get(group, "down") ? d->lost : d->pending;
+        return group->down ? d->lost : d->pending;
     return strcmp(forecast, "outdated") == 0 ? d->pending : is_offline ? d->lost : NULL;
 }
 
@@ -165,8 +171,7 @@ static void drain_free_lists(struct drain *d)
 static DWORD drain_refresh(struct cli *cli, struct drain *d)
 {
     DWORD error = ERROR_SUCCESS;
-    json_t *status = cluster_status(cli->cluster, &error), *row;
-    size_t i;
+    struct cluster_status *status = cluster_status(cli->cluster, &error);
     if (!status)
         return error;
     drain_free_lists(d);
@@ -174,20 +179,19 @@ static DWORD drain_refresh(struct cli *cli, struct drain *d)
     d->pending = or_exit(json_array());
     d->lost = or_exit(json_array());
     d->bound = or_exit(json_array());
-    json_array_foreach (json_object_get(status, "groups"), i, row) {
-        const bool was_there = json_object_get(d->groups, json_text_field(row, "name"));
+    STATUS_FOREACH (row, status->groups) {
+        const bool was_there = json_object_get(d->groups, row->name);
         json_t *into = was_there ? choose_drain_list(d, status, row) : NULL;
         if (into)
-            json_array_append(into, json_object_get(row, "name"));
+            json_push(into, json_string(row->name));
     }
-    d->failed = names_on_node(json_object_get(status, "resources"), d->node,
-                              (const char *const[]){"Failed", NULL});
-    for (i = json_array_size(d->failed); i > 0; i--)
+    d->failed = names_on_node(&status->resources, d->node, (const char *const[]){"Failed", NULL});
+    for (size_t i = json_array_size(d->failed); i > 0; i--)
         if (!json_object_get(d->resources, json_string_value(json_array_get(d->failed, i - 1))))
             json_array_remove(d->failed, i - 1);
     d->is_resumed = is_node_in_state(status, d->node, "Up");
     d->went_down |= is_node_in_state(status, d->node, "Down");
-    json_decref(status);
+    status_free(status);
     return ERROR_SUCCESS;
 }
 
@@ -264,7 +268,8 @@ static DWORD await_drain_events(HCHANGE port, DWORD timeout_ms)
     return r == WAIT_TIMEOUT ? ERROR_SUCCESS : r;
 }
 
-int wait_for_drain(struct cli *cli, const char *node, const json_t *before, DWORD timeout_ms)
+int wait_for_drain(struct cli *cli, const char *node, const struct cluster_status *before,
+                   DWORD timeout_ms)
 {
     struct deadline deadline = deadline_after(timeout_ms),
                     next_report = deadline_after(FIRST_REPORT_MS);

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: MIT */
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +18,7 @@
 #include "cli/session/from.h"
 #include "cli/session/reconstruction.h"
 #include "cli/status/cluster_status.h"
+#include "cli/status/status_json.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
@@ -25,61 +27,87 @@
 
 /* Keeps the problems of the whole cluster, those that concern one of the names, and the first one
  * if it says why the states are stale. */
-static void filter_problems(const json_t *status, const json_t *names)
+static void filter_problems(struct cluster_status *s, const json_t *names)
 {
-    json_t *problems = json_object_get(status, "problems");
-    const size_t first = json_is_set(status, "stale") ? 1 : 0;
-    for (size_t i = json_array_size(problems); i > first; i--) {
-        const json_t *p = json_array_get(problems, i - 1);
-        bool is_wanted = strncmp(json_text_field(p, "key"), "cluster:", strlen("cluster:")) == 0 ||
+    json_auto_t *all = s->problems;
+    s->problems = or_exit(json_array());
+    JSON_FOREACH (p, all) {
+        bool is_wanted = (s->is_stale && p == json_array_get(all, 0)) ||
+                         strncmp(json_text_field(p, "key"), "cluster:", strlen("cluster:")) == 0 ||
                          json_object_get(names, json_text_field(p, "name"));
         JSON_FOREACH (each, json_object_get(p, "affects"))
             is_wanted = is_wanted || json_object_get(names, json_text_field(each, "name"));
-        if (!is_wanted)
-            json_array_remove(problems, i - 1);
+        if (is_wanted)
+            json_push(s->problems, json_incref(p));
     }
 }
 
 /* Keeps only the objects with that name and those that belong to that group, node or network.
  * Returns 0 if none is left. */
-static size_t filter_status(json_t *summary, const char *name)
+static size_t filter_status(struct cluster_status *s, const char *name)
 {
-    static const char *const parts[] = {"nodes", "networks", "interfaces", "groups", "resources"};
-    static const char *const keys[] = {"name", "group", "owner", "network"};
+    struct status_rows *const all[] = {&s->nodes, &s->networks, &s->interfaces, &s->groups,
+                                       &s->resources};
     json_auto_t *kept = or_exit(json_object());
-    for (size_t p = 0; p < sizeof(parts) / sizeof(parts[0]); p++) {
-        json_t *rows = json_object_get(summary, parts[p]);
-        for (size_t i = json_array_size(rows); i > 0; i--) {
-            bool wanted = false;
-            for (size_t k = 0; k < sizeof(keys) / sizeof(keys[0]) && !wanted; k++)
-                wanted =
-                    strcasecmp(json_text_field(json_array_get(rows, i - 1), keys[k]), name) == 0;
-            if (!wanted)
-                json_array_remove(rows, i - 1);
+    for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
+        const bool goes_with_node = all[i] == &s->groups || all[i] == &s->resources;
+        size_t count = 0;
+        STATUS_FOREACH (row, *all[i]) {
+            if (strcasecmp(row->name, name) != 0 && strcasecmp(row->parent, name) != 0 &&
+                (!goes_with_node || strcasecmp(row->owner, name) != 0))
+                continue;
+            json_put(kept, row->name, json_true());
+            row->member = NULL; /* the rows move */
+            all[i]->items[count++] = *row;
         }
-        JSON_FOREACH (row, rows)
-            json_put(kept, json_text_field(row, "name"), json_true());
+        all[i]->count = count;
     }
-    JSON_FOREACH (row, json_object_get(summary, "resources"))
-        json_put(kept, json_text_field(row, "group"), json_true());
-    filter_problems(summary, kept);
+    STATUS_FOREACH (row, s->resources)
+        json_put(kept, row->parent, json_true());
+    filter_problems(s, kept);
     return json_object_size(kept);
 }
 
-static void print_status_table(struct cli *cli, json_t *summary, const char *key,
-                               const struct column *columns)
+/* `fields` has for each column the offset of its string in a row. */
+static void print_status_table(const struct cli *cli, const struct status_rows *rows,
+                               const struct column *columns, const size_t *fields)
 {
-    json_t *rows = json_object_get(summary, key);
-    if (json_array_size(rows) == 0)
+    struct table t;
+    if (rows->count == 0)
         return;
+    table_begin(&t, columns);
+    STATUS_FOREACH (row, *rows) {
+        for (size_t i = 0; columns[i].title; i++)
+            table_add(&t, *(const char *const *)((const char *)row + fields[i]));
+    }
     putchar('\n');
-    print_list(cli, key, json_incref(rows), columns);
+    table_print(cli, &t);
+}
+
+#define FIELD(name) offsetof(struct status_row, name)
+
+static void print_status_tables(const struct cli *cli, const struct cluster_status *s)
+{
+    const struct column state = {"STATE", "state"}, note = {"NOTE", "detail"};
+    print_status_table(cli, &s->nodes, (struct column[]){{"NODE", "name"}, state, note, {0}},
+                       (size_t[]){FIELD(name), FIELD(state), FIELD(detail)});
+    print_status_table(cli, &s->groups,
+                       (struct column[]){{"GROUP", "name"}, state, {"OWNER", "owner"}, note, {0}},
+                       (size_t[]){FIELD(name), FIELD(state), FIELD(owner), FIELD(detail)});
+    print_status_table(
+        cli, &s->resources,
+        (struct column[]){
+            {"RESOURCE", "name"}, state, {"TYPE", "type"}, {"GROUP", "group"}, note, {0}},
+        (size_t[]){FIELD(name), FIELD(state), FIELD(type), FIELD(parent), FIELD(detail)});
+    print_status_table(cli, &s->interfaces,
+                       (struct column[]){{"INTERFACE", "name"}, state, {"NETWORK", "network"}, {0}},
+                       (size_t[]){FIELD(name), FIELD(state), FIELD(parent)});
 }
 
 /* Prints why there is no leader, and the journals of the nodes unless all are up-to-date voters. */
-static void print_journals(struct cli *cli, const json_t *summary)
+static void print_journals(struct cli *cli, const struct cluster_status *s)
 {
-    const json_t *journals = json_object_get(summary, "journals"), *node;
+    const json_t *journals = s->journals, *node;
     json_t *nodes = json_object_get(journals, "nodes");
     bool any_behind = false;
     size_t i;
@@ -100,9 +128,9 @@ static void print_journals(struct cli *cli, const json_t *summary)
 }
 
 /* Prints a line if WatchResources is set. */
-static void print_watching(const json_t *summary)
+static void print_watching(const struct cluster_status *s)
 {
-    char *names = escape_controls(json_text_field(summary, "watch_resources"), "");
+    char *names = escape_controls(s->watch_resources ? s->watch_resources : "", "");
     if (strcasecmp(names, "none") == 0)
         puts("failures are noticed at the next check only: 'clusport cluster unset "
              "WatchResources' changes it");
@@ -125,81 +153,60 @@ static void print_answering_node(const struct cli *cli)
 
 /* Prints the summary, the problems, and how current the status is. `only` is the NAME of the
  * command, or NULL. */
-static void print_status_head(const json_t *summary, const char *only)
+static void print_status_head(const struct cluster_status *s, const char *only)
 {
-    const json_t *quorate = json_object_get(summary, "quorate");
-    const bool is_stale = json_is_true(json_object_get(summary, "stale"));
-    char *subject =
-        join_two(json_text_field(summary, "cluster"), only ? ", " : "", only ? only : "");
-    char *name = escape_controls(subject, ""), *counts = status_counts(summary);
+    char *subject = join_two(s->cluster, only ? ", " : "", only ? only : "");
+    char *name = escape_controls(subject, ""), *counts = status_counts(s);
     free(subject);
-    printf("Cluster %s: %s%s", name, counts, is_stale ? " (last known)" : "");
-    if (json_is_false(quorate))
-        printf("; %s", status_name_lack(summary));
+    printf("Cluster %s: %s%s", name, counts, s->is_stale ? " (last known)" : "");
+    if (s->has_quorum == KNOWN_FALSE)
+        printf("; %s", status_name_lack(s));
     putchar('\n');
     free(counts);
     free(name);
-    print_status_problems(summary);
-    if (reconstruction() && json_is_true(quorate))
+    print_status_problems(s);
+    if (reconstruction() && s->has_quorum == KNOWN_TRUE)
         puts("with quorum");
     if (!reconstruction())
-        printf("at revision %lld%s\n",
-               (long long)json_integer_value(json_object_get(summary, "revision")),
-               json_is_true(quorate) ? ", with quorum"
-               : is_stale && !json_is_false(quorate)
+        printf("at revision %lld%s\n", (long long)s->revision,
+               s->has_quorum == KNOWN_TRUE ? ", with quorum"
+               : s->is_stale && s->has_quorum == NOT_KNOWN
                    ? ", as it was when the service last ran (stale)"
                    : "");
-    if (is_stale)
+    if (s->is_stale)
         puts("States with a '?' are the last known ones.");
 }
 
 /* Removes the core group while it has no resources: it is then always Offline, which looks like a
  * problem. */
-static void hide_empty_core_group(json_t *summary)
+static void hide_empty_core_group(struct cluster_status *s)
 {
-    json_t *groups = json_object_get(summary, "groups"), *row;
-    size_t i;
-    json_array_foreach (json_object_get(summary, "resources"), i, row) {
-        if (strcmp(json_text_field(row, "group"), CORE_GROUP) == 0)
-            return;
+    size_t count = 0;
+    STATUS_FOREACH (g, s->groups) {
+        if (g->member || strcmp(g->name, CORE_GROUP) != 0)
+            s->groups.items[count++] = *g;
     }
-    json_array_foreach (groups, i, row) {
-        if (strcmp(json_text_field(row, "name"), CORE_GROUP) == 0)
-            json_array_remove(groups, i);
-    }
+    s->groups.count = count;
 }
 
-static int print_summary(struct cli *cli, json_t *summary, const char *only)
+static int print_status_text(struct cli *cli, struct cluster_status *s, const char *only)
 {
-    if (cli->json)
-        return print_object(cli, with_reconstruction(summary));
-    print_status_head(summary, only);
-    mark_stale_states(summary);
+    print_status_head(s, only);
+    mark_stale_states(s);
     print_answering_node(cli);
     if (!reconstruction())
-        print_watching(summary);
-    print_journals(cli, summary);
-    print_status_table(
-        cli, summary, "nodes",
-        (struct column[]){{"NODE", "name"}, {"STATE", "state"}, {"NOTE", "detail"}, {NULL, NULL}});
-    print_status_table(cli, summary, "groups",
-                       (struct column[]){{"GROUP", "name"},
-                                         {"STATE", "state"},
-                                         {"OWNER", "owner"},
-                                         {"NOTE", "detail"},
-                                         {NULL, NULL}});
-    print_status_table(cli, summary, "resources",
-                       (struct column[]){{"RESOURCE", "name"},
-                                         {"STATE", "state"},
-                                         {"TYPE", "type"},
-                                         {"GROUP", "group"},
-                                         {"NOTE", "detail"},
-                                         {NULL, NULL}});
-    print_status_table(
-        cli, summary, "interfaces",
-        (struct column[]){
-            {"INTERFACE", "name"}, {"STATE", "state"}, {"NETWORK", "network"}, {NULL, NULL}});
-    json_decref(summary);
+        print_watching(s);
+    print_journals(cli, s);
+    print_status_tables(cli, s);
+    return flush_output();
+}
+
+static int print_status_json(const struct cli *cli, struct cluster_status *s)
+{
+    if (cli->cluster)
+        status_read_node_properties(s, cli->cluster);
+    _cleanup_free_ char *text = status_json_text(s);
+    fputs(text, stdout);
     return flush_output();
 }
 
@@ -226,20 +233,19 @@ static int verb_status(struct cli *cli, int argc, char **argv)
         return connected;
     print_reconstruction(cli, false);
     DWORD error = ERROR_SUCCESS;
-    json_t *summary = connected == EXIT_DONE
-                          ? cluster_status(cli->cluster, &error)
-                          : stored_cluster_status(cli->state ? cli->state : DEFAULT_STATE);
+    _cleanup_status_ struct cluster_status *s =
+        connected == EXIT_DONE ? cluster_status(cli->cluster, &error)
+                               : stored_cluster_status(cli->state ? cli->state : DEFAULT_STATE);
     if (error)
         return cli_fail(cli, error, "cannot read the status");
-    if (!summary)
+    if (!s)
         return EXIT_ERROR;
     if (!cli->json && (argc < 2 || strcasecmp(argv[1], CORE_GROUP) != 0))
-        hide_empty_core_group(summary);
-    if (argc == 2 && filter_status(summary, argv[1]) == 0) {
-        json_decref(summary);
+        hide_empty_core_group(s);
+    if (argc == 2 && filter_status(s, argv[1]) == 0)
         return cli_fail(cli, 0, "there is no group, resource, node or network '%s'", argv[1]);
-    }
-    exit_code = print_summary(cli, summary, argc == 2 ? argv[1] : NULL);
+    exit_code = cli->json ? print_status_json(cli, s)
+                          : print_status_text(cli, s, argc == 2 ? argv[1] : NULL);
     return connected == EXIT_DONE ? exit_code : EXIT_ERROR;
 }
 

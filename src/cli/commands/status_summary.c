@@ -18,15 +18,13 @@
 #define MAX_CONDITIONS 5
 
 /* The API has no state for a live migration, so only the note tells it from a start. */
-static const char *state_to_count(const json_t *resource)
+static const char *state_to_count(const struct status_row *resource)
 {
     static const char note[] = "migrating live";
-    return strncmp(json_text_field(resource, "detail"), note, strlen(note)) == 0
-               ? "Migrating"
-               : json_text_field(resource, "state");
+    return strncmp(resource->detail, note, strlen(note)) == 0 ? "Migrating" : resource->state;
 }
 
-char *status_counts(const json_t *status)
+char *status_counts(const struct cluster_status *s)
 {
     static const char *const states[][2] = {{"Failed", "failed"},
                                             {"OnlinePending", "starting"},
@@ -36,14 +34,19 @@ char *status_counts(const json_t *status)
                                             {"Offline", "offline"},
                                             {"Migrating", "migrating"},
                                             {"Online", "online"}};
+    size_t counts[ARRAY_SIZE(states)] = {0};
+    STATUS_FOREACH (row, s->resources) {
+        const char *state = state_to_count(row);
+        size_t k = ARRAY_SIZE(states);
+        while (k > 0 && strcmp(state, states[k - 1][0]) != 0)
+            k--;
+        if (k > 0)
+            counts[k - 1]++;
+    }
     char *text = or_exit(strdup(""));
     for (size_t k = 0; k < ARRAY_SIZE(states); k++) {
-        size_t i, count = 0;
-        json_t *row;
-        json_array_foreach (json_object_get(status, "resources"), i, row)
-            count += strcmp(state_to_count(row), states[k][0]) == 0;
-        char *piece = formatted_text("%zu %s", count, states[k][1]);
-        if (count > 0)
+        char *piece = formatted_text("%zu %s", counts[k], states[k][1]);
+        if (counts[k] > 0)
             append_piece(&text, ", ", piece);
         free(piece);
     }
@@ -58,9 +61,9 @@ char *describe_problem(const json_t *problem)
                     json_text_field(problem, "summary"));
 }
 
-char *describe_silence(const json_t *status)
+char *describe_silence(const struct cluster_status *s)
 {
-    const json_t *silence = json_object_get(status, "silence");
+    const json_t *silence = s->silence;
     const char *reason = json_text_field(silence, "reason");
     int64_t until_ms;
     if (!parse_json_time(json_text_field(silence, "until"), &until_ms))
@@ -152,10 +155,10 @@ static void print_problem(const json_t *problem)
     print_problem_advice(json_text_field(problem, "advice"));
 }
 
-void print_status_problems(const json_t *status)
+void print_status_problems(const struct cluster_status *s)
 {
-    const json_t *problems = json_object_get(status, "problems");
-    _cleanup_free_ char *silence = describe_silence(status);
+    const json_t *problems = s->problems;
+    _cleanup_free_ char *silence = describe_silence(s);
     for (size_t i = 0; i < MIN(json_array_size(problems), (size_t)MAX_PROBLEMS); i++)
         print_problem(json_array_get(problems, i));
     if (json_array_size(problems) > MAX_PROBLEMS)

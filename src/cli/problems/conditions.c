@@ -41,17 +41,6 @@ static struct root root_of_condition(const struct condition *c)
     return (struct root){ROOT_CLUSTER, c->kind};
 }
 
-static bool problem_has_condition(const struct problem *p, const struct condition *c)
-{
-    VECTOR_FOREACH (each, p->conditions) {
-        const struct condition *known = &each->condition;
-        if (is_same_string(known->kind, c->kind) && is_same_string(known->node, c->node) &&
-            is_same_string(known->subject, c->subject))
-            return true;
-    }
-    return false;
-}
-
 static void name_problem_by_condition(const struct cluster_view *v, struct problem *p,
                                       const struct condition *c)
 {
@@ -98,10 +87,7 @@ struct problem *raise_condition(struct problem_list *list, struct condition c)
     problem_add_line(p, &p->advice, c.remedy);
     if (!*p->since)
         p->since = c.since;
-    if (!problem_has_condition(p, &c)) {
-        const struct rated_condition rated = {c, rule.weight};
-        VECTOR_APPEND(p->conditions, rated);
-    }
+    problem_add_condition(p, (struct rated_condition){c, rule.weight});
     return p;
 }
 
@@ -121,19 +107,18 @@ static bool is_covered_by_down_node(const struct cluster_view *v, const struct c
  * group that has this reason. */
 static bool is_covered_by_group(const struct cluster_view *v, const struct condition *c)
 {
-    VECTOR_FOREACH (g, v->groups) {
-        if (!is_same_string(c->kind, "barred") || !is_same_string(g->name, c->group))
-            continue;
-        VECTOR_FOREACH (r, g->members) {
-            if (r->state == STATE_FAILED && is_same_string(r->node, c->node))
-                return true;
-        }
-        if (!g->is_at_risk || g->is_blocked || !is_same_string(trace_forecast(v, g).name, g->name))
-            return false;
-        VECTOR_FOREACH (reason, g->reasons) {
-            if (reason->kind == OBSTACLE_FAILURES && is_same_string(reason->node, c->node))
-                return true;
-        }
+    const struct view_group *g = view_find_group(v, c->group);
+    if (!g || !is_same_string(c->kind, "barred"))
+        return false;
+    VECTOR_FOREACH (r, g->members) {
+        if (r->state == STATE_FAILED && is_same_string(r->node, c->node))
+            return true;
+    }
+    if (!g->is_at_risk || g->is_blocked || !is_same_string(trace_forecast(v, g).name, g->name))
+        return false;
+    VECTOR_FOREACH (reason, g->reasons) {
+        if (reason->kind == OBSTACLE_FAILURES && is_same_string(reason->node, c->node))
+            return true;
     }
     return false;
 }

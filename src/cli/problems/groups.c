@@ -332,15 +332,6 @@ static void add_due_restarts(struct problem_list *list, const struct view_group 
     }
 }
 
-static bool has_crash_condition(const struct cluster_view *v, const struct view_group *g)
-{
-    VECTOR_FOREACH (c, v->conditions) {
-        if (is_same_string(c->kind, "crash") && is_same_string(c->group, g->name))
-            return true;
-    }
-    return false;
-}
-
 /* Unknown is not well. Its reason may be a problem already. */
 static void add_unknown_health(struct problem_list *list, const struct diagnosis *d)
 {
@@ -349,7 +340,7 @@ static void add_unknown_health(struct problem_list *list, const struct diagnosis
         return;
     if (v->staleness != STALE_NO)
         return;
-    if (is_forecast_a_problem(v) || has_crash_condition(v, d->group))
+    if (is_forecast_a_problem(v) || d->group->has_crash_condition)
         return;
     char *text = formatted_text("the health of %s is unknown", d->group->name);
     struct condition c = condition_of("health-unknown", view_keep(v, text));

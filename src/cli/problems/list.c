@@ -41,17 +41,20 @@ const char *problem_effect_name(enum effect effect)
 struct problem *problem_raise(struct problem_list *list, struct root root, unsigned weights)
 {
     assert(root.type != ROOT_UNKNOWN);
-    VECTOR_FOREACH (p, list->problems) {
-        if (p->root.type == root.type && is_same_string(p->root.name, root.name)) {
-            p->weights |= weights;
-            return p;
-        }
+    _cleanup_free_ char *key = join_two(root_names[root.type], ":", root.name);
+    const json_t *place = json_object_get(list->places, key);
+    if (place) {
+        struct problem *p = &list->problems.items[json_integer_value(place)];
+        p->weights |= weights;
+        return p;
     }
+    json_put(list->places, key, json_integer((json_int_t)list->problems.count));
     const struct problem created = {
         .root = root,
         .weights = weights,
         .since = "",
         .is_stale = list->view->staleness != STALE_NO,
+        .known = or_exit(json_object()),
     };
     VECTOR_APPEND(list->problems, created);
     return &list->problems.items[list->problems.count - 1];
@@ -84,13 +87,26 @@ void problem_note_time(struct problem *p, const char *time)
         p->since = time;
 }
 
+/* Takes the malloc'ed key. */
+static bool is_new_to_problem(struct problem *p, char *key)
+{
+    const bool is_new = !json_object_get(p->known, key);
+    json_put(p->known, key, json_true());
+    free(key);
+    return is_new;
+}
+
 void problem_add_incident(struct problem *p, int64_t id)
 {
-    VECTOR_FOREACH (known, p->incidents) {
-        if (*known == id)
-            return;
-    }
-    VECTOR_APPEND(p->incidents, id);
+    if (is_new_to_problem(p, formatted_text("%lld", (long long)id)))
+        VECTOR_APPEND(p->incidents, id);
+}
+
+void problem_add_condition(struct problem *p, struct rated_condition rated)
+{
+    const struct condition *c = &rated.condition;
+    if (is_new_to_problem(p, formatted_text("%s\n%s\n%s", c->kind, c->node, c->subject)))
+        VECTOR_APPEND(p->conditions, rated);
 }
 
 void problem_add_affected(struct problem *p, struct affected affected)
@@ -267,7 +283,9 @@ json_t *problems_finish(struct problem_list *list)
         free(p->affects.items);
         free(p->conditions.items);
         free(p->incidents.items);
+        json_decref(p->known);
     }
+    json_decref(list->places);
     free(list->problems.items);
     return sorted;
 }

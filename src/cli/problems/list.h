@@ -74,11 +74,13 @@ struct problem {
     VECTOR(struct affected) affects;
     VECTOR(struct rated_condition) conditions;
     VECTOR(int64_t) incidents;
+    json_t *known; /* has a key for each of the conditions and incidents */
 };
 
 struct problem_list {
     const struct cluster_view *view;
     VECTOR(struct problem) problems;
+    json_t *places; /* maps the key of each problem to its index */
 };
 
 /* ---- list.c ---- */
@@ -94,7 +96,9 @@ void problem_add_line(const struct problem *p, struct problem_lines *lines, cons
 /* Sets p->since to the earlier of itself and `time`, or to `time` if p->since is empty. `time` is a
  * timestamp from the library's JSON; "" is ignored. */
 void problem_note_time(struct problem *p, const char *time);
+/* These two ignore what the problem has already. */
 void problem_add_incident(struct problem *p, int64_t id);
+void problem_add_condition(struct problem *p, struct rated_condition rated);
 void problem_add_affected(struct problem *p, struct affected affected);
 const char *problem_effect_name(enum effect effect);
 /* Returns "NODE: TEXT", or the text if the node is "". */

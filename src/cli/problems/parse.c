@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MIT */
+#include <errno.h>
+
 #include <clusport.h>
 
 #include "cli/problems/view.h"
 #include "cli/session/incident.h"
 
-/* This file reads the service's JSON into the view. */
+/* This file reads the status and the service's JSON into the view. */
 
 static const char *const state_words[] = {
     [STATE_UP] = "Up",           [STATE_PAUSED] = "Paused", [STATE_JOINING] = "Joining",
@@ -49,8 +51,14 @@ static unsigned parse_enum_word(const char *word, const char *const *words, size
     return 0;
 }
 
-#define PARSE_ENUM(row, key, words)                                                                \
-    parse_enum_word(json_text_field(row, key), words, ARRAY_SIZE(words))
+#define PARSE_ENUM(word, words) parse_enum_word(word, words, ARRAY_SIZE(words))
+
+/* A key that a map has already keeps its value. */
+static void check_first_entry(int result_of_put)
+{
+    if (result_of_put == -ENOMEM)
+        or_exit(NULL);
+}
 
 void *vector_grow(void *items, size_t count, size_t item_size)
 {
@@ -116,6 +124,14 @@ static void parse_view_history(struct cluster_view *v, const struct problem_fact
             VECTOR_APPEND(outage.affected, json_integer_value(id));
         VECTOR_APPEND(v->outages, outage);
     }
+    VECTOR_FOREACH (outage, v->outages) {
+        VECTOR_FOREACH (id, outage->affected)
+            check_first_entry(map_put_number(v->outage_by_incident, (uint64_t)*id, outage));
+    }
+    VECTOR_FOREACH (i, v->incidents) {
+        if (i->cause != CAUSE_DEPENDENCY)
+            check_first_entry(map_put_number(v->independent_by_cause, (uint64_t)i->cause_id, i));
+    }
 }
 
 /* ---- nodes ---- */
@@ -133,25 +149,24 @@ static enum view_fencing parse_due_fencing(const struct view_node *n)
 {
     if (!n->outage)
         return FENCING_NONE;
-    const enum view_fencing due =
-        parse_enum_word(n->outage->fencing, fencing_words, ARRAY_SIZE(fencing_words));
+    const enum view_fencing due = PARSE_ENUM(n->outage->fencing, fencing_words);
     return due == FENCING_PENDING && n->outage->cause == CAUSE_FENCED ? FENCING_ORDERED : due;
 }
 
-static void parse_view_nodes(struct cluster_view *v, const json_t *status)
+static void parse_view_nodes(struct cluster_view *v, const struct cluster_status *s)
 {
-    const json_t *journals = json_object_get(json_object_get(status, "journals"), "nodes");
-    JSON_FOREACH (row, json_object_get(status, "nodes")) {
-        const char *name = json_text_field(row, "name");
+    const json_t *journals = json_object_get(s->journals, "nodes");
+    STATUS_FOREACH (row, s->nodes) {
+        const char *name = row->name;
         const json_t *journal = json_find(journals, "name", name);
         struct view_node n = {
             .name = name,
-            .note = json_text_field(row, "detail"),
-            .state = PARSE_ENUM(row, "state", state_words),
+            .note = row->detail,
+            .state = PARSE_ENUM(row->state, state_words),
             .outage = view_find_outage(v, name),
             .lacks_service = json_has_text(journal, "state", "absent") ||
                              json_has_text(journal, "state", "other history"),
-            .is_stopping = json_is_set(row, "stopping"),
+            .is_stopping = row->is_stopping,
             .has_diverged = json_has_text(journal, "state", "other history"),
         };
         n.fencing = parse_due_fencing(&n);
@@ -159,13 +174,13 @@ static void parse_view_nodes(struct cluster_view *v, const json_t *status)
             v->down_node = name;
         VECTOR_APPEND(v->nodes, n);
     }
-    JSON_FOREACH (row, json_object_get(status, "interfaces")) {
+    STATUS_FOREACH (row, s->interfaces) {
         const struct view_interface i = {
-            .name = json_text_field(row, "name"),
-            .node = json_text_field(row, "node"),
-            .network = json_text_field(row, "network"),
-            .state_name = json_text_field(row, "state"),
-            .state = PARSE_ENUM(row, "state", state_words),
+            .name = row->name,
+            .node = row->owner,
+            .network = row->parent,
+            .state_name = row->state,
+            .state = PARSE_ENUM(row->state, state_words),
         };
         VECTOR_APPEND(v->interfaces, i);
     }
@@ -173,17 +188,11 @@ static void parse_view_nodes(struct cluster_view *v, const json_t *status)
 
 /* ---- groups ---- */
 
-static uint64_t property_of_row(const struct problem_facts *f, const json_t *row, const char *name)
-{
-    const json_t *properties = json_object_get(f->properties, json_text_field(row, "id"));
-    return (uint64_t)json_number_field(properties, name);
-}
-
 /* A resource whose process is gone has the status bit of a degraded one. Administrators take a
  * resource out of Pacemaker's hands in order to stop it themselves. */
 static void parse_view_loss(struct view_resource *r, const json_t *crashed)
 {
-    const json_t *loss = json_find(crashed, "name", r->name);
+    const json_t *loss = json_object_get(crashed, r->name);
     if (loss) {
         r->is_degraded = false;
         r->has_crashed = json_is_set(loss, "managed");
@@ -191,17 +200,16 @@ static void parse_view_loss(struct view_resource *r, const json_t *crashed)
 }
 
 static struct view_resource parse_view_resource(const struct cluster_view *v,
-                                                const struct problem_facts *f, const json_t *row)
+                                                const struct status_row *row, const json_t *crashed)
 {
     struct view_resource r = {
-        .name = json_text_field(row, "name"),
-        .node = json_text_field(row, "owner"),
-        .note = json_text_field(row, "detail"),
-        .state_name = json_text_field(row, "state"),
-        .state = PARSE_ENUM(row, "state", state_words),
-        .is_wanted = property_of_row(f, row, "PersistentState"),
-        .is_fence_device =
-            strncmp(json_text_field(row, "type"), "stonith:", strlen("stonith:")) == 0,
+        .name = row->name,
+        .node = row->owner,
+        .note = row->detail,
+        .state_name = row->state,
+        .state = PARSE_ENUM(row->state, state_words),
+        .is_wanted = row->is_wanted == KNOWN_TRUE,
+        .is_fence_device = status_is_fence_device(row),
     };
     /* A stopped instance has its group's owner, but keeps its name, RESOURCE@NODE. */
     const char *at = strrchr(r.name, '@');
@@ -210,12 +218,12 @@ static struct view_resource parse_view_resource(const struct cluster_view *v,
         r.node = at + 1;
     }
     if (r.state == STATE_ONLINE) {
-        const uint64_t bits = property_of_row(f, row, "StatusInformation");
+        const uint64_t bits = row->status_information;
         r.is_promoted = bits & CLUSPORT_STATUS_PROMOTED;
         r.is_degraded = bits & CLUSPORT_STATUS_DEGRADED;
         r.needs_restart = bits & CLUSPORT_STATUS_NEEDS_RESTART;
         if (r.is_degraded)
-            parse_view_loss(&r, json_object_get(f->forecast, "crashed"));
+            parse_view_loss(&r, crashed);
     }
     return r;
 }
@@ -223,7 +231,7 @@ static struct view_resource parse_view_resource(const struct cluster_view *v,
 static struct view_reason parse_view_reason(const json_t *row)
 {
     return (struct view_reason){
-        .kind = PARSE_ENUM(row, "kind", obstacle_words),
+        .kind = PARSE_ENUM(json_text_field(row, "kind"), obstacle_words),
         .node = json_text_field(row, "node"),
         .group = json_text_field(row, "group"),
         .time = json_text_field(row, "time"),
@@ -234,42 +242,41 @@ static struct view_reason parse_view_reason(const json_t *row)
     };
 }
 
-static struct view_group parse_view_group(const struct problem_facts *f, const json_t *row,
-                                          const json_t *forecast)
+static struct view_group parse_view_group(const struct status_row *row)
 {
-    const char *state_key = json_object_get(row, "actual_state") ? "actual_state" : "state";
     struct view_group g = {
-        .name = json_text_field(row, "name"),
-        .note = json_text_field(row, "detail"),
-        .state = PARSE_ENUM(row, state_key, state_words),
-        .health = PARSE_ENUM(row, "health", health_words),
-        .is_wanted = property_of_row(f, row, "PersistentState"),
-        .is_at_risk = json_is_set(row, "at_risk"),
-        .is_stopped_by_design = json_is_set(row, "stopped_by_design"),
-        .is_blocked = json_object_get(row, "down"),
-        .blocked_by = json_text_field(row, "down"),
-        .forecast = json_text_field(forecast, "summary"),
-        .awaited_node = json_text_field(row, "waits_for_node"),
+        .name = row->name,
+        .note = row->detail,
+        .state = PARSE_ENUM(status_actual_state(row), state_words),
+        .health = PARSE_ENUM(row->health, health_words),
+        .is_wanted = row->is_wanted == KNOWN_TRUE,
+        .is_at_risk = row->is_at_risk == KNOWN_TRUE,
+        .is_stopped_by_design = row->is_stopped_by_design,
+        .is_blocked = row->down,
+        .blocked_by = row->down ? row->down : "",
+        .forecast = json_text_field(row->outlook, "summary"),
+        .awaited_node = row->awaited_node ? row->awaited_node : "",
     };
-    JSON_FOREACH (reason, json_object_get(forecast, "reasons"))
+    JSON_FOREACH (reason, json_object_get(row->outlook, "reasons"))
         VECTOR_APPEND(g.reasons, parse_view_reason(reason));
     return g;
 }
 
+struct view_group *view_find_group(const struct cluster_view *v, const char *name)
+{
+    struct view_group *g = map_get(v->groups_by_name, name);
+    return g && is_same_string(g->name, name) ? g : NULL;
+}
+
 static void parse_view_groups(struct cluster_view *v, const struct problem_facts *f)
 {
-    json_auto_t *members = json_group_by(json_object_get(f->status, "resources"), "group");
-    json_auto_t *forecasts = json_index_by(json_object_get(f->forecast, "groups"), "name");
-    JSON_FOREACH (row, json_object_get(f->status, "groups")) {
-        const char *name = json_text_field(row, "name");
-        struct view_group g = parse_view_group(f, row, json_object_get(forecasts, name));
-        JSON_FOREACH (member, json_object_get(members, name))
-            VECTOR_APPEND(g.members, parse_view_resource(v, f, member));
-        VECTOR_FOREACH (incident, v->incidents) {
-            if (is_same_string(incident->group, name))
-                g.incident = incident;
-        }
-        const json_t *origin = json_object_get(f->causes, name);
+    json_auto_t *crashed = json_index_by(json_object_get(f->status->forecast, "crashed"), "name");
+    STATUS_FOREACH (row, f->status->groups) {
+        struct view_group g = parse_view_group(row);
+        for (const struct status_row *r = row->member; r; r = r->member)
+            VECTOR_APPEND(g.members, parse_view_resource(v, r, crashed));
+        v->has_properties |= row->is_wanted != NOT_KNOWN;
+        const json_t *origin = json_object_get(f->causes, g.name);
         if (origin) {
             g.origin = or_exit(malloc(sizeof(*g.origin)));
             *g.origin = parse_view_record(origin);
@@ -277,6 +284,13 @@ static void parse_view_groups(struct cluster_view *v, const struct problem_facts
         if (g.state == STATE_PENDING)
             v->is_busy = true;
         VECTOR_APPEND(v->groups, g);
+    }
+    VECTOR_FOREACH (g, v->groups)
+        check_first_entry(map_put(v->groups_by_name, g->name, g));
+    VECTOR_FOREACH (incident, v->incidents) {
+        struct view_group *g = view_find_group(v, incident->group);
+        if (g)
+            g->incident = incident;
     }
 }
 
@@ -309,8 +323,12 @@ static void parse_view_conditions(struct cluster_view *v, const json_t *rows)
         };
         if (!*c.subject)
             c.subject = c.group;
-        if (!json_is_set(row, "hint"))
-            VECTOR_APPEND(v->conditions, c);
+        if (json_is_set(row, "hint"))
+            continue;
+        struct view_group *g = view_find_group(v, c.group);
+        if (g && is_same_string(c.kind, "crash"))
+            g->has_crash_condition = true;
+        VECTOR_APPEND(v->conditions, c);
     }
 }
 
@@ -328,19 +346,18 @@ static void add_view_warning(struct cluster_view *v, const char *subject, const 
 
 /* ---- the cluster ---- */
 
-static enum staleness parse_staleness(const json_t *status)
+static enum staleness parse_staleness(const struct cluster_status *s)
 {
-    const json_t *wait = json_object_get(status, "corosync_wait");
-    const json_t *journals = json_object_get(status, "journals");
-    if (!json_is_set(status, "stale"))
+    const json_t *journals = s->journals, *wait = json_object_get(journals, "corosync_wait");
+    if (!s->is_stale)
         return STALE_NO;
-    if (json_is_false(json_object_get(status, "supervised")))
+    if (json_is_false(json_object_get(journals, "supervised")))
         return STALE_UNSUPERVISED;
     if (wait)
         return json_is_set(wait, "overdue") ? STALE_COROSYNC_OVERDUE : STALE_COROSYNC_WAITS;
     if (!journals)
         return STALE_NO_SERVICE;
-    if (json_is_set(status, "quorate") || json_is_set(journals, "lacks_only_leader"))
+    if (s->has_quorum == KNOWN_TRUE || json_is_set(journals, "lacks_only_leader"))
         return STALE_NO_LEADER;
     return STALE_NO_QUORUM;
 }
@@ -364,49 +381,51 @@ static void add_maintenance_condition(struct cluster_view *v)
 
 void view_parse(struct cluster_view *v, const struct problem_facts *f)
 {
-    const json_t *wait = json_object_get(f->status, "corosync_wait");
-    const json_t *journals = json_object_get(f->status, "journals");
-    const json_t *forecast = json_object_get(f->status, "forecast");
+    const struct cluster_status *s = f->status;
+    const json_t *journals = s->journals, *wait = json_object_get(journals, "corosync_wait");
+    const json_t *forecast = s->has_forecast ? s->forecast : NULL;
     const json_t *gaps = json_object_get(f->history, "gaps");
     const json_t *last_gap = json_array_get(gaps, json_array_size(gaps) - 1);
     *v = (struct cluster_view){
-        .staleness = parse_staleness(f->status),
+        .staleness = parse_staleness(s),
         .stale_since = wait ? json_text_field(wait, "since") : json_text_field(last_gap, "began"),
         .stale_cause = json_text_field(journals, "away_cause"),
         .stale_remedy = json_text_field(journals, "away_remedy"),
         .corosync_wait = json_text_field(wait, "text"),
         .now_ms = f->now_ms,
-        .membership_ms = json_number_field(json_object_get(f->status, "timing"), "membership_ms"),
+        .membership_ms = json_number_field(json_object_get(journals, "timing"), "membership_ms"),
         .has_forecast = forecast,
-        .is_single_machine = json_is_set(f->forecast, "single_machine"),
-        .is_forecast_current = json_has_text(f->forecast, "state", "current"),
+        .is_single_machine = json_is_set(s->forecast, "single_machine"),
+        .is_forecast_current = json_has_text(s->forecast, "state", "current"),
         .is_forecast_outdated = json_has_text(forecast, "state", "outdated"),
         .forecast_state = json_text_field(forecast, "state"),
         .forecast_note = json_text_field(forecast, "detail"),
-        .has_properties = json_object_size(f->properties) > 0,
-        .is_in_maintenance = json_is_set(f->status, "maintenance"),
+        .is_in_maintenance = s->is_in_maintenance == KNOWN_TRUE,
         .is_from_files = f->is_from_files,
         .down_node = "",
+        .groups_by_name = or_exit(map_create()),
+        .outage_by_incident = or_exit(map_create()),
+        .independent_by_cause = or_exit(map_create()),
         .strings = or_exit(json_array()),
     };
     if (!*v->stale_cause)
         v->stale_cause = json_text_field(journals, "away");
     parse_view_history(v, f);
-    parse_view_nodes(v, f->status);
+    parse_view_nodes(v, s);
     parse_view_groups(v, f);
 
     parse_view_conditions(v, json_object_get(journals, "conditions"));
     if (v->is_in_maintenance)
         add_maintenance_condition(v);
     if (v->staleness == STALE_NO) {
-        parse_view_conditions(v, json_object_get(f->forecast, "warnings"));
-        parse_view_conditions(v, json_object_get(f->forecast, "conditions"));
+        parse_view_conditions(v, json_object_get(s->forecast, "warnings"));
+        parse_view_conditions(v, json_object_get(s->forecast, "conditions"));
     }
     JSON_FOREACH (row, f->warnings)
         add_view_warning(v, json_text_field(row, "subject"), json_text_field(row, "text"));
     /* A stopped service has stored only the whole text. */
-    if (!f->warnings && *json_text_field(f->status, "warning"))
-        add_view_warning(v, "", json_text_field(f->status, "warning"));
+    if (!f->warnings && *s->warning)
+        add_view_warning(v, "", s->warning);
 }
 
 void view_fini(struct cluster_view *v)
@@ -424,5 +443,8 @@ void view_fini(struct cluster_view *v)
     free(v->incidents.items);
     free(v->outages.items);
     free(v->conditions.items);
+    map_destroy(v->groups_by_name);
+    map_destroy(v->outage_by_incident);
+    map_destroy(v->independent_by_cause);
     json_decref(v->strings);
 }

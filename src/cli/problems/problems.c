@@ -242,7 +242,7 @@ json_t *problems_derive(const struct problem_facts *facts)
 {
     _cleanup_(view_fini) struct cluster_view view = {0};
     view_parse(&view, facts);
-    struct problem_list list = {.view = &view};
+    struct problem_list list = {.view = &view, .places = or_exit(json_object())};
     raise_staleness(&list);
     VECTOR_FOREACH (n, view.nodes)
         examine_node(&list, n);

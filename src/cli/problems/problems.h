@@ -7,10 +7,12 @@
 
 #include <jansson.h>
 
+#include "cli/objects/status.h"
+
 /* Derives what is wrong now, without I/O. A problem groups the conditions and states that have the
  * same root cause. clusport-status(1) describes the result.
  *
- *   parse.c       reads the JSON into the structs of view.h
+ *   parse.c       reads the facts into the structs of view.h
  *   roots.c       traces a group's trouble to its root
  *   problems.c    raises the problems of the cluster, its nodes and its links
  *   groups.c      raises those of the groups
@@ -19,11 +21,10 @@
 
 /* All but the status may be NULL. */
 struct problem_facts {
-    const json_t *status, *forecast;
+    const struct cluster_status *status;
     const json_t *history; /* the open "incidents", "outages" and "gaps" */
     /* maps a group's name to the first incident with the same cause as its open incident */
     const json_t *causes;
-    const json_t *properties; /* PersistentState and StatusInformation, by the objects' ids */
     int64_t now_ms;
     /* With --from, no advice may suggest running clusport, which would act on another cluster. */
     bool is_from_files;

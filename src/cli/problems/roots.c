@@ -126,14 +126,17 @@ struct root trace_forecast(const struct cluster_view *v, const struct view_group
 
 /* ---- by the history and the states ---- */
 
-static bool outage_has_incident(const struct view_record *outage,
-                                const struct view_record *incident)
+/* Returns the first outage that has affected the group's incident or its origin, or NULL. */
+static const struct view_record *find_causing_outage(const struct cluster_view *v,
+                                                     const struct diagnosis *d)
 {
-    VECTOR_FOREACH (id, outage->affected) {
-        if (incident && *id == incident->id)
-            return true;
-    }
-    return false;
+    const struct view_record *a = d->origin ? map_get_number(v->outage_by_incident,
+                                                             (uint64_t)d->origin->id)
+                                            : NULL,
+                             *b = d->incident ? map_get_number(v->outage_by_incident,
+                                                               (uint64_t)d->incident->id)
+                                              : NULL;
+    return a && (!b || a < b) ? a : b;
 }
 
 static struct root trace_incident(const struct cluster_view *v, const struct diagnosis *d)
@@ -142,10 +145,9 @@ static struct root trace_incident(const struct cluster_view *v, const struct dia
         return (struct root){ROOT_GROUP, d->origin->group};
     if (d->failed)
         return (struct root){ROOT_GROUP, d->group->name};
-    VECTOR_FOREACH (outage, v->outages) {
-        if (outage_has_incident(outage, d->origin) || outage_has_incident(outage, d->incident))
-            return (struct root){ROOT_NODE, outage->node};
-    }
+    const struct view_record *outage = find_causing_outage(v, d);
+    if (outage)
+        return (struct root){ROOT_NODE, outage->node};
     if (!d->origin)
         return unknown_root;
     switch (d->cause) {
@@ -189,13 +191,11 @@ static void choose_explaining_incidents(const struct cluster_view *v, struct dia
     d->origin = d->group->origin;
     if (!d->origin || d->origin->cause != CAUSE_DEPENDENCY)
         return;
-    VECTOR_FOREACH (other, v->incidents) {
-        if (other->cause_id == d->origin->id && other->cause != CAUSE_DEPENDENCY) {
-            d->origin = other;
-            return;
-        }
-    }
-    if (!d->group->is_blocked)
+    const struct view_record *other =
+        map_get_number(v->independent_by_cause, (uint64_t)d->origin->id);
+    if (other)
+        d->origin = other;
+    else if (!d->group->is_blocked)
         d->incident = d->origin = NULL;
 }
 

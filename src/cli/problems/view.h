@@ -7,10 +7,11 @@
 
 #include "base/incident_cause.h"
 #include "base/macro.h"
+#include "base/map.h"
 #include "cli/problems/problems.h"
 #include "cli/text/text.h"
 
-/* The view holds what this node knows about the cluster. Its strings are borrowed from the JSON; a
+/* The view holds what this node knows about the cluster. Its strings are borrowed from the facts; a
  * missing string is "", never NULL. An unrecognized keyword becomes the first value of its enum,
  * except for an incident's cause. */
 
@@ -148,6 +149,7 @@ struct view_group {
     const char *blocked_by, *forecast;
     const char *awaited_node; /* drained node to which the group is deliberately bound */
     VECTOR(struct view_reason) reasons;
+    bool has_crash_condition;
 };
 
 struct cluster_view {
@@ -156,6 +158,10 @@ struct cluster_view {
     VECTOR(struct view_group) groups;
     VECTOR(struct view_record) incidents, outages;
     VECTOR(struct condition) conditions;
+    struct map *groups_by_name;
+    /* These two have the ids of incidents as keys. */
+    struct map *outage_by_incident;   /* the first outage that has affected it */
+    struct map *independent_by_cause; /* its first sequel whose own cause is no dependency */
 
     enum staleness staleness;
     const char *stale_since, *stale_cause, *stale_remedy, *corosync_wait;
@@ -180,6 +186,8 @@ const char *view_keep(const struct cluster_view *v, char *text);
 /* Returns a condition whose other fields are empty. */
 struct condition condition_of(const char *kind, const char *text);
 const struct view_record *view_find_outage(const struct cluster_view *v, const char *node);
+/* Returns NULL if there is none. */
+struct view_group *view_find_group(const struct cluster_view *v, const char *name);
 enum view_state view_node_state(const struct cluster_view *v, const char *node);
 
 #endif

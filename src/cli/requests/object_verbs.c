@@ -19,7 +19,6 @@
 #include "cli/requests/reasons.h"
 #include "cli/requests/waiting.h"
 #include "cli/status/cluster_status.h"
-#include "cli/status/risks.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
@@ -267,12 +266,15 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
     DWORD error;
     if (cli_object_state(group) != ClusterGroupFailed)
         return false;
-    json_auto_t *status = cluster_status(cli->cluster, &error);
+    _cleanup_status_ struct cluster_status *status = cluster_status(cli->cluster, &error);
     json_auto_t *id = ask_text(group->group, CLUSCTL_GROUP_GET_ID);
     if (!status || !json_is_string(id))
         return true;
-    const json_t *row = json_find(json_object_get(status, "groups"), "id", json_string_value(id));
-    return !row || strcmp(status_actual_state(row), "Failed") == 0;
+    STATUS_FOREACH (row, status->groups) {
+        if (strcmp(row->id, json_string_value(id)) == 0)
+            return strcmp(status_actual_state(row), "Failed") == 0;
+    }
+    return true;
 }
 
 /* Returns whether the request would only repeat the last one for the object and for each of its

@@ -14,6 +14,7 @@
 #include "cli/serve/response.h"
 #include "cli/session/answer.h"
 #include "cli/status/cluster_status.h"
+#include "cli/status/status_json.h"
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 #include "cli/text/times.h"
@@ -35,8 +36,12 @@ enum MHD_Result send_status(struct MHD_Connection *connection)
 {
     HCLUSTER cluster = OpenCluster(NULL);
     DWORD error = cluster ? ERROR_SUCCESS : GetLastError();
-    json_t *status = cluster ? cluster_status(cluster, &error) : NULL;
-    return send_and_close(connection, cluster, status, error);
+    _cleanup_status_ struct cluster_status *s = cluster ? cluster_status(cluster, &error) : NULL;
+    if (!s)
+        return send_and_close(connection, cluster, NULL, error);
+    status_read_node_properties(s, cluster);
+    CloseCluster(cluster);
+    return send_http_text(connection, MHD_HTTP_OK, "application/json", status_json_text(s));
 }
 
 enum MHD_Result send_metrics(struct MHD_Connection *connection)

@@ -34,17 +34,17 @@ static struct metrics_reading readings[] = {{.is_openmetrics = false}, {.is_open
  * down. */
 static char *write_all_metrics(bool is_openmetrics, bool asks_service)
 {
-    char *text = NULL;
-    size_t size;
-    const struct metrics_page p = {or_exit(open_memstream(&text, &size)), is_openmetrics};
+    struct buffer text = {0};
+    const struct metrics_page p = {&text, is_openmetrics};
     if (asks_service)
         metrics_put_cluster(&p);
     else
         metrics_put_up(&p, false);
     metrics_put_events(&p);
     if (is_openmetrics)
-        fputs("# EOF\n", p.out);
-    return or_exit(fclose(p.out) == 0 ? text : NULL);
+        buffer_printf(&text, "# EOF\n");
+    buffer_append(&text, "", 1);
+    return or_exit(buffer_failed(&text) ? NULL : text.data);
 }
 
 static void *run_metrics_reading(void *argument)

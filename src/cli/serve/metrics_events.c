@@ -170,25 +170,23 @@ void metrics_events_stop(void)
 
 /* ---- writing ---- */
 
-static void put_resource_counter(const struct metrics_page *p, const json_t *rows,
+static void put_resource_counter(const struct metrics_page *p, const struct status_rows *rows,
                                  const char *metric, const char *key, const char *help)
 {
-    size_t i;
-    json_t *row;
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    json_array_foreach (rows, i, row) {
-        const char *id = json_text_field(row, "id");
+    STATUS_FOREACH (row, *rows) {
+        const char *id = row->id;
         if (metrics_deleted_has(p, id))
             continue;
         const json_int_t count = json_number_field(json_object_get(resources, id), key);
-        metrics_put_sample(p, metric, (double)count, "resource", json_text_field(row, "name"),
-                           "group", json_text_field(row, "group"), NULL);
+        metrics_put_sample(p, metric, (double)count, "resource", row->name, "group", row->parent,
+                           NULL);
     }
     pthread_mutex_unlock(&lock);
 }
 
-void metrics_put_failures(const struct metrics_page *p, const json_t *resource_rows)
+void metrics_put_failures(const struct metrics_page *p, const struct status_rows *resource_rows)
 {
     put_resource_counter(p, resource_rows, "clusport_resource_failures_total", "failures",
                          "How often the resource failed.");
@@ -196,21 +194,19 @@ void metrics_put_failures(const struct metrics_page *p, const json_t *resource_r
                          "How often the resource was started again after a failure.");
 }
 
-static void put_node_counter(const struct metrics_page *p, const json_t *rows, const char *metric,
-                             const json_t *counters, const char *help)
+static void put_node_counter(const struct metrics_page *p, const struct status_rows *rows,
+                             const char *metric, const json_t *counters, const char *help)
 {
-    size_t i;
-    json_t *row;
     metrics_put_header(p, metric, "counter", help);
     pthread_mutex_lock(&lock);
-    json_array_foreach (rows, i, row) {
-        const json_int_t count = json_number_field(counters, json_text_field(row, "id"));
-        metrics_put_sample(p, metric, (double)count, "node", json_text_field(row, "name"), NULL);
+    STATUS_FOREACH (row, *rows) {
+        const json_int_t count = json_number_field(counters, row->id);
+        metrics_put_sample(p, metric, (double)count, "node", row->name, NULL);
     }
     pthread_mutex_unlock(&lock);
 }
 
-void metrics_put_fencings(const struct metrics_page *p, const json_t *node_rows)
+void metrics_put_fencings(const struct metrics_page *p, const struct status_rows *node_rows)
 {
     put_node_counter(p, node_rows, "clusport_node_fencings_total", fencings,
                      "How often the node was fenced.");

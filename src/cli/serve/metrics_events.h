@@ -2,9 +2,8 @@
 #ifndef CLI_SERVE_METRICS_EVENTS_H
 #define CLI_SERVE_METRICS_EVENTS_H
 
-#include <jansson.h>
-
 #include "cli/cli.h"
+#include "cli/objects/status.h"
 #include "cli/serve/metrics_format.h"
 
 /* A thread counts the cluster's events since the program started. Any thread may write the counters
@@ -15,8 +14,7 @@ bool metrics_events_start(const struct cli *cli, int end);
 void metrics_events_stop(void); /* waits for the thread */
 
 void metrics_put_events(const struct metrics_page *p);
-/* The rows are those of cluster_status(). */
-void metrics_put_failures(const struct metrics_page *p, const json_t *resource_rows);
-void metrics_put_fencings(const struct metrics_page *p, const json_t *node_rows);
+void metrics_put_failures(const struct metrics_page *p, const struct status_rows *resource_rows);
+void metrics_put_fencings(const struct metrics_page *p, const struct status_rows *node_rows);
 
 #endif

@@ -10,28 +10,51 @@ void metrics_put_header(const struct metrics_page *p, const char *name, const ch
 {
     bool is_counter = strcmp(type, "counter") == 0;
     int length = (int)(strlen(name) - (p->is_openmetrics && is_counter ? strlen("_total") : 0));
-    fprintf(p->out, "# HELP %.*s %s\n# TYPE %.*s %s\n", length, name, help, length, name, type);
+    buffer_printf(p->out, "# HELP %.*s %s\n# TYPE %.*s %s\n", length, name, help, length, name,
+                  type);
+}
+
+static void put_metric_text(struct buffer *out, const char *text)
+{
+    buffer_append(out, text, strlen(text));
+}
+
+static void put_label_value(struct buffer *out, const char *text)
+{
+    for (;; text++) {
+        const char *plain = text;
+        while (*text && *text != '\n' && *text != '"' && *text != '\\')
+            text++;
+        buffer_append(out, plain, (size_t)(text - plain));
+        if (!*text)
+            return;
+        buffer_append(out, (char[]){'\\', *text == '\n' ? 'n' : *text}, 2);
+    }
 }
 
 void metrics_put_sample(const struct metrics_page *p, const char *name, double value, ...)
 {
+    struct buffer *out = p->out;
     char before = '{';
     va_list labels;
-    fputs(name, p->out);
+    put_metric_text(out, name);
     va_start(labels, value);
     for (const char *label, *text; (label = va_arg(labels, const char *));) {
         text = va_arg(labels, const char *);
         if (!*text)
             continue;
-        fprintf(p->out, "%c%s=\"", before, label);
-        for (; *text; text++)
-            if (*text == '\n')
-                fputs("\\n", p->out);
-            else
-                fprintf(p->out, *text == '"' || *text == '\\' ? "\\%c" : "%c", *text);
-        fputc('"', p->out);
+        buffer_append(out, &before, 1);
+        put_metric_text(out, label);
+        put_metric_text(out, "=\"");
+        put_label_value(out, text);
+        put_metric_text(out, "\"");
         before = ',';
     }
     va_end(labels);
-    fprintf(p->out, "%s %.15g\n", before == ',' ? "}" : "", value);
+    if (before == ',')
+        put_metric_text(out, "}");
+    if (value == 0 || value == 1) /* as nearly all are */
+        buffer_append(out, value == 0 ? " 0\n" : " 1\n", 3);
+    else
+        buffer_printf(out, " %.15g\n", value);
 }

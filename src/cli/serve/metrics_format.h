@@ -3,12 +3,13 @@
 #define CLI_SERVE_METRICS_FORMAT_H
 
 #include <stdbool.h>
-#include <stdio.h>
+
+#include "base/buffer.h"
 
 /* These functions write the text formats of Prometheus. */
 
 struct metrics_page {
-    FILE *out;
+    struct buffer *out;
     bool is_openmetrics; /* otherwise Prometheus' older format */
 };
 

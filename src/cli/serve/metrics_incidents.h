@@ -3,8 +3,8 @@
 #define CLI_SERVE_METRICS_INCIDENTS_H
 
 #include <clusport.h>
-#include <jansson.h>
 
+#include "cli/objects/status.h"
 #include "cli/serve/metrics_format.h"
 
 /* These functions count incidents and downtime from the start of the program. Any thread may call
@@ -14,11 +14,12 @@
  * before the first event of a port, and when the cluster has a new history. */
 void metrics_incidents_begin(HCLUSTER cluster);
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
-/* `group_rows` is from cluster_status(). If `is_stale` is set, it is unknown which incidents are
+/* If `is_stale` is set, it is unknown which incidents are
  * ongoing, so only the counters are written. */
-void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster, const json_t *group_rows,
-                           bool is_stale);
+void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster,
+                           const struct status_rows *group_rows, bool is_stale);
 /* Writes which nodes have an ongoing outage that was not planned. */
-void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster, const json_t *node_rows);
+void metrics_put_outages(const struct metrics_page *p, HCLUSTER cluster,
+                         const struct status_rows *node_rows);
 
 #endif

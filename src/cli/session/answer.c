@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_fold.h"
 #include "cli/session/reconstruction.h"
 #include "cli/text/text.h"
 #include "cli/text/times.h"
@@ -43,8 +44,8 @@ json_t *fetch_journal_status(HCLUSTER cluster)
 {
     json_t *journals = NULL;
     char *text = NULL;
-    DWORD size = 0, r = ClusportGetJournalStatus(cluster, NULL, &size);
-    while (r == ERROR_SUCCESS || r == ERROR_MORE_DATA) { /* the text may grow between two calls */
+    DWORD size = 4096, r = ERROR_MORE_DATA;
+    while (r == ERROR_MORE_DATA) { /* the text may grow between two calls */
         free(text);
         text = or_exit(malloc(size));
         r = ClusportGetJournalStatus(cluster, text, &size);
@@ -69,8 +70,19 @@ char *fetch_doubt_about_states(HCLUSTER cluster)
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error)
 {
     char *answer = NULL;
-    const DWORD r = ClusportGetForecast(cluster, timeout_ms, &answer);
-    return parse_answer(r, answer, ret_error);
+    const DWORD r = ClusportGetForecastEx(cluster, timeout_ms, CLUSPORT_FORECAST_FOLDED, &answer);
+    json_t *forecast = parse_answer(r, answer, ret_error);
+    if (json_unfold(forecast, "groups") < 0 || json_unfold(forecast, "health") < 0)
+        or_exit(NULL);
+    return forecast;
+}
+
+json_t *fetch_brief_forecast(HCLUSTER cluster)
+{
+    char *answer = NULL;
+    DWORD r = ClusportGetForecastEx(
+        cluster, 0, CLUSPORT_FORECAST_FOLDED | CLUSPORT_FORECAST_NO_SINGLE_GROUPS, &answer);
+    return parse_answer(r, answer, &r);
 }
 
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error)

@@ -302,9 +302,7 @@ static bool is_live_advice(const char *clause)
            strcmp(clause, "Wait for that to finish.") == 0;
 }
 
-/* Returns the text without the sentences and clauses that advise, which may leave JSON null unless
- * it must stay a text. */
-static json_t *without_live_advice(const char *text, bool stays_text)
+json_t *without_live_advice(const char *text, bool stays_text)
 {
     _cleanup_free_ char *kept = or_exit(strdup(""));
     bool is_last_dropped = false;

@@ -42,6 +42,9 @@ void qualify_lack_of_incidents(char **text);
 /* Removes the advice to run clusport from an answer of the library: such a command would act on
  * another cluster, or on none. */
 void drop_live_advice(json_t *answer);
+/* Returns the text without the sentences and clauses that give such advice, also for a live
+ * cluster. That may leave JSON null, unless it must stay a text. */
+json_t *without_live_advice(const char *text, bool stays_text);
 
 /* Returns a malloc'ed description of a wait for fencing, an element of `unfenced`. Returns NULL if
  * the wait has ended, unless it overlaps `incident`. `incident` may be NULL. */

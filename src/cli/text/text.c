@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/json_write.h"
 #include "base/quote.h"
 #include "base/text.h"
 #include "cli/cli.h"
@@ -88,10 +89,11 @@ char *join_arguments(int count, char **texts)
 
 char *join_texts(const json_t *array, const char *between)
 {
-    char *text = or_exit(strdup(""));
-    for (size_t i = 0; i < json_array_size(array); i++)
-        append_piece(&text, between, json_string_value(json_array_get(array, i)));
-    return text;
+    struct buffer text = {0};
+    JSON_FOREACH (each, array)
+        buffer_printf(&text, "%s%s", text.size > 0 ? between : "", json_string_value(each));
+    buffer_append(&text, "", 1);
+    return or_exit(buffer_failed(&text) ? NULL : text.data);
 }
 
 char *escape_controls(const char *text, const char *keep)
@@ -102,12 +104,59 @@ char *escape_controls(const char *text, const char *keep)
     return out;
 }
 
+void json_put_value(struct buffer *b, const json_t *value)
+{
+    const char *key;
+    const json_t *member;
+    switch (json_typeof(value)) {
+    case JSON_OBJECT:
+        json_begin(b, '{');
+        json_object_foreach ((json_t *)value, key, member) {
+            json_put_key(b, key);
+            json_put_value(b, member);
+        }
+        json_end(b, '}');
+        break;
+    case JSON_ARRAY:
+        json_begin(b, '[');
+        JSON_FOREACH (item, value)
+            json_put_value(b, item);
+        json_end(b, ']');
+        break;
+    case JSON_STRING:
+        json_put_string_bytes(b, json_string_value(value), json_string_length(value));
+        break;
+    case JSON_INTEGER:
+        json_put_number(b, json_integer_value(value));
+        break;
+    case JSON_REAL: {
+        _cleanup_free_ char *digits = or_exit(json_dumps(value, JSON_ENCODE_ANY));
+        json_put_raw(b, digits, strlen(digits));
+        break;
+    }
+    case JSON_TRUE:
+    case JSON_FALSE:
+        json_put_flag(b, json_is_true(value));
+        break;
+    case JSON_NULL:
+        json_put_null(b);
+        break;
+    }
+}
+
+char *printable_json(const struct buffer *json, bool indents, const char *end)
+{
+    struct buffer text = {0};
+    json_append_printable(&text, json->data, json->size, indents);
+    buffer_append(&text, end, strlen(end) + 1);
+    return or_exit(buffer_failed(json) || buffer_failed(&text) ? NULL : text.data);
+}
+
 char *json_text(const json_t *j, size_t flags)
 {
-    char *text = or_exit(json_dumps(j, flags | JSON_ENCODE_ANY)),
-         *safe = escape_controls(text, "\n");
-    free(text);
-    return safe;
+    _cleanup_(buffer_fini) struct buffer json = {0};
+    json_put_value(&json, or_exit((void *)j));
+    return printable_json(&json, flags != JSON_COMPACT, "");
 }
 
 json_t *json_wide(const WCHAR *text)

@@ -10,6 +10,7 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "base/buffer.h"
 #include "base/json_read.h"
 
 /* Results are malloc'ed, and the program exits when it is out of memory. */
@@ -35,8 +36,12 @@ json_t *json_wide(const WCHAR *text);                                /* JSON nul
 json_t *digits_of_number(uint64_t number, bool is_signed);           /* JSON text with the digits */
 json_int_t json_number_field(const json_t *object, const char *key); /* 0 if there is none */
 json_t *json_take_text(char *text);                                  /* frees the malloc'ed text */
-/* Returns malloc'ed JSON in which control characters are escaped. */
+/* Returns malloc'ed JSON in which control characters are escaped. `flags` is JSON_COMPACT or
+ * JSON_INDENT(2). */
 char *json_text(const json_t *j, size_t flags);
+/* Returns the same for what base/json_write.h has written, followed by `end`. */
+char *printable_json(const struct buffer *json, bool indents, const char *end);
+void json_put_value(struct buffer *b, const json_t *value); /* adds to base/json_write.h */
 bool json_has_text(const json_t *object, const char *key, const char *text);
 bool json_is_set(const json_t *object, const char *key); /* whether the field is true */
 /* Both take the reference to the value. */

@@ -28,23 +28,62 @@
     "'interfaces':[{'node':'n2','network':'link 0','state':'" first                                \
     "'},{'node':'n2','network':'link 1','state':'" second "'}]"
 
+static void add_sketched_rows(struct status_rows *rows, const json_t *all, const char *key)
+{
+    JSON_FOREACH (o, json_object_get(all, key)) {
+        const json_t *properties =
+            json_object_get(json_object_get(all, "properties"), json_text_field(o, "id"));
+        *status_add_row(rows) = (struct status_row){
+            .name = json_text_field(o, "name"),
+            .state = json_text_field(o, "state"),
+            .detail = json_text_field(o, "detail"),
+            .owner = json_text_field(o, json_object_get(o, "node") ? "node" : "owner"),
+            .parent = json_text_field(o, json_object_get(o, "network") ? "network" : "group"),
+            .type = json_text_field(o, "type"),
+            .status_information = (uint64_t)json_number_field(properties, "StatusInformation"),
+            .is_wanted = known_as(json_number_field(properties, "PersistentState")),
+            .is_stopping = json_is_set(o, "stopping"),
+            .is_stopped_by_design = json_is_set(o, "stopped_by_design"),
+            .is_at_risk = known_as(json_is_set(o, "at_risk")),
+            .health = json_text_field(o, "health"),
+            .awaited_node = json_text_or_null(o, "waits_for_node"),
+            .down = json_text_or_null(o, "down"),
+            .outlook = o,
+        };
+    }
+}
+
+static struct cluster_status *make_sketched_status(json_t *all)
+{
+    struct cluster_status *s = status_create();
+    add_sketched_rows(&s->nodes, all, "nodes");
+    add_sketched_rows(&s->interfaces, all, "interfaces");
+    add_sketched_rows(&s->groups, all, "groups");
+    add_sketched_rows(&s->resources, all, "resources");
+    status_link_members(s);
+    s->warning = json_text_field(all, "warning");
+    s->is_stale = json_is_set(all, "stale");
+    s->is_in_maintenance = known_as(json_is_set(all, "maintenance"));
+    s->journals = json_incref(json_object_get(all, "journals"));
+    s->forecast = json_incref(all);
+    s->has_forecast = true;
+    return s;
+}
+
 static json_t *derive_sketch(const char *sketch)
 {
-    _cleanup_free_ char *text = formatted_text(
-        "{'state':'current','forecast':{},'properties':{'':{'PersistentState':1}},%s}", sketch);
+    _cleanup_free_ char *text =
+        formatted_text("{'state':'current','properties':{'':{'PersistentState':1}},%s}", sketch);
     for (char *quote; (quote = strchr(text, '\''));)
         *quote = '"';
     json_auto_t *all = json_loads(text, 0, NULL);
     assert_non_null(all);
-    struct problem_facts facts = {all,
-                                  all,
-                                  all,
-                                  json_object_get(all, "causes"),
-                                  json_object_get(all, "properties"),
-                                  0,
-                                  json_is_set(all, "from_files"),
-                                  NULL,
-                                  json_object_get(json_object_get(all, "journals"), "warnings")};
+    _cleanup_status_ struct cluster_status *s = make_sketched_status(all);
+    struct problem_facts facts = {.status = s,
+                                  .history = all,
+                                  .causes = json_object_get(all, "causes"),
+                                  .is_from_files = json_is_set(all, "from_files"),
+                                  .warnings = json_object_get(s->journals, "warnings")};
     assert_true(parse_json_time("2026-01-01T00:01:00.000Z", &facts.now_ms));
     return problems_derive(&facts);
 }
@@ -141,12 +180,9 @@ static void test_a_lost_node_has_the_state_of_its_fencing(_unused_ void **state)
 
 static void test_a_stopped_device_is_named(_unused_ void **state)
 {
-    json_auto_t *status =
-        json_pack("{s:{}, s:[{s:s, s:s}], s:[{s:s, s:s}]}", "forecast", "groups", "name", "ipmi",
-                  "health", "down", "resources", "group", "ipmi", "type", "stonith:x");
-    json_auto_t *problems = problems_derive(&(struct problem_facts){.status = status});
-    assert_string_equal(json_text_field(json_array_get(problems, 0), "summary"),
-                        "ipmi is not online: nothing is starting it");
+    expect_field("'properties':{},'groups':[{'name':'ipmi','health':'down'}],"
+                 "'resources':[{'group':'ipmi','type':'stonith:x'}]",
+                 "summary", "ipmi is not online: nothing is starting it");
 }
 
 static void test_maintenance_ends_no_outage(_unused_ void **state)
@@ -202,8 +238,7 @@ static void test_a_stop_by_hand_is_a_warning(_unused_ void **state)
     expect_problems(BY_HAND "'groups':[{'name':'a','health':'down'}]",
                     "group:a warning/critical a");
     expect_problems(BY_HAND UNMANAGED, "group:a warning/warning a");
-    expect_problems(BY_HAND UNMANAGED ",'state':'outdated','forecast':{'state':'outdated'}",
-                    "group:a warning/warning a");
+    expect_problems(BY_HAND UNMANAGED ",'state':'outdated'", "group:a warning/warning a");
     /* It is managed again, and stays down. */
     expect_problems(BY_HAND "'groups':[" STUCK("a", "") "]", "group:a critical/critical a");
     expect_problems(BY_HAND FAILED("a") "'groups':[" STUCK("a", "") "]",
@@ -295,19 +330,18 @@ static void test_the_quorum_device_has_its_risks(_unused_ void **state)
                     "cluster:quorum-device warning/warning db");
 }
 
-#define LEADERLESS                                                                                 \
-    "'stale':true,'journals':{'lacks_only_leader':true},'gaps':[{'began':'2026-01-01T00:00:00."    \
-    "000Z'}],"
+#define LEADERLESS(ms)                                                                             \
+    "'stale':true,'journals':{'lacks_only_leader':true,'timing':{'membership_ms':" ms              \
+    "}},'gaps':[{'began':'2026-01-01T00:00:00.000Z'}]"
 
 static void test_a_stale_list_begins_with_the_reason(_unused_ void **state)
 {
-    expect_problems(LOST "'stale':true,'corosync_wait':{}",
+    expect_problems(LOST "'stale':true,'journals':{'corosync_wait':{}}",
                     "cluster:corosync info/critical; node:n2 warning/warning!");
-    expect_problems("'stale':true,'corosync_wait':{'overdue':true}",
+    expect_problems("'stale':true,'journals':{'corosync_wait':{'overdue':true}}",
                     "cluster:corosync critical/critical!");
-    expect_problems(LEADERLESS "'timing':{'membership_ms':60001}", "cluster:quorum info/critical");
-    expect_problems(LEADERLESS "'timing':{'membership_ms':60000}",
-                    "cluster:quorum critical/critical!");
+    expect_problems(LEADERLESS("60001"), "cluster:quorum info/critical");
+    expect_problems(LEADERLESS("60000"), "cluster:quorum critical/critical!");
     expect_problems("'stale':true,'journals':null", "cluster:quorum critical/critical!");
     expect_problems("'stale':true", "cluster:service critical/critical!");
 }

@@ -34,8 +34,15 @@ static struct drain_case {
 } drain;
 static int64_t drain_began_ms;
 
+static void add_row(struct status_rows *rows, const char *name, const char *state,
+                    const char *owner)
+{
+    *status_add_row(rows) =
+        (struct status_row){.name = name, .state = state, .owner = owner, .type = "", .health = ""};
+}
+
 /* The resources leave the node after 8, 9, 10 and 20 seconds, and their group runs elsewhere after 22. */
-WRAP(json_t *, cluster_status, HCLUSTER cluster, DWORD *ret_error)
+WRAP(struct cluster_status *, cluster_status, HCLUSTER cluster, DWORD *ret_error)
 {
     static const struct {
         const char *name;
@@ -45,13 +52,11 @@ WRAP(json_t *, cluster_status, HCLUSTER cluster, DWORD *ret_error)
     *ret_error = drain.status_error;
     if (drain.status_error)
         return NULL;
-    json_t *resources = json_array();
+    struct cluster_status *s = status_create();
     for (size_t i = 0; i < ARRAY_SIZE(all); i++)
-        json_array_append_new(resources,
-                              json_pack("{s:s, s:s, s:s}", "name", all[i].name, "state", "Online",
-                                        "owner", ms < all[i].leaves_ms ? "n1" : "n2"));
-    return json_pack("{s:o, s:[{s:s, s:s}]}", "resources", resources, "groups", "name", "web",
-                     "state", ms < 22000 ? "Pending" : "Online");
+        add_row(&s->resources, all[i].name, "Online", ms < all[i].leaves_ms ? "n1" : "n2");
+    add_row(&s->groups, "web", ms < 22000 ? "Pending" : "Online", "");
+    return s;
 }
 
 /* The port is never created, so each wait for an event lasts until its timeout. */
@@ -104,8 +109,8 @@ static void a_drain_reports_only_news_and_not_too_often(void **state)
          .port_error = 54321,
          .exit_code = EXIT_ERROR,
          .messages = "clusport: cannot wait: error 54321\n"}};
-    json_t *before = json_pack("{s:[{s:s, s:s, s:s}]}", "groups", "name", "web", "state", "Online",
-                               "owner", "n1");
+    _cleanup_status_ struct cluster_status *before = status_create();
+    add_row(&before->groups, "web", "Online", "n1");
     for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
         drain = cases[i];
         drain_began_ms = clock_now_ms(CLOCK_MONOTONIC);
@@ -116,7 +121,6 @@ static void a_drain_reports_only_news_and_not_too_often(void **state)
             fail_msg("case %zu exits with %d after:\n%s", i, exit_code, messages);
         free(messages);
     }
-    json_decref(before);
 }
 
 static void a_pause_fails_without_a_status(void **state)
