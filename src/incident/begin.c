@@ -121,7 +121,7 @@ struct incident *begin_group_incident(struct incidents *t, const struct group *g
     if (i && !i->from && i->local.transaction == t->transaction) {
         tracker_set_string(t, &i->from, name_of_node(tracker_find_node(t, node_id)));
         tracker_set_string(t, &i->note.promoted_from,
-                           name_of_node(outcome_read_condition(g).promoted));
+                           name_of_node(outcome_read_condition(t, g).promoted));
     }
     return i;
 }
