@@ -9,7 +9,8 @@
 
 #include "base/macro.h"
 #include "cli/commands/watch_stored_events.h"
-#include "cli/events/event_selection.h"
+#include "cli/events/kind_patterns.h"
+#include "cli/objects/selection_options.h"
 #include "cli/serve/query.h"
 #include "cli/serve/response.h"
 #include "cli/serve/stream.h"
@@ -74,27 +75,28 @@ static char *parse_stream_since(const char *text, struct start *start)
 /* Returns NULL, or a malloc'ed message for the client. The filters are appended to the malloc'ed
  * *kinds. */
 static char *read_stream_query(struct MHD_Connection *connection, struct stream_request *request,
-                               char **kinds, struct start *start)
+                               char **kinds, struct selection_options *words, struct start *start)
 {
     struct value_list filters = {0};
     const char *since = NULL;
     bool follows = true;
     const struct query_parameter parameters[] = {
-        {"filter", .list = &filters}, {"object", .list = &request->objects},
-        {"since", .text = &since},    {"initial", .flag = &request->is_initial},
-        {"follow", .flag = &follows}, {0}};
+        {"filter", .list = &filters},      {"object", .list = &words->objects},
+        {"group", .list = &words->groups}, {"type", .list = &words->types},
+        {"since", .text = &since},         {"initial", .flag = &request->is_initial},
+        {"follow", .flag = &follows},      {0}};
     char *why = query_read(connection, parameters);
     if (why)
         return why;
     request->ends_at_marker = !follows;
     for (int i = 0; i < filters.count; i++)
         append_piece(kinds, ",", filters.items[i]);
-    if (**kinds && !selection_has_known_kinds(*kinds))
+    if (**kinds && !kind_patterns_are_known(*kinds))
         return or_exit(strdup(NO_SUCH_KIND));
     request->kinds = **kinds ? *kinds : NULL;
-    for (int i = 0; i < request->objects.count; i++)
-        if (!selection_has_object_type(request->objects.items[i]))
-            return or_exit(strdup("'object' must be TYPE or TYPE/NAME, such as resource/disk"));
+    if (selection_find_bad_object(words))
+        return or_exit(strdup("'object' must be TYPE or TYPE/NAME, such as resource/disk"));
+    request->selection = selection_from_options(words);
     if (since && request->is_initial)
         return or_exit(strdup("'since' and 'initial' cannot be combined"));
 
@@ -193,9 +195,10 @@ static enum MHD_Result send_stream_unavailable(struct MHD_Connection *connection
 enum MHD_Result send_api_events(struct MHD_Connection *connection)
 {
     struct stream_request request = {0};
+    struct selection_options words = {0};
     struct start start = {0};
     _cleanup_free_ char *kinds = or_exit(strdup(""));
-    char *why = read_stream_query(connection, &request, &kinds, &start);
+    char *why = read_stream_query(connection, &request, &kinds, &words, &start);
     if (why)
         return query_refuse(connection, why);
     if (!stream_take_place())
@@ -217,5 +220,7 @@ enum MHD_Result send_api_events(struct MHD_Connection *connection)
         return send_http_response(connection, MHD_HTTP_OK, EVENT_STREAM, response);
     _cleanup_free_ char *failure = error_text(error);
     give_up_stream(cluster);
+    if (error == ERROR_INVALID_PARAMETER)
+        return query_refuse(connection, TAKE_PTR(failure));
     return send_stream_unavailable(connection, &start, failure);
 }

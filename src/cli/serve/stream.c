@@ -11,7 +11,6 @@
 #include "base/buffer.h"
 #include "base/json_write.h"
 #include "base/macro.h"
-#include "cli/events/event_selection.h"
 #include "cli/requests/deadline.h"
 #include "cli/text/text.h"
 
@@ -29,7 +28,6 @@ struct stream {
     HCLUSTER cluster;
     HCHANGE port;
     int port_fd, socket;
-    struct value_list objects; /* malloc'ed texts */
     char history[32];
     bool is_in_snapshot;
     bool awaits_states;          /* the port holds its snapshot back */
@@ -80,13 +78,18 @@ static void append_id_line(struct stream *s, ULONGLONG revision)
 }
 
 /* The initial state has no ids, so a client that is interrupted in it gets all of it again. */
-static void append_stream_begin(struct stream *s, ULONGLONG since)
+static void append_stream_begin(struct stream *s, ULONGLONG since, const char *warning)
 {
     append_stream_text(s, STREAM_RETRY "event: begin\n");
     if (!s->is_in_snapshot)
         append_id_line(s, since);
-    buffer_printf(&s->text, "data: {\"history\":\"%s\",\"initial\":%s}\n\n", s->history,
+    buffer_printf(&s->text, "data: {\"history\":\"%s\",\"initial\":%s", s->history,
                   s->is_in_snapshot ? "true" : "false");
+    if (*warning) {
+        json_key(&s->text, "warning");
+        json_put_string(&s->text, warning);
+    }
+    append_stream_text(s, "}\n\n");
 }
 
 static void append_stream_marker(struct stream *s)
@@ -161,8 +164,7 @@ static void handle_stream_notification(struct stream *s, const CLUSPORT_NOTIFICA
     if (n->fInitial)
         s->head = n->ullRevision;
     s->has_ended = is_loss(n);
-    if (selection_matches_event(&s->objects, n))
-        append_stream_event(s, n);
+    append_stream_event(s, n);
 }
 
 /* Waits until the port may have a notification, or the stream has ended. */
@@ -236,17 +238,17 @@ static void on_stream_ended(void *argument)
     ClusportFreeNotification(s->held);
     CloseClusterNotifyPort(s->port);
     CloseCluster(s->cluster);
-    for (int i = 0; i < s->objects.count; i++)
-        free((char *)s->objects.items[i]);
     buffer_fini(&s->text);
     free(s);
     stream_leave_place();
 }
 
+/* The malloc'ed *ret_warning may be set after a failure too. */
 static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *request,
-                                HCHANGE *ret_port, int *ret_fd)
+                                HCHANGE *ret_port, int *ret_fd, char **ret_warning)
 {
-    const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = request->kinds};
+    const CLUSPORT_FILTER filter = {
+        .cbSize = sizeof(filter), .pszKinds = request->kinds, .pSelection = request->selection};
     const DWORD users = streams.is_cluster_elsewhere ? CLUSPORT_FORMAT_FOREIGN_USERS : 0;
     const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options),
                                       .fSince = !request->is_initial,
@@ -264,6 +266,7 @@ static DWORD create_stream_port(HCLUSTER cluster, const struct stream_request *r
         pthread_mutex_unlock(&snapshot_lock);
     if (error != ERROR_SUCCESS)
         return error;
+    *ret_warning = or_exit(strdup(ClusportGetReason()));
     if (request->is_initial)
         error = check_stream_history(cluster, request->info.szHistory);
     if (error == ERROR_SUCCESS)
@@ -280,7 +283,8 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
 {
     HCHANGE port = NULL;
     int port_fd = -1;
-    const DWORD error = create_stream_port(cluster, request, &port, &port_fd);
+    _cleanup_free_ char *warning = NULL;
+    const DWORD error = create_stream_port(cluster, request, &port, &port_fd, &warning);
     if (error != ERROR_SUCCESS)
         return error;
     struct stream *s = or_exit(malloc(sizeof(*s)));
@@ -288,15 +292,12 @@ DWORD stream_create_response(struct MHD_Connection *connection, HCLUSTER cluster
                          .port = port,
                          .port_fd = port_fd,
                          .socket = socket_of_connection(connection),
-                         .objects.count = request->objects.count,
                          .is_in_snapshot = request->is_initial,
                          .is_catching_up = true,
                          .ends_at_marker = request->ends_at_marker,
                          .head = MAX(request->info.ullLastRevision, request->since)};
     memcpy(s->history, request->info.szHistory, sizeof(s->history));
-    for (int i = 0; i < s->objects.count; i++)
-        s->objects.items[i] = or_exit(strdup(request->objects.items[i]));
-    append_stream_begin(s, request->since);
+    append_stream_begin(s, request->since, warning);
 
     setsockopt(s->socket, SOL_SOCKET, SO_SNDBUF, &(int){SOCKET_BUFFER}, sizeof(int));
     MHD_set_connection_option(connection, MHD_CONNECTION_OPTION_TIMEOUT, STALLED_S);

@@ -6,15 +6,14 @@
 
 #include <clusport.h>
 
-#include "cli/options.h"
 #include "cli/serve/mhd.h"
 
 /* A stream sends the events of one port as server-sent events. Unread events wait in the service's
  * journal, so a reader that stalls delays no other. */
 
 struct stream_request {
-    const char *kinds; /* NULL for all */
-    struct value_list objects;
+    const char *kinds;                   /* NULL for all */
+    const CLUSPORT_SELECTION *selection; /* NULL for all objects */
     bool is_initial;
     bool ends_at_marker; /* the stream ends after "caught-up" */
     ULONGLONG since;     /* revision after which the stream begins; unused with is_initial */

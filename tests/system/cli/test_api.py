@@ -116,7 +116,7 @@ class OneMachine(CliTest):
                       "incidents?%ff=1", "incidents?name=", "incidents?since=soon", "incidents?since=1d&until=2d", "incidents?steps=2",
                       "incidents?id=1&id=2", "events?filter=no.such", "events?filter=group.*,", "events?object=thing/a",
                       "events?object=group/%ff", "events?since=soon", "events?since=1@", "events?since=9999-01-01",
-                      "events?since=1&initial=1", "events?" + "object=group&" * 65):
+                      "events?since=1&initial=1", "events?group=" + "*" * 17000, "events?" + "object=group&" * 65):
             self.api.ask(route, 400)
         self.api.ask("events", 400, Last_Event_ID="1")  # this id names no history
 
@@ -127,11 +127,24 @@ class OneMachine(CliTest):
                 "filter=group.deleted&filter=resource.added,node.state": ["resource.added r", "group.deleted a"],
                 "filter=group.added,group.deleted&object=group/A": ["group.added a", "group.deleted a"],
                 "filter=group.added,resource.added&object=group/b&object=resource": ["group.added b", "resource.added r"],
+                "filter=group.added,group.deleted&group=A*": ["group.added a", "group.deleted a"],
+                "filter=resource.added&group=b&type=ocf:*": ["resource.added r"],
+                "filter=resource.added&group=b&type=Generic*": [],
                 "filter=quorum.state": []}.items():
             self.assertEqual([f"{e['kind']} {e['name']}" for e in self.api.events(f"since={since}&{query}")], wanted, query)
         self.assertEqual(self.api.events("since=1h"), self.history())
         for zone in "Z", "+01:00", "%2B01:00", "-05:00":
             self.assertEqual(self.api.events(f"since=2020-01-01T00:00:00.000{zone}"), self.history())
+
+    def test_a_selection_is_entered_and_left(self):
+        self.do("group create a", "group create b", f"resource create r --group a {DUMMY}")
+        self.assertNotIn("warning", self.api.past(self.api.stream("filter=resource.state&group=a"))[0][2])
+        stream = self.api.stream("initial=1&filter=resource.state&group=b")
+        begin, _ = self.api.past(stream)
+        self.assertEqual(begin[2]["warning"], "the selection matches nothing at present")
+        self.do("resource move r --group b", "group rename b c", "resource move r --group a")
+        self.assertEqual([(e["kind"], e["group"], e["selection"]) for _, _, e in (self.api.next(stream), self.api.next(stream))],
+                         [("resource.owner-group", "b", "entered"), ("resource.owner-group", "a", "left")])
 
     def test_names_are_those_at_the_time_of_the_event(self):
         live = self.api.stream("filter=resource.added")

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_EVENTS_KIND_PATTERNS_H
+#define CLI_EVENTS_KIND_PATTERNS_H
+
+#include <stdbool.h>
+
+/* These functions validate the kinds of events that a user asks for. */
+
+/* Returns whether every name or pattern in the comma-separated list matches a kind of event. */
+bool kind_patterns_are_known(const char *kinds);
+/* Returns whether such a list asks for "port.current" or "port.stale". */
+bool kind_patterns_ask_for_currency(const char *kinds);
+
+#endif
