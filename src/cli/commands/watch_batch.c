@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MIT */
+#include "cli/commands/watch_batch.h"
+
+#include <string.h>
+
+#include "base/macro.h"
+#include "cli/commands/watch_stored_events.h"
+#include "cli/text/text.h"
+
+/* A burst ends at a pause, or when it is too old or too large. A notice of the port ends it too, so
+ * that the hook learns of it at once, and finds it in its variables. But nothing ends it within a
+ * snapshot: a hook would take a part for the whole state. */
+
+#define PAUSE_MS 200u
+#define LONGEST_MS 2000u
+#define LARGEST_SIZE (16u << 20)
+
+void batch_add(struct batch *b, const CLUSPORT_NOTIFICATION *n)
+{
+    if (b->count++ == 0)
+        b->first_revision = n->ullRevision;
+    else
+        b->lines.data[b->lines.size - 1] = '\n'; /* in place of the NUL */
+    if (buffer_append(&b->lines, n->pszFormatted, strlen(n->pszFormatted) + 1) < 0)
+        or_exit(NULL);
+    b->last_revision = n->ullRevision;
+    b->has_loss |= strcmp(n->pszKind, "port.lost") == 0;
+}
+
+static bool is_within_snapshot(struct batch_source *s)
+{
+    CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
+    s->awaits_snapshot =
+        s->awaits_snapshot && ClusportGetPosition(s->port, &position) == ERROR_IO_PENDING;
+    return s->awaits_snapshot;
+}
+
+DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct batch_source *s,
+                    uint64_t max_count)
+{
+    const struct deadline end = deadline_after(LONGEST_MS);
+    bool has_notice = first && !*first->pszObject;
+    if (first)
+        batch_add(b, first);
+    for (;;) {
+        const bool is_complete = has_notice || b->count >= max_count ||
+                                 b->lines.size >= LARGEST_SIZE || deadline_left(&end) == 0;
+        const bool must_go_on = is_within_snapshot(s);
+        if (is_complete && !must_go_on)
+            return ERROR_SUCCESS;
+        const DWORD pause_ms = must_go_on ? PAUSE_MS : MIN(PAUSE_MS, deadline_left(&end));
+        const DWORD wait_ms = MIN(pause_ms, deadline_left(s->deadline));
+        CLUSPORT_NOTIFICATION *n;
+        const DWORD r = s->head > 0 ? next_stored_notification(s->port, s->head, &n)
+                                    : ClusportGetNotification(s->port, wait_ms, &n);
+        if (r == ERROR_SUCCESS) {
+            batch_add(b, n);
+            has_notice = !*n->pszObject;
+            ClusportFreeNotification(n);
+        } else if (r == WAIT_TIMEOUT && !is_within_snapshot(s)) {
+            return ERROR_SUCCESS;
+        } else if (r != WAIT_TIMEOUT || wait_ms == 0) {
+            return r;
+        }
+    }
+}
+
+const char *batch_lines(const struct batch *b)
+{
+    return b->count > 0 ? (const char *)b->lines.data : "";
+}
+
+void batch_fini(struct batch *b)
+{
+    buffer_fini(&b->lines);
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: MIT */
+#ifndef CLI_COMMANDS_WATCH_BATCH_H
+#define CLI_COMMANDS_WATCH_BATCH_H
+
+#include <stdbool.h>
+
+#include <clusport.h>
+
+#include "base/buffer.h"
+#include "cli/requests/deadline.h"
+
+/* A batch has the events for one run of a hook: one event, or a burst with --batch. */
+struct batch {
+    struct buffer lines;
+    uint64_t count;
+    ULONGLONG first_revision, last_revision;
+    bool has_loss; /* it has port.lost */
+};
+
+struct batch_source {
+    HCHANGE port;
+    bool awaits_snapshot;            /* the port has yet to deliver the end of its snapshot */
+    ULONGLONG head;                  /* if it is not 0, only stored events up to it are awaited */
+    const struct deadline *deadline; /* of the whole watch */
+};
+
+void batch_add(struct batch *b, const CLUSPORT_NOTIFICATION *n);
+/* Adds `first`, which is NULL after an empty snapshot, and the rest of its burst, up to `max_count`
+ * events. Returns a Win32 code, and WAIT_TIMEOUT if the snapshot is incomplete at the deadline. */
+DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct batch_source *s,
+                    uint64_t max_count);
+const char *batch_lines(const struct batch *b); /* as hook_run() takes them */
+void batch_fini(struct batch *b);
+
+#endif
