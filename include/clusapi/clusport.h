@@ -326,7 +326,7 @@ typedef enum CLUSPORT_PART {
     ClusportPartState = 3,    /* "Online", "Up", ... */
     ClusportPartOwner = 4,    /* name of the node of a group, resource or interface */
     ClusportPartGroup = 5,    /* name of a resource's group, or of an interface's network */
-    ClusportPartType = 6,     /* a resource's type */
+    ClusportPartType = 6,     /* a resource's type, or the REG_* number of a value */
     ClusportPartDetail = 7,   /* as pszDetail of a notification; the cluster's is its warning */
     ClusportPartRealType = 8, /* the type with which a resource was created */
     ClusportPartPersistentState = 9,
@@ -347,19 +347,22 @@ typedef enum CLUSPORT_PART {
     /* the common properties of a group or resource that differ from their defaults, except for
      * Type, PersistentState and DefaultOwner */
     ClusportPartSettings = 38,
+    ClusportPartValue = 39, /* a value of the registry, as one property without a name */
 } CLUSPORT_PART;
 
 #define CLUSPORT_TYPE_BIT(type) (1u << (type)) /* of a CLUSTER_OBJECT_TYPE */
 
 typedef struct CLUSPORT_QUERY {
     DWORD cbSize;
-    DWORD dwTypes; /* CLUSPORT_TYPE_BIT() of each type, from CLUSTER to NODE */
+    /* CLUSPORT_TYPE_BIT() of each type, from CLUSTER to NODE. REGISTRY comes alone and without a
+     * selection: the objects are then the subkeys and values of the key whose path is pszName. */
+    DWORD dwTypes;
     /* Only the object with this name or id, or NULL for all. That costs the same in a cluster of
      * any size. */
     const char *pszName;
-    const struct CLUSPORT_SELECTION *pSelection; /* or NULL */
+    const CLUSPORT_SELECTION *pSelection; /* or NULL */
     const DWORD *pdwParts; /* CLUSPORT_PART, in the order in which the answer has them */
-    DWORD cParts;          /* 1 to 32 */
+    DWORD cParts;          /* at least one; none may come twice */
 } CLUSPORT_QUERY;
 
 /* The objects come by type: the cluster, nodes, networks, interfaces, resource types, groups and
@@ -376,12 +379,12 @@ typedef struct CLUSPORT_OBJECTS {
 } CLUSPORT_OBJECTS;
 
 /* Reads the named parts of many objects, or of one, all at one revision. It is no error if no
- * object matches. A service of 1.7.0 is asked for each object's parts after ClusportPartDetail
- * separately, so those may be newer.
+ * object matches. A service of 1.7.0 is asked separately for each entry of a key, and for each
+ * object's parts after ClusportPartDetail, so those may be newer.
  *   ppObjects  out: the answer, which the caller frees with LocalFree()
  * ERROR_INVALID_HANDLE, ERROR_INVALID_PARAMETER (a pointer is NULL, cbSize is wrong, or a type or
- * part is unknown), ERROR_NOT_ENOUGH_MEMORY, ERROR_RETRY (the answer has more than 32 MiB, and the
- * cluster kept changing while it was read), or the service's error. */
+ * part is unknown), ERROR_FILE_NOT_FOUND (no such key), ERROR_CAN_NOT_COMPLETE (the answer has more
+ * than 32 MiB, and the cluster keeps changing), ERROR_NOT_ENOUGH_MEMORY, or the service's error. */
 CLUSAPI_FUNCTION DWORD WINAPI ClusportReadObjects(HCLUSTER hCluster, const CLUSPORT_QUERY *pQuery,
                                                   CLUSPORT_OBJECTS **ppObjects);
 
