@@ -4,10 +4,11 @@
 #include <errno.h>
 
 #include "base/text.h"
+#include "change/plain_value.h"
 
 const enum object_type object_table_order[OBJECT_TABLE_TYPES] = {
-    OBJECT_CLUSTER,       OBJECT_NODE,  OBJECT_NETWORK, OBJECT_NETWORK_INTERFACE,
-    OBJECT_RESOURCE_TYPE, OBJECT_GROUP, OBJECT_RESOURCE};
+    OBJECT_CLUSTER,       OBJECT_NODE,  OBJECT_NETWORK,  OBJECT_NETWORK_INTERFACE,
+    OBJECT_RESOURCE_TYPE, OBJECT_GROUP, OBJECT_RESOURCE, OBJECT_REGISTRY};
 
 bool object_query_is_valid(const struct object_query *q)
 {
@@ -23,7 +24,8 @@ bool object_query_is_valid(const struct object_query *q)
             return false;
         seen |= (uint64_t)1 << part;
     }
-    return seen != 0 && unknown_types == 0;
+    return seen != 0 && unknown_types == 0 &&
+           (object_query_is_for_key(q) || !(q->types >> OBJECT_REGISTRY & 1));
 }
 
 bool object_query_has_name(const struct object_query *q, const char *id, const char *name)
@@ -104,6 +106,48 @@ void object_table_put_property(struct buffer *out, const struct property *p)
     }
 }
 
+/* Appends a value of the registry as a property without a name. */
+static void put_entry_value(struct buffer *out, const struct key_entry *e)
+{
+    const struct plain_value v = plain_value_of_registry(e->type, e->data, e->size);
+    if (v.form != PLAIN_TEXT && v.form != PLAIN_TEXTS) {
+        const enum property_format of_number =
+            v.is_large ? PROPERTY_ULARGE_INTEGER : PROPERTY_DWORD;
+        object_table_put_property(
+            out, &(struct property){.name = "",
+                                    .format = v.form == PLAIN_NUMBER ? of_number : PROPERTY_BINARY,
+                                    .number = (uint64_t)v.number,
+                                    .data = (void *)v.data,
+                                    .size = v.size});
+        return;
+    }
+    append_decimal(out, v.form == PLAIN_TEXT ? PROPERTY_SZ : PROPERTY_MULTI_SZ, ':');
+    object_table_put_text(out, "");
+    size_t at = 0;
+    do {
+        const size_t start = out->size;
+        buffer_append(out, "=", 1);
+        if (!plain_value_append_item(out, &v, &at) && v.form == PLAIN_TEXTS) {
+            out->size = start;
+            return;
+        }
+        object_table_put_text(out, "");
+    } while (v.form == PLAIN_TEXTS);
+}
+
+void object_table_put_entry(struct buffer *out, const struct object_query *q,
+                            const struct key_entry *e)
+{
+    for (size_t i = 0; i < q->part_count; i++) {
+        if (q->parts[i] == PART_VALUE && e->is_value)
+            put_entry_value(out, e);
+        if (q->parts[i] == PART_TYPE && e->is_value)
+            object_table_put_number(out, e->type);
+        else
+            object_table_put_text(out, q->parts[i] == PART_NAME ? e->name : "");
+    }
+}
+
 bool object_table_is_blank(const struct property *p)
 {
     const bool has_bytes =
@@ -138,12 +182,15 @@ static const char *skip_listed_properties(const char *at, const char *end)
     return at;
 }
 
-int object_table_index(const struct object_query *q, size_t count, const char *texts, size_t size,
+int object_table_index(const struct object_query *q, size_t count, char *texts, size_t size,
                        const char **ret)
 {
     const char *at = texts, *end = texts + size;
-    if ((size > 0 && end[-1]) || !text_is_utf8(texts, size))
+    if (size > 0 && end[-1])
         return -EBADMSG;
+    if (!text_is_utf8(texts, size))
+        for (char *text = texts; text < end; text += strlen(text) + 1)
+            text_make_utf8(text);
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < q->part_count; k++) {
             *ret++ = at;

@@ -31,22 +31,28 @@ enum object_part {
     PART_READ_ONLY,
     PART_PRIVATE,
     PART_SETTINGS,
+    PART_VALUE,
     PART_LIST_END,
 };
 
 struct object_query {
     uint32_t types;       /* 1 << object_type for each type */
-    const char *name;     /* name or id of the only object, or "" */
+    const char *name;     /* name or id of the only object, or ""; or the path of a key */
     const uint8_t *parts; /* enum object_part */
     size_t part_count;
 };
 
-/* Returns whether the types and parts exist. There must be a part, and none may come twice. */
+/* Returns whether the types and parts exist. There must be a part, and none may come twice.
+ * The registry comes without other types. */
 bool object_query_is_valid(const struct object_query *q);
+static inline bool object_query_is_for_key(const struct object_query *q)
+{
+    return q->types == 1u << OBJECT_REGISTRY;
+}
 /* Returns whether the query's name is one of these two. */
 bool object_query_has_name(const struct object_query *q, const char *id, const char *name);
 
-#define OBJECT_TABLE_TYPES 7
+#define OBJECT_TABLE_TYPES 8
 extern const enum object_type object_table_order[OBJECT_TABLE_TYPES];
 
 /* The writers leave a failure in the buffer. An empty string ends a list. */
@@ -57,12 +63,24 @@ static inline void object_table_put_text(struct buffer *out, const char *text)
 void object_table_put_number(struct buffer *out, uint64_t number);
 void object_table_put_property(struct buffer *out, const struct property *p);
 
+/* A subkey or a value of a key in the registry. */
+struct key_entry {
+    const char *name;
+    bool is_value;
+    uint32_t type;    /* REG_* */
+    const void *data; /* in its wire format */
+    size_t size;
+};
+void object_table_put_entry(struct buffer *out, const struct object_query *q,
+                            const struct key_entry *e);
+
 /* Returns whether the property has no value, or the number 0. */
 bool object_table_is_blank(const struct property *p);
 
-/* Finds the parts of `count` objects, and checks all of the strings. `ret` has room for a pointer
- * to each part. Returns 0 or -EBADMSG. */
-int object_table_index(const struct object_query *q, size_t count, const char *texts, size_t size,
+/* Finds and checks the parts of `count` objects. Bytes that are not UTF-8 become '?', so that one
+ * agent's message cannot spoil the whole answer. `ret` has room for a pointer to each part. Returns
+ * 0 or -EBADMSG. */
+int object_table_index(const struct object_query *q, size_t count, char *texts, size_t size,
                        const char **ret);
 
 #endif

@@ -10,7 +10,7 @@
 #define MAX_READS 5 /* attempts to get all pages of an answer at one revision */
 
 _Static_assert(ClusportPartExpression + 1 == PART_STRING_END &&
-                   ClusportPartSettings + 1 == PART_LIST_END,
+                   ClusportPartValue + 1 == PART_LIST_END,
                "the parts have the numbers of the API");
 
 /* Each object has at least one byte, so the counts cannot claim more memory than the page has. */
@@ -32,7 +32,7 @@ static uint32_t add_page_of_objects(const struct rpc_bytes *table, struct object
                : ERR_SUCCESS;
 }
 
-/* Returns ERROR_RETRY if the cluster or the connection has changed between two pages. */
+/* Returns ERROR_CAN_NOT_COMPLETE if the cluster or the connection changes between two pages. */
 static uint32_t read_pages_of_objects(struct session *s, struct private_ReadObjects asked,
                                       struct objects_answer *ret)
 {
@@ -51,7 +51,7 @@ static uint32_t read_pages_of_objects(struct session *s, struct private_ReadObje
                                                                 .ret_generation = &generation});
         if (error == 0 && asked.skipped > 0 &&
             (generation != previous || (uint64_t)a.revision != ret->revision))
-            return ERR_RETRY;
+            return ERR_CAN_NOT_COMPLETE;
         if (error == 0)
             error = add_page_of_objects(&a.table, ret, &count);
         ret->revision = (uint64_t)a.revision;
@@ -75,9 +75,12 @@ static uint32_t read_queried_objects(struct api_object *cluster, const struct ob
         .name = (char *)q->name,
         .selection = {.data = wire.data, .size = (uint32_t)wire.size},
         .parts = {.data = (void *)q->parts, .size = (uint32_t)q->part_count}};
-    uint32_t error = ERR_RETRY;
-    for (unsigned i = 0; i < MAX_READS && error == ERR_RETRY; i++)
+    uint32_t error = ERR_CAN_NOT_COMPLETE;
+    for (unsigned i = 0; i < MAX_READS && error == ERR_CAN_NOT_COMPLETE; i++)
         error = read_pages_of_objects(cluster->session, asked, ret);
+    if (error == ERR_CAN_NOT_COMPLETE)
+        reason_set(
+            "the answer is very large, and the cluster keeps changing; select fewer objects");
     return error == ERR_RPC_S_PROCNUM_OUT_OF_RANGE /* 1.7.0 lacks it */
                ? read_objects_one_by_one(cluster, q, selection, ret)
                : error;
@@ -101,9 +104,10 @@ static uint32_t hand_over_objects(const struct object_query *q, struct objects_a
         buffer_reserve(b, head.cObjects * q->part_count * sizeof(char *)) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     const char **parts = (void *)(b->data + b->size);
-    head.pTexts = (const char *)b->data + sizeof(head);
+    char *texts = (char *)b->data + sizeof(head);
+    head.pTexts = texts;
     head.ppszParts = parts;
-    if (object_table_index(q, head.cObjects, head.pTexts, head.cbTexts, parts) < 0)
+    if (object_table_index(q, head.cObjects, texts, head.cbTexts, parts) < 0)
         return ERR_INVALID_DATA;
     memcpy(b->data, &head, sizeof(head));
     *ret = (void *)buffer_take(b, &(size_t){0});
@@ -123,8 +127,10 @@ static bool take_object_query(const CLUSPORT_QUERY *given, uint8_t parts[MAX_PAR
                                  .part_count = given->cParts};
     if (!object_query_is_valid(ret) || !text_is_utf8(ret->name, strlen(ret->name)))
         return false;
-    /* No object has such a name, and the wire cannot carry it. */
-    if (given->pszName && (!*ret->name || strlen(ret->name) >= RPC_MAX_STRING_UNITS))
+    const bool is_too_long = utf16_length(ret->name) >= RPC_MAX_STRING_UNITS;
+    if (object_query_is_for_key(ret))
+        return !given->pSelection && !is_too_long;
+    if (given->pszName && (!*ret->name || is_too_long)) /* the wire cannot say these */
         *ret = (struct object_query){.name = "", .parts = parts, .part_count = given->cParts};
     return true;
 }

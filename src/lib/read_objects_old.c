@@ -314,19 +314,13 @@ static uint32_t old_note_name(struct old_read *r)
                : ERR_SUCCESS;
 }
 
-uint32_t read_objects_one_by_one(struct api_object *cluster, const struct object_query *q,
-                                 const struct selection *selection, struct objects_answer *ret)
+static uint32_t old_put_objects(struct api_object *cluster, const struct object_query *q,
+                                const struct selection *selection, struct objects_answer *ret)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     _cleanup_(old_read_fini) struct old_read r = {.cluster = cluster, .out = &ret->texts};
     struct private_SnapshotOfObjects a = {0};
-    uint64_t head;
-    bool had_quorum = false, has_quorum = false; /* it may be lost or regained in between */
-    uint32_t error = session_read_head(cluster->session, &head, &had_quorum);
-    if (!error)
-        error = object_ask(cluster, &private_op_SnapshotOfObjects, &a, &arena);
-    if (!error)
-        error = session_read_head(cluster->session, &head, &has_quorum);
+    uint32_t error = object_ask(cluster, &private_op_SnapshotOfObjects, &a, &arena);
     for (size_t at = 0; !error && at < a.objects.size;) {
         const uint8_t *record = (const uint8_t *)a.objects.data + at;
         if (change_decode(record, a.objects.size - at, &r.object) < 0)
@@ -337,6 +331,66 @@ uint32_t read_objects_one_by_one(struct api_object *cluster, const struct object
             error = old_put_object(&r, q, ret);
     }
     ret->revision = (uint64_t)a.revision;
+    return error;
+}
+
+/* ---- the registry ---- */
+
+static uint32_t old_put_entry(void *key, bool is_value, uint32_t index,
+                              const struct object_query *q, struct objects_answer *ret)
+{
+    _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
+    struct cmrp_EnumKey k = {.index = index};
+    struct cmrp_EnumValue v = {.index = index, .data.capacity = 4096};
+    uint32_t error = is_value ? api_call(key, LIB_HANDLE_KEY, &cmrp_op_EnumValue, &v, &arena)
+                              : api_call(key, LIB_HANDLE_KEY, &cmrp_op_EnumKey, &k, &arena);
+    if (error == ERR_MORE_DATA && is_value) {
+        v = (struct cmrp_EnumValue){.index = index, .data.capacity = API_MAX_VALUE};
+        error = api_call(key, LIB_HANDLE_KEY, &cmrp_op_EnumValue, &v, &arena);
+    }
+    const struct key_entry e = {is_value ? v.value_name : k.name, is_value, v.type, v.data.data,
+                                v.data.size};
+    if (error || !e.name)
+        return error ? error : ERR_INVALID_DATA;
+    object_table_put_entry(&ret->texts, q, &e);
+    ret->counts[OBJECT_REGISTRY]++;
+    return ERR_SUCCESS;
+}
+
+static uint32_t old_put_entries(void *key, bool are_values, const struct object_query *q,
+                                struct objects_answer *ret)
+{
+    uint32_t error = ERR_SUCCESS;
+    for (uint32_t i = 0; !error; i++)
+        error = old_put_entry(key, are_values, i, q, ret);
+    return error == ERR_NO_MORE_ITEMS ? ERR_SUCCESS : error;
+}
+
+static uint32_t old_put_key(struct api_object *cluster, const struct object_query *q,
+                            struct objects_answer *ret)
+{
+    void *key = NULL;
+    uint32_t error = object_open(cluster, LIB_HANDLE_KEY, q->name, KEY_READ, &key);
+    if (error)
+        return error;
+    error = old_put_entries(key, false, q, ret);
+    if (!error)
+        error = old_put_entries(key, true, q, ret);
+    object_close(key, LIB_HANDLE_KEY);
+    return error;
+}
+
+uint32_t read_objects_one_by_one(struct api_object *cluster, const struct object_query *q,
+                                 const struct selection *selection, struct objects_answer *ret)
+{
+    uint64_t later;
+    bool had_quorum = false, has_quorum = false; /* it may be lost or regained in between */
+    uint32_t error = session_read_head(cluster->session, &ret->revision, &had_quorum);
+    if (!error)
+        error = object_query_is_for_key(q) ? old_put_key(cluster, q, ret)
+                                           : old_put_objects(cluster, q, selection, ret);
+    if (!error)
+        error = session_read_head(cluster->session, &later, &has_quorum);
     ret->has_quorum = had_quorum && has_quorum;
-    return !error && buffer_failed(r.out) ? ERR_NOT_ENOUGH_MEMORY : error;
+    return !error && buffer_failed(&ret->texts) ? ERR_NOT_ENOUGH_MEMORY : error;
 }

@@ -7,10 +7,12 @@
 #include <clusapi.h>
 #include <jansson.h>
 
+#include "base/json_write.h"
 #include "cli/cli.h"
 #include "cli/commands.h"
 #include "cli/objects/last_error.h"
 #include "cli/objects/object.h"
+#include "cli/objects/parts.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/registry_value.h"
 #include "cli/options.h"
@@ -20,8 +22,6 @@
 #include "cli/text/quantity.h"
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
-
-#define MAX_TEXT 16384 /* size of a value's longest name, with its NUL */
 
 /* Opens the key at a path from the root, which is "". With `make` it creates missing keys. Returns
  * NULL after printing the error. */
@@ -64,40 +64,6 @@ static const char *registry_type_name(DWORD type)
     }
 }
 
-static void add_keys(HKEY key, json_t *entries)
-{
-    for (DWORD i = 0;; i++) {
-        WCHAR name[MAX_TEXT];
-        DWORD size = MAX_TEXT;
-        if (ClusterRegEnumKey(key, i, name, &size, NULL) != ERROR_SUCCESS)
-            return;
-        json_array_append_new(entries,
-                              or_exit(json_pack("{s:s, s:o, s:s, s:n}", "kind", "key", "name",
-                                                json_wide(name), "type", "key", "value")));
-    }
-}
-
-static void add_values(HKEY key, json_t *entries)
-{
-    for (DWORD i = 0;; i++) {
-        WCHAR name[MAX_TEXT];
-        DWORD name_size = MAX_TEXT, type, size = 0;
-        LONG r = (LONG)ClusterRegEnumValue(key, i, name, &name_size, &type, NULL, &size);
-        if (r != ERROR_SUCCESS && r != ERROR_MORE_DATA)
-            return;
-        BYTE *data = or_exit(malloc((size_t)size + 1));
-        name_size = MAX_TEXT;
-        if (ClusterRegEnumValue(key, i, name, &name_size, &type, data, &size) == ERROR_SUCCESS)
-            json_array_append_new(
-                entries,
-                or_exit(json_pack("{s:s, s:o, s:s, s:o, s:o*}", "kind", "value", "name",
-                                  json_wide(name), "type", registry_type_name(type), "value",
-                                  registry_value_to_json(type, data, size), "value_digits",
-                                  registry_value_digits(type, data, size))));
-        free(data);
-    }
-}
-
 /* Reading must work in an emergency, so it neither waits nor fails. */
 static void note_last_known_registry(struct cli *cli)
 {
@@ -107,19 +73,77 @@ static void note_last_known_registry(struct cli *cli)
                       "known values; 'clusport status' says why");
 }
 
+enum { ENTRY_NAME, ENTRY_TYPE, ENTRY_VALUE, ENTRY_PARTS };
+
+static const char *entry_type_name(const char *const *entry)
+{
+    return *entry[ENTRY_TYPE] ? registry_type_name((DWORD)strtoul(entry[ENTRY_TYPE], NULL, 10))
+                              : "key";
+}
+
+static void put_entry_as_json(struct buffer *json, const char *const *entry)
+{
+    struct listed_property p;
+    const bool is_value = next_listed_property(&(const char *){entry[ENTRY_VALUE]}, &p);
+    json_begin(json, '{');
+    json_key(json, "kind");
+    json_put_string(json, is_value ? "value" : "key");
+    json_key(json, "name");
+    json_put_string(json, entry[ENTRY_NAME]);
+    json_key(json, "type");
+    json_put_string(json, entry_type_name(entry));
+    json_key(json, "value");
+    if (is_value)
+        put_listed_value(json, &p);
+    else
+        json_put_null(json);
+    if (is_value && p.format == CLUSPROP_FORMAT_ULARGE_INTEGER) {
+        json_key(json, "value_digits");
+        json_put_string(json, p.value);
+    }
+    json_end(json, '}');
+}
+
+static void add_entry_to_table(struct table *t, const char *const *entry)
+{
+    struct listed_property p;
+    table_add(t, entry[ENTRY_NAME]);
+    table_add(t, entry_type_name(entry));
+    if (!next_listed_property(&(const char *){entry[ENTRY_VALUE]}, &p)) {
+        table_add(t, "-");
+        return;
+    }
+    for (const char *item = p.items; *item == '='; item = next_listed(item))
+        table_add_item(t, item + 1);
+    table_end_cell(t);
+}
+
 static int verb_registry_list(struct cli *cli, int argc, char **argv)
 {
+    static const DWORD parts[ENTRY_PARTS] = {ClusportPartName, ClusportPartType, ClusportPartValue};
+    static const struct column columns[] = {
+        {"NAME", "name"}, {"TYPE", "type"}, {"VALUE", "value"}, {NULL, NULL}};
+    const char *path = argc == 2 ? argv[1] : "";
     note_last_known_registry(cli);
-    HKEY key = open_registry_path(cli, argc == 2 ? argv[1] : "", false);
-    if (!key)
-        return EXIT_ERROR;
-    json_t *entries = or_exit(json_array());
-    add_keys(key, entries);
-    add_values(key, entries);
-    ClusterRegCloseKey(key);
-    return print_list(
-        cli, "entries", entries,
-        (struct column[]){{"NAME", "name"}, {"TYPE", "type"}, {"VALUE", "value"}, {NULL, NULL}});
+    require_utf8(argc, argv);
+    _cleanup_parts_ CLUSPORT_OBJECTS *all = read_object_parts(
+        cli->cluster, (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_REGISTRY),
+                                       .pszName = path,
+                                       .pdwParts = parts,
+                                       .cParts = ENTRY_PARTS});
+    if (!all)
+        return cli_fail(cli, GetLastError(), "cannot open key '%s'", path);
+    if (cli->json) {
+        struct buffer json = begin_json_list("entries");
+        for (size_t i = 0; i < all->cObjects; i++)
+            put_entry_as_json(&json, all->ppszParts + i * ENTRY_PARTS);
+        return print_json_list(&json);
+    }
+    struct table t;
+    table_begin(&t, columns);
+    for (size_t i = 0; i < all->cObjects; i++)
+        add_entry_to_table(&t, all->ppszParts + i * ENTRY_PARTS);
+    return table_print(cli, &t);
 }
 
 static int verb_registry_get(struct cli *cli, int argc, char **argv)

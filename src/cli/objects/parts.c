@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "base/json_write.h"
+
 CLUSPORT_OBJECTS *read_object_parts(HCLUSTER cluster, CLUSPORT_QUERY query)
 {
     CLUSPORT_OBJECTS *objects = NULL;
@@ -53,4 +55,18 @@ bool next_listed_property(const char **list, struct listed_property *ret)
 int64_t listed_number(const struct listed_property *p)
 {
     return (int64_t)strtoull(p->value, NULL, 10); /* this accepts a minus sign too */
+}
+
+void put_listed_value(struct buffer *json, const struct listed_property *p)
+{
+    if (p->kind == LISTED_NUMBER) {
+        json_put_number(json, listed_number(p));
+    } else if (p->kind == LISTED_LIST) {
+        json_begin(json, '[');
+        for (const char *item = p->items; *item == '='; item = next_listed(item))
+            json_put_string(json, item + 1);
+        json_end(json, ']');
+    } else {
+        json_put_string(json, p->value);
+    }
 }

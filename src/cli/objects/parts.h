@@ -7,6 +7,8 @@
 
 #include <clusport.h>
 
+#include "base/buffer.h"
+
 /* Helps to read the answers of ClusportReadObjects(). */
 
 /* Returns the answer, or NULL and sets the last error. The query needs no cbSize. */
@@ -37,5 +39,6 @@ struct listed_property {
 bool next_listed_property(const char **list, struct listed_property *ret);
 /* Returns a number as JSON has it, where the largest unsigned ones are negative. */
 int64_t listed_number(const struct listed_property *p);
+void put_listed_value(struct buffer *json, const struct listed_property *p);
 
 #endif

@@ -35,10 +35,28 @@ void table_begin(struct table *t, const struct column *columns)
 
 void table_add(struct table *t, const char *text)
 {
-    struct cell_head head = {0};
-    const size_t start = t->cells.size + sizeof(head);
-    buffer_append(&t->cells, &head, sizeof(head));
+    table_add_item(t, text);
+    table_end_cell(t);
+}
+
+void table_add_item(struct table *t, const char *text)
+{
+    if (t->cell_start) {
+        buffer_append(&t->cells, ", ", 2);
+    } else {
+        buffer_append(&t->cells, &(struct cell_head){0}, sizeof(struct cell_head));
+        t->cell_start = t->cells.size;
+    }
     quote_append_for_terminal(&t->cells, text, strlen(text), "");
+}
+
+void table_end_cell(struct table *t)
+{
+    if (!t->cell_start)
+        table_add_item(t, "");
+    struct cell_head head;
+    const size_t start = t->cell_start;
+    t->cell_start = 0;
     or_exit(buffer_append(&t->cells, "", 1) == 0 ? t : NULL);
     head.size = (uint32_t)(t->cells.size - 1 - start);
     head.width = text_width((const char *)t->cells.data + start);

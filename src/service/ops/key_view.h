@@ -30,6 +30,12 @@ uint32_t key_view_find(struct key_view *v, const struct model *m, const char *pa
                        const char *name, bool secrets, const struct registry_value **ret);
 void key_view_fini(struct key_view *v);
 
+/* Returns the size of a value, or 0 for a secret unless `secrets` is set. */
+static inline size_t visible_value_size(const struct registry_value *value, bool secrets)
+{
+    return secrets || !name_is_secret(value->name) ? value->size : 0;
+}
+
 /* The properties that a program sets by writing values of a key. */
 struct key_properties {
     const struct object *object; /* NULL if the key shows no properties that can be set */

@@ -3,6 +3,7 @@
 
 #include "model/object_parts.h"
 #include "model/select.h"
+#include "service/ops/key_view.h"
 #include "service/request.h"
 
 /* Answers ClusportReadObjects(). The service keeps nothing between the pages of a long answer. */
@@ -14,21 +15,51 @@ struct object_page {
     struct selection *selection;
     size_t to_skip;
     bool has_more;
+    struct key_view key; /* if the query is for one */
     struct buffer table;
 };
 
 static void object_page_fini(struct object_page *p)
 {
     selection_destroy(p->selection);
+    key_view_fini(&p->key);
     buffer_fini(&p->table);
+}
+
+/* Returns whether the next object belongs to this page. */
+static bool page_takes_object(struct object_page *p)
+{
+    if (p->to_skip > 0) {
+        p->to_skip--;
+        return false;
+    }
+    p->has_more = p->table.size >= PAGE_SIZE_OF_OBJECTS;
+    return !p->has_more;
+}
+
+/* Appends the subkeys or the values of the key. Returns their number. `entries` may be NULL. */
+static uint32_t put_key_entries(const struct request *r, struct object_page *p,
+                                const struct map *entries, bool are_values)
+{
+    uint32_t count = 0;
+    for (struct map_entry *e = entries ? map_first(entries) : NULL; e; e = map_next(entries, e)) {
+        if (!page_takes_object(p))
+            continue;
+        const struct registry_value *v = e->value;
+        struct key_entry entry = {.name = e->key};
+        if (are_values)
+            entry = (struct key_entry){e->key, true, v->type, v->data,
+                                       visible_value_size(v, may_see_secrets(r))};
+        object_table_put_entry(&p->table, &p->query, &entry);
+        count++;
+    }
+    return count;
 }
 
 static int find_queried_objects(const struct request *r, const struct object_page *p,
                                 enum object_type type, struct pointer_list *ret)
 {
     const struct model *m = request_model(r);
-    if (!(p->query.types >> type & 1))
-        return 0;
     if (!*p->query.name)
         return model_select(m, p->selection, type, ret);
     const struct object *o = find_object(r, type, p->query.name);
@@ -42,14 +73,21 @@ static uint32_t put_objects_of_type(const struct request *r, struct object_page 
                                     enum object_type type)
 {
     _cleanup_(list_fini) struct pointer_list found = {0};
+    uint32_t count = 0;
+    if (!(p->query.types >> type & 1))
+        return 0;
+    if (type == OBJECT_REGISTRY) {
+        count = put_key_entries(r, p, p->key.key->subkeys, false);
+        return count + put_key_entries(r, p, p->key.key->values, true);
+    }
     p->table.failed |= find_queried_objects(r, p, type, &found) < 0;
-    const size_t first = MIN(p->to_skip, found.count);
-    size_t i = first;
-    for (; i < found.count && p->table.size < PAGE_SIZE_OF_OBJECTS; i++)
+    for (size_t i = 0; i < found.count; i++) {
+        if (!page_takes_object(p))
+            continue;
         model_put_parts(request_model(r), found.items[i], &p->query, may_see_secrets(r), &p->table);
-    p->to_skip -= first;
-    p->has_more |= i < found.count;
-    return (uint32_t)(i - first);
+        count++;
+    }
+    return count;
 }
 
 PRIVATE_OPERATION(ReadObjects)
@@ -62,6 +100,11 @@ PRIVATE_OPERATION(ReadObjects)
     const int error = selection_decode(a->selection.data, a->selection.size, &p.selection);
     if (error < 0 || !object_query_is_valid(&p.query))
         return error == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_PARAMETER;
+    const uint32_t code = object_query_is_for_key(&p.query)
+                              ? key_view_init(&p.key, request_model(r), a->name, may_see_secrets(r))
+                              : ERR_SUCCESS;
+    if (code)
+        return code;
     if (buffer_append_zero(&p.table, OBJECT_TABLE_TYPES * sizeof(uint32_t)) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     for (size_t i = 0; i < OBJECT_TABLE_TYPES; i++)

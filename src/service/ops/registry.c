@@ -203,12 +203,6 @@ OPERATION(DeleteValue)
 
 /* ---- reading ---- */
 
-/* Returns the size of a value, or 0 for a secret that the client may not see. */
-static size_t visible_value_size(const struct request *r, const struct registry_value *value)
-{
-    return may_see_secrets(r) || !name_is_secret(value->name) ? value->size : 0;
-}
-
 OPERATION(EnumKey)
 {
     _cleanup_(key_view_fini) struct key_view v;
@@ -244,9 +238,11 @@ OPERATION(EnumValue)
         return ERR_NO_MORE_ITEMS;
     const struct registry_value *value = e->value;
     a->type = value->type;
-    a->total_size = (uint32_t)visible_value_size(r, value);
+    a->total_size = (uint32_t)visible_value_size(value, may_see_secrets(r));
     code = request_set_text(r, e->key, &a->value_name);
-    return code ? code : fill_value_buffer(r, value->data, visible_value_size(r, value), &a->data);
+    return code ? code
+                : fill_value_buffer(r, value->data, visible_value_size(value, may_see_secrets(r)),
+                                    &a->data);
 }
 
 OPERATION(QueryValue)
@@ -260,8 +256,9 @@ OPERATION(QueryValue)
     if (!value)
         return ERR_FILE_NOT_FOUND;
     a->type = value->type;
-    a->required = (uint32_t)visible_value_size(r, value);
-    return fill_value_buffer(r, value->data, visible_value_size(r, value), &a->data);
+    a->required = (uint32_t)visible_value_size(value, may_see_secrets(r));
+    return fill_value_buffer(r, value->data, visible_value_size(value, may_see_secrets(r)),
+                             &a->data);
 }
 
 static uint32_t key_descriptor(const struct registry_key *key, uint32_t parts, struct buffer *out)
@@ -289,7 +286,8 @@ OPERATION(QueryInfoKey)
         const struct registry_value *value = e->value;
         uint32_t length = (uint32_t)utf16_length(e->key);
         a->max_value_name_length = MAX(a->max_value_name_length, length);
-        a->max_value_length = MAX(a->max_value_length, (uint32_t)visible_value_size(r, value));
+        a->max_value_length =
+            MAX(a->max_value_length, (uint32_t)visible_value_size(value, may_see_secrets(r)));
         a->values++;
     }
     _cleanup_(buffer_fini) struct buffer descriptor = {0};
@@ -365,7 +363,7 @@ static int append_read_value(const struct request *r, const char *path, const ch
                                       .type = value->type,
                                       .name = name,
                                       .data = value->data,
-                                      .size = visible_value_size(r, value)};
+                                      .size = visible_value_size(value, may_see_secrets(r))};
     return registry_batch_append(reply, &c);
 }
 
