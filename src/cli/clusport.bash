@@ -86,7 +86,14 @@ _clusport() {
     case $prev in
     --cluster) choices=$(_clusport_clusters) ;;
     --format) choices=$'text\njson' ;;
-    --socket | --state | --from) _filedir; return ;;
+    --socket | --from) _filedir; return ;;
+    --state)
+        case $command in
+        group | resource) choices=$'online\noffline\nfailed' ;;
+        node) choices=$'up\ndown\npaused' ;;
+        *) _filedir; return ;;
+        esac
+        ;;
     --group) choices=$(_clusport_names group) ;;
     --object)
         case $cur in
@@ -145,7 +152,7 @@ _clusport() {
         choices=$'--cluster\n--host\n--format\n--socket\n--help'
         case $command in
         # Their usage leaves out the rare options.
-        group | resource) choices+=$'\n--wait\n--timeout\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
+        group | resource) choices+=$'\n--wait\n--timeout\n--state\n--group\n--type\n--node\n--common\n--secret\n--unchecked\n--or-update\n--force\n--recursive\n--reason\n--dry-run\n--safe\n--accept-data-loss' ;;
         ?*) choices+=$'\n'$(_clusport_options "$command") ;;
         esac
         ;;

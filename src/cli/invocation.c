@@ -73,11 +73,14 @@ static int take_listed_options(struct cli *cli, int *argc, char **argv,
 int take_global_options(struct cli *cli, int *argc, char **argv)
 {
     const char *format = "text";
-    const struct option options[] = {{.name = "--format", .text = &format},
-                                     {.name = "--socket", .text = &cli->socket},
-                                     {.name = "--state", .text = &cli->state},
-                                     {.name = "--host", .text = &cli->host},
-                                     {0}};
+    /* For the lists --state is an option of their own, and other commands refuse it. */
+    const bool reads_state_folder = cli->command && strcmp(cli->command->name, "status") == 0;
+    const struct option options[] = {
+        {.name = "--format", .text = &format},
+        {.name = "--socket", .text = &cli->socket},
+        {.name = "--host", .text = &cli->host},
+        {.name = reads_state_folder ? "--state" : NULL, .text = &cli->state},
+        {0}};
     complain_as_json(has_json_format(*argc, argv));
     int r = take_listed_options(cli, argc, argv, options);
     /* --cluster is younger than scripts that store data such as "--cluster=shop". */

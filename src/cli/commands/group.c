@@ -36,20 +36,18 @@ static json_t *describe_group(const struct cli_object *o)
                              cli_object_resource_names(o)));
 }
 
-static json_t *describe_group_by_name(struct cli *cli, const char *name)
-{
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_GROUP, name);
-    return o.handle ? describe_group(&o) : NULL;
-}
-
 static int verb_group_list(struct cli *cli, int argc, char **argv)
 {
-    return list_objects(cli, CLUSTER_ENUM_GROUP, "groups", describe_group_by_name,
-                        (struct column[]){{"GROUP", "name"},
-                                          {"STATE", "state"},
-                                          {"OWNER", "owner"},
-                                          {"RESOURCES", "resources"},
-                                          {NULL, NULL}});
+    static const struct listing listing = {
+        .type = CLUSTER_OBJECT_TYPE_GROUP,
+        .word = "group",
+        .key = "groups",
+        .columns = {{"GROUP", "name"},
+                    {"STATE", "state"},
+                    {"OWNER", "owner"},
+                    {"RESOURCES", "resources"}},
+        .parts = {ClusportPartName, ClusportPartState, ClusportPartOwner, ClusportPartResources}};
+    return list_objects(cli, argc, argv, &listing);
 }
 
 static int verb_group_show(struct cli *cli, int argc, char **argv)
@@ -283,7 +281,7 @@ static int verb_group_depend(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "", verb_group_list},
+    {"list", "[NAME...] [--state STATE]", verb_group_list},
     {"show", "GROUP", verb_group_show},
     {"create", "GROUP [--or-update] [--force]", verb_group_create, .tells_change = true},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},

@@ -31,17 +31,16 @@ static json_t *describe_node(HNODE node)
                                                 CLUSCTL_NODE_GET_RO_COMMON_PROPERTIES)));
 }
 
-static json_t *describe_node_by_name(struct cli *cli, const char *name)
-{
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_NODE, name);
-    return o.handle ? describe_node(o.node) : NULL;
-}
-
 static int verb_node_list(struct cli *cli, int argc, char **argv)
 {
-    return list_objects(
-        cli, CLUSTER_ENUM_NODE, "nodes", describe_node_by_name,
-        (struct column[]){{"NODE", "name"}, {"ID", "id"}, {"STATE", "state"}, {NULL, NULL}});
+    static const struct listing listing = {
+        .type = CLUSTER_OBJECT_TYPE_NODE,
+        .word = "node",
+        .key = "nodes",
+        .columns = {{"NODE", "name"}, {"ID", "id"}, {"STATE", "state"}},
+        .parts = {ClusportPartName, ClusportPartId, ClusportPartState},
+        .json_has_common = true};
+    return list_objects(cli, argc, argv, &listing);
 }
 
 static int verb_node_show(struct cli *cli, int argc, char **argv)
@@ -156,7 +155,7 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "", verb_node_list},
+    {"list", "[NAME...] [--state STATE]", verb_node_list},
     {"show", "NODE", verb_node_show},
     {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
      EFFECT_PREVIEWED},

@@ -27,21 +27,20 @@
 #include "cli/text/text.h"
 #include "cli/text/utf8.h"
 
-static json_t *describe_resource_by_name(struct cli *cli, const char *name)
-{
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
-    return o.handle ? describe_resource(o.resource, name) : NULL;
-}
-
 static int verb_resource_list(struct cli *cli, int argc, char **argv)
 {
-    return list_objects(cli, CLUSTER_ENUM_RESOURCE, "resources", describe_resource_by_name,
-                        (struct column[]){{"RESOURCE", "name"},
-                                          {"STATE", "state"},
-                                          {"TYPE", "type"},
-                                          {"GROUP", "group"},
-                                          {"OWNER", "owner"},
-                                          {NULL, NULL}});
+    static const struct listing listing = {.type = CLUSTER_OBJECT_TYPE_RESOURCE,
+                                           .word = "resource",
+                                           .key = "resources",
+                                           .columns = {{"RESOURCE", "name"},
+                                                       {"STATE", "state"},
+                                                       {"TYPE", "type"},
+                                                       {"GROUP", "group"},
+                                                       {"OWNER", "owner"}},
+                                           .parts = {ClusportPartName, ClusportPartState,
+                                                     ClusportPartType, ClusportPartGroup,
+                                                     ClusportPartOwner}};
+    return list_objects(cli, argc, argv, &listing);
 }
 
 static int verb_resource_show(struct cli *cli, int argc, char **argv)
@@ -594,7 +593,7 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "", verb_resource_list},
+    {"list", "[NAME...] [--state STATE] [--group GROUP] [--type TYPE]", verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
      verb_resource_create, EFFECT_PREVIEWED, .tells_change = true},
@@ -647,6 +646,7 @@ const struct command command_resource = {
             "\n"
             "Each action with --dry-run can stop or move resources. On Pacemaker, a changed\n"
             "parameter restarts the resource and its dependents at once.\n"
+            "list: NAME, GROUP and TYPE may be patterns such as 'web-*'.\n"
             "depend: add a dependency on PROVIDER. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])', either one is enough.\n"
             "owners: restrict the resource, and thus its group, to these nodes.\n"

@@ -6,9 +6,10 @@
 
 #include "cli/cli.h"
 #include "cli/commands.h"
+#include "cli/objects/enums.h"
 #include "cli/objects/last_error.h"
-#include "cli/objects/listing.h"
 #include "cli/objects/type_definition.h"
+#include "cli/session/supervision.h"
 #include "cli/text/output.h"
 #include "cli/text/text.h"
 
@@ -25,8 +26,12 @@ static json_t *describe_type_by_name(struct cli *cli, const char *name)
 
 static int verb_type_list(struct cli *cli, int argc, char **argv)
 {
-    return list_objects(
-        cli, CLUSTER_ENUM_RESTYPE, "types", describe_type_by_name,
+    json_t *types = cluster_objects(cli, CLUSTER_ENUM_RESTYPE, describe_type_by_name);
+    if (!types)
+        return cli_last_error(cli, "cannot list", "types");
+    warn_if_unsupervised(cli);
+    return print_list(
+        cli, "types", types,
         (struct column[]){{"NAME", "name"}, {"DESCRIPTION", "description"}, {NULL, NULL}});
 }
 

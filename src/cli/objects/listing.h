@@ -2,14 +2,20 @@
 #ifndef CLI_OBJECTS_LISTING_H
 #define CLI_OBJECTS_LISTING_H
 
-#include <clusapi.h>
+#include <clusport.h>
 
 #include "cli/cli.h"
-#include "cli/objects/enums.h"
-#include "cli/text/output.h"
+#include "cli/text/table.h"
 
-/* Prints the objects of a CLUSTER_ENUM_* type, as print_list() does. Returns an exit code. */
-int list_objects(struct cli *cli, DWORD type, const char *key, describe_fn describe,
-                 const struct column *columns);
+struct listing {
+    CLUSTER_OBJECT_TYPE type;
+    const char *word, *key; /* "resource", "resources" */
+    struct column columns[6];
+    DWORD parts[5];       /* the part that each column shows */
+    bool json_has_common; /* the JSON also has the common and read-only properties */
+};
+
+/* Runs the verb `list`: prints the objects that its arguments select. Returns an exit code. */
+int list_objects(struct cli *cli, int argc, char **argv, const struct listing *listing);
 
 #endif

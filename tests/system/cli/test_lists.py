@@ -1,0 +1,63 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: MIT
+"""The lists of resources, groups and nodes select by name, group, type and state."""
+
+import shlex
+
+from commands import DUMMY, CliTest, CommandTest, outcome
+from harness import main, until
+from scripted_adapter import PacemakerTest, group
+
+
+class Lists(CliTest):
+    def listed(self, line: str) -> list[str]:
+        kind, *words = shlex.split(line)
+        names = [row["name"] for row in self.json(kind, "list", *words)[f"{kind}s"]]
+        rows = self.done(kind, "list", *words).splitlines()[1:]
+        self.assertEqual([row.split("  ")[0] for row in rows], names, line)
+        return names
+
+
+class Embedded(CommandTest, Lists):
+    def test_selections(self) -> None:
+        self.do("group create good", "group create bad", f"resource create web-1 --group good {DUMMY}",
+                "resource create web-2 --group bad --type ocf:pacemaker:Dummy RestartAction=0",
+                f"resource create disk[1] --group good {DUMMY}", "resource online web-1 --wait",
+                "resource online web-2 --wait", "resource fail web-2", "wait --for state=failed resource web-2")
+        for line, names in {"resource": ["web-1", "web-2", "disk[1]"],
+                            "resource --state failed": ["web-2"],
+                            "resource --state=Offline,ONLINE": ["web-1", "disk[1]"],
+                            "resource --state failed --state offline": ["web-2", "disk[1]"],
+                            "resource WEB-*": ["web-1", "web-2"],
+                            "resource disk[1] --object resource/*2": ["web-2", "disk[1]"],
+                            "resource web-* --group good": ["web-1"],
+                            "resource --type ocf:pacemaker:*": ["web-2"],
+                            "resource --group good --state failed": [],
+                            "group --state failed": ["bad"],
+                            "group --group go*": ["good"],
+                            "node --state up": ["node1"],
+                            "node --state down": []}.items():
+            self.assertEqual(self.listed(line), names, line)
+        self.assertIn("no resource matches", outcome("resource", "list", "--group", "goood")[2])
+
+    def test_words_that_would_select_nothing_are_refused(self) -> None:
+        self.assertIn("Online, Offline, Failed", self.refused(2, "resource", "list", "--state", "faild"))
+        for line in ("resource list --state=", "node list --state failed", "node list --group g", "group list --type t",
+                     "group list --object resource", "network list --state up", "type list --state failed",
+                     "history --state failed", "watch --timeout 0 --state failed", "--state failed group list",
+                     "group offline 'Cluster Group' --state failed"):
+            self.refused(2, *shlex.split(line))
+
+
+class WithoutQuorum(PacemakerTest, Lists):
+    def test_no_state_is_known(self) -> None:
+        self.start(groups=[group("web")])
+        self.assertEqual(self.listed("group web --state online"), ["web"])
+        self.send(report="quorum", quorate=False)
+        until(lambda: self.json("status")["quorate"] is False)
+        self.assertEqual(self.json("group", "list", "web")["groups"][0]["state"], "Unknown")
+        self.assertIn("no quorum", self.refused(1, "group", "list", "--state", "failed"))
+
+
+if __name__ == "__main__":
+    main()
