@@ -8,6 +8,7 @@ fuzz_targets = {
   'copy': [replication_dep, []],
   'property_list': [change_dep, []],
   'registry_batch': [change_dep, []],
+  'object_table': [change_dep, []],
   'selection': [change_dep, []],
   'pdu': [rpc_dep, []],
   'ndr': [rpc_dep, []],
