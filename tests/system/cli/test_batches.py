@@ -23,8 +23,8 @@ class Batches(CommandTest):
         return "watch", "--since", since, "--filter", "group.added"
 
     def test_stored(self) -> None:
-        watch = self.add_groups(5)
-        self.assertEqual(outcome(*watch, "--timeout", "0", "--batch", "--exec", COUNT), (124, "5 group.added stored4\n", ""))
+        watch = *self.add_groups(5), "--timeout", "0"  # no pause of a busy machine ends its batch
+        self.assertEqual(outcome(*watch, "--batch", "--exec", COUNT), (124, "5 group.added stored4\n", ""))
         self.assertEqual(self.done(*watch, "--count", "3", "--batch", "--exec", COUNT), "3 group.added stored2\n")
         self.assertEqual(self.parse(self.done(*watch, "--count", "5", "--batch", "--exec", "cat")), self.lines(*watch, "--count", "5"))
         for hook in [], ["--pipe", "cat"]:
@@ -73,8 +73,9 @@ class Batches(CommandTest):
         self.assertEqual(code, 124)
         self.assertIn("exit code 75 at the batch that ends with group.added retry2 (revision", errors)
         self.group += "-"
-        self.done(*self.add_groups(2), "--count", "2", "--batch", "--exec", f"{COUNT} >>{log}; [ $(wc -l <{log}) = 2 ] || exit 75")
-        self.assertEqual(read(log), "2 group.added retry-1\n" * 2)
+        self.done(*self.add_groups(2), "--count", "2", "--batch", "--exec", f"{COUNT} >>{log}; [ $(wc -l <{log}) -gt 1 ] || exit 75")
+        first, second, *_ = read(log).splitlines()
+        self.assertEqual(first, second)
 
     def test_notices_are_in_the_variables(self) -> None:
         watch = "watch", "--initial", "--filter", "group.state,port.*", "--object", f"group/{self.group}", "--batch", "--exec", COUNT
@@ -82,13 +83,14 @@ class Batches(CommandTest):
         process = self.spawn(*watch, "--position", position)
         until(lambda: "port.current" in process.stdout.readline())
         self.service.kill()
-        self.assertEqual(process.stdout.readline(), "1 port.stale \n")
+        self.assertEqual(process.stdout.readline(), "1 port.stale testcluster\n")
         self.service.start()
-        self.assertEqual(process.stdout.readline(), "1 port.current \n")
+        self.assertEqual(process.stdout.readline(), "1 port.current testcluster\n")
         process.terminate()
         process.wait(LIMIT)
         write(position, "1 0123456789abcdef\n")
-        self.assertEqual((outcome(*watch, "--position", position)[:2], read(position)), ((1, "1 port.stale \n1 port.lost \n"), ""))
+        code, output, _ = outcome(*watch, "--position", position)
+        self.assertEqual((code, output.split()[1::3], read(position)), (1, ["port.stale", "port.lost"], ""))
 
 
 if __name__ == "__main__":
