@@ -396,9 +396,26 @@ static void after_port_v2(void)
 
 static unsigned seen; /* 1: "steady" was in the snapshot; 2: "event" was delivered after it */
 
+static DWORD own_format;
+
+/* A call that fails must lose no event. */
+static DWORD take_own_events(void)
+{
+    CLUSPORT_EVENTS *e = NULL;
+    const DWORD error = ClusportGetEvents(port, LONG_MS, 100, &e);
+    if (error != ERROR_SUCCESS)
+        return error;
+    seen |= (strstr(e->pData, "\"steady\"") ? 1 : 0) | (strstr(e->pData, "\"event\"") ? 2 : 0);
+    EXPECT(strstr(e->pData, "\"node1\"") && e->pData[e->cbData - 1] == '\n', "%s", e->pData);
+    LocalFree(e);
+    return ERROR_SUCCESS;
+}
+
 static DWORD take_own(void)
 {
     CLUSPORT_NOTIFICATION *n = NULL;
+    if (own_format)
+        return take_own_events();
     DWORD error = ClusportGetNotification(port, LONG_MS, &n);
     if (error != ERROR_SUCCESS)
         return error;
@@ -414,7 +431,8 @@ static DWORD take_own(void)
 static void body_own(void)
 {
     const CLUSPORT_FILTER filter = {.cbSize = sizeof(filter), .pszKinds = "group.added"};
-    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    const CLUSPORT_OPTIONS options = {
+        .cbSize = sizeof(options), .fSnapshot = TRUE, .dwFormat = own_format};
     int fd = -1;
     seen = 0;
     DWORD error = ClusportCreatePort(cluster, &filter, 1, &options, &port);
@@ -433,10 +451,23 @@ static void body_own(void)
     expect_read(error, "ClusportGetNotification");
 }
 
+static void body_json(void)
+{
+    own_format = CLUSPORT_FORMAT_JSON;
+    body_own();
+}
+
+static void body_columns(void)
+{
+    own_format = CLUSPORT_FORMAT_COLUMNS;
+    body_own();
+}
+
 static void after_own(void)
 {
     while (port && seen != 3)
         EXPECT_CODE(take_own(), ERROR_SUCCESS);
+    own_format = 0;
     close_all();
     drop_group(steady, L"event");
 }
@@ -730,6 +761,8 @@ static const struct fault_task tasks[] = {
     {"port", open_all, body_port, after_port, FAULTS_CLIENT, 0, 0, true},
     {"port-v2", open_all, body_port_v2, after_port_v2, FAULTS_CLIENT, 0, 0, true},
     {"port-own", open_all, body_own, after_own, FAULTS_CLIENT, 0, 0, true},
+    {"port-json", open_all, body_json, after_own, FAULTS_CLIENT, 0, 0, true},
+    {"port-columns", open_all, body_columns, after_own, FAULTS_CLIENT, 0, 0, true},
     {"port-fd", open_all, body_own, after_descriptor, FAULTS_CLIENT, 15, 0, true},
     {"port-event", before_event, body_event, after_event, FAULTS_CLIENT, 0, 0, true},
     {"port-streak", open_all, body_new_port, after_streak, FAULTS_CLIENT, 0, 1u << FAULT_IO, true},
