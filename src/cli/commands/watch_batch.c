@@ -15,7 +15,7 @@
 #define LONGEST_MS 2000u
 #define LARGEST_SIZE (16u << 20)
 
-void batch_add(struct batch *b, const CLUSPORT_NOTIFICATION *n)
+void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n)
 {
     if (b->count++ == 0)
         b->first_revision = n->ullRevision;
@@ -27,7 +27,7 @@ void batch_add(struct batch *b, const CLUSPORT_NOTIFICATION *n)
     b->has_loss |= strcmp(n->pszKind, "port.lost") == 0;
 }
 
-static bool is_within_snapshot(struct batch_source *s)
+static bool is_within_snapshot(struct hook_batch_source *s)
 {
     CLUSPORT_POSITION position = {.cbSize = sizeof(position)};
     s->awaits_snapshot =
@@ -35,13 +35,13 @@ static bool is_within_snapshot(struct batch_source *s)
     return s->awaits_snapshot;
 }
 
-DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct batch_source *s,
-                    uint64_t max_count)
+DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *first,
+                         struct hook_batch_source *s, uint64_t max_count)
 {
     const struct deadline end = deadline_after(LONGEST_MS);
     bool has_notice = first && !*first->pszObject;
     if (first)
-        batch_add(b, first);
+        hook_batch_add(b, first);
     for (;;) {
         const bool is_complete = has_notice || b->count >= max_count ||
                                  b->lines.size >= LARGEST_SIZE || deadline_left(&end) == 0;
@@ -54,7 +54,7 @@ DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct 
         const DWORD r = s->head > 0 ? next_stored_notification(s->port, s->head, &n)
                                     : ClusportGetNotification(s->port, wait_ms, &n);
         if (r == ERROR_SUCCESS) {
-            batch_add(b, n);
+            hook_batch_add(b, n);
             has_notice = !*n->pszObject;
             ClusportFreeNotification(n);
         } else if (r == WAIT_TIMEOUT && !is_within_snapshot(s)) {
@@ -65,12 +65,12 @@ DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct 
     }
 }
 
-const char *batch_lines(const struct batch *b)
+const char *hook_batch_lines(const struct hook_batch *b)
 {
     return b->count > 0 ? (const char *)b->lines.data : "";
 }
 
-void batch_fini(struct batch *b)
+void hook_batch_fini(struct hook_batch *b)
 {
     buffer_fini(&b->lines);
 }

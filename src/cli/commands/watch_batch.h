@@ -10,26 +10,26 @@
 #include "cli/requests/deadline.h"
 
 /* A batch has the events for one run of a hook: one event, or a burst with --batch. */
-struct batch {
+struct hook_batch {
     struct buffer lines;
     uint64_t count;
     ULONGLONG first_revision, last_revision;
     bool has_loss; /* it has port.lost */
 };
 
-struct batch_source {
+struct hook_batch_source {
     HCHANGE port;
     bool awaits_snapshot;            /* the port has yet to deliver the end of its snapshot */
     ULONGLONG head;                  /* if it is not 0, only stored events up to it are awaited */
     const struct deadline *deadline; /* of the whole watch */
 };
 
-void batch_add(struct batch *b, const CLUSPORT_NOTIFICATION *n);
+void hook_batch_add(struct hook_batch *b, const CLUSPORT_NOTIFICATION *n);
 /* Adds `first`, which is NULL after an empty snapshot, and the rest of its burst, up to `max_count`
  * events. Returns a Win32 code, and WAIT_TIMEOUT if the snapshot is incomplete at the deadline. */
-DWORD batch_collect(struct batch *b, const CLUSPORT_NOTIFICATION *first, struct batch_source *s,
-                    uint64_t max_count);
-const char *batch_lines(const struct batch *b); /* as hook_run() takes them */
-void batch_fini(struct batch *b);
+DWORD hook_batch_collect(struct hook_batch *b, const CLUSPORT_NOTIFICATION *first,
+                         struct hook_batch_source *s, uint64_t max_count);
+const char *hook_batch_lines(const struct hook_batch *b); /* as hook_run() takes them */
+void hook_batch_fini(struct hook_batch *b);
 
 #endif
