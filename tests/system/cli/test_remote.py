@@ -12,6 +12,7 @@ import subprocess
 
 from commands import CommandTest, run
 from files import read, write
+from gateway import Gateway
 from harness import main, until
 
 
@@ -114,6 +115,12 @@ class Remote(CommandTest):
         self.assertEqual(self.refused(1, "--host", "node1", "status"), "clusport: status: cannot reach 'node1' by ssh\n")
         self.assertEqual(os.listdir(folder), before)
         self.assertRegex(read(f"{folder}/client"), rf" -L {folder}/clusport-\w+/service:/run/clusport/clusport.sock -- node1 ")
+
+    def test_a_web_server_for_a_host_answers_no_balancer(self):
+        self.use_ssh("")
+        gateway = Gateway(self, "--listen", "127.0.0.1:0", "--host", "node1", "--socket", self.service.socket)
+        self.assertEqual([gateway.get(f"/api/v1/{route}")[0] for route in ("status", f"groups/{self.group}/online")], [200, 404])
+        self.assertEqual(gateway.end(), 0)
 
     def test_host(self):
         """Also when ssh's configuration is made for logins."""
