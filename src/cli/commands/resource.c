@@ -593,7 +593,8 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "[NAME...] [--state STATE] [--group GROUP] [--type TYPE]", verb_resource_list},
+    {"list", "[--state STATE] [--group GROUP] [--type TYPE] [--object resource/NAME]",
+     verb_resource_list},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
      verb_resource_create, EFFECT_PREVIEWED, .tells_change = true},
@@ -646,7 +647,7 @@ const struct command command_resource = {
             "\n"
             "Each action with --dry-run can stop or move resources. On Pacemaker, a changed\n"
             "parameter restarts the resource and its dependents at once.\n"
-            "list: NAME, GROUP and TYPE may be patterns such as 'web-*'.\n"
+            "list: GROUP, TYPE and NAME may be patterns such as 'web-*'.\n"
             "depend: add a dependency on PROVIDER. EXPRESSION replaces all dependencies:\n"
             "with '([ip1] or [ip2])', either one is enough.\n"
             "owners: restrict the resource, and thus its group, to these nodes.\n"

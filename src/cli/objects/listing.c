@@ -66,13 +66,15 @@ static int take_listed_states(struct cli *cli, struct list_request *r,
     return exit_code;
 }
 
-/* Leaves the names in argv. Returns 0 or an exit code. */
-static int take_list_options(struct cli *cli, int *argc, char **argv, struct list_request *r)
+/* Returns 0 or an exit code. */
+static int take_list_options(struct cli *cli, int argc, char **argv, struct list_request *r)
 {
     struct value_list states = {0};
     const struct option options[] = {
         {.name = "--state", .list = &states}, SELECTION_OPTIONS(&r->selected), {0}};
-    int exit_code = cli_take_options(cli, argc, argv, options, ACCEPT_DASH);
+    int exit_code = cli_take_options(cli, &argc, argv, options, ACCEPT_DASH);
+    if (exit_code == 0 && argc > 1)
+        exit_code = cli_bad_argument(cli, argv[1]);
     if (exit_code == 0)
         exit_code = selection_check_options(cli, &r->selected);
     if (exit_code != 0)
@@ -88,34 +90,10 @@ static int take_list_options(struct cli *cli, int *argc, char **argv, struct lis
         if (strcspn(object, "/") != strlen(word) || strncmp(object, word, strlen(word)) != 0)
             return cli_usage(cli, "'%s' selects no %s", object, r->listing->key);
     }
-    require_utf8(*argc, argv);
     require_utf8(r->selected.objects.count, (char **)r->selected.objects.items);
     require_utf8(r->selected.groups.count, (char **)r->selected.groups.items);
     require_utf8(r->selected.types.count, (char **)r->selected.types.items);
     return take_listed_states(cli, r, &states);
-}
-
-/* Each name in argv is short for --object TYPE/NAME. */
-static CLUSPORT_OBJECTS *read_listed_objects(struct cli *cli, int argc, char **argv,
-                                             struct list_request *r)
-{
-    const struct value_list *given = &r->selected.objects;
-    const size_t named = (size_t)argc - 1;
-    const char **objects = or_exit(calloc(named + (size_t)given->count + 1, sizeof(*objects)));
-    for (size_t i = 0; i < named; i++)
-        objects[i] = join_two(r->listing->word, "/", argv[i + 1]);
-    memcpy(objects + named, given->items, (size_t)given->count * sizeof(*objects));
-    selection_from_options(&r->selected);
-    r->selected.selection.ppszObjects = *objects ? objects : NULL;
-    CLUSPORT_OBJECTS *found = read_object_parts(
-        cli->cluster, (CLUSPORT_QUERY){.dwTypes = CLUSPORT_TYPE_BIT(r->listing->type),
-                                       .pSelection = &r->selected.selection,
-                                       .pdwParts = r->parts,
-                                       .cParts = (DWORD)r->part_count});
-    for (size_t i = 0; i < named; i++)
-        free((char *)objects[i]);
-    free(objects);
-    return found;
 }
 
 /* ---- the rows ---- */
@@ -213,7 +191,7 @@ static int print_listed_json(const struct list_request *r, const CLUSPORT_OBJECT
 int list_objects(struct cli *cli, int argc, char **argv, const struct listing *listing)
 {
     struct list_request r = {.listing = listing};
-    const int exit_code = take_list_options(cli, &argc, argv, &r);
+    const int exit_code = take_list_options(cli, argc, argv, &r);
     if (exit_code != 0)
         return exit_code;
     for (; listing->columns[r.column_count].title; r.column_count++)
@@ -222,14 +200,18 @@ int list_objects(struct cli *cli, int argc, char **argv, const struct listing *l
         r.parts[r.part_count++] = ClusportPartCommon;
         r.parts[r.part_count++] = ClusportPartReadOnly;
     }
-    _cleanup_parts_ CLUSPORT_OBJECTS *all = read_listed_objects(cli, argc, argv, &r);
+    const CLUSPORT_QUERY query = {.dwTypes = CLUSPORT_TYPE_BIT(listing->type),
+                                  .pSelection = selection_from_options(&r.selected),
+                                  .pdwParts = r.parts,
+                                  .cParts = (DWORD)r.part_count};
+    _cleanup_parts_ CLUSPORT_OBJECTS *all = read_object_parts(cli->cluster, query);
     if (!all)
         return cli_last_error(cli, "cannot list", listing->key);
     if (r.state_count > 0 && !all->fQuorate)
         return cli_fail(cli, ERROR_SUCCESS,
                         "cannot select by state: this node has no quorum, so it knows only the "
                         "last states; 'clusport status' shows them");
-    if (all->cObjects == 0 && (argc > 1 || selection_from_options(&r.selected)))
+    if (all->cObjects == 0 && query.pSelection)
         cli_note(cli, "no %s matches the selection", listing->word);
     warn_if_unsupervised(cli);
     return cli->json ? print_listed_json(&r, all) : print_listed_table(cli, &r, all);

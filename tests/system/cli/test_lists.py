@@ -28,9 +28,9 @@ class Embedded(CommandTest, Lists):
                             "resource --state failed": ["web-2"],
                             "resource --state=Offline,ONLINE": ["web-1", "disk[1]"],
                             "resource --state failed --state offline": ["web-2", "disk[1]"],
-                            "resource WEB-*": ["web-1", "web-2"],
-                            "resource disk[1] --object resource/*2": ["web-2", "disk[1]"],
-                            "resource web-* --group good": ["web-1"],
+                            "resource --object resource/WEB-*": ["web-1", "web-2"],
+                            "resource --object resource/disk[1] --object resource/*2": ["web-2", "disk[1]"],
+                            "resource --object resource/web-* --group good": ["web-1"],
                             "resource --type ocf:pacemaker:*": ["web-2"],
                             "resource --group good --state failed": [],
                             "group --state failed": ["bad"],
@@ -52,10 +52,10 @@ class Embedded(CommandTest, Lists):
 class WithoutQuorum(PacemakerTest, Lists):
     def test_no_state_is_known(self) -> None:
         self.start(groups=[group("web")])
-        self.assertEqual(self.listed("group web --state online"), ["web"])
+        self.assertEqual(self.listed("group --group web --state online"), ["web"])
         self.send(report="quorum", quorate=False)
         until(lambda: self.json("status")["quorate"] is False)
-        self.assertEqual(self.json("group", "list", "web")["groups"][0]["state"], "Unknown")
+        self.assertEqual(self.json("group", "list", "--group", "web")["groups"][0]["state"], "Unknown")
         self.assertIn("no quorum", self.refused(1, "group", "list", "--state", "failed"))
 
 

@@ -201,7 +201,7 @@ class Messages(CliTest):
             code, text, errors = outcome(*shlex.split(line))
             self.assertEqual((code, text, errors.count("\n")), (2, "", 2), (line, errors))
             self.assertTrue(errors.startswith("clusport: " + message.replace("$", "\n")), (line, errors))
-        self.assertTrue(self.refused(2, "group", "list", "x").endswith("\nUsage: clusport group list\n"))
+        self.assertTrue(self.refused(2, "type", "list", "x").endswith("\nUsage: clusport type list\n"))
         self.assertTrue(self.refused(2, "ports", "x").endswith("\nTry 'clusport ports --help'.\n"))
         self.assertTrue(self.refused(2, "nothing").endswith("\nTry 'clusport --help'.\n"))
         self.assertEqual(outcome("watch", "--kinds", *["--filter", "group.*"] * 64)[0], 0)
@@ -211,7 +211,7 @@ class Messages(CliTest):
         overview, of_group = self.done("--help"), self.done("group", "--help")
         self.assertEqual((outcome()[:2], self.done("help"), self.done("-h")), ((2, overview), overview, overview))
         self.assertEqual((self.done("help", "group"), self.do("--format text group list -h")), (of_group, of_group))
-        self.assertRegex(of_group, r"^Usage: clusport group list\n       clusport group show GROUP\n(?s:.*)\n\nmanage groups of .*\n\nowners: "
+        self.assertRegex(of_group, r"^Usage: clusport group list .*\n       clusport group show GROUP\n(?s:.*)\n\nmanage groups of .*\n\nowners: "
                                    r"(?s:.*)\n\nclusport-group\(1\) says more.\n$")
         self.assertNotIn("says more", self.done("help", "version"))
         self.assertEqual(self.done("--version"), self.do("-- version"))
