@@ -456,6 +456,8 @@ bool notify_port_ready_locked(struct notify_port *p)
     if (p->state != NOTIFY_BOUND)
         return p->state != NOTIFY_UNBOUND;
     enum port_result result = notify_port_peek_locked(p, &n, &error);
+    if (result == PORT_EMPTY) /* no call tells the service of the changes that it has skipped */
+        port_table_update(p->slot, p->port, p->inside);
     return result == PORT_NOTIFICATION || (result == PORT_UNAVAILABLE && error != 0);
 }
 

@@ -19,7 +19,7 @@ IS_LONG = "CLUSPORT_LONG_RUN" in os.environ
 SECONDS = float(os.environ.get("CLUSPORT_SECONDS", 3600 if IS_LONG else 0))
 OBJECTS = 48 if IS_LONG else 480  # that come and go in a round
 THREADS = 16
-WARM_UP = 6  # rounds: `clusport serve` keeps the last 2,000 names for readers that are behind
+WARM_UP = 6  # rounds, until the journal and the buffers have their full size
 MAX_GROWTH = 1_000_000 if IS_LONG else 100_000  # bytes of a process: the names of all objects would be more
 PYTHON = """
 import clusport
