@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -119,15 +118,6 @@ static void learn_access(struct script *s, const char *group_name)
         CloseClusterGroup(group);
     s->knows_access = group != NULL;
     s->values.is_reader = !(granted & GENERIC_ALL);
-}
-
-/* Returns the value of a property that is a string, or NULL. */
-static const char *find_listed_text(const char *properties, const char *name)
-{
-    for (struct listed_property p; next_listed_property(&properties, &p);)
-        if (p.kind == LISTED_TEXT && strcasecmp(p.name, name) == 0)
-            return p.value;
-    return NULL;
 }
 
 /* ---- words and commands ---- */

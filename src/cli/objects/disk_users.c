@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/objects/disk_users.h"
+#include "cli/objects/members.h"
+#include "cli/objects/parts.h"
 
 #include <dirent.h>
 #include <stdio.h>
@@ -11,7 +13,6 @@
 #include <jansson.h>
 
 #include "base/proc.h"
-#include "cli/objects/properties.h"
 #include "cli/session/connection.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/text.h"
@@ -75,20 +76,16 @@ static void warn_of_folder(const struct cli *cli, const char *folder)
     free(users);
 }
 
-static void warn_of_resource_users(struct cli *cli, const char *name)
-{
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
-    json_t *p = ask_properties(o.handle, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES);
-    const char *folder = property_text(p, "Directory"); /* ocf:heartbeat:Filesystem has it too */
-    if (*folder == '/' && strcmp(property_text(p, "EndProcesses"), "false") != 0)
-        warn_of_folder(cli, folder);
-    json_decref(p);
-}
-
 void warn_of_disk_users(struct cli *cli, const struct cli_object *o)
 {
-    json_t *names = cli_is_elsewhere(cli) ? NULL : cli_object_resource_names(o);
-    for (size_t i = 0; i < json_array_size(names); i++)
-        warn_of_resource_users(cli, json_string_value(json_array_get(names, i)));
-    json_decref(names);
+    if (cli_is_elsewhere(cli))
+        return;
+    _cleanup_members_ struct members all = members_read(cli, o->type, o->name);
+    for (const struct member *m = all.items; m < all.items + all.count; m++) {
+        /* ocf:heartbeat:Filesystem has this property too. */
+        const char *folder = find_listed_text(m->properties, "Directory");
+        const char *ends = find_listed_text(m->properties, "EndProcesses");
+        if (folder && *folder == '/' && !(ends && strcmp(ends, "false") == 0))
+            warn_of_folder(cli, folder);
+    }
 }

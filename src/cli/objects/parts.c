@@ -2,6 +2,7 @@
 #include "cli/objects/parts.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/json_write.h"
 
@@ -69,4 +70,12 @@ void put_listed_value(struct buffer *json, const struct listed_property *p)
     } else {
         json_put_string(json, p->value);
     }
+}
+
+const char *find_listed_text(const char *properties, const char *name)
+{
+    for (struct listed_property p; next_listed_property(&properties, &p);)
+        if (p.kind == LISTED_TEXT && strcasecmp(p.name, name) == 0)
+            return p.value;
+    return NULL;
 }

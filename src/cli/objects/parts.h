@@ -40,5 +40,7 @@ bool next_listed_property(const char **list, struct listed_property *ret);
 /* Returns a number as JSON has it, where the largest unsigned ones are negative. */
 int64_t listed_number(const struct listed_property *p);
 void put_listed_value(struct buffer *json, const struct listed_property *p);
+/* Returns the value of a property that is a string, or NULL. */
+const char *find_listed_text(const char *properties, const char *name);
 
 #endif

@@ -9,6 +9,7 @@
 #include "cli/objects/disk_users.h"
 #include "cli/objects/group_details.h"
 #include "cli/objects/look_alike.h"
+#include "cli/objects/members.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/objects/resource_details.h"
@@ -270,7 +271,8 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
     json_auto_t *id = ask_text(group->group, CLUSCTL_GROUP_GET_ID);
     if (!status || !json_is_string(id))
         return true;
-    STATUS_FOREACH (row, status->groups) {
+    STATUS_FOREACH(row, status->groups)
+    {
         if (strcmp(row->id, json_string_value(id)) == 0)
             return strcmp(status_actual_state(row), "Failed") == 0;
     }
@@ -281,14 +283,10 @@ static bool has_whole_group_failed(struct cli *cli, const struct cli_object *gro
  * resources. For a failed resource it does more. The preview tells what would start or stop. */
 static bool is_request_repeated(struct cli *cli, const struct cli_object *o, bool wants_online)
 {
-    json_auto_t *names = cli_object_resource_names(o);
-    bool is_repeated = has_persistent_state(o, wants_online);
-    for (size_t i = 0; i < json_array_size(names) && is_repeated; i++) {
-        _cleanup_object_ struct cli_object r = cli_object_find(
-            cli->cluster, CLI_RESOURCE, json_string_value(json_array_get(names, i)));
-        is_repeated = r.handle && has_persistent_state(&r, wants_online) &&
-                      cli_object_state(&r) != ClusterResourceFailed;
-    }
+    _cleanup_members_ struct members all = members_read(cli, o->type, o->name);
+    bool is_repeated = all.answer && has_persistent_state(o, wants_online);
+    for (const struct member *m = all.items; m < all.items + all.count; m++)
+        is_repeated &= m->wants_online == wants_online && !member_is(m, "Failed");
     return is_repeated;
 }
 

@@ -6,7 +6,9 @@
 
 #include <clusapi.h>
 
+#include "base/macro.h"
 #include "cli/objects/group_details.h"
+#include "cli/objects/members.h"
 #include "cli/objects/properties.h"
 #include "cli/text/names.h"
 #include "cli/text/text.h"
@@ -27,14 +29,12 @@ bool has_persistent_state(const struct cli_object *o, bool is_online)
 
 /* Returns whether the last request for the resource is the opposite one. A start or stop that runs
  * may still reach the state. */
-static bool is_resource_overtaken(struct cli *cli, const char *name, bool wants_online)
+static bool is_resource_overtaken(const struct member *m, bool wants_online)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, name);
-    const DWORD state = o.handle ? cli_object_state(&o) : NO_STATE;
-    const bool may_arrive =
-        wants_online ? state == ClusterResourceOnline || state == ClusterResourceOnlinePending
-                     : state == ClusterResourceOffline || state == ClusterResourceOfflinePending;
-    return state != NO_STATE && !may_arrive && has_persistent_state(&o, !wants_online);
+    const bool may_arrive = wants_online
+                                ? member_is(m, "Online") || member_is(m, "OnlinePending")
+                                : member_is(m, "Offline") || member_is(m, "OfflinePending");
+    return !member_is(m, "Unknown") && !may_arrive && m->wants_online != wants_online;
 }
 
 static char *describe_later_request(const char *what, bool wants_online)
@@ -42,23 +42,20 @@ static char *describe_later_request(const char *what, bool wants_online)
     return formatted_text(wants_online ? "take %s offline" : "bring %s online", what);
 }
 
-/* Returns the later request for one of the group's resources, or NULL. */
-static char *find_request_for_member(struct cli *cli, const struct sent_request *r,
-                                     const struct cli_object *group)
+/* Returns the later request for the resource, or for one of the group's resources, or NULL. */
+static char *find_request_for_member(struct cli *cli, const struct sent_request *r)
 {
-    json_t *names = cli_object_resource_names(group);
-    char *later = NULL;
-    for (size_t i = 0; i < json_array_size(names) && !later; i++) {
-        const char *name = json_string_value(json_array_get(names, i));
-        if (!is_resource_overtaken(cli, name, r->wants_online))
+    _cleanup_members_ struct members all = members_read(cli, r->type, sent_request_id(r));
+    for (const struct member *m = all.items; m < all.items + all.count; m++) {
+        if (!is_resource_overtaken(m, r->wants_online))
             continue;
-        char *what = formatted_text("resource '%s'", name);
-        later = json_object_get(r->members, name) ? describe_later_request(what, r->wants_online)
-                                                  : formatted_text("add %s", what);
-        free(what);
+        if (r->type == CLI_RESOURCE)
+            return describe_later_request("it", r->wants_online);
+        _cleanup_free_ char *what = formatted_text("resource '%s'", m->name);
+        return json_object_get(r->members, m->name) ? describe_later_request(what, r->wants_online)
+                                                    : formatted_text("add %s", what);
     }
-    json_decref(names);
-    return later;
+    return NULL;
 }
 
 struct sent_request sent_request_begin(const struct cli_object *o, bool wants_online)
@@ -96,9 +93,7 @@ void sent_request_fini(struct sent_request *r)
 char *sent_request_find_later(struct cli *cli, struct sent_request *r)
 {
     if (r->type == CLI_RESOURCE)
-        return is_resource_overtaken(cli, sent_request_id(r), r->wants_online)
-                   ? describe_later_request("it", r->wants_online)
-                   : NULL;
+        return find_request_for_member(cli, r);
     _cleanup_object_ struct cli_object o =
         cli_object_find(cli->cluster, CLI_GROUP, sent_request_id(r));
     if (!o.handle)
@@ -114,7 +109,7 @@ char *sent_request_find_later(struct cli *cli, struct sent_request *r)
     if (state == NO_STATE || state == ClusterGroupPending)
         return NULL;
     if (!r->has_instances)
-        return find_request_for_member(cli, r, &o);
+        return find_request_for_member(cli, r);
     return !r->wants_online && has_persistent_state(&o, true) ? describe_later_request("it", false)
                                                               : NULL;
 }

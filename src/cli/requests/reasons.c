@@ -9,12 +9,12 @@
 
 #include "base/unit_note.h"
 #include "cli/events/actor.h"
+#include "cli/objects/members.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/requests/overtaken.h"
 #include "cli/session/answer.h"
 #include "cli/text/diagnostics.h"
-#include "cli/text/names.h"
 #include "cli/text/text.h"
 
 /* This file explains why a resource or group has not reached the requested state. */
@@ -27,42 +27,32 @@
 enum reason_kind { KIND_FAILED, KIND_PENDING, KIND_OFFLINE };
 
 /* Adds a text such as "resource 'data' failed: ...". Returns whether there is such a reason. */
-static bool add_resource_reason(struct cli *cli, const char *resource, bool has_failed, json_t *all)
+static bool add_resource_reason(const struct member *m, bool has_failed, json_t *all)
 {
     static const char earlier[] = "last failure at ";
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
-    HRESOURCE r = o.resource;
-    if (!r)
-        return false;
-    const CLUSTER_RESOURCE_STATE state = GetClusterResourceState(r, NULL, NULL, NULL, NULL);
-    json_auto_t *p = ask_properties(r, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
-    const char *note = json_text_field(p, "ResourceSpecificStatus");
+    const char *note = m->detail;
     /* An Offline resource has a note too, if it waits or its stop left a message. An earlier
      * failure is no reason. */
     const bool has_current_note = *note && strncmp(note, earlier, strlen(earlier)) != 0;
     enum reason_kind kind;
-    if (has_failed && state == ClusterResourceFailed)
+    if (has_failed && member_is(m, "Failed"))
         kind = KIND_FAILED;
-    else if (!has_failed && state > ClusterResourcePending)
+    else if (!has_failed && (member_is(m, "OnlinePending") || member_is(m, "OfflinePending")))
         kind = KIND_PENDING;
-    else if (!has_failed && state == ClusterResourceOffline && has_current_note)
+    else if (!has_failed && member_is(m, "Offline") && has_current_note)
         kind = KIND_OFFLINE;
     else
         return false;
-    char *text = formatted_text("resource '%s' %s%s%s%s", resource, has_failed ? "" : "is ",
-                                has_failed ? "failed" : state_name("resource", (DWORD)state),
-                                *note ? ": " : "", note);
+    char *text = formatted_text("resource '%s' %s%s%s%s", m->name, has_failed ? "" : "is ",
+                                has_failed ? "failed" : m->state, *note ? ": " : "", note);
     json_push(all, json_pack("{s:i, s:o}", "kind", (int)kind, "text", json_take_text(text)));
     return true;
 }
 
-static void collect_reasons(struct cli *cli, enum cli_object_type type, const char *name,
-                            bool has_failed, json_t *all)
+static void collect_reasons(const struct members *members, bool has_failed, json_t *all)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
-    json_auto_t *names = cli_object_resource_names(&o);
-    JSON_FOREACH (each, names)
-        add_resource_reason(cli, json_string_value(each), has_failed, all);
+    for (size_t i = 0; i < members->count; i++)
+        add_resource_reason(&members->items[i], has_failed, all);
 }
 
 /* Returns the texts. Of a long list it returns the `max` that explain most, and a count. */
@@ -95,44 +85,34 @@ static bool print_reasons(struct cli *cli, const json_t *all)
 
 bool print_wait_reasons(struct cli *cli, enum cli_object_type type, const char *name)
 {
+    _cleanup_members_ struct members members = members_read(cli, type, name);
     json_auto_t *all = or_exit(json_array());
-    collect_reasons(cli, type, name, false, all);
+    collect_reasons(&members, false, all);
     return print_reasons(cli, all);
 }
 
 void warn_of_unmonitored(struct cli *cli, enum cli_object_type type, const char *name)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
-    json_auto_t *names = cli_object_resource_names(&o);
-    JSON_FOREACH (each, names) {
-        const char *resource = json_string_value(each);
-        _cleanup_object_ struct cli_object r =
-            cli_object_find(cli->cluster, CLI_RESOURCE, resource);
-        json_auto_t *p = ask_properties(r.handle, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
-        const char *note = json_text_field(p, "ResourceSpecificStatus");
-        if (note_says_unmonitored(note))
-            cli_note(cli, "resource '%s' is %s", resource, note);
-    }
+    _cleanup_members_ struct members all = members_read(cli, type, name);
+    for (const struct member *m = all.items; m < all.items + all.count; m++)
+        if (note_says_unmonitored(m->detail))
+            cli_note(cli, "resource '%s' is %s", m->name, m->detail);
 }
 
-static bool is_unit_resource(struct cli *cli, const char *resource)
+static bool is_type_of_units(const char *type)
 {
     static const char prefix[] = "systemd:";
-    _cleanup_object_ struct cli_object r = cli_object_find(cli->cluster, CLI_RESOURCE, resource);
-    json_auto_t *answer =
-        r.handle ? ask_text(r.resource, CLUSCTL_RESOURCE_GET_RESOURCE_TYPE) : NULL;
-    const char *type = json_string_value(answer);
-    return type &&
-           (strcmp(type, "Generic Service") == 0 || strncmp(type, prefix, strlen(prefix)) == 0);
+    return strcmp(type, "Generic Service") == 0 || strncmp(type, prefix, strlen(prefix)) == 0;
 }
 
 /* On Pacemaker a check waits until the whole cluster has settled, which is too long here. */
 void warn_of_stray_units(struct cli *cli, const struct cli_object *o)
 {
-    json_auto_t *names = cli_object_resource_names(o), *of_units = or_exit(json_object());
-    JSON_FOREACH (each, names)
-        if (is_unit_resource(cli, json_string_value(each)))
-            json_object_set(of_units, json_string_value(each), json_true());
+    _cleanup_members_ struct members all = members_read(cli, o->type, o->name);
+    json_auto_t *of_units = or_exit(json_object());
+    for (const struct member *m = all.items; m < all.items + all.count; m++)
+        if (is_type_of_units(m->type))
+            json_object_set(of_units, m->name, json_true());
     if (json_object_size(of_units) == 0 || !actor_context_of(cli).is_single_machine)
         return;
 
@@ -163,9 +143,9 @@ static void add_reasons_with_providers(struct cli *cli, const char *resource, js
     if (json_object_get(seen, resource))
         return;
     json_object_set_new(seen, resource, json_true());
-    if (add_resource_reason(cli, resource, true, all))
-        return;
-    if (!add_resource_reason(cli, resource, false, all))
+    _cleanup_members_ struct members own = members_read(cli, CLI_RESOURCE, resource);
+    if (own.count == 0 || add_resource_reason(own.items, true, all) ||
+        !add_resource_reason(own.items, false, all))
         return;
     json_auto_t *providers = provider_names(cli, resource);
     JSON_FOREACH (each, providers)
@@ -176,18 +156,21 @@ bool print_failure_reasons(struct cli *cli, enum cli_object_type type, const cha
 {
     json_auto_t *all = or_exit(json_array());
     json_auto_t *seen = or_exit(json_object());
-    if (type == CLI_RESOURCE)
+    if (type == CLI_RESOURCE) {
         add_reasons_with_providers(cli, name, seen, all);
-    else
-        collect_reasons(cli, type, name, true, all);
+    } else {
+        _cleanup_members_ struct members members = members_read(cli, type, name);
+        collect_reasons(&members, true, all);
+    }
     return print_reasons(cli, all);
 }
 
 char *explain_wait(struct cli *cli, enum cli_object_type type, const char *name)
 {
+    _cleanup_members_ struct members members = members_read(cli, type, name);
     json_auto_t *all = or_exit(json_array());
-    collect_reasons(cli, type, name, false, all);
-    collect_reasons(cli, type, name, true, all);
+    collect_reasons(&members, false, all);
+    collect_reasons(&members, true, all);
     json_auto_t *texts = choose_reason_texts(all, MAX_REASONS_IN_LINE);
     return join_texts(texts, "; ");
 }

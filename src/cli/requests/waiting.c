@@ -10,7 +10,7 @@
 
 #include "base/macro.h"
 #include "cli/objects/last_error.h"
-#include "cli/objects/properties.h"
+#include "cli/objects/members.h"
 #include "cli/requests/deadline.h"
 #include "cli/requests/reasons.h"
 #include "cli/session/answer.h"
@@ -54,21 +54,12 @@ static DWORD read_target_state(struct cli *cli, const struct target *t, DWORD *r
 
 /* Returns the bits of StatusInformation. A group has those of all its resources, and a node has
  * none. */
-static json_int_t read_status_bits(struct cli *cli, enum cli_object_type type, const char *name)
+static uint64_t read_status_bits(struct cli *cli, enum cli_object_type type, const char *name)
 {
-    _cleanup_object_ struct cli_object o = cli_object_find(cli->cluster, type, name);
-    json_int_t status = 0;
-    if (type == CLI_RESOURCE) {
-        json_t *p = ask_properties(o.handle, CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES);
-        status = json_integer_value(json_object_get(p, "StatusInformation"));
-        json_decref(p);
-    } else {
-        json_t *names = cli_object_resource_names(&o);
-        for (size_t i = 0; i < json_array_size(names); i++)
-            status |=
-                read_status_bits(cli, CLI_RESOURCE, json_string_value(json_array_get(names, i)));
-        json_decref(names);
-    }
+    _cleanup_members_ struct members all = members_read(cli, type, name);
+    uint64_t status = 0;
+    for (size_t i = 0; i < all.count; i++)
+        status |= all.items[i].status;
     return status;
 }
 
@@ -112,15 +103,15 @@ static int check_target(struct cli *cli, const struct target *t)
     bool has_failed = t->ends_at_failure && strcmp(name, "Failed") == 0;
     if (!is_reached && !has_failed)
         return NOT_YET;
-    json_int_t status = read_status_bits(cli, t->type, target_key(t));
+    const uint64_t status = read_status_bits(cli, t->type, target_key(t));
     _cleanup_free_ char *doubt = fetch_doubt_about_states(cli->cluster);
-    if (doubt || status & (json_int_t)CLUSPORT_STATUS_BEING_CHECKED)
+    if (doubt || status & CLUSPORT_STATUS_BEING_CHECKED)
         return CHECK_AGAIN;
     if (is_reached)
         return EXIT_DONE;
     DWORD now; /* the cluster may have restarted the object before the status was read */
     const bool has_changed = read_target_state(cli, t, &now) != ERROR_SUCCESS || now != state;
-    return has_changed || status & (json_int_t)CLUSPORT_STATUS_RESTARTS ? CHECK_AGAIN : EXIT_FALSE;
+    return has_changed || status & CLUSPORT_STATUS_RESTARTS ? CHECK_AGAIN : EXIT_FALSE;
 }
 
 /* Returns whether the event reports the wanted state, so that a state counts even if it has already
