@@ -4,6 +4,7 @@
 import json
 import os
 import re
+import signal
 import socket
 import subprocess
 import time
@@ -65,7 +66,7 @@ def run(argv: Sequence[str], pids: Sequence[int], end_after: Optional[tuple[byte
                 word, count = end_after
                 seen += (chunks[-1][1 - len(word):] + chunk).count(word)
                 if seen >= count:
-                    client.terminate()
+                    os.kill(client.pid, signal.SIGTERM)  # terminate() could reap it
             chunks.append(chunk)
         _, client.returncode, usage = os.wait4(client.pid, 0)
     return usage.ru_utime + usage.ru_stime + cpu_seconds(pids) - before, b"".join(chunks).decode()
