@@ -17,13 +17,19 @@ void notify_snapshot_fini(struct notify_snapshot *snapshot)
 
 void notify_snapshot_add_filter(struct notify_snapshot *snapshot, const struct snapshot_filter *f)
 {
-    if (kind_set_is_empty(&f->kinds) && !selection_has_groups(f->selection))
-        return;
     kind_set_unite(&snapshot->kinds, &f->kinds);
     if (selection_has_groups(f->selection))
         kind_set_add(&snapshot->kinds, CHANGE_GROUP_ADDED);
     if (++snapshot->filter_count <= SNAPSHOT_MAX_FILTERS)
         snapshot_filter_encode(f, &snapshot->filters);
+}
+
+/* A filter without kinds would get the groups of its selection. But only a port whose snapshot is
+ * empty has a position at once. */
+static void add_filter_of_port(struct notify_snapshot *snapshot, struct snapshot_filter f)
+{
+    if (!kind_set_is_empty(&f.kinds))
+        notify_snapshot_add_filter(snapshot, &f);
 }
 
 static uint32_t keep_snapshot(int64_t revision, const struct rpc_bytes *records,
@@ -82,8 +88,8 @@ uint32_t notify_snapshot_read_first(struct session *s, struct port_registration 
                                     size_t count, struct notify_snapshot *ret)
 {
     for (const struct port_registration *r = registrations; r < registrations + count; r++)
-        notify_snapshot_add_filter(
-            ret, &(struct snapshot_filter){r->initial_kinds, r->object_id, r->selection});
+        add_filter_of_port(ret,
+                           (struct snapshot_filter){r->initial_kinds, r->object_id, r->selection});
     const uint32_t error = notify_snapshot_read(s, ret);
     for (size_t i = 0; i < count; i++)
         settle_for_objects(ret, &registrations[i].initial_kinds);
@@ -120,9 +126,9 @@ static bool add_filters_of_waiting_port(struct notify_port *p, const struct sess
     const bool waits = awaits_snapshot_locked(p, s);
     for (size_t i = 0; waits && i < p->port->registration_count; i++) {
         const struct registration *r = p->port->registrations[i];
-        notify_snapshot_add_filter(
-            snapshot, &(struct snapshot_filter){r->initial_kinds, r->object_id,
-                                                r->selected ? r->selected->selection : NULL});
+        add_filter_of_port(snapshot,
+                           (struct snapshot_filter){r->initial_kinds, r->object_id,
+                                                    r->selected ? r->selected->selection : NULL});
     }
     pthread_mutex_unlock(&p->lock);
     return waits;
