@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: MIT
-"""The service sends the registry only to a program whose filter asks for it."""
+"""The service sends only the objects that a filter asks for, and so too the registry."""
 
 import contextlib
 import json
@@ -18,7 +18,15 @@ VALUES, VALUE = 4, "x" * 100_000
 REGISTRY_BYTES = VALUES * 2 * len(VALUE)
 # A request's context and operation are at this offset of its header.
 CALL = slice(20, 24)
-FEED_STATE, UNKNOWN_CALL = struct.pack("<HH", 1, 46), struct.pack("<HH", 1, 60000)
+NEWER_CALLS = [struct.pack("<HH", 1, operation) for operation in range(46, 100)]
+UNKNOWN_CALL = struct.pack("<HH", 1, 60000)
+MANY_FILTERS = """from ctypes import POINTER, byref, sizeof, string_at
+from clusport import _api, _watch
+cluster, events = clusport.Cluster(), POINTER(_api.Events)()
+filters = [(b"resource.role", None, 0)] * 100 + [(b"group.owner-node", None, 0)]
+as_json = _api.Options(size=sizeof(_api.Options), snapshot=1, format=1)
+_api.lib.ClusportGetEvents(_watch.create_port(cluster._handle, filters, as_json, ""), 0, 9, byref(events))
+print(string_at(events.contents.data, events.contents.data_size).decode(), end="")"""
 
 
 class Relay:
@@ -27,7 +35,7 @@ class Relay:
     def __init__(self, service: str) -> None:
         self.path = service + ".relay"
         self.answers: list[int] = []
-        self.is_old = False  # the service seems to lack FeedState, as 1.7.0 does
+        self.is_old = False  # the service seems to lack the operations that 1.7.0 lacks
         self.listener = socket.create_server(self.path, family=socket.AF_UNIX)
         threading.Thread(target=self.accept, args=(service,), daemon=True).start()
 
@@ -46,7 +54,7 @@ class Relay:
                     return target.shutdown(socket.SHUT_WR)
                 if is_answer:
                     self.answers.append(len(data))
-                elif self.is_old and data[CALL] == FEED_STATE:
+                elif self.is_old and data[CALL] in NEWER_CALLS:
                     data = data[:CALL.start] + UNKNOWN_CALL + data[CALL.stop:]
                 sent = socket.send_fds(target, [data], descriptors)
                 target.sendall(data[sent:])
@@ -112,6 +120,32 @@ class Snapshots(CliTest):
         self.relay.is_old = True
         self.assertEqual(self.initial("--filter", "group.*,node.*"), wanted)
         self.test_filter_of_only_the_port()
+        self.assertEqual(self.initial("--filter", "group.deleted"), [])
+        objects = self.initial("--filter", "incident.*", "--group", "web")
+        self.assertEqual([(event["kind"], event["name"]) for event in objects], [("group.added", "web")])
+        self.test_filters_that_ask_for_the_registry()
+
+    def test_more_filters_than_the_service_takes(self) -> None:
+        wanted = self.initial("--filter", "group.owner-node")
+        self.assertEqual((self.parse(self.python(MANY_FILTERS)), len(wanted)), (wanted, 2))
+
+    def test_a_selection_costs_what_it_selects(self) -> None:
+        self.do("group create db", "resource create pg --group db --type 'Generic Application' CommandLine=true")
+        selections = [("--object", "resource/pg"), ("--object", "resource/p*"), ("--group", "db"),
+                      ("--object", f"resource/{self.show('pg')['id']}"), ("--type", "Generic Application")]
+
+        def measure() -> list[int]:
+            sizes = []
+            for selection in selections:
+                self.relay.answers.clear()
+                events = self.initial("--filter", "resource.state,resource.common-property", *selection)
+                self.assertEqual([(event["group"], event["name"]) for event in events], [("db", "pg")] * 2)
+                sizes.append(sum(self.relay.answers))
+            return sizes
+
+        before = measure()
+        self.do(*(f"resource create other{i} --group web --type 'Generic Script' ScriptFilepath=/bin/true" for i in range(20)))
+        self.assertEqual(measure(), before)
 
 
 if __name__ == "__main__":

@@ -306,6 +306,29 @@ static void test_snapshot_and_stream(void **state)
     assert_int_equal(join_thread(thread), 0);
 }
 
+static void test_each_filter_gets_its_own_part_of_a_snapshot(void **state)
+{
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    HGROUP group = make_group(L"Group");
+    HRESOURCE a = make_resource(group, L"a", L"Dummy"), b = make_resource(group, L"b", L"Dummy");
+    const CLUSPORT_FILTER filters[] = {
+        {sizeof(*filters), "resource.owner-group,resource.state,group.added", .hObject = b},
+        {sizeof(*filters), "resource.state", .dwKey = 1},
+        {sizeof(*filters), "resource.dependents", .hObject = a, .dwKey = 2}};
+    HCHANGE port;
+
+    assert_ok(ClusportCreatePort(cluster, filters, ARRAY_SIZE(filters), &options, &port));
+    assert_int_equal(expect_kind(port, "resource.added", L"a")->dwKey, 1);
+    assert_int_equal(expect_kind(port, "resource.added", L"b")->dwKey, 0);
+    assert_int_equal(expect_kind(port, "resource.added", L"b")->dwKey, 1);
+    assert_int_equal(expect_kind(port, "resource.dependents", L"a")->dwKey, 2);
+    const CLUSPORT_NOTIFICATION *n = expect_kind(port, "resource.owner-group", L"b");
+    assert_true(n->fInitial && n->dwKey == 0 && n->OldValue.dwKind == ClusportValueNone);
+    assert_wide_equal(n->NewValue.pData, n->pszParentId);
+    expect_no_notification(port);
+    assert_true(CloseClusterNotifyPort(port));
+}
+
 static void test_snapshot(void **state)
 {
     CLUSPORT_OPTIONS options = {.fSnapshot = TRUE};
@@ -469,6 +492,7 @@ int main(void)
         CLUSTER_TEST(test_since),
         CLUSTER_TEST(test_from_the_beginning),
         CLUSTER_TEST(test_snapshot),
+        CLUSTER_TEST(test_each_filter_gets_its_own_part_of_a_snapshot),
         CLUSTER_TEST(test_snapshot_and_stream),
         CLUSTER_TEST(test_service_info),
         CLUSTER_TEST(test_kinds),

@@ -137,6 +137,12 @@ static void a_snapshot_waits_for_quorum(void **state)
     HCHANGE display = watch_kinds("group.added", NULL,
                                   &(CLUSPORT_OPTIONS){.fSnapshot = CLUSPORT_SNAPSHOT_LAST_KNOWN});
     assert_true(next_notification(display)->fInitial);
+    const CLUSPORT_SELECTION group = {sizeof(group), .ppszGroups = (const char *[]){"mean*", NULL}};
+    const CLUSPORT_FILTER filter = {sizeof(filter), "group.owner-node", .pSelection = &group};
+    const CLUSPORT_OPTIONS options = {.cbSize = sizeof(options), .fSnapshot = TRUE};
+    HCHANGE values;
+    assert_ok(ClusportCreatePort(cluster, &filter, 1, &options, &values));
+    close_after_test(values);
     report(GROUP("meanwhile"));
     expect_kind(witness, "group.added", L"meanwhile");
     expect_no_notification(port);
@@ -148,6 +154,7 @@ static void a_snapshot_waits_for_quorum(void **state)
     assert_false(is_readable(fd, 0));
     report(REGAINED);
     assert_true(is_readable(fd, EVENT_WAIT_MS));
+    assert_true(expect_kind(values, "group.owner-node", L"meanwhile")->fInitial);
     report(GROUP("afterwards"));
     const CLUSPORT_NOTIFICATION *n;
     unsigned found = 0;
@@ -155,6 +162,7 @@ static void a_snapshot_waits_for_quorum(void **state)
         found += lstrcmpi(n->pszName, L"meanwhile") == 0;
     assert_int_equal(found, 1);
     assert_wide_equal(n->pszName, L"afterwards");
+    expect_no_notification(values);
 }
 
 #define NODE(id, state) "{\"id\": \"" id "\", \"name\": \"node" id "\", \"state\": \"" state "\"}"
