@@ -129,11 +129,14 @@ typedef struct CLUSPORT_OPTIONS {
      * ClusportGetPosition(), resumes between such events: it may repeat some, but skips none. */
     BOOL fSince;
     ULONGLONG ullSince;
-    /* The port first delivers every existing object, as notifications with fInitial, and then every
-     * later change. Each filter gets the objects of all types for which it has a kind. While the
-     * node has only the last known states, as without quorum, the port delivers nothing, and
-     * ClusportGetPosition() returns ERROR_IO_PENDING. But a port that asks for "port.stale" gets
-     * its snapshot at once, and must not act on it before "port.current". */
+    /* The port first delivers the present state, as notifications with fInitial, and then every
+     * later change. Each pattern in pszKinds counts by itself. One that includes "added" or "state"
+     * of a type, such as "resource.*", gets each of its objects once, as "added" with the state.
+     * Any other gets the present values of its kinds as NewValue: properties, owners, roles, open
+     * incidents. Deletions have none. clusport-events(7) has each kind.
+     * While the node has only the last known states, as without quorum, the port delivers nothing,
+     * and ClusportGetPosition() returns ERROR_IO_PENDING. But a port that asks for "port.stale"
+     * gets its snapshot at once, and must not act on it before "port.current". */
     BOOL fSnapshot;
     /* With fSince this is the history in which ullSince counts, from ClusportGetPosition(); NULL or
      * "" stands for the current one. If the cluster has a different history by now, the port first
@@ -212,7 +215,7 @@ typedef struct CLUSPORT_NOTIFICATION {
     ULONGLONG ullRevision;    /* 0 for the port's own events */
     ULONGLONG ullTransaction; /* revision of the transaction's first change */
     BOOL fLast;               /* this is the transaction's last change */
-    BOOL fInitial;            /* this is an object of the snapshot, not a change */
+    BOOL fInitial;            /* this is part of the snapshot, not a change */
     LONGLONG llTime;          /* nanoseconds since 1970, by the clock of the changing node */
     const WCHAR *pszObjectId;
     const WCHAR *pszParentId; /* a resource's group, a group's node, a registry value's name */
