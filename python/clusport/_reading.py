@@ -47,6 +47,10 @@ class Selected(Info):
     properties: dict[str, Value] = field(default_factory=dict, hash=False)
 
 
+class _Unfrozen:
+    """An object becomes an Info when it has its fields."""
+
+
 class Answer(NamedTuple):
     texts: list[str]  # the parts of each object in turn
     counts: dict[str, int]
@@ -55,11 +59,13 @@ class Answer(NamedTuple):
 
     def infos(self) -> list[Info]:
         """Converts the parts INFO. A frozen class's constructor would cost more than all the rest."""
-        found, stale, create, assign = [], not self.quorate, object.__new__, object.__setattr__
+        found, stale = [], not self.quorate
         for name, id, state, owner, group, type, detail in zip(*[iter(self.texts)] * len(INFO)):
-            info = create(Info)
-            assign(info, "__dict__", {"name": name, "id": id, "state": state, "owner": owner, "group": group,
-                                      "type": type, "detail": detail, "stale": stale})
+            info: Any = _Unfrozen()
+            info.name, info.id, info.state = name, id, state
+            info.owner, info.group, info.type = owner, group, type
+            info.detail, info.stale = detail, stale
+            info.__class__ = Info
             found.append(info)
         return found
 

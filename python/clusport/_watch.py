@@ -260,7 +260,19 @@ class Watch(Iterator[Event]):
             self.save()  # the program may leave its loop without it
         if self._awaits_snapshot and self.position:
             self._awaits_snapshot = False
+        if not (self._file or self._asks_for_currency or self._awaits_snapshot):  # these need work for each event
+            self._quick_until = monotonic() + _QUICK_TIME
         return events
+
+    def _take_quickly(self) -> Optional[Event]:
+        """Hands one more event to a program that has just got one, without a lock or a call."""
+        if monotonic() < self._quick_until:
+            try:
+                self._got = event = self._fetched.popleft()
+                return event
+            except IndexError:
+                pass
+        return None
 
     def _check_process(self) -> None:
         if self._pid != os.getpid():
@@ -331,6 +343,8 @@ class Watch(Iterator[Event]):
 
     def next(self, timeout: Optional[float] = None) -> Optional[Event]:
         """Returns the next event, or None after `timeout` seconds or after close(). Stored events never time out."""
+        if event := self._take_quickly():
+            return event
         with self._reading():
             self._wait(self._waits_for_event(timeout))
             return next(iter(self._take(1)), None)
@@ -354,18 +368,10 @@ class Watch(Iterator[Event]):
                           "this node has only the last known states; 'clusport status' says why")
 
     def __next__(self) -> Event:
-        if monotonic() < self._quick_until:
-            try:
-                self._got = quick = self._fetched.popleft()
-                return quick
-            except IndexError:
-                pass
-        event = self.next(self._timeout)
+        event = self._take_quickly() or self.next(self._timeout)
         if event is None:
             self._check_end_of_loop()
             raise StopIteration
-        if not (self._file or self._asks_for_currency or self._awaits_snapshot):  # these need work for each event
-            self._quick_until = monotonic() + _QUICK_TIME
         return event
 
     def __enter__(self) -> Watch:
@@ -421,6 +427,8 @@ class AsyncWatch(AsyncIterator[Event]):
 
     async def next(self, timeout: Optional[float] = None) -> Optional[Event]:
         """Works like Watch.next(). A task that is cancelled here loses no event."""
+        if event := self._events._take_quickly():
+            return event
         await asyncio.sleep(0)  # other tasks have their turn, however many events there are
         with self._events._reading(blocking=False):
             await self._wait(self._events._waits_for_event(timeout))
