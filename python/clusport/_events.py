@@ -99,7 +99,8 @@ class Event:
         elif self.kind == "port.lost":
             change = "the cluster's state was replaced"
         text = " ".join(part for part in (clock, self.kind, self.name) if part) + (f": {change}" if change else "")
-        return printable(text + (f" ({self.detail})" if self.detail else ""))
+        text += f" ({self.detail})" if self.detail else ""
+        return printable(text + (f" [{self.selection}]" if self.selection else ""))
 
 
 _set_table, _set_row = vars(Event)["_table"].__set__, vars(Event)["_row"].__set__

@@ -287,21 +287,25 @@ class Watch(Iterator[Event]):
             self._head.value = 0
         return self._head.value > 0
 
-    def _waits_for_event(self, timeout: Optional[float], reports_empty_snapshot: bool = False) -> Iterator[float]:
-        """Yields the longest times to wait for the port, until an event is fetched or none comes.
-        All events that the program has got count as handled."""
+    def _waits_for_event(self, timeout: Optional[float], taken: Optional[list[Event]]) -> Iterator[float]:
+        """Yields the longest times to wait for the port, until it has added an event to `taken`,
+        or none comes. Without that list it ends when a batch can begin. All events that the program
+        has got count as handled."""
         end = None if timeout is None else monotonic() + timeout
         while not self._closed:
             self._check_process()
             self.save()
             if self._fetched:
                 self._fetch(only_urgent=True)
-                return
-            if self._fetch():
+            if self._fetched or self._fetch():
+                if taken is not None:
+                    taken += self._take(1)
+                if taken == []:  # another thread has taken it quickly
+                    continue
                 return
             self._position, self._got = self._read_position(), None
             if self._position and self._awaits_snapshot:
-                if reports_empty_snapshot:
+                if taken is None:  # the snapshot is empty
                     return
                 self._awaits_snapshot = False
             self.save()
@@ -312,7 +316,7 @@ class Watch(Iterator[Event]):
 
     def _waits_for_burst(self) -> Iterator[float]:
         """Yields such times until a whole burst is fetched."""
-        yield from self._waits_for_event(self._timeout, reports_empty_snapshot=True)
+        yield from self._waits_for_event(self._timeout, None)
         while self._fetched and not self._closed:
             self._check_process()
             while not self._port_position and self._fetch():  # a snapshot is not split
@@ -345,9 +349,10 @@ class Watch(Iterator[Event]):
         """Returns the next event, or None after `timeout` seconds or after close(). Stored events never time out."""
         if event := self._take_quickly():
             return event
+        taken: list[Event] = []
         with self._reading():
-            self._wait(self._waits_for_event(timeout))
-            return next(iter(self._take(1)), None)
+            self._wait(self._waits_for_event(timeout, taken))
+        return taken[0] if taken else None
 
     def batches(self) -> Iterator[list[Event]]:
         """Returns the events as lists, one for each burst. A burst ends after 0.2 seconds without
@@ -430,9 +435,10 @@ class AsyncWatch(AsyncIterator[Event]):
         if event := self._events._take_quickly():
             return event
         await asyncio.sleep(0)  # other tasks have their turn, however many events there are
+        taken: list[Event] = []
         with self._events._reading(blocking=False):
-            await self._wait(self._events._waits_for_event(timeout))
-            return next(iter(self._events._take(1)), None)
+            await self._wait(self._events._waits_for_event(timeout, taken))
+        return taken[0] if taken else None
 
     def batches(self) -> AsyncIterator[list[Event]]:
         """Works like Watch.batches(). A task that is cancelled here loses no event."""

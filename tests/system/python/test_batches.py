@@ -99,6 +99,23 @@ class Batches(CliTest):
         events.close()
         self.assertEqual((list(events), events.position.revision), ([], first.revision))
 
+    def test_a_loop_goes_on_if_another_thread_takes_its_event(self):
+        def fetch(only_urgent=False):
+            has_fetched = real(only_urgent)
+            if has_fetched and not stolen:
+                stolen.append(events._take_quickly())
+                self.change(3)
+            return has_fetched
+
+        events = self.watch()
+        real, stolen = events._fetch, []
+        with mock.patch("clusport._watch._QUICK_TIME", 10 * LIMIT):
+            self.change(1)
+            next(events)
+            self.change(2)
+            with mock.patch.object(events, "_fetch", fetch):
+                self.assertEqual(values([next(events), *stolen]), [3, 2])
+
     def test_stale_comes_ahead_of_fetched_events(self):
         events, other = self.watch("registry.value,port.*"), self.watch("port.*")
         self.assertEqual(values([next(events), next(other)]), ["port.current"] * 2)
