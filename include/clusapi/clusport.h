@@ -117,7 +117,11 @@ typedef struct CLUSPORT_FILTER {
  * and control characters are not escaped. */
 #define CLUSPORT_FORMAT_TEXT 2
 #define CLUSPORT_FORMAT_SHORT_TEXT 3 /* the same, with long values cut to suit a screen */
-#define CLUSPORT_FORMAT_COLUMNS 4    /* only for ClusportGetEvents(): a line for each field */
+/* This format is only for ClusportGetEvents(). Each line is a JSON array with one field of all
+ * events, so an interpreter parses only what it needs. The lines are the fields of Python's
+ * clusport.Event in their order, and later releases may append others. A time is in nanoseconds,
+ * lost revisions are [first, last], and bytes are {"\u0000": "hexadecimal digits"}. */
+#define CLUSPORT_FORMAT_COLUMNS 4
 /* Add this flag if the socket leads to another machine. Its users are then named "uid N". */
 #define CLUSPORT_FORMAT_FOREIGN_USERS 0x100u
 
