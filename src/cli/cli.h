@@ -7,7 +7,7 @@
 #include <clusapi.h>
 
 /* The command line is a table of subcommands, each in its own file, and uses only the public API.
- * Every result is built once as JSON and then printed as JSON or as a table. */
+ * A result is printed as JSON or as a table, from the same values. */
 
 enum cli_exit {
     EXIT_DONE = 0,
@@ -56,7 +56,8 @@ struct verb {
     const char *arguments;
     int (*run)(struct cli *cli, int argc, char **argv); /* argv[0] is the verb */
     enum verb_effect effect;
-    bool tells_change; /* the JSON result reports cli->has_changed as "changed" */
+    bool tells_change;  /* the JSON result reports cli->has_changed as "changed" */
+    bool opens_cluster; /* the verb does so itself, after it has checked its arguments */
 };
 
 struct command {

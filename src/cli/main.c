@@ -12,9 +12,9 @@
 #include "cli/invocation.h"
 #include "cli/options.h"
 #include "cli/request_options.h"
-#include "cli/session/answer.h"
 #include "cli/session/connection.h"
 #include "cli/session/from.h"
+#include "cli/session/supervision.h"
 #include "cli/text/diagnostics.h"
 #include "cli/text/output.h"
 #include "cli/text/suggest.h"
@@ -147,12 +147,8 @@ static int run_verb(struct cli *cli, int argc, char **argv)
         if (exit_code == 0)
             exit_code = check_argument_count(cli, argc - 1, argv + 1);
     }
-    if (exit_code == 0)
-        exit_code = cli_open(cli);
-    char *doubt = exit_code == 0 ? fetch_doubt_about_states(cli->cluster) : NULL;
-    if (doubt)
-        cli_note(cli, "%s; states are the last known ones", doubt);
-    free(doubt);
+    if (exit_code == 0 && !cli->verb->opens_cluster)
+        exit_code = cli_open_for_verb(cli);
     if (exit_code == 0)
         exit_code = send_request_options(cli);
     return exit_code ? exit_code : cli->verb->run(cli, argc, argv);

@@ -281,7 +281,8 @@ static int verb_group_depend(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "[--state STATE] [--group GROUP] [--object group/NAME]", verb_group_list},
+    {"list", "[--state STATE] [--group GROUP] [--object group/NAME]", verb_group_list,
+     .opens_cluster = true},
     {"show", "GROUP", verb_group_show},
     {"create", "GROUP [--or-update] [--force]", verb_group_create, .tells_change = true},
     {"delete", "GROUP [--recursive]", verb_group_delete, EFFECT_PREVIEWED},

@@ -155,7 +155,7 @@ static int verb_node_evict(struct cli *cli, int argc, char **argv)
 }
 
 static const struct verb verbs[] = {
-    {"list", "[--state STATE] [--object node/NAME]", verb_node_list},
+    {"list", "[--state STATE] [--object node/NAME]", verb_node_list, .opens_cluster = true},
     {"show", "NODE", verb_node_show},
     {"pause", "NODE [--drain [--to NODE] [--wait [--timeout DURATION]]]", verb_node_pause,
      EFFECT_PREVIEWED},

@@ -594,7 +594,7 @@ static int verb_resource_maintenance(struct cli *cli, int argc, char **argv)
 
 static const struct verb verbs[] = {
     {"list", "[--state STATE] [--group GROUP] [--type TYPE] [--object resource/NAME]",
-     verb_resource_list},
+     verb_resource_list, .opens_cluster = true},
     {"show", "RESOURCE", verb_resource_show},
     {"create", "RESOURCE --group GROUP --type TYPE [--or-update] [--force] [PROPERTY=VALUE...]",
      verb_resource_create, EFFECT_PREVIEWED, .tells_change = true},

@@ -191,7 +191,9 @@ static int print_listed_json(const struct list_request *r, const CLUSPORT_OBJECT
 int list_objects(struct cli *cli, int argc, char **argv, const struct listing *listing)
 {
     struct list_request r = {.listing = listing};
-    const int exit_code = take_list_options(cli, argc, argv, &r);
+    int exit_code = take_list_options(cli, argc, argv, &r);
+    if (exit_code == 0)
+        exit_code = cli_open_for_verb(cli);
     if (exit_code != 0)
         return exit_code;
     for (; listing->columns[r.column_count].title; r.column_count++)

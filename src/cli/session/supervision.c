@@ -1,9 +1,20 @@
 /* SPDX-License-Identifier: MIT */
 #include "cli/session/supervision.h"
 
+#include "base/macro.h"
 #include "cli/session/answer.h"
+#include "cli/session/connection.h"
 #include "cli/session/reconstruction.h"
 #include "cli/text/diagnostics.h"
+
+int cli_open_for_verb(struct cli *cli)
+{
+    const int exit_code = cli_open(cli);
+    _cleanup_free_ char *doubt = exit_code == 0 ? fetch_doubt_about_states(cli->cluster) : NULL;
+    if (doubt)
+        cli_note(cli, "%s; states are the last known ones", doubt);
+    return exit_code;
+}
 
 void warn_if_unsupervised(struct cli *cli)
 {
