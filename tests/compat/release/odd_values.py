@@ -150,6 +150,16 @@ def make_export(version, _folder):
     yield version.run("export").stdout
 
 
+def read_everything(version, folder):
+    """Yields what the commands print that read many objects."""
+    yield from make_export(version, folder)
+    for command in ("group depend pc \u0440\u0441", f"resource create s --group pc {DUMMY} fake=x", "resource depend s '([r] or [r ])'",
+                    "resource depend r 'r '", "registry set K q 5 --type qword", "registry set K s \u00e4", "registry create K\\\\Sub"):
+        run_json(version, command)
+    for command in "export", "export pc", "resource list", "group list", "node list", "registry list K":
+        yield version.run(*command.split()).stdout
+
+
 def with_service(service_version, version, *runs):
     with Service() as service:
         types = f"{service.folder}/types"
@@ -185,3 +195,6 @@ def check(released, today, report):
     report.begin("An export with odd values")
     exported, = with_service(released, released, make_export)
     compare(report, *(list(run_exports(version, exported)) for version in (released, today)))
+    report.begin("Today's export and lists with the released service")
+    for before, now in zip(*(with_service(released, version, read_everything) for version in (released, today)), strict=True):
+        report.compared(ascii(before[:60]), [] if now == before else [f"it was {before!a}, and is {now!a}"])

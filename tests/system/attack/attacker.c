@@ -11,6 +11,7 @@
 #include "base/error.h"
 #include "base/macro.h"
 #include "base/text.h"
+#include "change/object_table.h"
 #include "rpc/rpc_interface.h"
 #include "rpc/transport.h"
 #include "support/connect.h"
@@ -76,12 +77,32 @@ static void search_journal(struct session *s, const char *text)
     search("the snapshot", snapshot.objects.data, snapshot.objects.size, text);
 }
 
+/* Searches all parts of the objects, or of a key's entries. Bytes are hexadecimal there. */
+static void search_parts(struct session *s, uint32_t types, const char *name, const char *text)
+{
+    _cleanup_(buffer_fini) struct buffer parts = {0}, digits = {0};
+    for (uint8_t part = PART_NAME; part < PART_LIST_END; part++)
+        if (part < PART_STRING_END || part >= PART_FIRST_LIST)
+            buffer_append(&parts, &part, 1);
+    struct private_ReadObjects a = {.types = types,
+                                    .name = (char *)name,
+                                    .parts = {.data = parts.data, .size = (uint32_t)parts.size}};
+    CALL(s, private, ReadObjects, &a);
+    require("ReadObjects", a.result);
+    for (const char *c = text; *c; c++)
+        buffer_printf(&digits, "%02x", (uint8_t)*c);
+    buffer_append(&digits, "", 1);
+    search("the parts", a.table.data, a.table.size, text);
+    search("the bytes of the parts", a.table.data, a.table.size, (const char *)digits.data);
+}
+
 static void search_key(struct session *s, struct rpc_context parent, const char *path,
                        const char *text)
 {
     struct cmrp_OpenKey key = {.parent = parent, .subkey = (char *)path, .access = 0x20019};
     CALL(s, cmrp, OpenKey, &key);
     require(path, key.status);
+    search_parts(s, 1u << OBJECT_REGISTRY, path, text);
     for (uint32_t i = 0;; i++) {
         struct cmrp_EnumValue a = {.key = key.key, .index = i, .data = {.capacity = 4096}};
         CALL(s, cmrp, EnumValue, &a);
@@ -110,6 +131,7 @@ static void search_resource(struct session *s, const char *name, const char *tex
         require("ResourceControl", a.result);
         search("the resource's properties", a.output.data, a.output.size, text);
     }
+    search_parts(s, (1u << OBJECT_REGISTRY) - (1u << OBJECT_CLUSTER), "", text);
     id.resource = open.resource;
     CALL(s, cmrp, GetResourceId, &id);
     CALL(s, cmrp, GetRootKey, &root);

@@ -271,6 +271,14 @@ static void body_lists(void)
         expect_read(ClusterEnum(list, 0, &type, name, &size), "ClusterEnum");
         EXPECT_CODE(ClusterCloseEnum(list), ERROR_SUCCESS);
     }
+    static const DWORD parts[] = {ClusportPartDetail, ClusportPartSettings, ClusportPartReadOnly};
+    const CLUSPORT_QUERY query = {sizeof(query), CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP),
+                                  .pdwParts = parts, .cParts = ARRAY_SIZE(parts)};
+    CLUSPORT_OBJECTS *groups = NULL;
+    expect_read(ClusportReadObjects(cluster, &query, &groups), "ClusportReadObjects");
+    EXPECT(!groups || (groups->cObjects >= 2 && *groups->ppszParts[5]),
+           "an answer that is not whole");
+    LocalFree(groups);
     group = OpenClusterGroup(cluster, L"steady");
     expect_read(error_of(group), "OpenClusterGroup");
     if (!group)

@@ -264,6 +264,14 @@ static void read_all(void)
         expect_read(ClusterEnum(list, 0, &type, name, &size), "a read");
         ClusterCloseEnum(list);
     }
+    static const DWORD parts[] = {ClusportPartDetail, ClusportPartSettings, ClusportPartReadOnly};
+    const CLUSPORT_QUERY query = {sizeof(query), CLUSPORT_TYPE_BIT(CLUSTER_OBJECT_TYPE_GROUP),
+                                  .pdwParts = parts, .cParts = ARRAY_SIZE(parts)};
+    CLUSPORT_OBJECTS *groups = NULL;
+    expect_read(ClusportReadObjects(own, &query, &groups), "ClusportReadObjects");
+    EXPECT(!groups || (groups->cObjects >= 2 && *groups->ppszParts[5]),
+           "an answer that is not whole");
+    LocalFree(groups);
     HGROUP kept = OpenClusterGroup(own, L"kept");
     expect_read(error_of(kept), "a read");
     BYTE properties[4096];
