@@ -164,13 +164,12 @@ void json_put_base64(struct buffer *b, const void *data, size_t size)
     buffer_append(b, "\"", 1);
 }
 
-static void append_json_line_break(struct buffer *b, size_t depth)
+static char *put_json_line_break(char *out, size_t depth)
 {
-    if (buffer_reserve(b, 1 + 2 * depth) < 0)
-        return;
-    b->data[b->size] = '\n';
-    memset(b->data + b->size + 1, ' ', 2 * depth);
-    b->size += 1 + 2 * depth;
+    *out++ = '\n';
+    for (; depth > 0; depth--)
+        out = mempcpy(out, "  ", 2);
+    return out;
 }
 
 /* Returns the number of bytes of the string at `json`, with its quotes. */
@@ -182,23 +181,40 @@ static size_t json_string_size(const char *json, size_t size)
     return MIN(at + 1, size);
 }
 
+/* Appends the string at `json`, and returns its size there. */
+static size_t append_printable_string(struct buffer *b, const char *json, size_t size, bool may_have_del)
+{
+    const size_t plain = 1 + plain_length(json + 1, size - 1);
+    if (plain < size && json[plain] == '"' && !may_have_del) {
+        buffer_append(b, json, plain + 1);
+        return plain + 1;
+    }
+    size = json_string_size(json, size);
+    quote_append_for_terminal(b, json, size, "");
+    return size;
+}
+
 static void append_indented_json(struct buffer *b, const char *json, size_t size)
 {
-    for (size_t at = 0, depth = 0, length; at < size; at += length) {
+    const bool has_del = size > 0 && memchr(json, 0x7f, size); /* the only control that is plain */
+    for (size_t at = 0, depth = 0; at < size && buffer_reserve(b, 2 * depth + 4) == 0;) {
         const char c = json[at];
+        if (c == '"') {
+            at += append_printable_string(b, json + at, size - at, has_del);
+            continue;
+        }
+        char *out = (char *)b->data + b->size;
         const bool opens = c == '{' || c == '[';
-        const bool is_empty = opens && at + 1 < size && json[at + 1] == (c == '{' ? '}' : ']');
-        length = c == '"' ? json_string_size(json + at, size - at) : is_empty ? 2 : 1;
         if ((c == '}' || c == ']') && depth > 0)
-            append_json_line_break(b, --depth);
-        if (c == '"')
-            quote_append_for_terminal(b, json + at, length, "");
-        else
-            buffer_append(b, json + at, length);
+            out = put_json_line_break(out, --depth);
+        *out++ = json[at++];
         if (c == ':')
-            buffer_append(b, " ", 1);
-        else if (c == ',' || (opens && !is_empty))
-            append_json_line_break(b, depth += opens);
+            *out++ = ' ';
+        else if (opens && at < size && json[at] == (c == '{' ? '}' : ']'))
+            *out++ = json[at++];
+        else if (opens || c == ',')
+            out = put_json_line_break(out, depth += opens);
+        b->size = (size_t)(out - (char *)b->data);
     }
 }
 
