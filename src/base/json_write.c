@@ -182,7 +182,8 @@ static size_t json_string_size(const char *json, size_t size)
 }
 
 /* Appends the string at `json`, and returns its size there. */
-static size_t append_printable_string(struct buffer *b, const char *json, size_t size, bool may_have_del)
+static size_t append_printable_string(struct buffer *b, const char *json, size_t size,
+                                      bool may_have_del)
 {
     const size_t plain = 1 + plain_length(json + 1, size - 1);
     if (plain < size && json[plain] == '"' && !may_have_del) {
@@ -194,10 +195,10 @@ static size_t append_printable_string(struct buffer *b, const char *json, size_t
     return size;
 }
 
-static void append_indented_json(struct buffer *b, const char *json, size_t size)
+size_t json_append_indented(struct buffer *b, const char *json, size_t size, size_t depth)
 {
     const bool has_del = size > 0 && memchr(json, 0x7f, size); /* the only control that is plain */
-    for (size_t at = 0, depth = 0; at < size && buffer_reserve(b, 2 * depth + 4) == 0;) {
+    for (size_t at = 0; at < size && buffer_reserve(b, 2 * depth + 4) == 0;) {
         const char c = json[at];
         if (c == '"') {
             at += append_printable_string(b, json + at, size - at, has_del);
@@ -216,12 +217,13 @@ static void append_indented_json(struct buffer *b, const char *json, size_t size
             out = put_json_line_break(out, depth += opens);
         b->size = (size_t)(out - (char *)b->data);
     }
+    return depth;
 }
 
 void json_append_printable(struct buffer *b, const void *json, size_t size, bool indents)
 {
     if (indents)
-        append_indented_json(b, json, size);
+        json_append_indented(b, json, size, 0);
     else
         quote_append_for_terminal(b, json, size, "\n");
 }

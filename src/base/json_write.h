@@ -34,5 +34,8 @@ void json_put_key(struct buffer *b, const char *name);
 /* Appends what these functions have written, in the form that `clusport` prints: without
  * characters that control a terminal, and with `indents` like jansson's JSON_INDENT(2). */
 void json_append_printable(struct buffer *b, const void *json, size_t size, bool indents);
+/* Does that with indents for a piece that ends after the opening bracket of a value that is not
+ * empty, or with the document. `depth` is 0, or the result for the piece before. */
+size_t json_append_indented(struct buffer *b, const char *json, size_t size, size_t depth);
 
 #endif

@@ -31,16 +31,20 @@ int forecast_was_behind(const struct model *m, const struct group *g, const stru
  * the leading node, or NULL if that is unknown. `doubt` says why the stored forecast may be
  * outdated, or is NULL. */
 json_t *forecast_describe(const struct model *m, const char *leader, const char *doubt);
-/* Fills in the "groups" of such an answer if it is for a single machine, where they all say the
- * same. They are folded (base/json_fold.h), as is "health". Returns 0 or -ENOMEM. */
-int forecast_add_single_groups(const struct model *m, json_t *answer);
+/* Fills in the "groups" of such an answer if it is for a single machine. `may_fold` is
+ * CLUSPORT_FORECAST_FOLDED. Returns 0 or -ENOMEM. */
+int forecast_add_single_groups(const struct model *m, bool may_fold, json_t *answer);
 /* Appends the notes of the adapter to the "notes" of an answer. Returns 0 or -ENOMEM. */
 int forecast_add_notes(const struct model *m, json_t *answer);
 /* Adds those that a status lists too as the answer's "conditions". Returns 0 or -ENOMEM. */
 int forecast_add_conditions(const struct model *m, json_t *answer);
 /* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown.
  * Returns 0 or -ENOMEM. */
-int forecast_add_health(const struct model *m, bool knows_states, json_t *answer);
+int forecast_add_health(const struct model *m, bool knows_states, bool may_fold, json_t *answer);
+/* Appends the answer as JSON. Only this function can read "health", and the "groups" of a single machine: they are kept
+ * as text, because a value for each group would cost more than all the rest. Returns 0 or
+ * -ENOMEM. */
+int forecast_write(const json_t *answer, struct buffer *out);
 /* Returns 1 or 0 by the last forecast, or -ENOMEM. */
 int forecast_is_stopped_by_design(const struct model *m, const struct group *g);
 

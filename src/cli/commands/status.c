@@ -205,8 +205,7 @@ static int print_status_json(const struct cli *cli, struct cluster_status *s)
 {
     if (cli->cluster)
         status_read_node_properties(s, cli->cluster);
-    _cleanup_free_ char *text = status_json_text(s);
-    fputs(text, stdout);
+    status_write_json(s, stdout);
     return flush_output();
 }
 

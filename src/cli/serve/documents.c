@@ -41,7 +41,13 @@ enum MHD_Result send_status(struct MHD_Connection *connection)
         return send_and_close(connection, cluster, NULL, error);
     status_read_node_properties(s, cluster);
     CloseCluster(cluster);
-    return send_http_text(connection, MHD_HTTP_OK, "application/json", status_json_text(s));
+    char *text = NULL;
+    size_t size;
+    FILE *file = or_exit(open_memstream(&text, &size));
+    status_write_json(s, file);
+    const bool is_whole = !ferror(file);
+    or_exit(fclose(file) == 0 && is_whole ? text : NULL);
+    return send_http_text(connection, MHD_HTTP_OK, "application/json", text);
 }
 
 enum MHD_Result send_metrics(struct MHD_Connection *connection)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/json_fold.h"
+#include "cli/session/folded.h"
 #include "cli/session/reconstruction.h"
 #include "cli/text/text.h"
 #include "cli/text/times.h"
@@ -67,13 +67,30 @@ char *fetch_doubt_about_states(HCLUSTER cluster)
     return wait ? or_exit(strdup(json_text_field(wait, "text"))) : NULL;
 }
 
+void unfold_forecast_list(json_t *forecast, const char *key)
+{
+    const json_t *folded = json_object_get(forecast, key);
+    if (!folded)
+        return;
+    json_t *plain = or_exit(json_array());
+    JSON_FOREACH (entry, folded) {
+        for (size_t i = 0, count = json_fold_count(entry); i < count; i++) {
+            json_t *one = or_exit(json_copy(entry));
+            json_put(one, "name", json_incref(json_fold_get(entry, "name", i)));
+            json_put(one, "id", json_incref(json_fold_get(entry, "id", i)));
+            json_push(plain, one);
+        }
+    }
+    json_put(forecast, key, plain);
+}
+
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error)
 {
     char *answer = NULL;
     const DWORD r = ClusportGetForecastEx(cluster, timeout_ms, CLUSPORT_FORECAST_FOLDED, &answer);
     json_t *forecast = parse_answer(r, answer, ret_error);
-    if (json_unfold(forecast, "groups") < 0 || json_unfold(forecast, "health") < 0)
-        or_exit(NULL);
+    unfold_forecast_list(forecast, "groups");
+    unfold_forecast_list(forecast, "health");
     return forecast;
 }
 

@@ -9,9 +9,10 @@
  * answers. On failure the result is NULL, and *ret_error is set. */
 
 json_t *fetch_forecast(HCLUSTER cluster, DWORD timeout_ms, DWORD *ret_error);
-/* Returns the stored forecast, or NULL. Its lists may be folded (base/json_fold.h), and a single
+/* Returns the stored forecast, or NULL. Its lists may be folded (folded.h), and a single
  * machine may leave out its "groups". */
 json_t *fetch_brief_forecast(HCLUSTER cluster);
+void unfold_forecast_list(json_t *forecast, const char *key); /* accepts NULL */
 /* `node` may be NULL. */
 json_t *fetch_preview(HANDLE object, CLUSPORT_REQUEST request, HNODE node, DWORD *ret_error);
 json_t *fetch_change_preview(HANDLE object, CLUSPORT_CHANGE change, DWORD *ret_error);

@@ -5,6 +5,25 @@
 #include "cli/session/reconstruction.h"
 #include "cli/text/text.h"
 
+/* Megabytes of fresh memory would cost as much as the formatting, so the text leaves in pieces. */
+#define PIECE_SIZE (32 << 10)
+
+struct status_writer {
+    FILE *file;
+    struct buffer json, text;
+    size_t depth;
+};
+
+static void write_status_piece(struct status_writer *w)
+{
+    w->depth = json_append_indented(&w->text, (const char *)w->json.data, w->json.size, w->depth);
+    if (buffer_failed(&w->json) || buffer_failed(&w->text))
+        or_exit(NULL);
+    fwrite(w->text.data, 1, w->text.size, w->file);
+    buffer_clear(&w->json);
+    buffer_clear(&w->text);
+}
+
 /* The functions that write a member leave it out if its value is NULL or false. */
 
 static inline void put_status_text(struct buffer *b, const char *key, const char *text)
@@ -54,13 +73,16 @@ static void put_group_fields(struct buffer *b, const struct cluster_status *s,
     put_status_text(b, "down", g->down);
 }
 
-static void put_status_rows(struct buffer *b, const char *key, const struct cluster_status *s,
-                            const struct status_rows *rows)
+static void put_status_rows(struct status_writer *w, const char *key,
+                            const struct cluster_status *s, const struct status_rows *rows)
 {
+    struct buffer *b = &w->json;
     json_key(b, key);
     json_begin(b, '[');
     STATUS_FOREACH (row, *rows) {
         json_begin(b, '{');
+        if (b->size >= PIECE_SIZE)
+            write_status_piece(w);
         put_status_text(b, "name", row->name);
         put_status_text(b, "id", row->id);
         put_status_text(b, "state", row->state);
@@ -101,27 +123,31 @@ static void put_service_fields(struct buffer *b, const struct cluster_status *s)
     json_end(b, '}');
 }
 
-char *status_json_text(const struct cluster_status *s)
+void status_write_json(const struct cluster_status *s, FILE *file)
 {
-    _cleanup_(buffer_fini) struct buffer b = {0};
-    json_begin(&b, '{');
-    json_key(&b, "version");
-    json_put_number(&b, 1);
-    put_status_text(&b, "cluster", s->cluster);
-    put_status_text(&b, "warning", s->warning);
-    json_key(&b, "revision");
-    json_put_number(&b, (int64_t)s->revision);
-    put_status_value(&b, "stale", json_boolean(s->is_stale));
-    put_status_value(&b, "quorate", certainty_to_json(s->has_quorum));
-    put_status_value(&b, "maintenance", certainty_to_json(s->is_in_maintenance));
-    put_status_rows(&b, "nodes", s, &s->nodes);
-    put_status_rows(&b, "networks", s, &s->networks);
-    put_status_rows(&b, "interfaces", s, &s->interfaces);
-    put_status_rows(&b, "groups", s, &s->groups);
-    put_status_rows(&b, "resources", s, &s->resources);
-    put_service_fields(&b, s);
-    put_status_value(&b, "problems", s->problems);
-    put_status_value(&b, "reconstructed", reconstruction());
-    json_end(&b, '}');
-    return printable_json(&b, true, "\n");
+    struct status_writer w = {.file = file};
+    struct buffer *b = &w.json;
+    json_begin(b, '{');
+    json_key(b, "version");
+    json_put_number(b, 1);
+    put_status_text(b, "cluster", s->cluster);
+    put_status_text(b, "warning", s->warning);
+    json_key(b, "revision");
+    json_put_number(b, (int64_t)s->revision);
+    put_status_value(b, "stale", json_boolean(s->is_stale));
+    put_status_value(b, "quorate", certainty_to_json(s->has_quorum));
+    put_status_value(b, "maintenance", certainty_to_json(s->is_in_maintenance));
+    put_status_rows(&w, "nodes", s, &s->nodes);
+    put_status_rows(&w, "networks", s, &s->networks);
+    put_status_rows(&w, "interfaces", s, &s->interfaces);
+    put_status_rows(&w, "groups", s, &s->groups);
+    put_status_rows(&w, "resources", s, &s->resources);
+    put_service_fields(b, s);
+    put_status_value(b, "problems", s->problems);
+    put_status_value(b, "reconstructed", reconstruction());
+    json_end(b, '}');
+    write_status_piece(&w);
+    fputc('\n', file);
+    buffer_fini(&w.json);
+    buffer_fini(&w.text);
 }

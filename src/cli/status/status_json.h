@@ -2,9 +2,11 @@
 #ifndef CLI_STATUS_STATUS_JSON_H
 #define CLI_STATUS_STATUS_JSON_H
 
+#include <stdio.h>
+
 #include "cli/objects/status.h"
 
-/* Returns what `status --format json` prints, with its last line break, malloc'ed. */
-char *status_json_text(const struct cluster_status *s);
+/* Writes what `status --format json` prints. */
+void status_write_json(const struct cluster_status *s, FILE *file);
 
 #endif

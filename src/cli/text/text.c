@@ -144,19 +144,14 @@ void json_put_value(struct buffer *b, const json_t *value)
     }
 }
 
-char *printable_json(const struct buffer *json, bool indents, const char *end)
-{
-    struct buffer text = {0};
-    json_append_printable(&text, json->data, json->size, indents);
-    buffer_append(&text, end, strlen(end) + 1);
-    return or_exit(buffer_failed(json) || buffer_failed(&text) ? NULL : text.data);
-}
-
 char *json_text(const json_t *j, size_t flags)
 {
     _cleanup_(buffer_fini) struct buffer json = {0};
     json_put_value(&json, or_exit((void *)j));
-    return printable_json(&json, flags != JSON_COMPACT, "");
+    struct buffer text = {0};
+    json_append_printable(&text, json.data, json.size, flags != JSON_COMPACT);
+    buffer_append(&text, "", 1);
+    return or_exit(buffer_failed(&json) || buffer_failed(&text) ? NULL : text.data);
 }
 
 json_t *json_wide(const WCHAR *text)

@@ -39,8 +39,6 @@ json_t *json_take_text(char *text);                                  /* frees th
 /* Returns malloc'ed JSON in which control characters are escaped. `flags` is JSON_COMPACT or
  * JSON_INDENT(2). */
 char *json_text(const json_t *j, size_t flags);
-/* Returns the same for what base/json_write.h has written, followed by `end`. */
-char *printable_json(const struct buffer *json, bool indents, const char *end);
 void json_put_value(struct buffer *b, const json_t *value); /* adds to base/json_write.h */
 bool json_has_text(const json_t *object, const char *key, const char *text);
 bool json_is_set(const json_t *object, const char *key); /* whether the field is true */

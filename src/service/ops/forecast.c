@@ -2,7 +2,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "base/json_fold.h"
 #include "base/text.h"
 #include "engine/pacemaker/mismatch.h"
 #include "engine/unused_state.h"
@@ -117,15 +116,16 @@ static int add_engine_warning(const struct request *r, json_t *forecast)
 static int add_conditions_and_health(const struct request *r, json_t *forecast)
 {
     const struct pipeline *p = r->service->pipeline;
+    const bool may_fold = read_forecast_query(r).may_fold;
     if (conditions_append_own(json_object_get(forecast, "warnings"), r->service) < 0)
         return -1;
     if (pipeline_storage_state(p) != STORAGE_FAILS)
-        return forecast_add_health(request_model(r), pipeline_knows_states(p), forecast);
+        return forecast_add_health(request_model(r), pipeline_knows_states(p), may_fold, forecast);
     json_auto_t *outdated =
         json_pack("{s:s, s:s}", "state", "outdated", "detail", "the journal cannot be written");
     if (json_object_update(forecast, outdated) < 0)
         return -1;
-    return forecast_add_health(request_model(r), false, forecast);
+    return forecast_add_health(request_model(r), false, may_fold, forecast);
 }
 
 /* Clears the remedies at any depth. That allocates nothing, because it only replaces values. */
@@ -164,8 +164,8 @@ static json_t *build_forecast(const struct request *r, const char *doubt)
     json_auto_t *forecast =
         forecast_describe(request_model(r), leader ? leader->name : NULL, doubt);
     const struct private_GetForecastEx q = read_forecast_query(r);
-    if (!forecast ||
-        (!q.skips_single_groups && forecast_add_single_groups(request_model(r), forecast) < 0))
+    if (!forecast || (!q.skips_single_groups &&
+                      forecast_add_single_groups(request_model(r), q.may_fold, forecast) < 0))
         return NULL;
     if (add_journal_warnings(r, forecast) < 0 || add_engine_warning(r, forecast) < 0 ||
         add_conditions_and_health(r, forecast) < 0)
@@ -193,13 +193,7 @@ static uint32_t set_forecast(struct request *r, const json_t *forecast)
     struct private_GetForecast *plain = r->args;
     struct private_GetForecastEx *extended = r->args;
     _cleanup_(buffer_fini) struct buffer text = {0};
-    json_auto_t *answer = json_object();
-    if (!forecast || json_object_update(answer, (json_t *)forecast) < 0)
-        return ERR_NOT_ENOUGH_MEMORY;
-    if (!read_forecast_query(r).may_fold &&
-        (json_unfold(answer, "groups") < 0 || json_unfold(answer, "health") < 0))
-        return ERR_NOT_ENOUGH_MEMORY;
-    if (json_text_append(answer, &text) < 0)
+    if (!forecast || forecast_write(forecast, &text) < 0)
         return ERR_NOT_ENOUGH_MEMORY;
     return request_set_bytes(r, text.data, text.size,
                              r->op == &private_op_GetForecastEx ? &extended->forecast

@@ -136,7 +136,7 @@ static void a_forecast_folds_only_neighbours_that_are_alike(void **state)
     assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_FOLDED, &json));
     assert_contains(json, "\"groups\":[{\"name\":[\"a\",\"b\",\"d\"],\"at_risk\":true");
     assert_contains(json, "\"health\":\"offline\"},{\"name\":[\"a\",\"b\"],");
-    assert_contains(json, "\"health\":\"whole\"},{\"name\":[\"c\"],");
+    assert_contains(json, "\"health\":\"whole\"},{\"name\":\"c\",");
     LocalFree(json);
     assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_NO_SINGLE_GROUPS, &json));
     assert_contains(json, "\"groups\":[],");
