@@ -318,7 +318,7 @@ class Messages(CliTest):
                          r"starts_after: \nproperties:\ncommon:\n(?s:.*)  Description: web\n  FailbackWindowEnd: 4294967295 \(any time\)\n")
         node, cluster = self.show("node1", "node"), self.json("cluster", "show")
         self.assertEqual((node["id"], node["common"]["NodeName"], node["common"]["Description"]), ("1", "node1", ""))
-        self.assertEqual((cluster["name"], cluster["properties"]), ("testcluster", {}))
+        self.assertEqual((cluster["name"], cluster["properties"]), ("testcluster", {"ShowPhysicalDisks": "true"}))
         self.assertLessEqual({"AddEvictDelay", "ClusterFunctionalLevel"}, set(cluster["common"]))
         self.assertEqual({key: value for key, value in self.json("status", "node1").items() if key not in ("revision", "groups", "resources")},
                          {"version": 1, "cluster": "testcluster", "warning": "", "stale": False, "quorate": True, "maintenance": False,
