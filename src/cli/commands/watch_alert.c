@@ -90,7 +90,7 @@ void alert_fini(struct alert *a)
     json_decref(a->lost);
     json_decref(a->event);
     json_decref(a->node);
-    *a = (struct alert){0};
+    *a = (struct alert){.is_single_machine = a->is_single_machine};
 }
 
 /* ---- the variables ---- */

@@ -23,6 +23,6 @@ void alert_read_event(struct alert *a, json_t *event); /* must see every event, 
 /* Sets CRM_alert_* for the event that was read last. If Pacemaker has no alert for the event, it
  * sets none, and alert agents do nothing. The user sets CRM_alert_recipient. */
 void alert_set_variables(const struct alert *a, const json_t *event);
-void alert_fini(struct alert *a);
+void alert_fini(struct alert *a); /* the alert can then begin anew */
 
 #endif

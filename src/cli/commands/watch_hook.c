@@ -182,14 +182,14 @@ static char *event_summary(const char *lines)
                           (long long)json_number_field(event, "revision"));
 }
 
-static void show_events_to_alert(struct alert *a, const char *lines)
+/* An alert is about one event. The others of a batch are not parsed, which would take most of the
+ * time, so the alert forgets what they may have changed. */
+static void show_event_to_alert(struct alert *a, json_t *last, const char *lines)
 {
-    while (*lines) {
-        const size_t size = strcspn(lines, "\n");
-        json_auto_t *event = or_exit(json_loadb(lines, size, JSON_ALLOW_NUL, NULL));
-        alert_read_event(a, event);
-        lines += size + (lines[size] == '\n');
-    }
+    if (strchr(lines, '\n'))
+        alert_fini(a);
+    if (last)
+        alert_read_event(a, last);
 }
 
 /* ---- a process for each event or batch ---- */
@@ -258,12 +258,12 @@ static int hook_run_exec(struct cli *cli, struct hook *h, const char *lines,
                          struct hook_attempts *attempts)
 {
     int input = memory_file_with(lines), status = 0;
+    json_auto_t *event = parse_last_event(lines);
     attempts->delay_ms = 0;
     if (attempts->count++ == 0) {
         attempts->give_up = deadline_after(h->retry_ms);
-        show_events_to_alert(&h->alert, lines);
+        show_event_to_alert(&h->alert, event, lines);
     }
-    json_auto_t *event = parse_last_event(lines);
     pid_t pid = hook_spawn(h, input, -1, event);
     close(input);
     if (pid < 0)
