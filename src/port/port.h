@@ -174,8 +174,8 @@ bool port_needs_groups(const struct port *p);
 /* Copies the groups from a snapshot, which must have at least the selected ones, and must not be
  * older than the port's position. Returns 0 or -ENOMEM. */
 int port_set_groups(struct port *p, const struct buffer *records, uint64_t next_revision);
-/* Reads the source up to that snapshot. Returns false if it has to wait for the source. Otherwise
- * the port has its groups or needs a new snapshot, and the source must go back to the position. */
+/* Reads the source up to that snapshot. Afterwards the port has its groups, needs a new snapshot,
+ * or waits for the source. Returns whether the source must now go back to the port's position. */
 bool port_trace_groups(struct port *p, struct port_source *s);
 /* Decodes the next readable record from offset *at on, and moves *at behind it. */
 bool port_next_record(const struct buffer *records, size_t *at, struct change *ret);

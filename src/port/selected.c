@@ -101,7 +101,8 @@ static bool selected_has_as(const struct selected *s, const struct change *c, co
         return false;
     if (!s->groups || map_get(s->groups, o.type == OBJECT_RESOURCE ? group_id : o.id))
         return true;
-    /* An incident ends after the deletion of its group. */
+    /* An incident can end after the deletion of its group. So the id is kept even then, unless the
+     * name does as well. */
     return o.type == OBJECT_GROUP && selection_matches_group(s->selection, o.id, name);
 }
 
@@ -161,7 +162,8 @@ int selected_judge(struct selected *s, const struct change *c, const struct form
     const bool was_in = selected_has_as(s, c, former->name, former->group_id, former->type_name);
     const size_t group_count = s->groups ? map_count(s->groups) : 0;
 
-    if (s->groups && c->kind == CHANGE_GROUP_DELETED)
+    if (s->groups && c->kind == CHANGE_GROUP_DELETED &&
+        selection_matches_group(s->selection, c->object_id, c->name))
         map_remove(s->groups, c->object_id);
     if (type == OBJECT_GROUP && (is_renamed || c->kind == CHANGE_GROUP_ADDED) &&
         selected_offer_group(s, c->object_id, c->name) < 0)

@@ -107,6 +107,7 @@ static int read_ahead(struct port *p, struct port_source *s)
 bool port_trace_groups(struct port *p, struct port_source *s)
 {
     PRE(p->lacks_groups && !port_needs_groups(p));
+    const bool has_to_read = MAX(p->selecting->trace.next, p->revision) < p->selecting->trace.end;
     int r = read_ahead(p, s);
     if (r == -EAGAIN)
         return false;
@@ -118,5 +119,5 @@ bool port_trace_groups(struct port *p, struct port_source *s)
     p->lacks_groups = r < 0;
     if (r < 0 || p->selecting->trace.end == p->revision)
         port_forget_trace(p);
-    return true;
+    return has_to_read;
 }

@@ -4,7 +4,7 @@
 
 import json
 
-from commands import DUMMY, CliTest, outcome
+from commands import DUMMY, SOURCE, CliTest, outcome, run_shell
 from harness import main
 
 NOTHING = "clusport: watch: the selection matches nothing at present\n"
@@ -55,6 +55,13 @@ class Selection(CliTest):
             seen = self.history("--filter", "resource.state", *words.split(), since=since)
             self.assertEqual([(event["kind"], event["name"], event["selection"]) for event in seen], wanted, words)
             self.assertEqual(self.history("--filter", "resource.deleted", *words.split(), since=since), [])
+
+    def test_completion(self) -> None:
+        script = """_init_completion() { words=(clusport watch "$option" "$word"); cword=3; prev=$option; cur=$word; }
+                    __ltrim_colon_completions() { :; }
+                    . "$0"; option=$1 word=$2; _clusport; echo "${COMPREPLY[*]}" """
+        for words, wanted in {"--object res": "resource resource-type", "--object resource/p": "resource/pg", "--group w": "web"}.items():
+            self.assertEqual(run_shell("-c", script, f"{SOURCE}/src/cli/clusport.bash", *words.split(), shell="bash").stdout, wanted + "\n")
 
 
 if __name__ == "__main__":

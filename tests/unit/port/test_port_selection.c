@@ -87,7 +87,7 @@ static void change_a_group(struct world *w, unsigned g, unsigned what)
     if (what == 0 && w->group_count < GROUPS) {
         w->groups[w->group_count] = name;
         record(w, CHANGE_GROUP_ADDED, w->group_count++, NULL, NULL);
-    } else if (old && what == 1 && is_empty_group(w, g)) {
+    } else if (old && what == 1 && g > 0 && is_empty_group(w, g)) { /* one group must stay */
         record(w, CHANGE_GROUP_DELETED, g, NULL, NULL);
         w->groups[g] = NULL;
     } else if (old && what == 2) {
@@ -327,13 +327,49 @@ static void a_port_agrees_with_the_model(_unused_ void **state)
     assert_true(rounds < 100 || crossings > rounds);
 }
 
-/* The node of the snapshot was ahead of the one that the port reads now. */
-static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ void **state)
+static void select_group_web(enum change_kind kind)
 {
     _cleanup_(selection_destroyp) struct selection *s = NULL;
     start_port(PORT_CLUSPORT);
     assert_int_equal(selection_create(NULL, (const char *[]){"web", NULL}, NULL, &s), 0);
-    add((struct port_registration){.kinds = {1ull << CHANGE_GROUP_STATE}, .selection = s});
+    struct port_registration r = {.selection = s};
+    filter_add_kind(r.kinds, kind);
+    add(r);
+}
+
+static void an_incident_ends_after_the_deletion_of_its_group(_unused_ void **state)
+{
+    static const char *const last_names[] = {"web", "shop"};
+    select_group_web(CHANGE_INCIDENT_ENDED);
+    assert_int_equal(port_set_groups(port, &(struct buffer){0}, 1), 0);
+    assert_false(port_trace_groups(port, &history.source));
+    for (size_t i = 0; i < ARRAY_SIZE(last_names); i++) {
+        const char *name = last_names[i];
+        happen_as((struct change){.kind = CHANGE_GROUP_ADDED, .object_id = name, .name = "web"});
+        happen_as((struct change){.kind = CHANGE_GROUP_DELETED, .object_id = name, .name = name});
+        happen_as((struct change){.kind = CHANGE_INCIDENT_ENDED, .object_id = name, .name = name});
+        expect(0, 0, name);
+    }
+}
+
+/* A source that went back would drop the oldest changes that it has just got, again and again. */
+static void a_port_reads_ahead_only_once_for_losses_in_a_row(_unused_ void **state)
+{
+    select_group_web(CHANGE_GROUP_STATE);
+    happen_often(9, CHANGE_GROUP_STATE, "web");
+    assert_int_equal(port_set_groups(port, &(struct buffer){0}, 10), 0);
+    assert_true(port_trace_groups(port, &history.source));
+    history.kept = 3;
+    assert_int_equal(peek().lost_last, 2);
+    port_consume(port);
+    assert_false(port_trace_groups(port, &history.source));
+    assert_int_equal(peek().change.revision, 3);
+}
+
+/* The node of the snapshot was ahead of the one that the port reads now. */
+static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ void **state)
+{
+    select_group_web(CHANGE_GROUP_STATE);
     happen(CHANGE_GROUP_STATE, "web");
     expect_unavailable();
     assert_int_equal(port_set_groups(port, &(struct buffer){0}, 5), 0);
@@ -346,6 +382,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         PORT_TEST(a_port_agrees_with_the_model),
+        PORT_TEST(an_incident_ends_after_the_deletion_of_its_group),
+        PORT_TEST(a_port_reads_ahead_only_once_for_losses_in_a_row),
         PORT_TEST(groups_that_the_source_does_not_reach_are_asked_for_again),
     };
     return cmocka_run_group_tests_name("port selection", tests, NULL, NULL);
