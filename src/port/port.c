@@ -347,6 +347,8 @@ void port_begin_history(struct port *p, uint64_t next_revision)
     for (size_t i = 0; i < p->registration_count; i++) {
         struct registration *r = p->registrations[i];
         r->from = next_revision;
+        if (r->selected) /* in this history its groups may never have had their names */
+            selected_forget_groups(r->selected);
         if (r->until < PORT_UNRESOLVED)
             r->until = next_revision;
     }

@@ -89,6 +89,12 @@ int selected_offer_group(struct selected *s, const char *id, const char *name)
     return r == -EEXIST ? 0 : r;
 }
 
+void selected_forget_groups(struct selected *s)
+{
+    for (struct map_entry *e; s->groups && (e = map_first(s->groups));)
+        map_remove(s->groups, e->key);
+}
+
 /* Returns whether the object of a record would be selected with this name, group and type. */
 static bool selected_has_as(const struct selected *s, const struct change *c, const char *name,
                             const char *group_id, const char *type_name)

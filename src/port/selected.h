@@ -24,6 +24,7 @@ void selected_add_kinds(const struct selected *s, uint64_t *kinds);
 void selected_add_group_kinds(uint64_t *kinds);
 /* Selects the group from now on, if it has a selected name or id. Returns 0 or -ENOMEM. */
 int selected_offer_group(struct selected *s, const char *id, const char *name);
+void selected_forget_groups(struct selected *s);
 /* Returns whether the object of a record is selected now. */
 bool selected_has(const struct selected *s, const struct change *c);
 

@@ -366,6 +366,22 @@ static void a_port_reads_ahead_only_once_for_losses_in_a_row(_unused_ void **sta
     assert_int_equal(peek().change.revision, 3);
 }
 
+static void a_new_history_has_its_own_groups(_unused_ void **state)
+{
+    select_group_web(CHANGE_GROUP_STATE);
+    port_set_groups(port, &(struct buffer){0}, 1);
+    port_trace_groups(port, &history.source);
+    happen_as((struct change){.kind = CHANGE_GROUP_ADDED, .object_id = "g", .name = "web"});
+    expect_nothing();
+    port_begin_history(port, 2);
+    assert_true(peek().new_history);
+    port_consume(port);
+    port_set_groups(port, &(struct buffer){0}, 2);
+    port_trace_groups(port, &history.source);
+    happen_as((struct change){.kind = CHANGE_GROUP_STATE, .object_id = "g", .name = "shop"});
+    expect_nothing();
+}
+
 /* The node of the snapshot was ahead of the one that the port reads now. */
 static void groups_that_the_source_does_not_reach_are_asked_for_again(_unused_ void **state)
 {
@@ -384,6 +400,7 @@ int main(void)
         PORT_TEST(a_port_agrees_with_the_model),
         PORT_TEST(an_incident_ends_after_the_deletion_of_its_group),
         PORT_TEST(a_port_reads_ahead_only_once_for_losses_in_a_row),
+        PORT_TEST(a_new_history_has_its_own_groups),
         PORT_TEST(groups_that_the_source_does_not_reach_are_asked_for_again),
     };
     return cmocka_run_group_tests_name("port selection", tests, NULL, NULL);
