@@ -213,7 +213,8 @@ static void test_own_filters(void **state)
     free(many);
     for (DWORD size = 0; size < sizeof(filter); size += 4) {
         filter = (CLUSPORT_FILTER){.cbSize = size};
-        assert_int_equal(own(&filter, NULL), ERROR_INVALID_PARAMETER);
+        const bool is_released = size == offsetof(CLUSPORT_FILTER, pSelection);
+        assert_int_equal(own(&filter, NULL), is_released ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
     for (size_t i = 0; i < s->live_count; i++) {
         const struct live *l = &s->live[i];
@@ -242,8 +243,9 @@ static void test_own_options(void **state)
     assert_ok(own(NULL, &old));
     for (DWORD size = 0; size < sizeof(old); size++) {
         CLUSPORT_OPTIONS o = {.cbSize = size};
-        const bool is_first_version = size == offsetof(CLUSPORT_OPTIONS, pszHistory);
-        assert_int_equal(own(NULL, &o), is_first_version ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
+        const bool is_released = size == offsetof(CLUSPORT_OPTIONS, pszHistory) ||
+                                 size == offsetof(CLUSPORT_OPTIONS, dwFormat);
+        assert_int_equal(own(NULL, &o), is_released ? ERROR_SUCCESS : ERROR_INVALID_PARAMETER);
     }
     CLUSPORT_SERVICE_INFO info = {.cbSize = sizeof(info) - 1};
     assert_int_equal(ClusportGetServiceInfo(cluster, &info), ERROR_INVALID_PARAMETER);
