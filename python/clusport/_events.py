@@ -118,7 +118,7 @@ def _define_field(name: str) -> None:
             _set_row(event, 0)
         event._table[name][event._row] = value
 
-    setattr(Event, name, property(get, initialize, doc="See the class."))
+    setattr(Event, name, property(get, initialize, doc=f"The event's {name}."))
 
 
 for _name in _COLUMNS:
