@@ -12,6 +12,9 @@
 struct old_read {
     struct api_object *cluster;
     struct map *names[OBJECT_QUORUM + 1]; /* by type and id; they are in the snapshot */
+    /* The enumerations with properties, once a part has needed them: their entries by id. */
+    struct map *groups, *resources;
+    struct rpc_arena arena;
     struct buffer *out;
     struct change object;
     void *handle; /* of `object`, if a part has needed it */
@@ -34,6 +37,9 @@ static void old_read_fini(struct old_read *r)
 {
     for (size_t i = 0; i < ARRAY_SIZE(r->names); i++)
         map_destroy(r->names[i]);
+    map_destroy(r->groups);
+    map_destroy(r->resources);
+    rpc_arena_fini(&r->arena);
 }
 
 static enum object_type old_type(const struct old_read *r)
@@ -79,23 +85,67 @@ static uint32_t old_control(struct old_read *r, const char *type_name, uint32_t 
     return error ? error : o ? api_read_control(o, NULL, code, arena, ret) : ERR_INVALID_HANDLE;
 }
 
+static uint32_t old_decode_properties(const struct rpc_bytes *list, struct property_table *ret)
+{
+    const int r = property_list_decode(list->data, list->size, ret);
+    return r == 0 ? ERR_SUCCESS : r == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_DATA;
+}
+
 static uint32_t old_read_properties(struct old_read *r, const char *type_name, uint32_t code,
                                     struct property_table *ret)
 {
     _cleanup_(rpc_arena_fini) struct rpc_arena arena = {0};
     struct rpc_bytes list;
     const uint32_t error = old_control(r, type_name, code, &arena, &list);
-    const int result = error ? 0 : property_list_decode(list.data, list.size, ret);
-    return result == 0 ? error : result == -ENOMEM ? ERR_NOT_ENOUGH_MEMORY : ERR_INVALID_DATA;
+    return error ? error : old_decode_properties(&list, ret);
 }
 
-/* ---- the parts ---- */
+/* ---- two calls for the properties that a status needs of all objects ---- */
 
-static uint32_t old_put_property(struct old_read *r, uint32_t code, const char *name,
+static uint32_t old_enumerate(struct old_read *r)
+{
+    static const char common[] = "PersistentState\0";
+    static const char read_only[] = "RealType\0StatusInformation\0LastCheck\0";
+    _cleanup_(buffer_fini) struct buffer first = {0}, second = {0};
+    r->groups = map_create();
+    r->resources = map_create();
+    if (!r->groups || !r->resources ||
+        utf16_append_bytes(&first, common, sizeof(common), false) < 0 ||
+        utf16_append_bytes(&second, read_only, sizeof(read_only), false) < 0)
+        return ERR_NOT_ENOUGH_MEMORY;
+    struct cmrp_CreateGroupEnum g = {.properties = {.data = first.data, .size = first.size}};
+    struct cmrp_CreateResourceEnum s = {
+        .properties = g.properties, .ro_properties = {.data = second.data, .size = second.size}};
+    uint32_t error = object_call(r->cluster, NULL, &cmrp_op_CreateGroupEnum, &g, &r->arena);
+    if (!error)
+        error = object_call(r->cluster, NULL, &cmrp_op_CreateResourceEnum, &s, &r->arena);
+    for (uint32_t i = 0; !error && i < g.list.count; i++)
+        if (g.list.entries[i].id &&
+            map_put(r->groups, g.list.entries[i].id, &g.list.entries[i]) == -ENOMEM)
+            error = ERR_NOT_ENOUGH_MEMORY;
+    for (uint32_t i = 0; !error && i < s.list.count; i++)
+        if (s.list.entries[i].id &&
+            map_put(r->resources, s.list.entries[i].id, &s.list.entries[i]) == -ENOMEM)
+            error = ERR_NOT_ENOUGH_MEMORY;
+    return error;
+}
+
+/* Appends one of those properties of a group or resource. */
+static uint32_t old_put_property(struct old_read *r, bool is_read_only, const char *name,
                                  const char *otherwise)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
-    const uint32_t error = old_read_properties(r, NULL, code, &t);
+    uint32_t error = r->groups ? ERR_SUCCESS : old_enumerate(r);
+    if (error)
+        return error;
+    const struct rpc_group_enum_entry *g = map_get(r->groups, r->object.object_id);
+    const struct rpc_resource_enum_entry *s = map_get(r->resources, r->object.object_id);
+    if (!g && !s)
+        return ERR_RESOURCE_NOT_FOUND;
+    error = old_decode_properties(!s             ? &g->properties
+                                  : is_read_only ? &s->ro_properties
+                                                 : &s->properties,
+                                  &t);
     const struct property *p = property_find(&t, name);
     if (p && !p->data)
         object_table_put_number(r->out, p->number);
@@ -103,6 +153,8 @@ static uint32_t old_put_property(struct old_read *r, uint32_t code, const char *
         object_table_put_text(r->out, p ? p->data : otherwise);
     return error;
 }
+
+/* ---- the parts ---- */
 
 static uint32_t old_put_expression(struct old_read *r)
 {
@@ -240,16 +292,15 @@ static const char *old_plain_part(const struct old_read *r, enum object_part par
 
 static uint32_t old_put_part(struct old_read *r, enum object_part part)
 {
-    const uint32_t read_only = CLUSCTL_RESOURCE_GET_RO_COMMON_PROPERTIES;
     const bool is_resource = old_type(r) == OBJECT_RESOURCE;
-    if (part == PART_PERSISTENT_STATE)
-        return old_put_property(r, CLUSCTL_RESOURCE_GET_COMMON_PROPERTIES, "PersistentState", "");
+    if (part == PART_PERSISTENT_STATE && (is_resource || old_type(r) == OBJECT_GROUP))
+        return old_put_property(r, false, "PersistentState", "");
     if (part == PART_REAL_TYPE && is_resource)
-        return old_put_property(r, read_only, "RealType", r->object.type_name);
+        return old_put_property(r, true, "RealType", r->object.type_name);
     if (part == PART_STATUS_INFORMATION && is_resource)
-        return old_put_property(r, read_only, "StatusInformation", "");
+        return old_put_property(r, true, "StatusInformation", "");
     if (part == PART_LAST_CHECK && is_resource)
-        return old_put_property(r, read_only, "LastCheck", "");
+        return old_put_property(r, true, "LastCheck", "");
     if (part == PART_EXPRESSION && is_resource)
         return old_put_expression(r);
     const uint32_t error = part >= PART_FIRST_LIST ? old_put_list(r, part) : ERR_SUCCESS;
