@@ -36,22 +36,32 @@ static bool is_among_states(const struct list_request *r, const char *state)
     return false;
 }
 
+/* "pending" also means OnlinePending and OfflinePending. */
+static bool is_state_meant(const char *state, const char *given)
+{
+    return strcasecmp(state, given) == 0 ||
+           (strcasecmp(given, "pending") == 0 && strstr(state, "Pending"));
+}
+
 /* Returns 0 or an exit code. */
 static int take_listed_state(struct cli *cli, struct list_request *r, const char *given)
 {
     _cleanup_free_ char *known = or_exit(strdup(""));
+    bool is_known = false;
     for (DWORD number = 0; number < STATE_NUMBERS; number++) {
         const char *state = state_name(r->listing->word, number);
         if (strcmp(state, "Unknown") == 0)
             continue;
         append_piece(&known, ", ", state);
-        if (strcasecmp(state, given) != 0)
+        if (!is_state_meant(state, given))
             continue;
+        is_known = true;
         if (!is_among_states(r, state))
             r->states[r->state_count++] = state;
-        return 0;
     }
-    return cli_usage(cli, "a %s has no state '%s'; there are: %s", r->listing->word, given, known);
+    return is_known ? 0
+                    : cli_usage(cli, "a %s has no state '%s'; there are: %s", r->listing->word,
+                                given, known);
 }
 
 static int take_listed_states(struct cli *cli, struct list_request *r,
