@@ -123,6 +123,13 @@ static void one_machine_answers_what_would_happen(void **state)
     offline_and_wait(resource);
 }
 
+static LPSTR get_forecast(DWORD flags)
+{
+    LPSTR json = NULL;
+    assert_ok(ClusportGetForecastEx(cluster, 0, flags, &json));
+    return json;
+}
+
 static void a_forecast_folds_only_neighbours_that_are_alike(void **state)
 {
     HGROUP group;
@@ -133,15 +140,13 @@ static void a_forecast_folds_only_neighbours_that_are_alike(void **state)
     running[2] = make_with_group(L"d", DUMMY, &group);
     for (size_t i = 0; i < 3; i++)
         online_and_wait(running[i]);
-    assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_FOLDED, &json));
-    assert_contains(json, "\"groups\":[{\"name\":[\"a\",\"b\",\"d\"],\"at_risk\":true");
-    assert_contains(json, "\"health\":\"offline\"},{\"name\":[\"a\",\"b\"],");
-    assert_contains(json, "\"health\":\"whole\"},{\"name\":\"c\",");
-    LocalFree(json);
-    assert_ok(ClusportGetForecastEx(cluster, 0, CLUSPORT_FORECAST_NO_SINGLE_GROUPS, &json));
-    assert_contains(json, "\"groups\":[],");
-    assert_contains(json, "\"health\":\"whole\"},{\"name\":\"b\",");
-    LocalFree(json);
+    const DWORD folded = CLUSPORT_FORECAST_FOLDED, brief = CLUSPORT_FORECAST_NO_SINGLE_GROUPS;
+    assert_contains(get_forecast(folded),
+                    "\"groups\":[{\"name\":[\"a\",\"b\",\"d\"],\"at_risk\":true");
+    assert_contains(get_forecast(folded), "\"health\":\"offline\"},{\"name\":[\"a\",\"b\"],");
+    assert_contains(get_forecast(folded), "\"health\":\"whole\"},{\"name\":\"c\",");
+    assert_contains(get_forecast(brief), "\"groups\":[],");
+    assert_contains(get_forecast(brief), "\"health\":\"whole\"},{\"name\":\"b\",");
     assert_int_equal(ClusportGetForecastEx(cluster, 0, 4, &json), ERROR_INVALID_PARAMETER);
     for (size_t i = 0; i < 3; i++)
         offline_and_wait(running[i]);
