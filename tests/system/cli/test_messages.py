@@ -322,7 +322,8 @@ class Messages(CliTest):
         self.assertLessEqual({"AddEvictDelay", "ClusterFunctionalLevel"}, set(cluster["common"]))
         self.assertEqual({key: value for key, value in self.json("status", "node1").items() if key not in ("revision", "groups", "resources")},
                          {"version": 1, "cluster": "testcluster", "warning": "", "stale": False, "quorate": True, "maintenance": False,
-                          "nodes": [{"name": "node1", "id": "1", "state": "Up", "detail": ""}], "networks": [], "interfaces": [],
+                          "nodes": [{"name": "node1", "id": "1", "state": "Up", "detail": "", "properties": {}}],
+                          "networks": [], "interfaces": [],
                           "journals": {"nodes": [], "leader": "", "away": ""}, "watch_resources": "", "problems": []})
         self.assertEqual(self.do("status").split("\n", 2)[2], "\nNODE   STATE\nnode1  Up\n\nGROUP  STATE    OWNER\n"
                          "g      Offline  node1\n\nRESOURCE  STATE    TYPE                 GROUP\n"
