@@ -41,9 +41,9 @@ int forecast_add_conditions(const struct model *m, json_t *answer);
 /* Adds "health" to that answer: how each group is doing now. Without `knows_states` it is unknown.
  * Returns 0 or -ENOMEM. */
 int forecast_add_health(const struct model *m, bool knows_states, bool may_fold, json_t *answer);
-/* Appends the answer as JSON. Only this function can read "health", and the "groups" of a single machine: they are kept
- * as text, because a value for each group would cost more than all the rest. Returns 0 or
- * -ENOMEM. */
+/* Appends the answer as JSON. Only this function can read "health", and the "groups" of a single
+ * machine: they are kept as text, because a value for each group would cost more than all the rest.
+ * Returns 0 or -ENOMEM. */
 int forecast_write(const json_t *answer, struct buffer *out);
 /* Returns 1 or 0 by the last forecast, or -ENOMEM. */
 int forecast_is_stopped_by_design(const struct model *m, const struct group *g);
