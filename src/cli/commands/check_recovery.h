@@ -5,8 +5,8 @@
 #include "cli/objects/status.h"
 
 /* Returns the names of the online resources of a Pacemaker cluster for which immediate recovery is
- * off but could be enabled. Instances of promotable clones are never included. `group` limits the result to one group, or is NULL. No other node is
- * contacted. */
+ * off but could be enabled. Instances of promotable clones are never included. `group` limits the
+ * result to one group, or is NULL. No other node is contacted. */
 json_t *resources_without_recovery(HCLUSTER cluster, const struct cluster_status *status,
                                    const json_t *forecast, const char *group);
 

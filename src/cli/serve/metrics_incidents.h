@@ -14,8 +14,8 @@
  * before the first event of a port, and when the cluster has a new history. */
 void metrics_incidents_begin(HCLUSTER cluster);
 void metrics_incidents_count(const CLUSPORT_NOTIFICATION *n); /* accepts events of all kinds */
-/* If `is_stale` is set, it is unknown which incidents are
- * ongoing, so only the counters are written. */
+/* If `is_stale` is set, it is unknown which incidents are ongoing, so only the counters are
+ * written. */
 void metrics_put_incidents(const struct metrics_page *p, HCLUSTER cluster,
                            const struct status_rows *group_rows, bool is_stale);
 /* Writes which nodes have an ongoing outage that was not planned. */

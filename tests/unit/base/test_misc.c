@@ -249,6 +249,19 @@ static void test_json_for_users_is_written(void **state)
                         "    \"a\\u0000\",\n    null,\n    {}\n  ]\n}\"\\u007f\"\n1");
 }
 
+static void test_json_is_indented_in_pieces(void **state)
+{
+    static const char *const pieces[] = {"{\"a\":[{", "\"b\":[]},{", "\"c\":\"\x7f\"}]}"};
+    _cleanup_(buffer_fini) struct buffer shown = {0};
+    size_t depth = 0;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_SIZE(pieces); i++)
+        depth = json_append_indented(&shown, pieces[i], strlen(pieces[i]), depth);
+    buffer_append_zero(&shown, 1);
+    assert_string_equal((char *)shown.data, "{\n  \"a\": [\n    {\n      \"b\": []\n    },\n"
+                                            "    {\n      \"c\": \"\\u007f\"\n    }\n  ]\n}");
+}
+
 static void test_buffer_and_reader_agree(void **state)
 {
     _cleanup_(buffer_fini) struct buffer b = {0};
@@ -578,6 +591,7 @@ int main(void)
         cmocka_unit_test(test_base64),
         cmocka_unit_test(test_json_is_written),
         cmocka_unit_test(test_json_for_users_is_written),
+        cmocka_unit_test(test_json_is_indented_in_pieces),
         cmocka_unit_test(test_buffer_and_reader_agree),
         cmocka_unit_test(test_log),
         cmocka_unit_test(test_stalled_pipe),
