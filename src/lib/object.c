@@ -148,6 +148,8 @@ static uint32_t object_insert_handle(struct api_object *o, void **ret_handle)
         return ERR_NOT_ENOUGH_MEMORY;
     }
     void *api_handle = o->api_handle;
+    if (!o->cluster)
+        session_count_cluster_handle(o->session, 1);
     if (o->cluster && !object_list_add(o->cluster, o)) {
         handle_unref(lib_handle_remove(api_handle, kind));
         return ERR_INVALID_HANDLE;
@@ -219,6 +221,8 @@ uint32_t object_open_created(struct api_object *cluster, enum lib_handle_kind ki
 static void close_objects_of_cluster(struct api_object *cluster)
 {
     void *api_handle;
+    /* This comes first, so that the end of a program's loop does not wait for the service. */
+    session_count_cluster_handle(cluster->session, -1);
     while ((api_handle = object_list_take(cluster)))
         /* lib_handle_remove() returns NULL if another thread has closed the handle. */
         handle_unref(lib_handle_remove(api_handle, LIB_HANDLE_ANY));

@@ -471,6 +471,23 @@ static void test_close_with_a_silent_successor(void **state)
     assert_true(CloseClusterNotifyPort(port));
 }
 
+static void test_close_with_other_handles_open(void **state)
+{
+    HCLUSTER own_cluster;
+    HCHANGE port = watch_own(&own_cluster, CLUSTER_CHANGE_GROUP_ADDED | CLOSE);
+    DWORD list[256];
+
+    assert_non_null(OpenClusterNode(own_cluster, L"node1"));
+    assert_non_null(GetClusterKey(own_cluster, KEY_READ));
+    assert_ok(ClusterControl(own_cluster, NULL, CLUSCTL_CLUSTER_GET_PRIVATE_PROPERTIES, NULL, 0,
+                             list, sizeof(list), NULL));
+    stop();
+    assert_ok(ends(closes_cluster, own_cluster));
+    expect_event(port, CLOSE, 1, L"testcluster");
+    assert_ok(ends(closes_port, port));
+    go_on();
+}
+
 /* The limit is for the service, and not for a program that takes its time. */
 static void test_slow_reader_loses_nothing_after_the_close(void **state)
 {
@@ -502,6 +519,7 @@ int main(void)
         CLUSTER_TEST(test_close_without_service),
         CLUSTER_TEST(test_close_while_the_journal_is_needed),
         CLUSTER_TEST(test_close_with_a_silent_successor),
+        CLUSTER_TEST(test_close_with_other_handles_open),
         CLUSTER_TEST(test_slow_reader_loses_nothing_after_the_close),
     };
     return cmocka_run_group_tests(tests, small_memory, cluster_teardown);
