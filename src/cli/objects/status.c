@@ -7,6 +7,8 @@
 
 #include "base/array.h"
 #include "base/map.h"
+#include "base/secret_name.h"
+#include "base/secret_value.h"
 #include "cli/objects/object.h"
 #include "cli/objects/properties.h"
 #include "cli/text/text.h"
@@ -153,6 +155,25 @@ struct cluster_status *status_read_objects(HCLUSTER cluster, DWORD *ret_error)
     return TAKE_PTR(s);
 }
 
+static bool value_has_password(const json_t *value)
+{
+    JSON_FOREACH (item, value)
+        if (value_has_password(item))
+            return true;
+    return json_is_string(value) && secret_is_in_value(json_string_value(value));
+}
+
+/* The web server passes the status on, to users with fewer rights than its own. */
+static json_t *empty_secret_properties(json_t *properties)
+{
+    const char *name;
+    json_t *value;
+    json_object_foreach (properties, name, value)
+        if (name_is_secret(name) || value_has_password(value))
+            json_put(properties, name, json_string(""));
+    return properties;
+}
+
 void status_read_node_properties(struct cluster_status *s, HCLUSTER cluster)
 {
     s->node_properties = or_exit(json_object());
@@ -160,6 +181,7 @@ void status_read_node_properties(struct cluster_status *s, HCLUSTER cluster)
         _cleanup_object_ struct cli_object o = cli_object_find(cluster, CLI_NODE, row->name);
         if (o.node)
             json_put(s->node_properties, row->id,
-                     ask_properties(o.node, CLUSCTL_NODE_GET_PRIVATE_PROPERTIES));
+                     empty_secret_properties(
+                         ask_properties(o.node, CLUSCTL_NODE_GET_PRIVATE_PROPERTIES)));
     }
 }

@@ -12,6 +12,7 @@ from typing import Any, Callable
 
 from commands import CliTest, run
 from files import write_script
+from gateway import Gateway
 from harness import main, until
 from scripted_adapter import NODES, PacemakerTest, fate, group, resource
 
@@ -226,6 +227,15 @@ class OnPacemaker(ValuesTest, PacemakerTest):
         self.assertEqual(self.present("node.private-property", "--object", "node/node2"),
                          [("node2", attributes)])
         self.assertEqual(self.show("node2", "node")["properties"], attributes)
+
+    def test_the_status_has_no_secret_attribute(self) -> None:
+        """The web server runs as an administrator here, and answers others."""
+        self.start()
+        self.report_all("2", {"rack": "r17", "db_password": "hunter2", "url": "http://u:hunter2@h/"})
+        self.assertEqual(self.show("node2", "node")["properties"]["Pacemaker.db_password"], "hunter2")
+        for status in self.json("status"), json.loads(Gateway(self).get("/api/v1/status")[1]):
+            self.assertEqual([node["properties"] for node in status["nodes"] if node["name"] == "node2"],
+                             [{"Pacemaker.rack": "r17", "Pacemaker.db_password": "", "Pacemaker.url": ""}])
 
     def change_at_random(self, chance: random.Random) -> None:
         for _ in range(3):
