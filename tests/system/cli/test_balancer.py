@@ -132,7 +132,8 @@ class Pacemaker(PacemakerTest):
         manual = read(f"{SOURCE}/docs/man/clusport-serve.1").replace("\\-", "-")
         text = manual[manual.index("listen db\n"):].partition("    server node2")[0]
         for theirs, ours in ((":5432\n    mode", f"{folder}/db\n    mode"), ("12587", str(gateway.port)), ("/etc/haproxy", folder),
-                             ("192.0.2.1:5432", f"127.0.0.1:{gateway.port}"), ("inter 1s", "inter 1s fastinter 20ms")):
+                             ("192.0.2.1:5432", f"127.0.0.1:{gateway.port}"), ("inter 1s", "inter 1s fastinter 20ms"),
+                             ("/db-clone/", "/db/")):
             self.assertIn(theirs, text)
             text = text.replace(theirs, ours)
         self.spawn_program("haproxy", "-db", "-f", write(f"{folder}/haproxy.cfg", f"global\n    stats socket {folder}/stats\n{text}"))
