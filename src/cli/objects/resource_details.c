@@ -156,9 +156,11 @@ json_t *resource_details(struct cli *cli, const char *name)
         return NULL;
     }
     const char *const *part = found->ppszParts;
+    const bool is_known = found->fQuorate; /* or else it shows what the lists show */
     json_t *j =
-        or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "name", part[NAME], "state", part[STATE],
-                          "type", part[TYPE], "group", part[GROUP], "owner", part[OWNER]));
+        or_exit(json_pack("{s:s, s:s, s:s, s:s, s:s}", "name", part[NAME], "state",
+                          is_known ? part[STATE] : "Unknown", "type", part[TYPE], "group",
+                          is_known ? part[GROUP] : "", "owner", is_known ? part[OWNER] : ""));
     add_resource_health(cli, o.resource, part[READ_ONLY], j);
     json_put(j, "id", json_string(part[ID]));
     json_t *providers = or_exit(json_array());

@@ -6,7 +6,7 @@ import shlex
 
 from commands import DUMMY, CliTest, CommandTest, outcome
 from harness import main, until
-from scripted_adapter import PacemakerTest, group
+from scripted_adapter import PacemakerTest, group, resource
 
 
 class Lists(CliTest):
@@ -57,6 +57,16 @@ class WithoutQuorum(PacemakerTest, Lists):
         until(lambda: self.json("status")["quorate"] is False)
         self.assertEqual(self.json("group", "list", "--group", "web")["groups"][0]["state"], "Unknown")
         self.assertIn("no quorum", self.refused(1, "group", "list", "--state", "failed"))
+
+    def test_show_knows_no_more_than_a_list(self) -> None:
+        self.start(groups=[group("web")], resources=[resource("page", "web")])
+        self.assertEqual(self.json("resource", "show", "page")["state"], "Online")
+        self.send(report="quorum", quorate=False)
+        until(lambda: self.json("status")["quorate"] is False)
+        for kind in "resource", "group", "node":
+            row = self.json(kind, "list")[f"{kind}s"][0]
+            shown = self.json(kind, "show", row["name"])
+            self.assertEqual((shown["state"], shown.get("owner", "")), ("Unknown", ""), kind)
 
 
 if __name__ == "__main__":
