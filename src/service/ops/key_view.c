@@ -104,10 +104,12 @@ static int show_properties(struct key_view *v, const struct property_table *t)
 }
 
 static int show_object(struct key_view *v, const struct model *m, const struct object *o,
-                       const struct registry_key *stored)
+                       const struct registry_key *stored, bool secrets)
 {
     _cleanup_(property_table_fini) struct property_table t = {0};
     int r = model_key_properties(m, o, &t);
+    if (!secrets)
+        model_blank_secrets(o, &t);
     if (r == 0)
         r = show_properties(v, &t);
     if (r == 0 && o->type != OBJECT_CLUSTER)
@@ -158,13 +160,13 @@ static uint32_t key_view_make(struct key_view *v, const struct model *m, const c
     int r = 0;
     *v = (struct key_view){.only = only};
     if (!*path)
-        r = show_object(v, m, &model_cluster(m)->o, stored);
+        r = show_object(v, m, &model_cluster(m)->o, stored, secrets);
     else if (place.folder != OBJECT_NONE && !place.id)
         r = show_folder(v, model_objects(m, place.folder), stored);
     else if (place.is_parameters)
         r = show_parameters(v, m, place.object, stored, secrets);
     else if (place.object && !*place.rest)
-        r = show_object(v, m, place.object, stored);
+        r = show_object(v, m, place.object, stored, secrets);
     else
         v->key = stored;
     if (r == 0 && !v->key)

@@ -136,7 +136,9 @@ static void search_resource(struct session *s, const char *name, const char *tex
     CALL(s, cmrp, GetResourceId, &id);
     CALL(s, cmrp, GetRootKey, &root);
     _cleanup_free_ char *path = text_format("Resources\\%s\\Parameters", id.id);
+    _cleanup_free_ char *own_path = text_format("Resources\\%s", id.id);
     search_key(s, root.key, path, text);
+    search_key(s, root.key, own_path, text);
     search_key(s, root.key, "Application", text);
 }
 

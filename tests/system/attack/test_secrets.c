@@ -5,6 +5,8 @@
 
 /* No reader learns a secret. It is only in the row of its object, for agents and administrators. */
 
+#define SET_RESOURCE_COMMON 0x0140005e /* CLUSCTL_RESOURCE_SET_COMMON_PROPERTIES */
+
 static int look_for(const struct client *client, const struct person *who, const char *resource,
                     const char *text)
 {
@@ -49,6 +51,10 @@ static void secrets_stay_with_agents_and_admins(void **state)
         const char *place = "behind-the-picture,password=under-the-mat";
         assert_int_equal(set_private(&client, resources[i], "place", place, 0), 0);
         assert_private(&client, resources[i], "place", place);
+        assert_int_equal(RESULT_OF(&client, ResourceControl, .resource = resources[i],
+                                   .code = SET_RESOURCE_COMMON,
+                                   .input = one_property(&client, "Description", place, 0)),
+                         0);
         start_and_wait(&client, resources[i], RESOURCE_FAILED);
     }
 
